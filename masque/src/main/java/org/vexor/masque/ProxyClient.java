@@ -40,7 +40,7 @@ import org.vexor.quic.tls.TlsOptions;
 /// It starts two daemon threads: `masque-packets` for HTTP/3, and `masque-tcp` for HTTP/2 and
 /// HTTP/1.1. Thread-safe. Callbacks run on these threads and must not block or call [#close].
 public final class ProxyClient implements AutoCloseable {
-  /// Longer than any packet of QUIC on Ethernet; as many as a burst of some milliseconds brings.
+  /// Frames exceed any QUIC packet on Ethernet, and suffice for a burst of a few milliseconds.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 4_096, 1_024);
 
   private static final long QUIET_MS = 50;
@@ -68,8 +68,8 @@ public final class ProxyClient implements AutoCloseable {
     client = MasqueClient.start(options, Optional.of(datagrams), Optional.of(streams), resolver);
   }
 
-  /// Finds out what the path carries (RFC 9000 §14), and tells of a proxy's closed port on every
-  /// backend that can.
+  /// Disables fragmentation for path MTU discovery (RFC 9000 §14), and reports ICMP port
+  /// unreachable where the backend can.
   private DatagramTransport toProxy() {
     DatagramTransport whole =
         packets.transport().withOption(PacketChannelConfig.UNFRAGMENTED, true);

@@ -4,14 +4,14 @@ import java.util.Arrays;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// One of a few words, on a command line or in a file.
+/// Parses a value from a fixed set of keywords.
 public final class Choice {
   private Choice() {}
 
-  /// The value whose word was given.
+  /// The value with the given keyword.
   ///
-  /// @param what is chosen, for the message: "--backend"
-  /// @throws IllegalArgumentException when it is the word of none, with all that there are
+  /// @param what the option's name for the error message, such as `--backend`
+  /// @throws IllegalArgumentException listing the valid keywords
   public static <T> T of(String what, String given, T[] values, Function<T, String> word) {
     for (T value : values) {
       if (word.apply(value).equals(given)) {

@@ -4,11 +4,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 
-/// What somebody may have meant by a word that is not known.
+/// Suggests the closest known word for a misspelled one.
 public final class Nearest {
   private Nearest() {}
 
-  /// To put behind a message: "; did you mean 'listen'?", or nothing where nothing is known.
+  /// A message suffix such as "; did you mean 'listen'?"; empty if `known` is.
   public static String of(String given, Collection<String> known) {
     String small = given.toLowerCase(Locale.ROOT);
     return known.stream()
@@ -19,7 +19,7 @@ public final class Nearest {
         .orElse("");
   }
 
-  /// Letters to change, add or take away between two words (Levenshtein).
+  /// The Levenshtein distance.
   private static int distance(String one, String other) {
     int[] row = new int[other.length() + 1];
     for (int j = 0; j <= other.length(); j++) {

@@ -18,11 +18,12 @@ import java.util.regex.Pattern;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 
-/// A table of a TOML file, and the keys that it may have.
+/// A table of a TOML file, with typed accessors whose errors name the file and key.
 public final class TomlTable {
   private static final int MILLIS = 1_000;
 
-  /// A space that is none to TOML (group 1), or what may hold such: texts of all kinds, a remark.
+  /// Matches a Unicode space that TOML rejects (group 1), or a string or comment, where it is
+  /// allowed.
   private static final Pattern SPACE_OR_TEXT =
       Pattern.compile(
           "([\\h&&[^ \t]])"
@@ -40,9 +41,9 @@ public final class TomlTable {
     this.values = values;
   }
 
-  /// The whole file.
+  /// Reads the root table.
   ///
-  /// @throws ConfigException when it cannot be read, or is no TOML
+  /// @throws ConfigException if the file is unreadable or not valid TOML
   public static TomlTable read(Path file) throws ConfigException {
     String text = plainSpaces(String.join("\n", TextFile.lines(file)) + "\n");
     try {
@@ -56,7 +57,7 @@ public final class TomlTable {
     }
   }
 
-  /// Keys may be spelt with `-`, as the options are.
+  /// Accepts `-` in keys for `_`, as in option names.
   private static JsonNode underscored(Path file, JsonNode value) throws ConfigException {
     if (!value.isObject()) {
       return value;
@@ -72,7 +73,7 @@ public final class TomlTable {
     return table;
   }
 
-  /// TOML knows two spaces; the others are copied from pages, and count as one outside quotes.
+  /// Replaces Unicode spaces outside strings, which come with text copied from web pages.
   private static String plainSpaces(String text) {
     return SPACE_OR_TEXT
         .matcher(text)
@@ -80,9 +81,9 @@ public final class TomlTable {
             found -> found.group(1) == null ? Matcher.quoteReplacement(found.group()) : " ");
   }
 
-  /// A table within; an empty one where there is none.
+  /// A nested table; empty if it is absent.
   ///
-  /// @throws ConfigException when the key is something else
+  /// @throws ConfigException if the key is not a table
   public TomlTable table(String key) throws ConfigException {
     JsonNode inner = values.path(key);
     String path = name.isEmpty() ? key : name + "." + key;
@@ -93,7 +94,7 @@ public final class TomlTable {
         file, path, inner.isObject() ? inner : JsonNodeFactory.instance.objectNode());
   }
 
-  /// What stands in it, in the file's order.
+  /// The keys, in file order.
   List<String> keys() {
     var keys = new ArrayList<String>();
     values.fieldNames().forEachRemaining(keys::add);
@@ -104,9 +105,9 @@ public final class TomlTable {
     return values.path(key).isObject();
   }
 
-  /// Checks that there are no other keys.
+  /// Rejects unknown keys.
   ///
-  /// @throws ConfigException when there is one; it names the nearest known key
+  /// @throws ConfigException naming the key and the closest known one
   public TomlTable onlyKnown(Set<String> known) throws ConfigException {
     for (String key : (Iterable<String>) values::fieldNames) {
       if (!known.contains(key)) {
@@ -159,7 +160,7 @@ public final class TomlTable {
     return value.map(JsonNode::asBoolean);
   }
 
-  /// A whole number, not below zero.
+  /// A non-negative integer.
   public Optional<Long> number(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent()
@@ -171,7 +172,7 @@ public final class TomlTable {
     return value.map(JsonNode::asLong);
   }
 
-  /// Seconds, with fractions where wanted.
+  /// A duration in seconds, which may have a fraction.
   public Optional<Duration> seconds(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent() && !(value.get().isNumber() && value.get().asDouble() >= 0)) {
@@ -180,7 +181,7 @@ public final class TomlTable {
     return value.map(each -> Duration.ofMillis(Math.round(each.asDouble() * MILLIS)));
   }
 
-  /// Any plain value, or a list of such, as it would be typed on a command line.
+  /// A scalar or an array of scalars, as command-line arguments.
   public Optional<List<String>> typed(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isEmpty()) {

@@ -5,13 +5,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.vexor.runtime.status.ConfigException;
 
-/// The file `vexor.toml`: one for all commands, a table for each and `[masque]` for those that
-/// send.
+/// The layout of `vexor.toml`: a table per command, and `[masque]` for the commands that use a
+/// proxy.
 public final class VexorToml {
-  /// The table of the proxy that what sends goes through.
+  /// The table that configures the MASQUE client.
   public static final String MASQUE = "masque";
 
-  /// What may stand at its top, besides what a reader asks for by name.
+  /// The known top-level tables.
   public static final Set<String> TABLES =
       Set.of(
           "aggregate",
@@ -34,11 +34,11 @@ public final class VexorToml {
 
   private VexorToml() {}
 
-  /// One table of the file; an empty one where it is not there. A misspelt table, and a key above
-  /// any, is an error whoever reads the file: else what it says would not hold, without a word.
+  /// Reads one table; empty if it is absent. A misspelled table or a key outside any table is an
+  /// error for every command, since it would otherwise be ignored silently.
   ///
-  /// @param keys that the table may have
-  /// @throws ConfigException when the file cannot be read, or has a name that is not known
+  /// @param keys the keys that the table may have
+  /// @throws ConfigException if the file is unreadable or has an unknown name
   public static TomlTable table(Path file, String name, Set<String> keys) throws ConfigException {
     TomlTable all = TomlTable.read(file);
     var known = new TreeSet<>(TABLES);

@@ -1,9 +1,7 @@
-/// Configuration files: TOML tables whose every key is known, or an error that names the nearest
-/// one.
+/// Reads `vexor.toml`. Start with [VexorToml] and [TomlTable], which are immutable.
 ///
-/// Invariants: a key that is not known, a value of another kind and a file that is no TOML are told
-/// with their place; nothing is read twice. What people write comes in by [TextFile], however their
-/// editor saved it. Entry types: [TomlTable], [TextFile], [Choice].
+/// Unknown keys, wrong types and syntax errors are reported with their location, and an unknown key
+/// with the closest known one.
 @NullMarked
 package org.vexor.gateway.config;
 

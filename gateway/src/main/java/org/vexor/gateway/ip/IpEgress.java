@@ -4,20 +4,20 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// Where packets go that clients of IP tunnels send to others than each other.
+/// How the proxy forwards tunneled packets that are not for another client.
 public enum IpEgress {
-  /// On by this host, which must be set up for that.
+  /// The kernel forwards them, as the operator has configured it.
   KERNEL,
 
-  /// The same, under this host's own address; it is set up for that as long as the proxy runs.
+  /// The proxy enables forwarding and masquerading while it runs.
   NAT,
 
-  /// Nowhere.
+  /// They are dropped.
   NONE;
 
-  /// By its word on the command line.
+  /// Parses the keyword of `--ip-egress`.
   ///
-  /// @throws IllegalArgumentException when it is another word
+  /// @throws IllegalArgumentException if it is unknown
   public static IpEgress parse(String word) {
     return Arrays.stream(values())
         .filter(each -> each.word().equals(word))

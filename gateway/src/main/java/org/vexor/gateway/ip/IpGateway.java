@@ -15,7 +15,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineThread;
 
-/// The proxy's end of IP tunnels on its host.
+/// Sets up a proxy's CONNECT-IP service on its host.
 public final class IpGateway {
   static final String PREFIX = "vexor-ip";
 
@@ -24,15 +24,14 @@ public final class IpGateway {
 
   private IpGateway() {}
 
-  /// Opens the interface and gives it the first address of each network, if packets go on into the
-  /// kernel.
+  /// Creates the service, with a TUN interface unless egress is disabled.
   ///
   /// @param config with a pool
-  /// @param outside the proxy's own addresses, which no client should send into its tunnel
-  /// @throws KernelException when there is no interface to be had
-  /// @throws IllegalArgumentException when the pool cannot be one
-  /// @throws IOException when forwarding cannot be turned on
-  /// @throws IllegalStateException when there are no rules of nftables to be had
+  /// @param outside the proxy's own addresses, which are excluded from the advertised routes
+  /// @throws KernelException if the interface cannot be created
+  /// @throws IllegalArgumentException if the pool is invalid
+  /// @throws IOException if forwarding cannot be enabled
+  /// @throws IllegalStateException if `nft` is missing or rejects the rules
   public static IpService open(ProxyIp config, List<Network> outside) throws IOException {
     var pool = new IpPool(config.pool(), config.addressesPerClient());
     if (config.isPassedOn()) {
@@ -71,8 +70,7 @@ public final class IpGateway {
     return Endpoint.isIpv4(one.high(), one.low()) == Endpoint.isIpv4(other.high(), other.low());
   }
 
-  /// What is missing for clients to reach the world through this host, as commands; empty when
-  /// nothing is.
+  /// The commands with which an operator enables NAT and forwarding for the pool.
   public static List<String> missing(IpService service) throws IOException {
     var commands = new ArrayList<String>();
     for (Network each : service.pool().networks()) {
@@ -95,7 +93,7 @@ public final class IpGateway {
     return List.copyOf(commands);
   }
 
-  /// For clients that reach each other alone: they do so before a port is asked.
+  /// The port for no egress. Packets between clients never reach it.
   private static final class ClientsOnly implements IpPort {
     @Override
     public void start(Receiver receiver, Optional<EngineThread> tunnels) {}

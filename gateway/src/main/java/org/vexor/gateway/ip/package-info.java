@@ -1,14 +1,9 @@
-/// Interfaces and addresses of IP tunnels on this host (CONNECT-IP).
+/// The host configuration of IP tunnels (CONNECT-IP). Start with [IpInterface] for the client,
+/// which works on a thread of its own, and [IpGateway] for the proxy.
 ///
-/// ```
-/// vexor tunnel ip:  IpTunnel ─▶ IpInterface ─▶ addresses, routes and MTU of a TUN interface
-/// vexor proxy:      ProxyIp ─▶ IpGateway ─▶ a TUN interface, and what the kernel needs to forward,
-///                                           told or, with IpEgress.NAT, done by HostNat
-/// ```
-///
-/// Invariants: the main routing table is not modified; traffic that was routed into a tunnel is
-/// carried or refused; every change to the host is undone at exit, or at the next start after a
-/// kill. Entry types: [IpInterface], [IpGateway].
+/// A client never modifies the main routing table, and traffic that was routed into its tunnel is
+/// carried or blocked. Every change to the host is undone at exit, or at the next start after a
+/// kill.
 @NullMarked
 package org.vexor.gateway.ip;
 

@@ -9,13 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// A table of our own in nftables, by the program `nft`. Where the kernel knows owners of tables
-/// (Linux 5.12) it is `nft` that owns it: it reads from us, so that it ends when we do, and the
-/// table with it. Any thread.
+/// An nftables table that lives as long as this process. From Linux 5.12 it is owned by an `nft -i`
+/// child, which exits when its input closes, even after `kill -9`. Thread-safe.
 public final class NftTable implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 5;
 
-  /// What `nft` answers to a question that it needs no kernel for: what was asked before is done.
+  /// A command whose output marks that the preceding ones have completed. It needs no kernel call.
   private static final String QUESTION = "describe tcp dport";
 
   private static final String ANSWER = "payload expression";
@@ -23,14 +22,14 @@ public final class NftTable implements AutoCloseable {
   private final String name;
   private final Optional<Process> owner;
 
-  /// What came of an attempt.
+  /// The result of creating a table.
   public sealed interface Attempt {
-    /// The rules hold.
+    /// The table is installed.
     record Done(NftTable table) implements Attempt {}
 
-    /// There are none.
+    /// Nothing is installed.
     ///
-    /// @param reason as `nft` says it
+    /// @param reason the error from `nft`
     record Refused(String reason) implements Attempt {}
   }
 
@@ -39,19 +38,19 @@ public final class NftTable implements AutoCloseable {
     this.owner = owner;
   }
 
-  /// Takes away what a run left that could not do so itself.
+  /// Deletes a table that an earlier process left behind.
   ///
-  /// @param name with its family, as `inet vexor`
-  /// @return false when that run is still active
+  /// @param name with its family, such as `inet vexor`
+  /// @return false if a running process owns it
   public static boolean removeRemains(String name) {
     return run("delete table " + name).isEmpty() || !run("list table " + name).isEmpty();
   }
 
-  /// Makes the table, all at once or not at all.
+  /// Creates a table atomically.
   ///
-  /// @param name with its family, as `inet vexor`
+  /// @param name with its family, such as `inet vexor`
   /// @param rules each with `%s` for the table's name
-  /// @throws IllegalStateException when there is no `nft`
+  /// @throws IllegalStateException if `nft` is not installed
   public static Attempt open(String name, List<String> rules) {
     String all = rules.stream().map(each -> each.formatted(name)).collect(Collectors.joining("; "));
     Optional<NftTable> owned = owned(name, all);
@@ -82,7 +81,7 @@ public final class NftTable implements AutoCloseable {
         }
       }
     } catch (IOException _) {
-      // It ended: a build without the interactive mode.
+      // It exited, as a build without interactive mode does.
     }
     end(process);
     return Optional.empty();
@@ -100,13 +99,13 @@ public final class NftTable implements AutoCloseable {
 
   /// Runs commands.
   ///
-  /// @return the first line of what is wrong; empty when all is well
+  /// @return the first line of the error; empty on success
   private static String run(String commands) {
     CommandResult result = CommandResult.nft(commands);
     return result.succeeded() ? "" : result.reason();
   }
 
-  /// Is told when the table goes though nobody closed it.
+  /// Runs a task when the owning `nft` process exits, which deletes the table.
   public void onLoss(Runnable task) {
     owner.ifPresent(
         process -> {
@@ -118,7 +117,7 @@ public final class NftTable implements AutoCloseable {
     try {
       process.outputWriter().close();
     } catch (IOException _) {
-      // Gone already.
+      // It has already exited.
     }
     try {
       if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {

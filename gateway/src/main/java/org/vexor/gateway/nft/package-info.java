@@ -1,4 +1,4 @@
-/// Rules of nftables that go with the program, however it ends. Entry type: [NftTable].
+/// nftables rules that disappear with the process. Start with [NftTable], which is thread-safe.
 @NullMarked
 package org.vexor.gateway.nft;
 

@@ -13,8 +13,8 @@ import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 
-/// Who may come, as the file of credentials says. A pipe gives them once, and they hold as long as
-/// the proxy runs. One thread.
+/// Loads a proxy's credentials. A pipe can be read only once, so its contents are kept across
+/// reloads. Not thread-safe.
 public final class ClientList {
   private static final Pattern IDENTITY =
       Pattern.compile("(?i)(\\s*key\\s+\\S+\\s+)((?-i)[1-9A-HJ-NP-Za-km-z]{32,44})(\\s.*)?");
@@ -25,21 +25,21 @@ public final class ClientList {
   /// An empty file is a mistake at start-up; on a reload it revokes the last credential.
   private boolean loaded;
 
-  /// Of files alone.
+  /// A list without staked nodes.
   public ClientList() {
     this(Optional.empty());
   }
 
-  /// @param staked who may come besides
+  /// @param staked nodes that are admitted in addition
   public ClientList(Optional<StakedNodes> staked) {
     this.staked = staked;
   }
 
   private record Piped(Path file, List<String> lines) {}
 
-  /// Reads them.
+  /// Reads the credentials.
   ///
-  /// @throws ConfigException when the file cannot be used, or lets nobody in
+  /// @throws ConfigException if the file is unusable, or empty at start-up
   AccessList read(ProxyConfig config) throws ConfigException {
     boolean authorities = config.clientCa().isPresent();
     if (config.auth().isEmpty() && staked.isPresent()) {
@@ -64,7 +64,7 @@ public final class ClientList {
     }
   }
 
-  /// Keys may be written as Solana writes them.
+  /// Converts a base58 public key to hexadecimal.
   private static String withKey(String line) {
     Matcher matcher = IDENTITY.matcher(line);
     if (!matcher.matches()) {
@@ -75,7 +75,7 @@ public final class ClientList {
       String rest = matcher.group(3) == null ? "" : matcher.group(3);
       return matcher.group(1) + HexFormat.of().formatHex(key) + rest;
     } catch (IllegalArgumentException _) {
-      return line; // what is wrong with it is said where lines are read
+      return line; // the line parser reports the error
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Notices that files were written again, or others put in their place. One thread.
+/// Detects changed or replaced files by their modification times. Not thread-safe.
 final class FileTimes {
   private final List<Path> files;
   private List<Optional<FileTime>> seen;
@@ -32,12 +32,12 @@ final class FileTimes {
     try {
       return Optional.of(Files.getLastModifiedTime(file));
     } catch (IOException e) {
-      // While an editor replaces it, there is none.
+      // An editor may be replacing it.
       return Optional.empty();
     }
   }
 
-  /// Whether any changed since this was said last. Not while one of them is missing.
+  /// Whether a file has changed since the last reported change. False while one is missing.
   boolean changed() {
     last = now();
     boolean changed = !last.equals(seen) && last.stream().allMatch(Optional::isPresent);
@@ -47,8 +47,8 @@ final class FileTimes {
     return changed;
   }
 
-  /// The same, but only when the look before saw them as they are now: for files that belong
-  /// together and are written one after the other.
+  /// Like [#changed], but only once two calls have seen the same times: for related files that are
+  /// written one after another.
   boolean settled() {
     List<Optional<FileTime>> before = last;
     last = now();

@@ -18,10 +18,10 @@ import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.status.ConfigException;
 
-/// What a proxy shows in TLS. It is read again when its files change, and renewed where the proxy
-/// signs it itself; connections that are there go on. One thread calls [#look] and [#ask].
+/// A proxy's TLS certificate. It is reloaded when its files change, and renewed if it is
+/// self-signed; open connections are unaffected. One thread calls [#look].
 public final class ProxyCertificate {
-  /// Also without a change: certificates end, and addresses come and go.
+  /// Also without a file change, since certificates expire and host addresses change.
   private static final Duration READING = Duration.ofDays(1);
 
   private final ProxyConfig config;
@@ -36,9 +36,9 @@ public final class ProxyCertificate {
     files = new FileTimes(files(config));
   }
 
-  /// Reads it, or makes one where the configuration says so.
+  /// Loads the certificate, or creates a self-signed one.
   ///
-  /// @throws ConfigException when there is none, or it cannot be used
+  /// @throws ConfigException if none is configured, or it is unusable
   public static ProxyCertificate open(ProxyConfig config) throws ConfigException {
     return new ProxyCertificate(config);
   }
@@ -67,7 +67,7 @@ public final class ProxyCertificate {
     }
   }
 
-  /// By an authority that stays, so that clients keep their `ca.pem`.
+  /// Loads or issues a certificate from a persistent local CA, so that clients keep their `ca.pem`.
   private TlsIdentity own(Path folder) throws ConfigException, IOException {
     Set<String> names = names();
     Set<InetAddress> addresses = addresses();
@@ -109,7 +109,7 @@ public final class ProxyCertificate {
     return all;
   }
 
-  /// Those that a client may know the proxy by.
+  /// The addresses at which clients may reach the proxy.
   Set<InetAddress> addresses() throws ConfigException {
     var all = new LinkedHashSet<InetAddress>();
     config.names().forEach(each -> literal(each).ifPresent(all::add));
@@ -132,20 +132,20 @@ public final class ProxyCertificate {
     }
   }
 
-  /// For the handshakes of a proxy, each of which gets what is current then.
+  /// An identity that gives each handshake the current certificate.
   public TlsIdentity identity() {
     return TlsIdentity.following(() -> current);
   }
 
-  /// Reads again at the next look.
+  /// Forces a reload at the next [#look]. Thread-safe.
   public void ask() {
     asked = true;
   }
 
-  /// Reads again if there is reason to.
+  /// Reloads the certificate if it changed or is due.
   ///
-  /// @return what came of it, for people; empty when nothing changed. One that cannot be used
-  ///   leaves the old one in place
+  /// @return a message for the operator; empty if nothing changed. An unusable certificate leaves
+  ///   the old one in place
   public Optional<String> look() {
     boolean changed = files.settled();
     if (!asked && !changed && Instant.now().isBefore(nextReading)) {
@@ -166,9 +166,9 @@ public final class ProxyCertificate {
     }
   }
 
-  /// Why clients may refuse it, and what mends that; empty when nothing speaks against it.
+  /// Why clients may reject the certificate, with the fix.
   ///
-  /// @throws ConfigException when the configuration says no address
+  /// @throws ConfigException if there is no listen address
   public Optional<String> trouble() throws ConfigException {
     TlsIdentity now = current;
     if (now.validUntil().isBefore(Instant.now())) {
@@ -187,7 +187,7 @@ public final class ProxyCertificate {
                 + " another: use a new --self-signed directory");
   }
 
-  /// What it is for, and until when.
+  /// The certificate's names and expiry date.
   @Override
   public String toString() {
     TlsIdentity now = current;

@@ -22,29 +22,28 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.packet.select.Wanted;
 import org.vexor.runtime.status.ConfigException;
 
-/// What a proxy is told, from wherever.
+/// A proxy's configuration, from the command line and `vexor.toml`.
 ///
-/// @param listen `ADDR:PORT`; empty when nobody said
-/// @param cert PEM file of its certificates
-/// @param key PEM file of its private key
-/// @param selfSigned folder of a certificate of its own making
-/// @param auth file of credentials
-/// @param clientCa PEM file of the authorities of clients' certificates
-/// @param allow exceptions from what is denied
-/// @param deny what comes before all else
-/// @param transports of tunnels
-/// @param templates paths of CONNECT-UDP, besides the default
-/// @param name by which it speaks of itself
-/// @param cores event loops for packets
-/// @param backend what moves the packets of HTTP/3
-/// @param networkInterface for AF_XDP; empty for the one of the address
-/// @param packetBytes largest QUIC packet sent
-/// @param accessLog file, or `-` for standard output
-/// @param logTargets whether the access log names them
-/// @param drain how long tunnels may go on after SIGTERM
-/// @param names host names and addresses for the certificate of its own making, besides those of
-///   this host
-/// @param ip tunnels of IP packets
+/// @param listen `ADDR:PORT`
+/// @param cert the PEM certificate chain
+/// @param key the PEM private key
+/// @param selfSigned the directory of a self-signed certificate and its CA
+/// @param auth the credentials file
+/// @param clientCa the PEM CAs for client certificates
+/// @param allow exceptions to the destinations that are denied by default
+/// @param deny takes precedence over `allow`
+/// @param transports the enabled tunnel types
+/// @param templates CONNECT-UDP templates in addition to the default
+/// @param name the proxy's name in `Proxy-Status` and `Via`
+/// @param cores the number of packet event loops
+/// @param backend the packet backend of HTTP/3
+/// @param networkInterface for AF_XDP; empty for that of the listen address
+/// @param packetBytes the maximum size of a QUIC packet
+/// @param accessLog a file, or `-` for standard output
+/// @param logTargets whether the access log includes targets
+/// @param drain how long tunnels may continue after SIGTERM
+/// @param names further host names and addresses for a self-signed certificate
+/// @param ip the CONNECT-IP configuration
 public record ProxyConfig(
     Optional<String> listen,
     Optional<Path> cert,
@@ -67,7 +66,7 @@ public record ProxyConfig(
     ProxyLimits limits,
     List<String> names,
     ProxyIp ip) {
-  /// Those of table `[proxy]`, which is read again while the proxy runs.
+  /// The keys of `[proxy]`, which is reloaded at run time.
   public static final Set<String> KEYS =
       Set.of(
           "listen",
@@ -112,7 +111,7 @@ public record ProxyConfig(
           "silence_seconds",
           "idle_seconds");
 
-  /// When nothing is said.
+  /// The defaults.
   public static final ProxyConfig DEFAULT =
       new ProxyConfig(
           Optional.empty(),
@@ -190,16 +189,16 @@ public record ProxyConfig(
         ProxyIp.NONE);
   }
 
-  /// Table `[proxy]` of a file, and the defaults for what it does not say.
+  /// Reads `[proxy]`, with defaults for absent keys.
   ///
-  /// @throws ConfigException when something in it is wrong
+  /// @throws ConfigException if it is invalid
   public static ProxyConfig read(Path file) throws ConfigException {
     return read(file, Set.of());
   }
 
-  /// The same where more may stand in the table, which others read.
+  /// Like [#read(Path)], but tolerates further keys that another reader handles.
   ///
-  /// @throws ConfigException when something in it is wrong
+  /// @throws ConfigException if it is invalid
   public static ProxyConfig read(Path file, Set<String> alsoKnown) throws ConfigException {
     var known = new HashSet<>(KEYS);
     known.addAll(alsoKnown);
@@ -236,7 +235,7 @@ public record ProxyConfig(
     }
   }
 
-  /// What differs from `other` and takes a restart, by its names in the file.
+  /// The keys that differ from `other` and take effect only after a restart.
   List<String> fixedChanges(ProxyConfig other) {
     var changes = new ArrayList<String>();
     Map<String, Boolean> same =
@@ -278,14 +277,14 @@ public record ProxyConfig(
     return texts.orElse(List.of()).stream().map(Network::parse).toList();
   }
 
-  /// Rules as on the command line.
+  /// Parses rules in command-line syntax.
   static List<Rule> rules(Optional<List<String>> texts) {
     return texts.orElse(List.of()).stream().map(Rule::parse).toList();
   }
 
-  /// Its word, as on the command line.
+  /// Parses the keyword of a backend.
   ///
-  /// @throws IllegalArgumentException when it is the word of none
+  /// @throws IllegalArgumentException if it is unknown
   public static Wanted backend(String word) {
     return Choice.of("backend", word, Wanted.values(), Wanted::word);
   }

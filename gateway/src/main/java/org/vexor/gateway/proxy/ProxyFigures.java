@@ -19,12 +19,12 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.quic.CloseReason;
 
-/// The counts of a proxy by name. Any thread.
+/// A proxy's counters by name, for metrics and JSON. Thread-safe.
 public final class ProxyFigures {
   private ProxyFigures() {}
 
-  /// All that is counted; those that can also fall end in `_now`. Reasons that never occurred are
-  /// left out.
+  /// All counters; the names of gauges end in `_now`. Error counters are omitted while they are
+  /// zero.
   public static Map<String, Number> of(MasqueProxy proxy) {
     var figures = new LinkedHashMap<String, Number>();
     ProxyCounters counters = proxy.counters();

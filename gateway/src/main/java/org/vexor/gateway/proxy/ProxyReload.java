@@ -10,8 +10,7 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.runtime.status.ConfigException;
 
-/// Gives a running proxy other settings when one of its files changed, or when asked to. One thread
-/// calls [#look]; [#ask] is for any.
+/// Reloads a running proxy's settings when a file changes, or on request. One thread calls [#look].
 public final class ProxyReload {
   private final MasqueProxy proxy;
   private final ProxyConfig started;
@@ -21,21 +20,21 @@ public final class ProxyReload {
   private final boolean askedForKeys;
   private volatile boolean asked;
 
-  /// Reads command line and files again.
+  /// Reads the configuration again.
   @FunctionalInterface
   public interface Source {
     ProxyConfig read() throws ConfigException;
   }
 
-  /// @param started what the proxy was started with
-  /// @param files whose changes count
+  /// @param started the configuration at start-up
+  /// @param files watched for changes
   public ProxyReload(MasqueProxy proxy, ProxyConfig started, Source source, List<Path> files) {
     this(proxy, started, source, files, new ClientList());
   }
 
-  /// @param started what the proxy was started with
-  /// @param files whose changes count
-  /// @param clients with which it was started
+  /// @param started the configuration at start-up
+  /// @param files watched for changes
+  /// @param clients the loader that was used at start-up
   public ProxyReload(
       MasqueProxy proxy, ProxyConfig started, Source source, List<Path> files, ClientList clients) {
     this.proxy = proxy;
@@ -46,7 +45,7 @@ public final class ProxyReload {
     askedForKeys = proxy.settings().access().usesKeys();
   }
 
-  /// Reloads at the next look.
+  /// Forces a reload at the next [#look]. Thread-safe.
   public void ask() {
     asked = true;
   }
@@ -59,10 +58,10 @@ public final class ProxyReload {
             .collect(Collectors.joining(", ", ", except for revoked clients: ", ""));
   }
 
-  /// Reloads if there is reason to.
+  /// Reloads the settings if that is due.
   ///
-  /// @return what came of it, for people; empty when nothing changed. Settings that cannot be used
-  ///   leave the old ones in place
+  /// @return a message for the operator; empty if nothing changed. Invalid settings leave the old
+  ///   ones in place
   public Optional<String> look() {
     boolean changed = files.changed();
     if (!asked && !changed) {

@@ -8,7 +8,7 @@ import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 
-/// The row of a proxy in the table of components.
+/// The proxy's row in `vexor status`.
 public final class ProxyRow implements ComponentSource {
   private final MasqueProxy proxy;
 

@@ -26,13 +26,13 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.runtime.status.ConfigException;
 
-/// From what a proxy is told to what it is started with.
+/// Converts a [ProxyConfig] into the options and settings of the proxy library.
 public final class ProxySetup {
   private ProxySetup() {}
 
-  /// Where it is to listen.
+  /// The listen address.
   ///
-  /// @throws ConfigException when nobody said, or it is no address
+  /// @throws ConfigException if it is missing or invalid
   public static Endpoint listen(ProxyConfig config) throws ConfigException {
     String text =
         config
@@ -48,16 +48,16 @@ public final class ProxySetup {
     }
   }
 
-  /// What cannot change while it runs.
+  /// The options that are fixed at start-up.
   ///
-  /// @throws ConfigException when a file cannot be used, or there is no certificate
+  /// @throws ConfigException if a file is unusable, or there is no certificate
   public static ProxyOptions options(ProxyConfig config) throws ConfigException {
     return options(config, new ClientList(), ProxyCertificate.open(config));
   }
 
-  /// The same, with a certificate that is renewed by its owner.
+  /// The same, with a certificate that the caller keeps reloading.
   ///
-  /// @throws ConfigException when a file cannot be used
+  /// @throws ConfigException if a file is unusable
   public static ProxyOptions options(
       ProxyConfig config, ClientList clients, ProxyCertificate certificate) throws ConfigException {
     return options(
@@ -113,17 +113,17 @@ public final class ProxySetup {
   }
 
   private static Selection packets(ProxyConfig config) throws ConfigException {
-    // AF_XDP takes a queue for one core: of several, none is to be quicker than the others.
+    // AF_XDP would serve only one core, so several cores all use sockets.
     Wanted wanted =
         config.cores() > 1 && config.backend() == Wanted.AUTO ? Wanted.UDP : config.backend();
     Selection selection = ProxyOptions.packets(listen(config), wanted);
     return config.networkInterface().map(selection::withInterface).orElse(selection);
   }
 
-  /// Tunnels of IP packets, and their interface on this host; empty when none are offered.
+  /// Creates the CONNECT-IP service and its interface; empty if it is disabled.
   ///
-  /// @param certificate names the addresses that the proxy is reached at, which stay outside
-  /// @throws ConfigException when there is no such interface to be had
+  /// @param certificate provides the proxy's addresses, which are excluded from the routes
+  /// @throws ConfigException if the interface or NAT cannot be set up
   public static Optional<IpService> packets(ProxyConfig config, ProxyCertificate certificate)
       throws ConfigException {
     if (config.ip().pool().isEmpty()) {
@@ -144,16 +144,16 @@ public final class ProxySetup {
     }
   }
 
-  /// What can change while it runs.
+  /// The settings that can be reloaded.
   ///
-  /// @throws ConfigException when a file cannot be used, or strangers would be let in
+  /// @throws ConfigException if a file is unusable, or a public listener has no authentication
   public static ProxySettings settings(ProxyConfig config) throws ConfigException {
     return settings(config, new ClientList());
   }
 
-  /// The same, with clients that may come by a pipe.
+  /// The same, with a loader that remembers credentials from a pipe.
   ///
-  /// @throws ConfigException when a file cannot be used, or strangers would be let in
+  /// @throws ConfigException if a file is unusable, or a public listener has no authentication
   public static ProxySettings settings(ProxyConfig config, ClientList clients)
       throws ConfigException {
     Endpoint listen = listen(config);
@@ -167,7 +167,7 @@ public final class ProxySetup {
     }
     try {
       var templates = new ArrayList<UriTemplate>();
-      // Only the path counts, so that any host will do.
+      // Only the path is matched, so any host will do.
       templates.add(UriTemplate.ofProxy("https://localhost"));
       config.templates().forEach(each -> templates.add(UriTemplate.parse(each)));
       return new ProxySettings(

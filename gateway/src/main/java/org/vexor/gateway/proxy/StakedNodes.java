@@ -15,12 +15,11 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// Nodes of a cluster that may come for their stake. One thread calls [#look]; the nodes are for
-/// any.
+/// The nodes that a proxy admits by their stake. One thread calls [#look]; the list is thread-safe.
 public final class StakedNodes {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /// Stakes change with epochs, of two days or of hours.
+  /// Stakes change once per epoch, which lasts hours or days.
   private static final long PERIOD_NS = Duration.ofMinutes(10).toNanos();
 
   private final String source;
@@ -37,10 +36,10 @@ public final class StakedNodes {
     this.askedNs = System.nanoTime();
   }
 
-  /// Asks who has stake.
+  /// Loads the stakes.
   ///
-  /// @param source a file of stakes, or the URL of an RPC node
-  /// @throws ConfigException when it does not say
+  /// @param source a stakes file, or the URL of an RPC node
+  /// @throws ConfigException if that fails, or no node has the minimum stake
   public static StakedNodes of(String source, long leastLamports) throws ConfigException {
     return new StakedNodes(source, leastLamports);
   }
@@ -82,19 +81,19 @@ public final class StakedNodes {
     }
   }
 
-  /// As files of credentials have them.
+  /// Formats a node as a line of a credentials file.
   private static String line(Pubkey node) {
     return "key " + node + " " + HexFormat.of().formatHex(node.bytes());
   }
 
-  /// A line of credentials for each.
+  /// One credentials line per node.
   List<String> lines() {
     return lines;
   }
 
-  /// Asks again when it is time to, without waiting for the answer.
+  /// Starts a refresh in the background if one is due.
   ///
-  /// @return whether others may come since the last look
+  /// @return whether the list has changed since the last call
   public boolean look() {
     boolean isDue = System.nanoTime() - askedNs > PERIOD_NS;
     if (isDue && asking.compareAndSet(false, true)) {

@@ -1,13 +1,9 @@
-/// The command `vexor proxy`: a MASQUE proxy from command line, file and signals.
+/// Runs `vexor proxy`. Start with [ProxyService], which does its periodic work on the caller's
+/// thread.
 ///
-/// ```
-/// command line > vexor.toml [proxy] > defaults ─▶ ProxyConfig ─▶ ProxySetup ─▶ MasqueProxy
-///                     └ changed, or SIGHUP: ProxyReload ─▶ other ProxySettings, tunnels go on
-/// MasqueProxy ─▶ ProxyRow (status), ProxyFigures (JSON, metrics), AccessLogFile
-/// ```
-///
-/// Invariants: other than loopback addresses are not served without authentication; what cannot
-/// change while it runs is said when the file asks for it. Entry type: [ProxySetup].
+/// [ProxySetup] converts a [ProxyConfig] for the library, and [ProxyReload] applies changes while
+/// tunnels stay open. A listener that is not on loopback requires authentication, and a change that
+/// needs a restart is reported.
 @NullMarked
 package org.vexor.gateway.proxy;
 

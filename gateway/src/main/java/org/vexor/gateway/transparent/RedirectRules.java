@@ -6,12 +6,12 @@ import java.util.stream.Collectors;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// Which connections of local programs are led, as rules of nftables.
+/// Generates the nftables rules that select traffic for the transparent proxy.
 ///
-/// @param only to these networks; empty for all
-/// @param outside networks that stay as they are
+/// @param only the destinations to capture; empty for all
+/// @param outside destinations that are never captured
 public record RedirectRules(List<Network> only, List<Network> outside) {
-  /// Of packets and of what conntrack remembers of them.
+  /// The packet and connection mark of captured traffic.
   static final int MARK = 0x76786f72;
 
   public RedirectRules {
@@ -19,7 +19,8 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     outside = List.copyOf(outside);
   }
 
-  /// Marks packets, for the routes to lead to the loopback, and hands them over there.
+  /// Rules that mark local traffic, which policy routing sends to the loopback, and divert it there
+  /// with TPROXY.
   List<String> tproxy(List<Endpoint> tcp, List<Endpoint> udp) {
     var rules = new ArrayList<String>();
     rules.add("add chain %s leave { type route hook output priority mangle; }");
@@ -28,7 +29,7 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     // Our replies to applications, whose source is the original destination.
     rules.add("add rule %s leave fib saddr type != local return");
     rules.add("add rule %s leave ct mark " + MARK + " meta mark set " + MARK + " return");
-    // Who marks packets has plans of its own for them.
+    // A mark from another program means that it routes this traffic itself.
     rules.add("add rule %s leave meta mark != 0 return");
     rules.add("add rule %s leave ct mark != 0 return");
     rules.addAll(choice());
@@ -107,7 +108,7 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
         + " accept";
   }
 
-  /// Changes where TCP connections go.
+  /// Rules for REDIRECT, which captures only TCP.
   List<String> redirect(List<Endpoint> tcp) {
     var rules = new ArrayList<String>();
     rules.add("add chain %s leave { type nat hook output priority -100; }");
@@ -132,7 +133,7 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
       rules.add(others(true));
       rules.add(others(false));
     }
-    // One that was open before cannot be taken over.
+    // A connection that is already open cannot be captured.
     rules.add("add rule %s leave tcp flags & (syn | ack) != syn return");
     return rules;
   }

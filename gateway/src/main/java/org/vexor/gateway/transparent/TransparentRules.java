@@ -13,9 +13,10 @@ import org.vexor.masque.front.TransparentFront;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// Leads traffic of this network namespace into a front until it is closed. Needs CAP_NET_ADMIN.
+/// Diverts this network namespace's traffic to a transparent proxy until it is closed. Needs
+/// CAP_NET_ADMIN.
 public final class TransparentRules implements AutoCloseable {
-  /// Of the routing table and the rules; nobody else's that we know of.
+  /// The number of the routing table, and the priority of the first rule.
   private static final int ROUTES = 0x7678;
 
   private static final int IPV4_PREFIX_BITS = 96;
@@ -33,9 +34,9 @@ public final class TransparentRules implements AutoCloseable {
     this.routes = routes;
   }
 
-  /// Sets them up, by TPROXY or else by REDIRECT.
+  /// Installs the rules, with TPROXY or else REDIRECT.
   ///
-  /// @throws IllegalStateException when the kernel can do neither, and without `nft`
+  /// @throws IllegalStateException if the kernel supports neither, or `nft` is missing
   public static TransparentRules open(RedirectRules traffic, TransparentFront front) {
     if (!NftTable.removeRemains(TABLE)) {
       throw new IllegalStateException(
@@ -68,7 +69,7 @@ public final class TransparentRules implements AutoCloseable {
     };
   }
 
-  /// Networks that this host is on.
+  /// The directly connected networks.
   private static List<Network> neighbours() {
     try {
       return NetworkInterface.networkInterfaces()
@@ -123,12 +124,12 @@ public final class TransparentRules implements AutoCloseable {
     return lost;
   }
 
-  /// Whether UDP is led too.
+  /// Whether UDP is captured too.
   public boolean leadsUdp() {
     return routes.isPresent();
   }
 
-  /// Is told when the rules are gone though nobody closed them: traffic goes past the proxy.
+  /// Runs a task if the rules disappear before this is closed, so that traffic bypasses the proxy.
   public void onLoss(Runnable task) {
     Runnable report =
         () -> {

@@ -1,15 +1,9 @@
-/// Rules of the kernel that lead a network namespace's own traffic into
-/// [org.vexor.masque.front.TransparentFront].
+/// The nftables and routing rules that divert traffic to [org.vexor.masque.front.TransparentFront].
+/// Start with [TransparentRules], which one thread opens and maintains.
 ///
-/// ```
-/// a program ─▶ output: RedirectRules marks ─▶ MarkedRoutes: to the loopback ─▶ prerouting: TPROXY ─▶ the front
-/// without TPROXY, TCP alone:    output: RedirectRules ─▶ REDIRECT ───────────────────────────────▶ the front
-/// ```
-///
-/// Invariants: one table of our own in nftables, nobody else's is touched; it goes with this
-/// process, however that ends, where the kernel knows owners of tables (5.12), and otherwise at its
-/// end or the next start; connections that others open to this host, or that were open before, go
-/// on as they were. Entry type: [TransparentRules].
+/// Packets are marked on output, routed to the loopback, and diverted there by TPROXY; without
+/// TPROXY, TCP uses REDIRECT. Only Vexor's own tables are changed. Inbound and already open
+/// connections are unaffected.
 @NullMarked
 package org.vexor.gateway.transparent;
 

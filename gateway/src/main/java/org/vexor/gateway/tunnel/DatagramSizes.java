@@ -4,13 +4,13 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.vexor.masque.uri.UdpTarget;
 
-/// When there is something to say about how large a tunnel's datagrams may be. Not for several
-/// threads at once.
+/// Decides when to report a tunnel's maximum datagram size and its oversized datagrams. Not
+/// thread-safe.
 final class DatagramSizes {
-  /// Between two lines about datagrams that were too large.
+  /// The minimum interval between warnings about oversized datagrams.
   private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
-  /// What WireGuard adds to a packet.
+  /// WireGuard's overhead per packet.
   private static final int WIREGUARD_BYTES = 32;
 
   private int seen;
@@ -18,10 +18,10 @@ final class DatagramSizes {
   private boolean dropped;
   private long droppedNs;
 
-  /// Looks at the largest size that fits, which grows while the path is being found out.
+  /// Samples the maximum size, which grows during path MTU discovery.
   ///
-  /// @param largestBytes 0 while there is no tunnel
-  /// @return what is to be said: a size that stayed for a look
+  /// @param largestBytes 0 without a connection
+  /// @return a new size, once two samples in a row agree
   OptionalInt look(int largestBytes) {
     boolean isNews = largestBytes == seen && largestBytes > 0 && largestBytes != said;
     seen = largestBytes;
@@ -32,7 +32,7 @@ final class DatagramSizes {
     return OptionalInt.of(largestBytes);
   }
 
-  /// Whether it is time for a line about a datagram that was dropped.
+  /// Rate-limits the warnings about oversized datagrams.
   boolean isDue(long nowNs) {
     if (dropped && nowNs - droppedNs < PAUSE_NS) {
       return false;
@@ -42,7 +42,7 @@ final class DatagramSizes {
     return true;
   }
 
-  /// That line.
+  /// The warning about an oversized datagram.
   static String dropped(UdpTarget target, int bytes, int largestBytes) {
     return "a datagram of %d bytes to %s was dropped: at most %d fit the tunnel. Lower the MTU of the program (WireGuard: MTU = %d at both ends)"
         .formatted(bytes, target, largestBytes, largestBytes - WIREGUARD_BYTES);

@@ -34,7 +34,7 @@ public record ClientOptions(
   private static final int QUEUE = 256;
   private static final int INITIAL_QUEUE = 64;
 
-  /// Control, QPACK's two, and what a peer greases with.
+  /// The control stream, two QPACK streams, and reserved (GREASE) streams.
   private static final int UNIDIRECTIONAL_STREAMS = 16;
 
   public ClientOptions {

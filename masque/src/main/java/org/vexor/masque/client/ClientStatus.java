@@ -5,25 +5,25 @@ import java.util.Locale;
 import java.util.Optional;
 import org.vexor.masque.http.HttpVersion;
 
-/// How the client stands with its proxy at one moment.
+/// A snapshot of the client's connection to its proxy.
 ///
-/// @param phase in one word
-/// @param version of HTTP in use; empty while there is no connection
-/// @param reason why it is not ready, or not over the best version allowed; empty when it is
-/// @param since when it is so
+/// @param phase the state
+/// @param version the HTTP version in use; empty without a connection
+/// @param reason why it is not ready; empty if it is
+/// @param since when the phase or version last changed
 public record ClientStatus(
     Phase phase, Optional<HttpVersion> version, String reason, Instant since) {
-  /// How a client stands with its proxy.
+  /// The state of the connection.
   public enum Phase {
-    /// The first connection is being tried for.
+    /// The first connection attempt is in progress.
     CONNECTING,
-    /// Connected over the best HTTP version allowed.
+    /// Connected over the preferred HTTP version.
     READY,
-    /// Connected over a worse one.
+    /// Connected, but over a fallback version or with a known problem.
     DEGRADED,
-    /// Not connected; it is tried for again and again.
+    /// Not connected; retrying.
     UNREACHABLE,
-    /// Closed by its user.
+    /// The client is closed.
     CLOSED
   }
 

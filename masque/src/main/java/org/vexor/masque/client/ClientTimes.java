@@ -3,19 +3,18 @@ package org.vexor.masque.client;
 import java.time.Duration;
 import java.util.List;
 
-/// How long the client waits for what.
+/// The client's timeouts and intervals.
 ///
-/// @param handshake of a connection, and for the proxy's SETTINGS; over a satellite with some loss
-///   it takes seconds
-/// @param headStart of HTTP/3 before TCP is tried, from when its port is bound and its keys are
-///   made
-/// @param firstPause before trying again after a failure; doubles with each failure
-/// @param longestPause between two tries for a connection
-/// @param longestRefusalPause between two tries for a tunnel that the proxy refuses
-/// @param returnInterval between two tries of HTTP/3 while something worse is in use
-/// @param probeInterval between signs of life that are asked of the proxy
-/// @param deadAfter without any sign of life a connection is no longer relied on, and another one
-///   is tried for; what cannot move, as TCP, waits on it for as long as QUIC and TCP themselves do
+/// @param handshake the timeout of a handshake, and of the proxy's SETTINGS; a lossy satellite link
+///   takes seconds
+/// @param headStart how long HTTP/3 is tried before TCP, once its port and keys are ready
+/// @param firstPause the initial retry backoff, which doubles with each failure
+/// @param longestPause the maximum backoff between connection attempts
+/// @param longestRefusalPause the maximum backoff for a tunnel that the proxy refuses
+/// @param returnInterval between attempts to return to HTTP/3 after a fallback
+/// @param probeInterval between liveness probes
+/// @param deadAfter the silence after which another connection is opened; TCP tunnels cannot move,
+///   and wait for the transport's own timeout
 public record ClientTimes(
     Duration handshake,
     Duration headStart,
@@ -25,7 +24,7 @@ public record ClientTimes(
     Duration returnInterval,
     Duration probeInterval,
     Duration deadAfter) {
-  /// Finds a dead proxy within 2 s and a returned one within 1 s more.
+  /// Detects a dead proxy within 2 s, and its return within 1 s.
   public static final ClientTimes DEFAULT =
       new ClientTimes(
           Duration.ofSeconds(10),
@@ -53,7 +52,7 @@ public record ClientTimes(
     }
   }
 
-  /// With other times for the choice between HTTP versions.
+  /// A copy with other timings for the race between HTTP versions.
   public ClientTimes withRace(Duration newHandshake, Duration newHeadStart, Duration newReturn) {
     return new ClientTimes(
         newHandshake,

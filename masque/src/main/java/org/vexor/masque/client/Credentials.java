@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.vexor.masque.http.FieldLines;
 
-/// What the client proves itself with besides a certificate. Printed without its secret.
+/// The client's HTTP credentials. `toString` omits the secret.
 public sealed interface Credentials {
-  /// Nothing.
+  /// No credentials.
   record None() implements Credentials {
     @Override
     public FieldLines fields(boolean tunnel) {
@@ -55,10 +55,10 @@ public sealed interface Credentials {
     }
   }
 
-  /// The header fields that carry them. Proxies look for them in one of two fields: CONNECT-UDP
-  /// asks a resource of the proxy's own, so that both are sensible there.
+  /// The header fields for a request. Extended CONNECT addresses a resource of the proxy, and
+  /// proxies differ in which field they read, so it gets both.
   ///
-  /// @param tunnel for Extended CONNECT, not for CONNECT
+  /// @param tunnel true for Extended CONNECT, false for plain CONNECT
   FieldLines fields(boolean tunnel);
 
   private static FieldLines lines(String value, boolean tunnel) {

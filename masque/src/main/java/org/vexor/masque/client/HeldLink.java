@@ -6,22 +6,22 @@ import java.util.List;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.link.ProxyLink;
 
-/// A link in the books of the [LinkKeeper]. Control loop only.
+/// The state that [LinkKeeper] holds for one connection. Confined to the control loop.
 final class HeldLink {
-  /// As long as QUIC itself waits (RFC 9000 §10.1), and TCP (RFC 1122 §4.2.3.5): a connection whose
-  /// network is away for a while goes on when it is back.
+  /// The timeouts of QUIC (RFC 9000 §10.1) and TCP (RFC 1122 §4.2.3.5), so that a connection
+  /// survives a network outage.
   private static final Duration QUIC_LOST = Duration.ofSeconds(30);
 
   private static final Duration TCP_LOST = Duration.ofSeconds(100);
 
-  /// After a short outage the old connection is back soon after a new one is there.
+  /// After a short outage the old connection often recovers just after a new one is established.
   private static final long SECOND_CHANCE_NS = Duration.ofSeconds(3).toNanos();
 
   final ProxyLink link;
   int tunnels;
   boolean full;
 
-  /// Silent, so that another link is tried for; what it carries waits for it.
+  /// Silent, so a replacement is being opened. Its streams stay open meanwhile.
   boolean doubted;
 
   private final long sinceNs;
@@ -35,13 +35,13 @@ final class HeldLink {
     this.probedNs = nowNs;
   }
 
-  /// A request on it was granted that can go by another link.
+  /// Registers a granted request that can move to another connection.
   void carries(MovableRequest request) {
     movable.removeIf(each -> !each.isOpen());
     movable.add(request);
   }
 
-  /// Gives up what can go by another link, if that one was there for long enough.
+  /// Moves the movable requests, once the other connection has existed for a while.
   void leaveFor(HeldLink other, long nowNs, String why) {
     if (nowNs - other.sinceNs > SECOND_CHANCE_NS) {
       movable.stream().filter(MovableRequest::isOpen).forEach(each -> each.move(why));
@@ -49,15 +49,15 @@ final class HeldLink {
     }
   }
 
-  /// Asks for a sign of life. Those that were asked for and did not come are counted, not the time
-  /// that went by: a process that slept proves nothing.
+  /// Sends a liveness probe. Missed probes are counted rather than elapsed time, so that a
+  /// suspended process does not misjudge the proxy.
   void look(long nowNs) {
     long quietNs = link.probe(nowNs);
     unanswered = quietNs < nowNs - probedNs ? 0 : unanswered + 1;
     probedNs = nowNs;
   }
 
-  /// Whether so many questions in a row went unanswered that it is not to be relied on.
+  /// Whether the consecutive missed probes span more than `longest`.
   boolean isSilent(Duration interval, Duration longest) {
     return unanswered > longest.dividedBy(interval);
   }
@@ -66,7 +66,7 @@ final class HeldLink {
     return isSilent(interval, link.version() == HttpVersion.HTTP_3 ? QUIC_LOST : TCP_LOST);
   }
 
-  /// Whether nothing depends on it any more.
+  /// Whether it has no tunnels or streams.
   boolean isUnused() {
     return tunnels == 0 && link.openStreams() == 0;
   }

@@ -18,11 +18,12 @@ import org.vexor.masque.link.LinkRace;
 import org.vexor.masque.link.ProxyLink;
 import org.vexor.quic.cache.Backoff;
 
-/// Keeps links to the proxy, as many and as good as can be had. All on the control loop.
+/// Maintains the connections to the proxy: connects, probes, fails over, and returns to the
+/// preferred HTTP version. Confined to the control loop unless noted.
 final class LinkKeeper {
   private static final Duration REDIAL_PAUSE = Duration.ofMillis(400);
 
-  /// Over the first seconds; then the races and their pauses are as good.
+  /// Covers the first seconds of an outage; after that the regular retries are as fast.
   private static final int REDIALS = 8;
 
   private final EventLoop control;
@@ -39,7 +40,7 @@ final class LinkKeeper {
   private int failures;
   private boolean closed;
 
-  /// @param dialers better ones first
+  /// @param dialers in order of preference
   LinkKeeper(EventLoop control, ClientOptions options, List<Dialer> dialers, StatusBoard board) {
     this.control = control;
     this.options = options;
@@ -143,7 +144,8 @@ final class LinkKeeper {
     requests.look();
   }
 
-  /// Links of a worse version than the best get no new tunnels, and lose theirs to the better ones.
+  /// Retires connections of a worse version than the best. They get no new tunnels, and theirs
+  /// move.
   private void retireWorse() {
     ProxyLink best = links.getFirst().link;
     links.removeIf(
@@ -157,8 +159,8 @@ final class LinkKeeper {
     closeUnused();
   }
 
-  /// Ends retired links that carry nothing any more, but for those that may be the first to be
-  /// back.
+  /// Closes retired connections that are unused. A suspect one is kept while there is no other,
+  /// since it may recover first.
   void closeUnused() {
     retired.removeIf(
         held -> {
@@ -170,7 +172,7 @@ final class LinkKeeper {
         });
   }
 
-  /// It is over, or takes no more requests; then its tunnels go on until they end.
+  /// Called when a connection closes or receives GOAWAY. After GOAWAY its tunnels continue.
   private void down(HeldLink held, String why) {
     boolean had = links.remove(held);
     retired.remove(held);
@@ -194,8 +196,8 @@ final class LinkKeeper {
     failures = 0;
   }
 
-  /// It gives no sign of life: whatever can goes by another one as soon as there is one, and the
-  /// rest waits, as TCP connections do that cannot move.
+  /// Marks a silent connection as suspect, and starts replacing it. Tunnels that can will move; TCP
+  /// tunnels wait.
   private void doubt(HeldLink held) {
     held.doubted = true;
     boolean _ = links.remove(held);
@@ -208,7 +210,7 @@ final class LinkKeeper {
     return "no response from the proxy for " + options.times().deadAfter().toMillis() + " ms";
   }
 
-  /// It is back; perhaps before another one was found.
+  /// Called when a suspect connection responds again.
   private void trust(HeldLink held) {
     held.doubted = false;
     tunnels.trust(held);
@@ -219,8 +221,8 @@ final class LinkKeeper {
     }
   }
 
-  /// A proxy that is started again loses what came before it listened, and QUIC sends its first
-  /// packet again only after a second, then three: another connection is quicker.
+  /// Starts further attempts at short intervals. A restarting proxy loses the first Initial packet,
+  /// which QUIC retransmits only after one and then three seconds.
   private void redial(int times) {
     var _ =
         control.schedule(
@@ -271,7 +273,7 @@ final class LinkKeeper {
       } else if (held.doubted && !links.isEmpty()) {
         held.leaveFor(links.getFirst(), nowNs, silence());
       }
-      // Streams come free without a word.
+      // The proxy raises its stream limit without notice.
       held.full = false;
     }
     closeUnused();
@@ -318,8 +320,8 @@ final class LinkKeeper {
                 control);
   }
 
-  /// A link for one more tunnel; empty when there is none now, and then one is being tried for if
-  /// it may.
+  /// A connection with capacity for a stream. If there is none, opens another within the limit, and
+  /// returns empty.
   Optional<HeldLink> room() {
     Optional<HeldLink> found = links.stream().filter(held -> !held.full).findFirst();
     if (found.isEmpty() && !links.isEmpty() && links.size() < options.links() && !dialling) {
@@ -333,12 +335,12 @@ final class LinkKeeper {
     return links.contains(held);
   }
 
-  /// Sends a request that is no tunnel of UDP. Any thread.
+  /// Sends a request that is not a managed UDP tunnel. Thread-safe.
   void request(RequestHead head, ResponseHandler handler) {
     control.execute(() -> requests.send(head, handler));
   }
 
-  /// A tunnel was closed by its user. Any thread.
+  /// Called when the user closes a tunnel. Thread-safe.
   void closed(ManagedTunnel tunnel) {
     control.execute(() -> tunnels.forget(tunnel));
   }
@@ -359,12 +361,12 @@ final class LinkKeeper {
     return closed;
   }
 
-  /// The largest UDP payload that a new tunnel would carry; 0 without a connection.
+  /// The maximum UDP payload of a new tunnel; 0 without a connection.
   int maxPayloadBytes() {
     return links.isEmpty() ? 0 : links.getFirst().link.maxPayloadBytes();
   }
 
-  /// Connections that are held.
+  /// The number of active connections.
   int linkCount() {
     return links.size();
   }

@@ -14,12 +14,12 @@ import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// The payload side of a tunnel: a queue that any thread fills, and the flow that empties it now.
+/// The data path of a client tunnel: an MPSC queue, drained into the current flow.
 ///
-/// The queue is emptied by one event loop at a time: that of the flow in use. A flow is put in use
-/// by its own loop, and only when the one before was taken out of use by its own.
+/// Only the event loop of the active flow drains the queue. A flow is activated on its own loop,
+/// after its predecessor was deactivated on that one's.
 final class ManagedTunnel implements UdpTunnel {
-  /// Payloads taken from the queue before others have their turn.
+  /// Payloads per drain task, so that other work is not starved.
   private static final int DRAIN_LIMIT = 256;
 
   private final UdpTarget target;
@@ -72,7 +72,7 @@ final class ManagedTunnel implements UdpTunnel {
     } else if (flow != null) {
       scheduleDrain(flow.stream().eventLoop());
     } else {
-      // A flow may have come into use between the look and the offer.
+      // A flow may have become active between the check and the offer.
       wake();
     }
     return true;
@@ -103,7 +103,7 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
-  /// On the event loop of a flow; of the one in use, or there is nothing to do here.
+  /// Drains the queue if this is the active flow's event loop, or else reschedules itself there.
   private void drain() {
     drainScheduled.set(false);
     UdpFlow flow = active;
@@ -141,7 +141,7 @@ final class ManagedTunnel implements UdpTunnel {
     return listener;
   }
 
-  /// On the flow's event loop: it is open, and none is in use.
+  /// Activates an open flow. Call it on the flow's event loop, while no flow is active.
   void use(UdpFlow flow, TunnelState.Open open) {
     opened.incrementAndGet();
     capsulesBefore = flowCounters.capsulesSent();
@@ -152,10 +152,10 @@ final class ManagedTunnel implements UdpTunnel {
     drain();
   }
 
-  /// On the flow's event loop: if it is the one in use, none is from now on.
+  /// Deactivates a flow. Call it on the flow's event loop.
   ///
-  /// @return whether it was
-  @SuppressWarnings("ReferenceEquality") // this very flow
+  /// @return whether it was the active one
+  @SuppressWarnings("ReferenceEquality") // compares identity
   boolean stopUsing(UdpFlow flow) {
     if (active != flow) {
       return false;
@@ -165,7 +165,7 @@ final class ManagedTunnel implements UdpTunnel {
     return true;
   }
 
-  /// Whether it is a port for everybody.
+  /// Whether this is a bound UDP port.
   boolean isBound() {
     return target.equals(MasqueClient.EVERYBODY);
   }
@@ -175,28 +175,28 @@ final class ManagedTunnel implements UdpTunnel {
     return active == null ? List.of() : publicAddresses;
   }
 
-  /// On the flow's event loop, before it is in use.
+  /// Call it on the flow's event loop, before the flow is activated.
   void publicAddresses(List<Endpoint> addresses) {
     publicAddresses = addresses;
   }
 
-  /// Payloads that went as capsules since it was opened last. Any thread.
+  /// Payloads sent as capsules since the tunnel last opened. Thread-safe.
   long capsules() {
     return flowCounters.capsulesSent() - capsulesBefore;
   }
 
-  /// Whether anything came back since it was opened last. Any thread.
+  /// Whether any payload was received since the tunnel last opened. Thread-safe.
   boolean answered() {
     return flowCounters.received() > receivedBefore;
   }
 
-  /// The flow in use.
+  /// The active flow.
   Optional<UdpFlow> active() {
     return Optional.ofNullable(active);
   }
 
-  /// On the flow's event loop.
-  @SuppressWarnings("ReferenceEquality") // this very flow
+  /// Call it on the flow's event loop.
+  @SuppressWarnings("ReferenceEquality") // compares identity
   void maxPayloadChanged(UdpFlow flow) {
     if (active == flow) {
       maxPayloadBytes = flow.maxPayloadBytes();
@@ -211,7 +211,8 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
-  /// Control loop: the proxy is silent. What is sent now may still arrive, when it is back.
+  /// Reports the tunnel as lost while the proxy is silent; the flow stays active. Call it on the
+  /// control loop.
   void doubt(String why) {
     if (state instanceof TunnelState.Open open) {
       doubted = Optional.of(open);
@@ -219,7 +220,7 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
-  /// Control loop: it is back, and the tunnel as it was.
+  /// Restores the state after the proxy responded again. Call it on the control loop.
   void trust() {
     if (active != null && state instanceof TunnelState.Lost) {
       doubted.ifPresent(this::state);
@@ -231,8 +232,8 @@ final class ManagedTunnel implements UdpTunnel {
     return closed;
   }
 
-  /// What waits for a flow that will not come. Any thread: once the tunnel is closed and no flow is
-  /// in use, none empties the queue.
+  /// Drops the queued payloads of a closed tunnel. Thread-safe, since nothing else drains without
+  /// an active flow.
   private synchronized void discard() {
     if (active == null) {
       ByteBuf next = queue.poll();
@@ -288,7 +289,7 @@ final class ManagedTunnel implements UdpTunnel {
             this::discard);
   }
 
-  /// Why a flow that ended did, in words.
+  /// Describes why a flow ended.
   static String reason(FlowEnd end) {
     return switch (end.kind()) {
       case FINISHED -> "the proxy closed the tunnel";

@@ -21,10 +21,10 @@ import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.DatagramTransport;
 
-/// A client of one proxy, which connects at once and keeps connected. Any thread, but [#close] from
-/// none of its event loops.
+/// A client of one MASQUE proxy, which connects at once and reconnects automatically. Thread-safe;
+/// do not call [#close] on its event loops.
 public final class MasqueClient implements AutoCloseable {
-  /// The target of a tunnel that is a port.
+  /// The wildcard target of a bound port.
   static final UdpTarget EVERYBODY = new UdpTarget(BoundRequest.ANY, Optional.empty(), 0xffff);
 
   private final ClientOptions options;
@@ -76,17 +76,17 @@ public final class MasqueClient implements AutoCloseable {
     keeper = new LinkKeeper(control, options, dialers, board);
   }
 
-  /// Begins to connect.
+  /// Starts connecting.
   ///
-  /// @param udp for HTTP/3; its event loops are the caller's
-  /// @param tcp for HTTP/2 and HTTP/1.1; its event loops are the caller's
-  /// @throws IllegalArgumentException when no HTTP version that is allowed has its transport
+  /// @param udp for HTTP/3; the caller owns its event loops
+  /// @param tcp for HTTP/2 and HTTP/1.1; the caller owns its event loops
+  /// @throws IllegalArgumentException if no allowed HTTP version has its transport
   public static MasqueClient start(
       ClientOptions options, Optional<DatagramTransport> udp, Optional<TcpTransport> tcp) {
     return start(options, udp, tcp, ProxyResolver.SYSTEM);
   }
 
-  /// Begins to connect, with a custom resolver for the proxy's name.
+  /// Starts connecting, with a custom resolver for the proxy's name.
   public static MasqueClient start(
       ClientOptions options,
       Optional<DatagramTransport> udp,
@@ -97,7 +97,7 @@ public final class MasqueClient implements AutoCloseable {
     return client;
   }
 
-  /// A tunnel to a target; it opens by itself, and again whenever it is lost.
+  /// Opens a UDP tunnel, which is reopened whenever it is lost.
   public UdpTunnel open(UdpTarget target, TunnelListener listener) {
     var tunnel =
         new ManagedTunnel(target, listener, keeper, options.queue(), options.initialQueue());
@@ -105,10 +105,9 @@ public final class MasqueClient implements AutoCloseable {
     return tunnel;
   }
 
-  /// A port of the proxy's, by which anybody reaches this client and it reaches anybody, where the
-  /// proxy has one to give: [UdpTunnel#publicAddresses] says which. Payloads begin with a
-  /// [org.vexor.masque.bind.PeerHeader], both ways. Another port may take its place whenever the
-  /// tunnel is opened again.
+  /// Binds a public UDP port on the proxy; see [UdpTunnel#publicAddresses]. Payloads in both
+  /// directions start with a [org.vexor.masque.bind.PeerHeader]. The port may change whenever the
+  /// tunnel is reopened.
   public UdpTunnel bind(TunnelListener listener) {
     var tunnel =
         new ManagedTunnel(EVERYBODY, listener, keeper, options.queue(), options.initialQueue());
@@ -116,27 +115,27 @@ public final class MasqueClient implements AutoCloseable {
     return tunnel;
   }
 
-  /// Asks for a TCP tunnel by CONNECT, on the connection that there is.
+  /// Requests a TCP tunnel with CONNECT.
   ///
   /// @param target `HOST:PORT`
-  /// @param handler told on the stream's event loop; on a success it gets the bytes
+  /// @param handler called on the stream's event loop
   public void connectTcp(String target, ResponseHandler handler) {
     keeper.request(RequestHead.connectTcp(target, options.credentials().fields(false)), handler);
   }
 
-  /// Asks for a tunnel of another kind, on the connection that there is.
+  /// Sends any other request.
   ///
-  /// @param handler told on the stream's event loop; on a success it gets the bytes
+  /// @param handler called on the stream's event loop
   public void request(RequestHead head, ResponseHandler handler) {
     keeper.request(head, handler);
   }
 
-  /// How it stands with its proxy.
+  /// The state of the connection to the proxy.
   public ClientStatus status() {
     return board.status();
   }
 
-  /// Is told of every change of [#status], on the control loop.
+  /// Adds a listener for changes of [#status], which is called on the control loop.
   public void onStatus(Consumer<ClientStatus> listener) {
     board.listen(listener);
   }
@@ -145,18 +144,18 @@ public final class MasqueClient implements AutoCloseable {
     return options;
   }
 
-  /// Tunnels that are not closed.
+  /// The tunnels that are not closed.
   public List<UdpTunnel> tunnels() {
     return onControl(() -> List.copyOf(keeper.tunnels().all()));
   }
 
-  /// Connections to the proxy now.
+  /// The number of connections to the proxy.
   public int links() {
     return onControl(keeper::linkCount);
   }
 
-  /// The largest UDP payload that a new tunnel would carry now: it grows while the path is being
-  /// found out. 0 without a connection.
+  /// The maximum UDP payload of a new tunnel, which grows during path MTU discovery; 0 without a
+  /// connection.
   public int maxPayloadBytes() {
     return onControl(keeper::maxPayloadBytes);
   }

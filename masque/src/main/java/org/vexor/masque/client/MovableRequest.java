@@ -2,13 +2,13 @@ package org.vexor.masque.client;
 
 import org.vexor.masque.http.ResponseHandler;
 
-/// A request that can be made again when its connection gives no sign of life. Any thread.
+/// A request that can be repeated on another connection when its own goes silent. Thread-safe.
 public interface MovableRequest extends ResponseHandler {
-  /// Whether it still depends on its connection.
+  /// Whether its stream is still open.
   boolean isOpen();
 
-  /// There is another connection now, and the old one stays silent: to be asked for anew.
+  /// Abandons the stream, so that the request is sent again on a new connection.
   ///
-  /// @param why in words
+  /// @param why a human-readable reason
   void move(String why);
 }

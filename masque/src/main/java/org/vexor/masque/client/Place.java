@@ -2,20 +2,20 @@ package org.vexor.masque.client;
 
 import java.util.Optional;
 
-/// Where a tunnel is, in the books of the [LinkKeeper]. Control loop only.
+/// The control state of one tunnel. Confined to the control loop.
 final class Place {
   final ManagedTunnel tunnel;
 
-  /// The link that carries it, or that it is being opened on.
+  /// The connection that carries it, or on which it is being opened.
   Optional<HeldLink> link = Optional.empty();
 
-  /// Whether an answer of the proxy is due.
+  /// Whether a response is pending.
   boolean opening;
 
-  /// Refusals and losses since it was last open for a while.
+  /// Consecutive refusals and losses, for the backoff.
   int failures;
 
-  /// When it was opened last, as `System.nanoTime`.
+  /// The `System.nanoTime` at which it last opened.
   long openedNs;
 
   Place(ManagedTunnel tunnel) {
@@ -32,7 +32,7 @@ final class Place {
     link.ifPresent(
         held -> {
           held.tunnels--;
-          // A stream came free.
+          // A stream has become available.
           held.full = false;
         });
     link = Optional.empty();

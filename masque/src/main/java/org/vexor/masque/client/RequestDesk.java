@@ -12,13 +12,12 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
 
-/// Sends requests that are no tunnels of UDP, each on a link that has room for it. One that the
-/// proxy did not work on is sent again; one that finds no room waits for it, for a while. All on
-/// the control loop.
+/// Sends requests other than managed UDP tunnels. It retries those that the proxy did not process,
+/// and queues them for a limited time while no stream is available. Confined to the control loop.
 final class RequestDesk {
   private static final long PATIENCE_NS = Duration.ofSeconds(10).toNanos();
 
-  /// A proxy that is known to be away is told of at once, but for a moment in which it may be back.
+  /// Without a connection a request fails sooner, allowing only for a quick reconnect.
   private static final long PATIENCE_WITHOUT_LINK_NS = Duration.ofSeconds(2).toNanos();
 
   private static final int TRIES = 4;
@@ -36,7 +35,7 @@ final class RequestDesk {
     new Pending(head, handler).send();
   }
 
-  /// There may be room now.
+  /// Retries the queued requests.
   void look() {
     var all = new ArrayList<>(waiting);
     waiting.clear();

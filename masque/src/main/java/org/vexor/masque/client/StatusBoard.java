@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.vexor.masque.client.ClientStatus.Phase;
 import org.vexor.masque.http.HttpVersion;
 
-/// What the client says of itself: written on the control loop, read by any thread, one line in the
-/// log for each change but the last, of which who closes it knows.
+/// Publishes the [ClientStatus], and logs each change except closing. Written on the control loop;
+/// reads are thread-safe.
 final class StatusBoard {
   private static final System.Logger LOG = System.getLogger(StatusBoard.class.getName());
 
@@ -59,7 +59,7 @@ final class StatusBoard {
     }
   }
 
-  /// Whether the proxy seems to throw away what comes without datagrams.
+  /// Sets whether the proxy appears to ignore DATAGRAM capsules.
   void capsulesInVain(boolean now) {
     boolean said = status.reason().equals(IN_VAIN);
     if (now && status.phase() == Phase.READY) {

@@ -17,7 +17,7 @@ import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
 import org.vexor.packet.Endpoint;
 
-/// One opening of a tunnel on a link, and the flow that it led to. On the stream's event loop.
+/// One request for a tunnel, and the flow that results. Confined to the stream's event loop.
 final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   private final ManagedTunnel tunnel;
   private final Outcome outcome;
@@ -25,18 +25,18 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   private List<Endpoint> addresses = List.of();
   private boolean used;
 
-  /// Is told what came of it, on the stream's event loop.
+  /// Receives the attempt's result, on the stream's event loop.
   interface Outcome {
-    /// It is in use.
+    /// The flow is active.
     void opened();
 
-    /// The proxy answered with something else than a tunnel.
+    /// The proxy's response does not grant a tunnel.
     void refused(ResponseHead head);
 
-    /// There was no answer.
+    /// There was no response.
     void failed(RequestFailure failure);
 
-    /// It was open, and is no longer; not because the tunnel was closed or moved.
+    /// The flow ended, and not because the tunnel was closed or moved.
     void lost(FlowEnd end);
   }
 
@@ -65,7 +65,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
     return flow;
   }
 
-  /// The flow before is taken out of use on its own event loop, then this one is put in use on its.
+  /// Deactivates the previous flow on its event loop, and then activates the new one on its own.
   private void replace(UdpFlow before, UdpFlow flow, ResponseHead head) {
     EventLoop loop = flow.stream().eventLoop();
     before.stream()

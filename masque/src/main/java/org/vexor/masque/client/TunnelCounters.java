@@ -3,19 +3,19 @@ package org.vexor.masque.client;
 import java.util.Map;
 import org.vexor.masque.http.FlowDrop;
 
-/// What became of a tunnel's payloads, at one moment. `offered = sent + queued + dropped`, at rest,
-/// of those that were to be sent.
+/// A snapshot of a tunnel's payload counters. At rest, `offered` equals `sent` plus `queued` plus
+/// the outbound drops.
 ///
-/// @param offered given to [UdpTunnel#send]
-/// @param sent handed to QUIC or to the stream
-/// @param capsulesSent those of `sent` that went as capsules
-/// @param received handed to the listener
-/// @param queued on their way to the link
-/// @param queueFull dropped as the tunnel's queue was full
-/// @param notOpen dropped as the tunnel was not open and had as many waiting as it may, or was
-///   closed
-/// @param flow dropped on the link, by reason
-/// @param opened how often the tunnel was opened
+/// @param offered passed to [UdpTunnel#send]
+/// @param sent passed to the connection
+/// @param capsulesSent the part of `sent` that used capsules
+/// @param received delivered to the listener
+/// @param queued waiting in the tunnel's queue
+/// @param queueFull dropped because that queue was full
+/// @param notOpen dropped because the tunnel was closed, or not yet open with its initial queue
+///   full
+/// @param flow dropped on the connection, by reason
+/// @param opened how often the tunnel has opened
 public record TunnelCounters(
     long offered,
     long sent,
@@ -30,7 +30,7 @@ public record TunnelCounters(
     flow = Map.copyOf(flow);
   }
 
-  /// Payloads dropped for any reason, on the way out or in.
+  /// Payloads dropped for any reason, in either direction.
   public long dropped() {
     return queueFull + notOpen + flow.values().stream().mapToLong(Long::longValue).sum();
   }

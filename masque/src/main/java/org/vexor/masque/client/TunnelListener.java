@@ -2,23 +2,23 @@ package org.vexor.masque.client;
 
 import io.netty.buffer.ByteBuf;
 
-/// Takes what comes out of a tunnel. Payloads come on the event loop of the link that carries it
-/// now, states on that or on the control loop. It must not block.
+/// Receives a tunnel's payloads and state changes. Called on the event loop of its current
+/// connection, or for states also on the control loop; must not block.
 public interface TunnelListener {
-  /// A UDP payload; lent until this returns, may be empty.
+  /// Called with a UDP payload. It may be empty, and is valid only during the call.
   void payload(UdpTunnel tunnel, ByteBuf payload);
 
-  /// All payloads that came in together have been handed over: the time to flush.
+  /// Called after a batch of payloads; the time to flush.
   default void payloadsRead(UdpTunnel tunnel) {}
 
-  /// How the tunnel stands now.
+  /// Called when the tunnel's state changes.
   default void state(UdpTunnel tunnel, TunnelState state) {}
 
-  /// [UdpTunnel#maxPayloadBytes] is another one now.
+  /// [UdpTunnel#maxPayloadBytes] has changed.
   default void maxPayloadChanged(UdpTunnel tunnel) {}
 
-  /// A payload to be sent was dropped for its size.
+  /// An outbound payload was dropped because of its size.
   ///
-  /// @param largestBytes that would have fitted
+  /// @param largestBytes the current maximum
   default void tooLarge(UdpTunnel tunnel, int bytes, int largestBytes) {}
 }

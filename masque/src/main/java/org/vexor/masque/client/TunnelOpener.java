@@ -18,9 +18,10 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.quic.cache.Backoff;
 
-/// Sees to it that every tunnel is open, or will be. All on the control loop.
+/// Opens tunnels, reopens them with backoff, and moves them between connections. Confined to the
+/// control loop.
 final class TunnelOpener {
-  /// Without an answer to so many, over so long, something is wrong.
+  /// This many capsules without any response, for this long, suggest that the proxy ignores them.
   private static final int ENOUGH_CAPSULES = 3;
 
   private static final long SILENCE_NS = 5_000_000_000L;
@@ -51,7 +52,7 @@ final class TunnelOpener {
     return places.containsKey(place.tunnel);
   }
 
-  /// Opens it where there is room, or has it wait for a link.
+  /// Opens a tunnel on an available connection, or queues it.
   private void open(Place place) {
     if (!isWanted(place) || place.opening) {
       return;
@@ -79,7 +80,7 @@ final class TunnelOpener {
     held.link.request(head, new TunnelAttempt(place.tunnel, new Told(place, held)));
   }
 
-  /// There is a link more: for those that wait, and for those on links that are worse or retired.
+  /// Called for a new connection: opens the queued tunnels, and moves those on retired connections.
   void linkUp() {
     List<Place> all = new ArrayList<>(waiting);
     waiting.clear();
@@ -92,7 +93,7 @@ final class TunnelOpener {
     }
   }
 
-  /// There may be room for one that waits; when it is open, for the next.
+  /// Tries the first queued tunnel. Its success triggers the next.
   void look() {
     waiting.stream().findFirst().ifPresent(this::open);
   }
@@ -106,14 +107,14 @@ final class TunnelOpener {
                 () -> open(place), pause.pause(place.failures).toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// A stream came free: perhaps one that waits can have it.
+  /// Detaches a tunnel from its connection, which may free a stream for a queued one.
   private void left(Place place) {
     place.leave();
     keeper.closeUnused();
     look();
   }
 
-  /// The link is silent: its tunnels wait with it, until there is another one.
+  /// Reports the tunnels of a silent connection as lost.
   void doubt(HeldLink held, String why) {
     on(held).forEach(place -> place.tunnel.doubt(why));
   }
@@ -136,7 +137,7 @@ final class TunnelOpener {
     }
   }
 
-  /// What came of an attempt, brought to the control loop.
+  /// Passes an attempt's result to the control loop.
   private final class Told implements TunnelAttempt.Outcome {
     private final Place place;
     private final HeldLink held;
@@ -157,7 +158,7 @@ final class TunnelOpener {
             place.opening = false;
             place.openedNs = System.nanoTime();
             keeper.closeUnused();
-            // A better link may have come meanwhile.
+            // A better connection may have been established meanwhile.
             if (!keeper.isHeld(held)) {
               open(place);
             }
@@ -208,7 +209,8 @@ final class TunnelOpener {
           });
     }
 
-    /// @param connection whether a link went down, whose successor is waited for anyway
+    /// @param connection whether the connection failed; then there is no backoff, since
+    ///   reconnecting has its own
     private void again(String why, boolean connection) {
       if (!isWanted(place)) {
         return;
@@ -224,8 +226,8 @@ final class TunnelOpener {
     }
   }
 
-  /// Whether all that went out over HTTP/3 as capsules, for a while, was in vain. A single target
-  /// may be silent; a proxy that throws capsules away is silent on all tunnels.
+  /// Whether the proxy appears to ignore DATAGRAM capsules over HTTP/3. One target may be silent,
+  /// but such a proxy is silent on all tunnels.
   boolean capsulesInVain(long nowNs) {
     boolean some = false;
     for (Place place : places.values()) {
@@ -243,7 +245,7 @@ final class TunnelOpener {
     return some;
   }
 
-  /// Tunnels that are not closed.
+  /// The number of tunnels that are not closed.
   int size() {
     return places.size();
   }

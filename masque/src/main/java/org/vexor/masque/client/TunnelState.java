@@ -4,16 +4,16 @@ import java.util.List;
 import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.HttpVersion;
 
-/// How a tunnel stands.
+/// The state of a [UdpTunnel].
 public sealed interface TunnelState {
-  /// It waits for a connection, or for the proxy's answer.
+  /// Waiting for a connection, or for the proxy's response.
   record Opening() implements TunnelState {}
 
-  /// Payloads go through.
+  /// The tunnel carries payloads.
   ///
-  /// @param version of HTTP that carries it
-  /// @param datagrams whether payloads go by QUIC DATAGRAM; by capsule otherwise
-  /// @param proxyStatus what proxies said with their answer, such as the next hop
+  /// @param version the HTTP version
+  /// @param datagrams true for QUIC DATAGRAM frames, false for capsules
+  /// @param proxyStatus the response's `Proxy-Status`, such as the next hop
   record Open(HttpVersion version, boolean datagrams, List<ProxyStatus> proxyStatus)
       implements TunnelState {
     public Open {
@@ -21,19 +21,19 @@ public sealed interface TunnelState {
     }
   }
 
-  /// It was lost, and is tried for again.
+  /// The tunnel was lost, and is being reopened.
   record Lost(String reason) implements TunnelState {}
 
-  /// The proxy refused it; it is tried for again, more and more rarely.
+  /// The proxy refused the tunnel, which is retried with backoff.
   ///
-  /// @param status of the answer
-  /// @param proxyStatus what proxies said with it
+  /// @param status the response status
+  /// @param proxyStatus the response's `Proxy-Status`
   record Refused(int status, List<ProxyStatus> proxyStatus) implements TunnelState {
     public Refused {
       proxyStatus = List.copyOf(proxyStatus);
     }
 
-    /// The answer in words, with the reason that the proxy gave, if any.
+    /// Describes the refusal, with the proxy's reason if it gave one.
     public String reason() {
       var words = new StringBuilder("the proxy answered ").append(status);
       for (ProxyStatus said : proxyStatus) {
@@ -45,6 +45,6 @@ public sealed interface TunnelState {
     }
   }
 
-  /// Its user closed it, or the client.
+  /// The tunnel or its client is closed.
   record Closed() implements TunnelState {}
 }

@@ -5,34 +5,33 @@ import java.util.List;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// UDP to one target through the proxy, until it is closed. Any thread.
+/// A UDP tunnel to one target, which reconnects until it is closed. Thread-safe.
 public interface UdpTunnel extends AutoCloseable {
   UdpTarget target();
 
-  /// Sends a payload once, or never; while the tunnel is not open a few wait for it.
+  /// Sends a payload unreliably. A limited number are queued while the tunnel is not open.
   ///
-  /// @param payload taken over; may be empty
-  /// @return whether it was queued; if not, it was dropped and counted
+  /// @param payload released by the tunnel; may be empty
+  /// @return false if it was dropped, which is counted
   boolean send(ByteBuf payload);
 
-  /// Whether a payload offered now would be queued.
+  /// Whether [#send] would queue a payload now.
   boolean isWritable();
 
-  /// The largest payload that gets through now; it changes with the path. 0 while the tunnel is not
-  /// open. A larger one is dropped and counted.
+  /// The current maximum payload size, which follows the path MTU; 0 while the tunnel is not open.
+  /// Larger payloads are dropped and counted.
   int maxPayloadBytes();
 
   TunnelState state();
 
-  /// Where others reach the client, if the tunnel is a port of the proxy's and open; none
-  /// otherwise.
+  /// The public addresses of an open bound port; otherwise empty.
   default List<Endpoint> publicAddresses() {
     return List.of();
   }
 
   TunnelCounters counters();
 
-  /// Ends it; what is queued is dropped.
+  /// Closes the tunnel, dropping queued payloads.
   @Override
   void close();
 }

@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Tries addresses a little apart until one answers (Happy Eyeballs, RFC 8305 §5): the next one
-/// after a quarter of a second, or as soon as one fails. Any thread.
+/// Happy Eyeballs (RFC 8305 §5): starts an attempt for the next address every 250 ms, or as soon as
+/// one fails, until one succeeds. Thread-safe.
 ///
-/// @param <A> an address
-/// @param <T> what an attempt leads to
+/// @param <A> the address type
+/// @param <T> the result of an attempt
 public final class AddressRace<A, T> {
   private static final long APART_MS = 250;
 
@@ -34,10 +34,10 @@ public final class AddressRace<A, T> {
     this.surplus = surplus;
   }
 
-  /// Begins. The stage is done with what came first, or fails as the last attempt did.
+  /// Starts a race. The stage completes with the first success, or the last failure.
   ///
-  /// @param addresses better ones first; at least one
-  /// @param surplus is given what comes after the first, to be closed
+  /// @param addresses at least one, in order of preference
+  /// @param surplus closes the results of later successes
   public static <A, T> CompletionStage<T> run(
       List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> surplus) {
     var race = new AddressRace<>(addresses, attempt, surplus);
@@ -45,8 +45,8 @@ public final class AddressRace<A, T> {
     return race.result;
   }
 
-  /// The same addresses, their families taking turns (RFC 8305 §4), so that one family without a
-  /// way costs one attempt.
+  /// Interleaves the address families (RFC 8305 §4), so that an unreachable family costs one
+  /// attempt.
   public static <A> List<A> alternating(List<A> addresses, Predicate<A> isIpv4) {
     if (addresses.isEmpty()) {
       return addresses;

@@ -1,7 +1,5 @@
-/// Choosing among the addresses that a name has.
-///
-/// Invariants: an address that does not answer costs a quarter of a second; of several that do, one
-/// is kept. Entry type: [AddressRace].
+/// Chooses among the addresses of a host name with Happy Eyeballs. Start with [AddressRace], which
+/// is thread-safe.
 @NullMarked
 package org.vexor.masque.dial;
 

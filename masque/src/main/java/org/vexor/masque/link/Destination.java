@@ -8,17 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.vexor.masque.dial.AddressRace;
 
-/// Where a proxy is: its name, resolved at each dial.
+/// A proxy's host and port. The name is resolved for each connection attempt.
 ///
-/// @param host name, or address without brackets
+/// @param host a name, or an address without brackets
 public record Destination(String host, int port, ProxyResolver resolver) {
   /// With the system resolver.
   public Destination(String host, int port) {
     this(host, port, ProxyResolver.SYSTEM);
   }
 
-  /// Its addresses in the resolver's order, the families taking turns. The question is asked on a
-  /// virtual thread, as it blocks.
+  /// Resolves the host on a virtual thread, and interleaves the address families.
   CompletionStage<List<InetAddress>> resolve() {
     var result = new CompletableFuture<List<InetAddress>>();
     var _ =

@@ -4,21 +4,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/// A proxy could not be reached over one HTTP version; the message is the reason, in one line.
+/// A connection attempt to a proxy failed. The message is a one-line reason.
 public final class DialException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final Stage stage;
 
-  /// How far it got.
+  /// The step that failed.
   public enum Stage {
-    /// The proxy's name has no address.
+    /// Name resolution.
     NAME,
-    /// No socket here, or no TCP connection to the proxy.
+    /// Opening a socket, or the TCP connection.
     CONNECTION,
-    /// QUIC's or TLS's handshake failed, or led to the wrong proxy.
+    /// The QUIC or TLS handshake, including verification of the proxy's identity.
     HANDSHAKE,
-    /// The proxy said nothing of what it can do, or cannot do what is needed.
+    /// The proxy's SETTINGS, which are missing or lack a required feature.
     SETTINGS
   }
 
@@ -27,7 +27,7 @@ public final class DialException extends RuntimeException {
     this.stage = stage;
   }
 
-  /// How far the dial got.
+  /// The step that failed.
   public Stage stage() {
     return stage;
   }
@@ -41,14 +41,14 @@ public final class DialException extends RuntimeException {
     return cause;
   }
 
-  /// How far a dial got whose stage failed; empty when something else than a dial failed.
+  /// The step of a failure that is or wraps a [DialException]; otherwise empty.
   public static Optional<Stage> stage(Throwable failure) {
     return cause(failure) instanceof DialException dial
         ? Optional.of(dial.stage)
         : Optional.empty();
   }
 
-  /// The reason behind a failed stage, in one line.
+  /// A one-line reason for any failure, unwrapping completion exceptions.
   public static String reason(Throwable failure) {
     Throwable cause = cause(failure);
     String message = cause.getMessage();

@@ -3,14 +3,13 @@ package org.vexor.masque.link;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Connects to a proxy in one way.
+/// Connects to a proxy over one transport.
 public interface Dialer {
-  /// Of HTTP/3, or of TCP, for people.
+  /// The HTTP versions that it uses, for messages.
   String name();
 
-  /// Makes ready what does not depend on the proxy and takes time the first time, such as keys,
-  /// trust and ports. Done when the rest is only the proxy's and the network's time; what fails
-  /// here fails again, and is told, in [#dial].
+  /// Does the slow one-time setup, such as loading keys and binding ports. A failure here recurs,
+  /// and is reported, in [#dial].
   default CompletionStage<Void> prepare() {
     return CompletableFuture.completedStage(null);
   }

@@ -13,10 +13,10 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http1.Http1Connection;
 import org.vexor.quic.Turns;
 
-/// A link over HTTP/1.1, where each request has a connection of its own: the first one is there
-/// already, the others are dialled. It is over when a dial fails.
+/// A link over HTTP/1.1, with one connection per request. It closes when a connection attempt
+/// fails.
 final class Http1Link implements ProxyLink {
-  /// At a time; of hundreds that begin together on a busy host each would be too slow.
+  /// The limit on concurrent handshakes; hundreds at once would all time out on a busy host.
   static final int DIALS = 32;
 
   private final Supplier<CompletionStage<Channel>> dials;
@@ -24,7 +24,7 @@ final class Http1Link implements ProxyLink {
   private final Turns turns;
   private final CompletableFuture<String> closed = new CompletableFuture<>();
 
-  /// @param first its handshake is done, and nothing was sent yet
+  /// @param first an established, unused connection
   Http1Link(Channel first, Supplier<CompletionStage<Channel>> dials) {
     this.dials = dials;
     this.unused = new AtomicReference<>(first);
@@ -72,7 +72,7 @@ final class Http1Link implements ProxyLink {
     return closed.minimalCompletionStage();
   }
 
-  /// Each tunnel's own connection shows whether it lives.
+  /// Not probed, since each tunnel has its own connection.
   @Override
   public long probe(long nowNs) {
     return 0;

@@ -18,7 +18,7 @@ final class Http2Link implements ProxyLink {
     this.connection = connection;
   }
 
-  /// Begins to watch how it ends.
+  /// Completes [#closed] on close or GOAWAY.
   Http2Link watch() {
     connection
         .channel()
@@ -49,8 +49,8 @@ final class Http2Link implements ProxyLink {
   @Override
   public long probe(long nowNs) {
     connection.ping();
-    // Behind an upload on a slow line the question itself takes long. That TCP takes more is life
-    // too.
+    // A PING can wait long behind an upload on a slow link, so progress of the send queue also
+    // counts as liveness.
     long waiting = connection.waitingBytes();
     if (waiting != waitingBytes) {
       waitingBytes = waiting;

@@ -16,16 +16,15 @@ import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.QuicClient;
 import org.vexor.quic.QuicConnection;
 
-/// Dials by QUIC, whichever address answers first.
+/// Connects over QUIC, racing the proxy's addresses.
 public final class Http3Dialer implements Dialer {
   private final Destination destination;
   private final Function<InetAddress, QuicClient> clients;
   private final Http3Options options;
   private final Duration timeout;
 
-  /// @param clients the endpoint for addresses of this one's family; may block, as it may be bound
-  ///   then
-  /// @param timeout of the handshake, and again of the proxy's SETTINGS
+  /// @param clients returns the endpoint for an address's family; may block to bind it
+  /// @param timeout for the handshake, and again for the proxy's SETTINGS
   public Http3Dialer(
       Destination destination,
       Function<InetAddress, QuicClient> clients,
@@ -63,7 +62,7 @@ public final class Http3Dialer implements Dialer {
                     addresses, this::begin, link -> link.close("another address connected first")));
   }
 
-  /// Never on an event loop, where binding an endpoint could not be waited for.
+  /// On a virtual thread, because binding an endpoint blocks.
   private CompletionStage<ProxyLink> begin(InetAddress address) {
     return CompletableFuture.supplyAsync(() -> dial(address), Thread::startVirtualThread)
         .thenCompose(Function.identity());
@@ -82,7 +81,7 @@ public final class Http3Dialer implements Dialer {
     try {
       connected = clients.apply(address).connect(request);
     } catch (IllegalStateException e) {
-      // No endpoint can be had for this family.
+      // No endpoint can be bound for this address family.
       return CompletableFuture.failedStage(
           new DialException(DialException.Stage.CONNECTION, DialException.reason(e)));
     }
@@ -101,7 +100,7 @@ public final class Http3Dialer implements Dialer {
             : DialException.reason(cause));
   }
 
-  /// Over when the proxy does not say in time what it can do.
+  /// Waits for SETTINGS that offer Extended CONNECT.
   private CompletionStage<ProxyLink> usable(Http3Connection connection) {
     var result = new CompletableFuture<ProxyLink>();
     var late =
@@ -120,7 +119,7 @@ public final class Http3Dialer implements Dialer {
                 },
                 timeout.toNanos(),
                 TimeUnit.NANOSECONDS);
-    // A proxy that wants another certificate says so only after the handshake.
+    // In TLS 1.3 a rejected client certificate is reported only after the handshake.
     var _ =
         connection
             .quic()

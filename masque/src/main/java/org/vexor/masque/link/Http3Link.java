@@ -11,11 +11,11 @@ import org.vexor.quic.silence.SilenceTimes;
 
 /// A link over HTTP/3.
 final class Http3Link implements ProxyLink {
-  /// A proxy that was killed is known by its closed port, where that is told; other silence is
-  /// judged by [#probe].
+  /// ICMP port unreachable reveals a killed proxy, where the backend reports it; [#probe] detects
+  /// other silence.
   private static final SilenceTimes SILENCE = SilenceTimes.lostAfter(Duration.ofSeconds(30));
 
-  /// The stream's number and the context, as long as both are small.
+  /// A one-byte quarter stream ID and a one-byte context ID.
   private static final int HEADER_BYTES = 2;
 
   private final Http3Connection connection;
@@ -27,7 +27,7 @@ final class Http3Link implements ProxyLink {
     this.connection = connection;
   }
 
-  /// Begins to watch how it ends.
+  /// Completes [#closed] on close or GOAWAY.
   Http3Link watch() {
     var _ = connection.quic().execute(() -> connection.watchSilence(SILENCE));
     var _ = connection.quic().closed().thenAccept(reason -> closed.complete(reason.toString()));

@@ -9,11 +9,11 @@ import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
-/// Netty's epoll, with connections that last when the program behind them has ended its direction.
+/// Netty's epoll handler, with a workaround for half-closed connections.
 ///
-/// Netty (4.2.18 to 4.2.22) takes a connection that waits for nothing out of the kernel's set, and
-/// fails to put it back when its output has to wait: the program sees an orderly end in the midst
-/// of an answer. Here such a connection is registered anew.
+/// Netty 4.2.18 to 4.2.22 removes a channel without interest ops from the epoll set, and fails to
+/// add it again when a write blocks. The peer then sees a clean close in the middle of a response.
+/// This class registers such a channel again.
 public final class LastingEpoll implements IoHandler {
   private final IoHandler epoll;
 
@@ -61,12 +61,12 @@ public final class LastingEpoll implements IoHandler {
     return epoll.isCompatible(type);
   }
 
-  /// On the event loop, but for [#cancel].
+  /// Confined to the event loop, except for [#cancel].
   private final class Lasting implements IoRegistration {
     private final IoHandle handle;
     private volatile IoRegistration netty;
 
-    /// In the kernel's set.
+    /// Whether the descriptor is in the epoll set.
     private boolean added;
 
     private volatile boolean cancelled;

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Dials in several ways at once, the better ones with a head start. On one executor's thread.
+/// Races several dialers, giving each a head start over the next. Confined to the executor's
+/// thread.
 public final class LinkRace {
   private final ScheduledExecutorService executor;
   private final List<Dialer> dialers;
@@ -18,24 +19,24 @@ public final class LinkRace {
   private int started;
   private boolean cancelled;
 
-  /// Is told what comes of it, on the executor's thread.
+  /// Receives the results, on the executor's thread.
   public interface Outcome {
-    /// The first link.
+    /// The first link that was established.
     void won(ProxyLink link);
 
-    /// One of a better HTTP version came after it.
+    /// A later link with a better HTTP version.
     void better(ProxyLink link);
 
-    /// No dial got there.
+    /// All dialers failed.
     void lost(String why);
 
-    /// One did not.
+    /// One dialer failed.
     default void failed(Dialer dialer, String why) {}
   }
 
-  /// @param executor of one thread
-  /// @param dialers better ones first
-  /// @param headStart of each before the next, from when it is prepared
+  /// @param executor single-threaded
+  /// @param dialers in order of preference
+  /// @param headStart measured from when a dialer is prepared
   public LinkRace(
       ScheduledExecutorService executor,
       List<Dialer> dialers,
@@ -47,7 +48,7 @@ public final class LinkRace {
     this.outcome = outcome;
   }
 
-  /// Begins.
+  /// Starts the race.
   public void start() {
     startNext();
   }
@@ -57,7 +58,7 @@ public final class LinkRace {
       return;
     }
     Dialer dialer = dialers.get(started++);
-    // The head start is over the network: what this host takes to begin is not the proxy's silence.
+    // The head start begins after the local setup, which says nothing about the network.
     var _ = dialer.prepare().whenCompleteAsync((_, _) -> dial(dialer), executor);
   }
 
@@ -118,7 +119,7 @@ public final class LinkRace {
     }
   }
 
-  /// Links that still come are closed; nothing more is told.
+  /// Stops the callbacks, and closes links that are established later.
   public void cancel() {
     cancelled = true;
   }

@@ -6,32 +6,32 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.UdpFlow;
 
-/// A connection to a proxy. Any thread.
+/// A connection to a proxy, over any HTTP version. Thread-safe.
 public interface ProxyLink {
   HttpVersion version();
 
-  /// Sends a request; the handler is told on the stream's event loop.
+  /// Sends a request; the handler is called on the stream's event loop.
   void request(RequestHead head, ResponseHandler handler);
 
-  /// Done when it is over, or takes no more requests; with the reason.
+  /// Completes with a reason when the link closes or accepts no new requests.
   CompletionStage<String> closed();
 
-  /// Makes the proxy answer, so that a dead one shows, and says since when nothing came.
+  /// Sends a liveness probe.
   ///
-  /// @param nowNs of `System.nanoTime`
-  /// @return nanoseconds since something was received last
+  /// @param nowNs from `System.nanoTime`
+  /// @return nanoseconds since the last sign of liveness
   long probe(long nowNs);
 
-  /// Request streams that are open, as far as ending the link would end them; perhaps a moment old.
+  /// The number of streams that [#close] would end; may be slightly stale.
   default int openStreams() {
     return 0;
   }
 
-  /// The largest UDP payload that a tunnel on it carries now; it changes with the path.
+  /// The current maximum UDP payload of its tunnels, which follows the path MTU.
   default int maxPayloadBytes() {
     return UdpFlow.MAX_UDP_PAYLOAD_BYTES;
   }
 
-  /// Ends it, and its streams with it.
+  /// Closes the link and its streams.
   void close(String why);
 }

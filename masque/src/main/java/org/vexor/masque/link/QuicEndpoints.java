@@ -12,8 +12,7 @@ import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.QuicClient;
 import org.vexor.quic.tls.TlsOptions;
 
-/// QUIC endpoints for HTTP/3, one for each family of addresses, bound when first needed. Any
-/// thread.
+/// One QUIC client endpoint per address family, bound on first use. Thread-safe.
 public final class QuicEndpoints implements AutoCloseable {
   private final DatagramTransport transport;
   private final TlsOptions tls;
@@ -22,17 +21,17 @@ public final class QuicEndpoints implements AutoCloseable {
   private Optional<QuicClient> ipv6 = Optional.empty();
   private boolean closed;
 
-  /// @param transport the caller's, closed after this
-  /// @param tls whose application protocol is set here
+  /// @param transport closed by the caller, after these endpoints
+  /// @param tls its ALPN protocol is replaced by `h3`
   public QuicEndpoints(DatagramTransport transport, TlsOptions tls, EndpointOptions options) {
     this.transport = transport;
     this.tls = tls.withApplicationProtocols(List.of(HttpVersion.HTTP_3.alpn()));
     this.options = options;
   }
 
-  /// The one for addresses of this one's family. May block, as it may have to be bound.
+  /// The endpoint for an address's family. May block to bind it.
   ///
-  /// @throws IllegalStateException when none can be bound, or this was closed
+  /// @throws IllegalStateException if it cannot be bound, or this is closed
   public synchronized QuicClient of(InetAddress address) {
     if (closed) {
       throw new IllegalStateException("the client was closed");
@@ -53,7 +52,7 @@ public final class QuicEndpoints implements AutoCloseable {
     return QuicClient.bind(transport, any, 1, tls, options);
   }
 
-  /// Closes those that were bound.
+  /// Closes the bound endpoints.
   @Override
   public synchronized void close() {
     closed = true;

@@ -33,9 +33,8 @@ import org.vexor.masque.http2.Http2Options;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Dials by TLS on TCP, whichever address answers first; the proxy chooses between HTTP/2 and
-/// HTTP/1.1. One that chooses HTTP/2 and offers no Extended CONNECT there is dialled again with
-/// HTTP/1.1 only.
+/// Connects over TLS and TCP, racing the proxy's addresses; ALPN selects HTTP/2 or HTTP/1.1. If
+/// HTTP/2 lacks Extended CONNECT, it reconnects with HTTP/1.1.
 public final class TcpDialer implements Dialer, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(TcpDialer.class.getName());
 
@@ -47,13 +46,13 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   private final List<HttpVersion> versions;
   private final Duration timeout;
 
-  /// All that it connected and that are open, also those that lost a race.
+  /// All open channels, including those that lost a race.
   private final ChannelGroup channels;
 
   private Optional<TcpTlsContext> preferred = Optional.empty();
 
-  /// @param versions of HTTP/2 and HTTP/1.1, better ones first
-  /// @param timeout of the connection, of the handshake, and of the proxy's SETTINGS, each
+  /// @param versions HTTP/2, HTTP/1.1 or both, in order of preference
+  /// @param timeout applies separately to the connection, the handshake and the proxy's SETTINGS
   public TcpDialer(
       Destination destination,
       TcpTransport transport,
@@ -68,7 +67,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     channels = new DefaultChannelGroup(transport.loops().next(), true);
   }
 
-  /// The JDK takes long to make its first one, and where HTTP/3 gets through none is needed.
+  /// Created lazily: the JDK's first TLS context is slow, and is not needed while HTTP/3 works.
   private synchronized TcpTlsContext preferred() {
     TcpTlsContext made = preferred.orElseGet(() -> context(versions));
     preferred = Optional.of(made);
@@ -90,14 +89,13 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     return connect(this::preferred, this::link, TcpDialer::drop).thenCompose(Function.identity());
   }
 
-  /// Ends what is connected or being connected, before the caller ends the event loops. Not from
-  /// one of those.
+  /// Closes all channels. Call it before shutting down the event loops, and not on one of them.
   @Override
   public void close() {
     boolean _ = channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
   }
 
-  /// A channel that HTTP/1.1 was agreed on for.
+  /// Opens a connection for HTTP/1.1.
   private CompletionStage<Channel> connectHttp1(TcpTlsContext context) {
     return connect(() -> context, Function.identity(), TcpDialer::close);
   }
@@ -224,8 +222,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     }
   }
 
-  /// What TLS fails with, in the handshake or after it, is told by the handshake's future or by the
-  /// end of the connection.
+  /// Closes the channel on a TLS error, which is reported through the handshake future or the
+  /// closure.
   private static final class TlsFailures extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
@@ -234,7 +232,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     }
   }
 
-  /// On the channel's event loop.
+  /// Called on the channel's event loop.
   private CompletionStage<ProxyLink> link(Channel channel) {
     String chosen = channel.pipeline().get(SslHandler.class).applicationProtocol();
     if (HttpVersion.HTTP_2.alpn().equals(chosen)) {

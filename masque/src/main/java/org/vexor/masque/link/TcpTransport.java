@@ -5,13 +5,13 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
-/// What carries TCP connections. The caller owns the event loops.
+/// The Netty transport for TCP connections. The caller owns the event loops.
 ///
-/// @param channels makes socket channels for those loops
+/// @param channels creates socket channels for those loops
 public record TcpTransport(EventLoopGroup loops, ChannelFactory<? extends Channel> channels) {
-  /// Java's own sockets.
+  /// The NIO transport.
   ///
-  /// @param loops of [io.netty.channel.nio.NioIoHandler]
+  /// @param loops [io.netty.channel.nio.NioIoHandler] event loops
   public static TcpTransport nio(EventLoopGroup loops) {
     return new TcpTransport(loops, NioSocketChannel::new);
   }

@@ -1,14 +1,9 @@
-/// Connections to one proxy, over whichever HTTP version gets there.
+/// Connections ("links") to a proxy. Start with [LinkRace], which runs on one thread and races
+/// [Http3Dialer] against [TcpDialer]. The first usable link wins, and a better one that arrives
+/// later is reported too.
 ///
-/// ```
-///            ┌ Http3Dialer ─▶ Http3Link   at once
-/// LinkRace ──┤                                               first to be usable wins; a better one that comes later is kept
-///            └ TcpDialer ──▶ Http2Link, or Http1Link         after a delay, or when HTTP/3 has failed
-/// ```
-///
-/// A link is usable when the proxy has said in its SETTINGS that it takes Extended CONNECT, or,
-/// over HTTP/1.1, when TLS is up. Invariants: a dial ends in a link or in a reason, within its
-/// time; a link that nobody wants is closed. Entry type: [LinkRace].
+/// A link is usable once the proxy's SETTINGS offer Extended CONNECT, or for HTTP/1.1 after the TLS
+/// handshake. Every attempt has a timeout, and surplus links are closed.
 @NullMarked
 package org.vexor.masque.link;
 
