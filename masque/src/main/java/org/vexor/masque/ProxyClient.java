@@ -43,7 +43,7 @@ public final class ProxyClient implements AutoCloseable {
   /// Frames exceed any QUIC packet on Ethernet, and suffice for a burst of a few milliseconds.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 4_096, 1_024);
 
-  private static final long QUIET_MS = 50;
+  private static final long SHUTDOWN_TIMEOUT_MS = 50;
 
   private final PacketEngine engine = PacketEngines.local(ENGINE);
   private final RateSampler rates = new RateSampler(engine.counters(), System::nanoTime);
@@ -71,11 +71,11 @@ public final class ProxyClient implements AutoCloseable {
   /// Disables fragmentation for path MTU discovery (RFC 9000 §14), and reports ICMP port
   /// unreachable where the backend can.
   private DatagramTransport toProxy() {
-    DatagramTransport whole =
+    DatagramTransport unfragmented =
         packets.transport().withOption(PacketChannelConfig.UNFRAGMENTED, true);
     return engine.report().mode().equals(ChannelEngine.MODE)
-        ? whole
-        : whole.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
+        ? unfragmented
+        : unfragmented.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
   }
 
   /// Starts connecting, with the JDK's trust store and no credentials.
@@ -145,7 +145,9 @@ public final class ProxyClient implements AutoCloseable {
   @Override
   public void close() {
     client.close();
-    var _ = tcp.shutdownGracefully(0, QUIET_MS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    var _ =
+        tcp.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+            .awaitUninterruptibly();
     packets.close();
   }
 }

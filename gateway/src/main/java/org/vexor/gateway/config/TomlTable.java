@@ -20,7 +20,7 @@ import org.vexor.runtime.status.ConfigException;
 
 /// A table of a TOML file, with typed accessors whose errors name the file and key.
 public final class TomlTable {
-  private static final int MILLIS = 1_000;
+  private static final int MILLIS_PER_SECOND = 1_000;
 
   /// Matches a Unicode space that TOML rejects (group 1), or a string or comment, where it is
   /// allowed.
@@ -108,16 +108,17 @@ public final class TomlTable {
   /// Rejects unknown keys.
   ///
   /// @throws ConfigException naming the key and the closest known one
-  public TomlTable onlyKnown(Set<String> known) throws ConfigException {
+  public TomlTable requireKnownKeys(Set<String> known) throws ConfigException {
     for (String key : (Iterable<String>) values::fieldNames) {
       if (!known.contains(key)) {
-        throw new ConfigException(place(key) + " is not a known key" + Nearest.of(key, known));
+        throw new ConfigException(
+            location(key) + " is not a known key" + SpellingHint.of(key, known));
       }
     }
     return this;
   }
 
-  private String place(String key) {
+  private String location(String key) {
     return file + ": " + (name.isEmpty() ? "" : name + ".") + key;
   }
 
@@ -126,14 +127,14 @@ public final class TomlTable {
     return value.isMissingNode() ? Optional.empty() : Optional.of(value);
   }
 
-  private ConfigException notA(String key, String kind) {
-    return new ConfigException(place(key) + " is not " + kind);
+  private ConfigException typeError(String key, String kind) {
+    return new ConfigException(location(key) + " is not " + kind);
   }
 
   public Optional<String> text(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent() && !value.get().isTextual()) {
-      throw notA(key, "a quoted string");
+      throw typeError(key, "a quoted string");
     }
     return value.map(JsonNode::asText);
   }
@@ -155,7 +156,7 @@ public final class TomlTable {
   public Optional<Boolean> flag(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent() && !value.get().isBoolean()) {
-      throw notA(key, "true or false");
+      throw typeError(key, "true or false");
     }
     return value.map(JsonNode::asBoolean);
   }
@@ -167,7 +168,7 @@ public final class TomlTable {
         && !(value.get().canConvertToLong()
             && value.get().canConvertToExactIntegral()
             && value.get().asLong() >= 0)) {
-      throw notA(key, "an integer from 0 to " + Long.MAX_VALUE);
+      throw typeError(key, "an integer from 0 to " + Long.MAX_VALUE);
     }
     return value.map(JsonNode::asLong);
   }
@@ -176,25 +177,25 @@ public final class TomlTable {
   public Optional<Duration> seconds(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent() && !(value.get().isNumber() && value.get().asDouble() >= 0)) {
-      throw notA(key, "a number of seconds");
+      throw typeError(key, "a number of seconds");
     }
-    return value.map(each -> Duration.ofMillis(Math.round(each.asDouble() * MILLIS)));
+    return value.map(each -> Duration.ofMillis(Math.round(each.asDouble() * MILLIS_PER_SECOND)));
   }
 
   /// A scalar or an array of scalars, as command-line arguments.
-  public Optional<List<String>> typed(String key) throws ConfigException {
+  public Optional<List<String>> arguments(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isEmpty()) {
       return Optional.empty();
     }
-    var typed = new ArrayList<String>();
+    var arguments = new ArrayList<String>();
     for (JsonNode each : value.get().isArray() ? value.get() : List.of(value.get())) {
       if (!each.isValueNode()) {
-        throw notA(key, "a string, number, boolean or array of these");
+        throw typeError(key, "a string, number, boolean or array of these");
       }
-      typed.add(each.asText());
+      arguments.add(each.asText());
     }
-    return Optional.of(typed);
+    return Optional.of(arguments);
   }
 
   public Optional<List<String>> texts(String key) throws ConfigException {
@@ -205,12 +206,12 @@ public final class TomlTable {
     var texts = new ArrayList<String>();
     for (JsonNode each : value.get()) {
       if (!each.isTextual()) {
-        throw notA(key, "an array of quoted strings");
+        throw typeError(key, "an array of quoted strings");
       }
       texts.add(each.asText());
     }
     if (!value.get().isArray()) {
-      throw notA(key, "an array of quoted strings");
+      throw typeError(key, "an array of quoted strings");
     }
     return Optional.of(texts);
   }

@@ -51,6 +51,6 @@ public final class VexorToml {
                 : "%s: key %s is outside a table; add [%s] above it".formatted(file, key, name));
       }
     }
-    return all.onlyKnown(known).table(name).onlyKnown(keys);
+    return all.requireKnownKeys(known).table(name).requireKnownKeys(keys);
   }
 }

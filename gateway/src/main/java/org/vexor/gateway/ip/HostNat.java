@@ -64,7 +64,7 @@ final class HostNat implements AutoCloseable {
             + device
             + "\" iifname != \"vexor-ip*\" ct state new,invalid counter drop");
     String name = TABLE_PREFIX + device;
-    boolean _ = NftTable.removeRemains(name);
+    boolean _ = NftTable.deleteStale(name);
     HostNat nat =
         switch (NftTable.open(name, rules)) {
           case NftTable.Attempt.Done done -> new HostNat(done.table(), networks);

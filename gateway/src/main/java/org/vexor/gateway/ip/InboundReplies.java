@@ -81,7 +81,7 @@ final class InboundReplies implements AutoCloseable {
   private void open(String kind, List<String> rules, String consequence) {
     String name = "inet vexor_" + kind + "_" + suffix;
     try {
-      boolean _ = NftTable.removeRemains(name);
+      boolean _ = NftTable.deleteStale(name);
       switch (NftTable.open(name, rules)) {
         case NftTable.Attempt.Done done -> tables.add(done.table());
         case NftTable.Attempt.Refused refused ->

@@ -32,9 +32,9 @@ public final class IpGateway {
   /// @throws IllegalArgumentException if the pool is invalid
   /// @throws IOException if forwarding cannot be enabled
   /// @throws IllegalStateException if `nft` is missing or rejects the rules
-  public static IpService open(ProxyIp config, List<Network> outside) throws IOException {
+  public static IpService open(IpConfig config, List<Network> outside) throws IOException {
     var pool = new IpPool(config.pool(), config.addressesPerClient());
-    if (config.isPassedOn()) {
+    if (config.hasEgress()) {
       HostNat.restore(new HostForwarding()); // after a proxy that was killed
     }
     IpPort port =
@@ -43,13 +43,13 @@ public final class IpGateway {
           case NAT -> new ProxyInterface(pool, true);
           case NONE -> new ClientsOnly();
         };
-    List<Network> reached =
+    List<Network> reachable =
         !config.routes().isEmpty()
             ? config.routes()
-            : config.isPassedOn() ? EVERYWHERE : config.pool();
+            : config.hasEgress() ? EVERYWHERE : config.pool();
     List<IpRange> routes =
-        reached.stream()
-            .filter(each -> pool.networks().stream().anyMatch(own -> alike(own, each)))
+        reachable.stream()
+            .filter(each -> pool.networks().stream().anyMatch(own -> sameFamily(own, each)))
             .map(each -> IpRange.of(each, 0))
             .toList();
     // For clients without policy routing, whose own packets would otherwise enter their tunnel.
@@ -66,12 +66,12 @@ public final class IpGateway {
         port);
   }
 
-  private static boolean alike(Network one, Network other) {
+  private static boolean sameFamily(Network one, Network other) {
     return Endpoint.isIpv4(one.high(), one.low()) == Endpoint.isIpv4(other.high(), other.low());
   }
 
   /// The commands with which an operator enables NAT and forwarding for the pool.
-  public static List<String> missing(IpService service) throws IOException {
+  public static List<String> setupCommands(IpService service) throws IOException {
     var commands = new ArrayList<String>();
     for (Network each : service.pool().networks()) {
       boolean ipv4 = HostNat.isIpv4(each);

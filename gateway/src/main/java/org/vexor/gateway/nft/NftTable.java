@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 /// An nftables table that lives as long as this process. From Linux 5.12 it is owned by an `nft -i`
 /// child, which exits when its input closes, even after `kill -9`. Thread-safe.
 public final class NftTable implements AutoCloseable {
-  private static final long PATIENCE_SECONDS = 5;
+  private static final long EXIT_TIMEOUT_SECONDS = 5;
 
   /// A command whose output marks that the preceding ones have completed. It needs no kernel call.
-  private static final String QUESTION = "describe tcp dport";
+  private static final String SENTINEL_COMMAND = "describe tcp dport";
 
-  private static final String ANSWER = "payload expression";
+  private static final String SENTINEL_OUTPUT = "payload expression";
 
   private final String name;
   private final Optional<Process> owner;
@@ -42,7 +42,7 @@ public final class NftTable implements AutoCloseable {
   ///
   /// @param name with its family, such as `inet vexor`
   /// @return false if a running process owns it
-  public static boolean removeRemains(String name) {
+  public static boolean deleteStale(String name) {
     return run("delete table " + name).isEmpty() || !run("list table " + name).isEmpty();
   }
 
@@ -67,13 +67,14 @@ public final class NftTable implements AutoCloseable {
     Process process = start("-i");
     try {
       Writer input = process.outputWriter();
-      input.write("add table " + name + " { flags owner; }; " + rules + "\n" + QUESTION + "\n");
+      input.write(
+          "add table " + name + " { flags owner; }; " + rules + "\n" + SENTINEL_COMMAND + "\n");
       input.flush();
       BufferedReader output = process.inputReader();
       boolean refused = false;
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         refused |= line.contains("Error:");
-        if (line.contains(ANSWER)) {
+        if (line.contains(SENTINEL_OUTPUT)) {
           if (refused) {
             break;
           }
@@ -83,7 +84,7 @@ public final class NftTable implements AutoCloseable {
     } catch (IOException _) {
       // It exited, as a build without interactive mode does.
     }
-    end(process);
+    stop(process);
     return Optional.empty();
   }
 
@@ -113,14 +114,14 @@ public final class NftTable implements AutoCloseable {
         });
   }
 
-  private static void end(Process process) {
+  private static void stop(Process process) {
     try {
       process.outputWriter().close();
     } catch (IOException _) {
       // It has already exited.
     }
     try {
-      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         var _ = process.destroyForcibly().waitFor();
       }
     } catch (InterruptedException e) {
@@ -130,6 +131,6 @@ public final class NftTable implements AutoCloseable {
 
   @Override
   public void close() {
-    owner.ifPresentOrElse(NftTable::end, () -> run("delete table " + name));
+    owner.ifPresentOrElse(NftTable::stop, () -> run("delete table " + name));
   }
 }

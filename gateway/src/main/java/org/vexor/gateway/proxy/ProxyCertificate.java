@@ -19,21 +19,21 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.status.ConfigException;
 
 /// A proxy's TLS certificate. It is reloaded when its files change, and renewed if it is
-/// self-signed; open connections are unaffected. One thread calls [#look].
+/// self-signed; open connections are unaffected. One thread calls [#poll].
 public final class ProxyCertificate {
   /// Also without a file change, since certificates expire and host addresses change.
-  private static final Duration READING = Duration.ofDays(1);
+  private static final Duration RELOAD_INTERVAL = Duration.ofDays(1);
 
   private final ProxyConfig config;
-  private final FileTimes files;
+  private final FileWatcher files;
   private volatile TlsIdentity current;
-  private volatile boolean asked;
-  private Instant nextReading = Instant.now().plus(READING);
+  private volatile boolean reloadRequested;
+  private Instant nextReload = Instant.now().plus(RELOAD_INTERVAL);
 
   private ProxyCertificate(ProxyConfig config) throws ConfigException {
     this.config = config;
     current = read();
-    files = new FileTimes(files(config));
+    files = new FileWatcher(files(config));
   }
 
   /// Loads the certificate, or creates a self-signed one.
@@ -47,7 +47,7 @@ public final class ProxyCertificate {
     return config
         .cert()
         .map(cert -> List.of(cert, config.key().orElse(cert)))
-        .or(() -> config.selfSigned().map(folder -> List.of(folder.resolve("cert.pem"))))
+        .or(() -> config.selfSigned().map(directory -> List.of(directory.resolve("cert.pem"))))
         .orElse(List.of());
   }
 
@@ -61,33 +61,33 @@ public final class ProxyCertificate {
         throw new ConfigException(
             "TLS needs a certificate: --cert FILE --key FILE, or --self-signed DIR");
       }
-      return own(config.selfSigned().get());
+      return selfSigned(config.selfSigned().get());
     } catch (IllegalArgumentException | UncheckedIOException | IOException e) {
       throw new ConfigException("certificate: " + e.getMessage(), e);
     }
   }
 
   /// Loads or issues a certificate from a persistent local CA, so that clients keep their `ca.pem`.
-  private TlsIdentity own(Path folder) throws ConfigException, IOException {
+  private TlsIdentity selfSigned(Path directory) throws ConfigException, IOException {
     Set<String> names = names();
     Set<InetAddress> addresses = addresses();
     Instant now = Instant.now();
     var random = new SecureRandom();
     Optional<LocalAuthority> known;
     try {
-      known = LocalAuthority.load(folder);
+      known = LocalAuthority.load(directory);
     } catch (IllegalArgumentException e) {
       // An interrupted renewal leaves the new key with the old certificate.
       LocalAuthority reissued =
-          LocalAuthority.reissue(folder, names, addresses, now, random).orElseThrow(() -> e);
-      reissued.save(folder);
+          LocalAuthority.reissue(directory, names, addresses, now, random).orElseThrow(() -> e);
+      reissued.save(directory);
       return reissued.server();
     }
     if (known.isEmpty()) {
       LocalAuthority made =
-          LocalAuthority.reissue(folder, names, addresses, now, random)
+          LocalAuthority.reissue(directory, names, addresses, now, random)
               .orElseGet(() -> LocalAuthority.create(names, addresses, now, random));
-      made.save(folder);
+      made.save(directory);
       return made.server();
     }
     Optional<LocalAuthority> renewed =
@@ -95,7 +95,7 @@ public final class ProxyCertificate {
             ? Optional.empty()
             : known.get().renewed(names, addresses, now, random);
     if (renewed.isPresent()) {
-      renewed.get().save(folder);
+      renewed.get().save(directory);
     }
     return renewed.orElse(known.get()).server();
   }
@@ -137,22 +137,22 @@ public final class ProxyCertificate {
     return TlsIdentity.following(() -> current);
   }
 
-  /// Forces a reload at the next [#look]. Thread-safe.
-  public void ask() {
-    asked = true;
+  /// Forces a reload at the next [#poll]. Thread-safe.
+  public void requestReload() {
+    reloadRequested = true;
   }
 
   /// Reloads the certificate if it changed or is due.
   ///
   /// @return a message for the operator; empty if nothing changed. An unusable certificate leaves
   ///   the old one in place
-  public Optional<String> look() {
+  public Optional<String> poll() {
     boolean changed = files.settled();
-    if (!asked && !changed && Instant.now().isBefore(nextReading)) {
+    if (!reloadRequested && !changed && Instant.now().isBefore(nextReload)) {
       return Optional.empty();
     }
-    asked = false;
-    nextReading = Instant.now().plus(READING);
+    reloadRequested = false;
+    nextReload = Instant.now().plus(RELOAD_INTERVAL);
     try {
       TlsIdentity now = read();
       if (now.certificates().equals(current.certificates())) {
@@ -169,7 +169,7 @@ public final class ProxyCertificate {
   /// Why clients may reject the certificate, with the fix.
   ///
   /// @throws ConfigException if there is no listen address
-  public Optional<String> trouble() throws ConfigException {
+  public Optional<String> problem() throws ConfigException {
     TlsIdentity now = current;
     if (now.validUntil().isBefore(Instant.now())) {
       return Optional.of("the certificate has expired and clients will reject it: renew it");

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.vexor.gateway.config.Choice;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.config.VexorToml;
+import org.vexor.gateway.ip.IpConfig;
 import org.vexor.gateway.ip.IpEgress;
-import org.vexor.gateway.ip.ProxyIp;
 import org.vexor.masque.proxy.ProxyOptions;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.Network;
@@ -65,7 +65,7 @@ public record ProxyConfig(
     Duration drain,
     ProxyLimits limits,
     List<String> names,
-    ProxyIp ip) {
+    IpConfig ip) {
   /// The keys of `[proxy]`, which is reloaded at run time.
   public static final Set<String> KEYS =
       Set.of(
@@ -134,7 +134,7 @@ public record ProxyConfig(
           Duration.ZERO,
           ProxyLimits.DEFAULT,
           List.of(),
-          ProxyIp.NONE);
+          IpConfig.NONE);
 
   public ProxyConfig {
     allow = List.copyOf(allow);
@@ -186,7 +186,7 @@ public record ProxyConfig(
         drain,
         limits,
         List.of(),
-        ProxyIp.NONE);
+        IpConfig.NONE);
   }
 
   /// Reads `[proxy]`, with defaults for absent keys.
@@ -223,9 +223,9 @@ public record ProxyConfig(
           table.text("access_log"),
           table.flag("log_targets").orElse(false),
           table.seconds("drain_seconds").orElse(DEFAULT.drain),
-          limits(table.table("limits").onlyKnown(LIMITS)),
+          limits(table.table("limits").requireKnownKeys(LIMITS)),
           table.texts("names").orElse(List.of()),
-          new ProxyIp(
+          new IpConfig(
               networks(table.texts("ip_pool")),
               networks(table.texts("ip_routes")),
               table.text("ip_egress").map(IpEgress::parse).orElse(IpEgress.KERNEL),
@@ -236,7 +236,7 @@ public record ProxyConfig(
   }
 
   /// The keys that differ from `other` and take effect only after a restart.
-  List<String> fixedChanges(ProxyConfig other) {
+  List<String> changesNeedingRestart(ProxyConfig other) {
     var changes = new ArrayList<String>();
     Map<String, Boolean> same =
         Map.ofEntries(
@@ -254,7 +254,7 @@ public record ProxyConfig(
             Map.entry("packet_bytes", packetBytes == other.packetBytes),
             Map.entry("access_log", accessLog.equals(other.accessLog)),
             Map.entry("drain_seconds", drain.equals(other.drain)),
-            Map.entry("connection and DNS lookup limits", sameFixed(limits, other.limits)));
+            Map.entry("connection and DNS lookup limits", sameStartupLimits(limits, other.limits)));
     same.forEach(
         (what, unchanged) -> {
           if (!unchanged) {
@@ -265,7 +265,7 @@ public record ProxyConfig(
     return changes;
   }
 
-  private static boolean sameFixed(ProxyLimits one, ProxyLimits other) {
+  private static boolean sameStartupLimits(ProxyLimits one, ProxyLimits other) {
     return one.streamsPerConnection() == other.streamsPerConnection()
         && one.connections() == other.connections()
         && one.connectionsPerAddress() == other.connectionsPerAddress()
@@ -308,22 +308,22 @@ public record ProxyConfig(
   }
 
   private static ProxyLimits limits(TomlTable table) throws ConfigException {
-    ProxyLimits own = ProxyLimits.DEFAULT;
+    ProxyLimits defaults = ProxyLimits.DEFAULT;
     return new ProxyLimits(
-        number(table, "tunnels", own.tunnels()),
-        number(table, "tunnels_per_client", own.tunnelsPerClient()),
-        number(table, "streams_per_connection", own.streamsPerConnection()),
-        number(table, "connections", own.connections()),
-        number(table, "connections_per_address", own.connectionsPerAddress()),
-        table.number("datagrams_per_second").orElse(own.datagramsPerSecond()),
-        table.number("bytes_per_second").orElse(own.bytesPerSecond()),
-        number(table, "unanswered", own.unanswered()),
-        number(table, "early_datagrams", own.earlyDatagrams()),
-        number(table, "look_ups", own.lookUps()),
-        table.seconds("look_up_seconds").orElse(own.lookUpTime()),
-        table.seconds("connect_seconds").orElse(own.connectTime()),
-        table.seconds("silence_seconds").orElse(own.silenceTime()),
-        table.seconds("idle_seconds").orElse(own.idleTime()));
+        number(table, "tunnels", defaults.tunnels()),
+        number(table, "tunnels_per_client", defaults.tunnelsPerClient()),
+        number(table, "streams_per_connection", defaults.streamsPerConnection()),
+        number(table, "connections", defaults.connections()),
+        number(table, "connections_per_address", defaults.connectionsPerAddress()),
+        table.number("datagrams_per_second").orElse(defaults.datagramsPerSecond()),
+        table.number("bytes_per_second").orElse(defaults.bytesPerSecond()),
+        number(table, "unanswered", defaults.unanswered()),
+        number(table, "early_datagrams", defaults.earlyDatagrams()),
+        number(table, "look_ups", defaults.lookUps()),
+        table.seconds("look_up_seconds").orElse(defaults.lookUpTime()),
+        table.seconds("connect_seconds").orElse(defaults.connectTime()),
+        table.seconds("silence_seconds").orElse(defaults.silenceTime()),
+        table.seconds("idle_seconds").orElse(defaults.idleTime()));
   }
 
   private static int number(TomlTable table, String key, int otherwise) throws ConfigException {

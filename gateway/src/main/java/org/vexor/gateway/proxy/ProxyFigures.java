@@ -29,11 +29,11 @@ public final class ProxyFigures {
     var figures = new LinkedHashMap<String, Number>();
     ProxyCounters counters = proxy.counters();
     for (HttpVersion version : HttpVersion.values()) {
-      figures.put("requests_" + word(version), counters.requests(version));
+      figures.put("requests_" + lowerCase(version), counters.requests(version));
     }
     for (Transport transport : Transport.values()) {
-      figures.put("tunnels_" + word(transport), counters.granted(transport));
-      figures.put("tunnels_" + word(transport) + "_now", counters.open(transport));
+      figures.put("tunnels_" + lowerCase(transport), counters.granted(transport));
+      figures.put("tunnels_" + lowerCase(transport) + "_now", counters.open(transport));
     }
     figures.put("tunnels_bind", counters.granted(TunnelKind.BIND));
     figures.put("tunnels_bind_now", counters.open(TunnelKind.BIND));
@@ -43,7 +43,7 @@ public final class ProxyFigures {
         .quic()
         .ifPresent(
             quic ->
-                some(
+                putIfPositive(
                     figures,
                     "clients_http3_lost",
                     quic.counters().ended(CloseReason.Kind.PEER_GONE)));
@@ -52,12 +52,12 @@ public final class ProxyFigures {
         .ifPresent(
             tcp -> {
               figures.put("connections_tcp_now", tcp.connections());
-              some(figures, "connections_tcp_refused", tcp.refusedConnections());
-              some(figures, "handshakes_tcp_failed", tcp.failedHandshakes());
+              putIfPositive(figures, "connections_tcp_refused", tcp.refusedConnections());
+              putIfPositive(figures, "handshakes_tcp_failed", tcp.failedHandshakes());
             });
     figures.put("udp_sockets_now", proxy.sockets().openSockets());
     for (RefusalReason reason : RefusalReason.values()) {
-      some(figures, "refused_" + reason.word(), counters.refused(reason));
+      putIfPositive(figures, "refused_" + reason.word(), counters.refused(reason));
     }
     figures.put("requests_abandoned", counters.abandonedRequests());
     figures.put("tunnels_ended_by_target", counters.endedByTarget());
@@ -93,16 +93,16 @@ public final class ProxyFigures {
     figures.put("datagrams_to_targets", targets.sent());
     figures.put("datagrams_from_targets", targets.received());
     for (TunnelDrop reason : TunnelDrop.values()) {
-      some(figures, "dropped_" + reason.word(), proxy.counters().dropped(reason));
+      putIfPositive(figures, "dropped_" + reason.word(), proxy.counters().dropped(reason));
     }
     for (FlowDrop reason : FlowDrop.values()) {
       long lost = proxy.sockets().flows().stream().mapToLong(each -> each.total(reason)).sum();
-      some(figures, "dropped_client_" + word(reason), lost);
+      putIfPositive(figures, "dropped_client_" + lowerCase(reason), lost);
     }
     for (DropReason reason : DropReason.values()) {
-      some(figures, "dropped_target_" + word(reason), targets.dropped(reason));
+      putIfPositive(figures, "dropped_target_" + lowerCase(reason), targets.dropped(reason));
     }
-    some(figures, "dropped_between_loops", proxy.sockets().handOverDrops());
+    putIfPositive(figures, "dropped_between_loops", proxy.sockets().handOverDrops());
   }
 
   private static void packets(Map<String, Number> figures, IpCounters counters) {
@@ -113,17 +113,17 @@ public final class ProxyFigures {
     figures.put("packets_to_clients", counters.toClients());
     figures.put("packet_bytes_to_clients", counters.toClientsBytes());
     for (IpDrop reason : IpDrop.values()) {
-      some(figures, "dropped_packet_" + reason.word(), counters.dropped(reason));
+      putIfPositive(figures, "dropped_packet_" + reason.word(), counters.dropped(reason));
     }
   }
 
-  private static void some(Map<String, Number> figures, String name, long count) {
+  private static void putIfPositive(Map<String, Number> figures, String name, long count) {
     if (count > 0) {
       figures.put(name, count);
     }
   }
 
-  private static String word(Enum<?> value) {
+  private static String lowerCase(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -10,15 +10,15 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.runtime.status.ConfigException;
 
-/// Reloads a running proxy's settings when a file changes, or on request. One thread calls [#look].
+/// Reloads a running proxy's settings when a file changes, or on request. One thread calls [#poll].
 public final class ProxyReload {
   private final MasqueProxy proxy;
   private final ProxyConfig started;
   private final Source source;
-  private final ClientList clients;
-  private final FileTimes files;
-  private final boolean askedForKeys;
-  private volatile boolean asked;
+  private final CredentialLoader clients;
+  private final FileWatcher files;
+  private final boolean requestsClientKeys;
+  private volatile boolean reloadRequested;
 
   /// Reads the configuration again.
   @FunctionalInterface
@@ -29,25 +29,29 @@ public final class ProxyReload {
   /// @param started the configuration at start-up
   /// @param files watched for changes
   public ProxyReload(MasqueProxy proxy, ProxyConfig started, Source source, List<Path> files) {
-    this(proxy, started, source, files, new ClientList());
+    this(proxy, started, source, files, new CredentialLoader());
   }
 
   /// @param started the configuration at start-up
   /// @param files watched for changes
   /// @param clients the loader that was used at start-up
   public ProxyReload(
-      MasqueProxy proxy, ProxyConfig started, Source source, List<Path> files, ClientList clients) {
+      MasqueProxy proxy,
+      ProxyConfig started,
+      Source source,
+      List<Path> files,
+      CredentialLoader clients) {
     this.proxy = proxy;
     this.started = started;
     this.source = source;
     this.clients = clients;
-    this.files = new FileTimes(files);
-    askedForKeys = proxy.settings().access().usesKeys();
+    this.files = new FileWatcher(files);
+    requestsClientKeys = proxy.settings().access().usesKeys();
   }
 
-  /// Forces a reload at the next [#look]. Thread-safe.
-  public void ask() {
-    asked = true;
+  /// Forces a reload at the next [#poll]. Thread-safe.
+  public void requestReload() {
+    reloadRequested = true;
   }
 
   private static String revoked(Map<String, Integer> tunnels) {
@@ -62,24 +66,26 @@ public final class ProxyReload {
   ///
   /// @return a message for the operator; empty if nothing changed. Invalid settings leave the old
   ///   ones in place
-  public Optional<String> look() {
+  public Optional<String> poll() {
     boolean changed = files.changed();
-    if (!asked && !changed) {
+    if (!reloadRequested && !changed) {
       return Optional.empty();
     }
-    asked = false;
+    reloadRequested = false;
     try {
       ProxyConfig config = source.read();
       ProxySettings settings = ProxySetup.settings(config, clients);
-      List<String> fixed = new ArrayList<>(config.fixedChanges(started));
-      if (settings.access().usesKeys() && !askedForKeys) {
-        fixed.add("the first key credential in auth");
+      List<String> needRestart = new ArrayList<>(config.changesNeedingRestart(started));
+      if (settings.access().usesKeys() && !requestsClientKeys) {
+        needRestart.add("the first key credential in auth");
       }
       Map<String, Integer> revoked = proxy.change(settings);
       return Optional.of(
           "settings reloaded; permitted tunnels continue"
               + revoked(revoked)
-              + (fixed.isEmpty() ? "" : "; restart required for: " + String.join(", ", fixed)));
+              + (needRestart.isEmpty()
+                  ? ""
+                  : "; restart required for: " + String.join(", ", needRestart)));
     } catch (ConfigException e) {
       return Optional.of(
           "warning: settings not reloaded, keeping the previous ones: " + e.getMessage());

@@ -20,9 +20,9 @@ public final class ProxyRow implements ComponentSource {
   public List<ComponentStatus> status() {
     Map<String, Number> figures = ProxyFigures.of(proxy);
     int tunnels = proxy.gate().ledger().tunnels();
-    int most = proxy.settings().limits().tunnels();
+    int maxTunnels = proxy.settings().limits().tunnels();
     long others = proxy.counters().open(TunnelKind.IP) + proxy.counters().open(TunnelKind.BIND);
-    boolean full = tunnels >= most;
+    boolean full = tunnels >= maxTunnels;
     boolean draining = proxy.gate().isDraining();
     return List.of(
         new ComponentStatus(
@@ -37,7 +37,7 @@ public final class ProxyRow implements ComponentSource {
                     proxy.counters().open(Transport.TCP),
                     others == 0 ? "" : ", " + others + " IP tunnels or bound ports,",
                     proxy.gate().ledger().clients()),
-            full ? "raise proxy.limits.tunnels from " + most : "",
+            full ? "raise proxy.limits.tunnels from " + maxTunnels : "",
             figures));
   }
 }

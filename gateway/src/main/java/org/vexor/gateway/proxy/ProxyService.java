@@ -67,7 +67,7 @@ public final class ProxyService implements AutoCloseable {
     this.config = config;
     this.messages = messages;
     staked = dependencies.staked();
-    var clients = new ClientList(staked);
+    var clients = new CredentialLoader(staked);
     var settings = ProxySetup.settings(config, clients);
     certificate = ProxyCertificate.open(config);
     var options = ProxySetup.options(config, clients, certificate);
@@ -121,8 +121,8 @@ public final class ProxyService implements AutoCloseable {
 
   /// Reloads the settings and the certificate within a second.
   public void requestReload() {
-    reload.ask();
-    certificate.ask();
+    reload.requestReload();
+    certificate.requestReload();
   }
 
   /// Runs the periodic work on the calling thread until `isDone`, and then drains the tunnels.
@@ -136,11 +136,11 @@ public final class ProxyService implements AutoCloseable {
       }
       if (poll % POLLS_PER_SECOND == 0) {
         boolean _ = rates.sample();
-        if (staked.filter(StakedNodes::look).isPresent()) {
-          reload.ask();
+        if (staked.filter(StakedNodes::poll).isPresent()) {
+          reload.requestReload();
         }
-        reload.look().ifPresent(line -> messages.accept(line + reloadSuffix.get()));
-        certificate.look().ifPresent(messages);
+        reload.poll().ifPresent(line -> messages.accept(line + reloadSuffix.get()));
+        certificate.poll().ifPresent(messages);
         checkInterface();
       }
     }
@@ -149,7 +149,7 @@ public final class ProxyService implements AutoCloseable {
 
   /// Warns, once each, of firewall chains that drop the traffic of IP tunnels.
   public void checkFirewall() {
-    if (!config.ip().pool().isEmpty() && config.ip().isPassedOn()) {
+    if (!config.ip().pool().isEmpty() && config.ip().hasEgress()) {
       List<String> current = ForwardFirewall.warnings(config.ip().pool());
       current.stream()
           .filter(each -> !firewallWarnings.contains(each))

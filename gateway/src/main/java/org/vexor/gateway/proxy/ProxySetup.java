@@ -52,14 +52,15 @@ public final class ProxySetup {
   ///
   /// @throws ConfigException if a file is unusable, or there is no certificate
   public static ProxyOptions options(ProxyConfig config) throws ConfigException {
-    return options(config, new ClientList(), ProxyCertificate.open(config));
+    return options(config, new CredentialLoader(), ProxyCertificate.open(config));
   }
 
   /// The same, with a certificate that the caller keeps reloading.
   ///
   /// @throws ConfigException if a file is unusable
   public static ProxyOptions options(
-      ProxyConfig config, ClientList clients, ProxyCertificate certificate) throws ConfigException {
+      ProxyConfig config, CredentialLoader clients, ProxyCertificate certificate)
+      throws ConfigException {
     return options(
         config, clients.read(config), TlsOptions.of("h3").withIdentity(certificate.identity()));
   }
@@ -148,13 +149,13 @@ public final class ProxySetup {
   ///
   /// @throws ConfigException if a file is unusable, or a public listener has no authentication
   public static ProxySettings settings(ProxyConfig config) throws ConfigException {
-    return settings(config, new ClientList());
+    return settings(config, new CredentialLoader());
   }
 
   /// The same, with a loader that remembers credentials from a pipe.
   ///
   /// @throws ConfigException if a file is unusable, or a public listener has no authentication
-  public static ProxySettings settings(ProxyConfig config, ClientList clients)
+  public static ProxySettings settings(ProxyConfig config, CredentialLoader clients)
       throws ConfigException {
     Endpoint listen = listen(config);
     AccessList access = clients.read(config);

@@ -15,7 +15,7 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// The nodes that a proxy admits by their stake. One thread calls [#look]; the list is thread-safe.
+/// The nodes that a proxy admits by their stake. One thread calls [#poll]; the list is thread-safe.
 public final class StakedNodes {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -23,33 +23,33 @@ public final class StakedNodes {
   private static final long PERIOD_NS = Duration.ofMinutes(10).toNanos();
 
   private final String source;
-  private final long leastLamports;
-  private final AtomicBoolean asking = new AtomicBoolean();
+  private final long minLamports;
+  private final AtomicBoolean refreshing = new AtomicBoolean();
   private volatile List<String> lines;
   private volatile boolean changed;
-  private volatile long askedNs;
+  private volatile long refreshedNs;
 
-  private StakedNodes(String source, long leastLamports) throws ConfigException {
+  private StakedNodes(String source, long minLamports) throws ConfigException {
     this.source = source;
-    this.leastLamports = leastLamports;
+    this.minLamports = minLamports;
     this.lines = read();
-    this.askedNs = System.nanoTime();
+    this.refreshedNs = System.nanoTime();
   }
 
   /// Loads the stakes.
   ///
   /// @param source a stakes file, or the URL of an RPC node
   /// @throws ConfigException if that fails, or no node has the minimum stake
-  public static StakedNodes of(String source, long leastLamports) throws ConfigException {
-    return new StakedNodes(source, leastLamports);
+  public static StakedNodes of(String source, long minLamports) throws ConfigException {
+    return new StakedNodes(source, minLamports);
   }
 
   private List<String> read() throws ConfigException {
-    List<String> rich;
+    List<String> admitted;
     try {
-      rich =
+      admitted =
           stakes().entrySet().stream()
-              .filter(each -> each.getValue() >= leastLamports)
+              .filter(each -> each.getValue() >= minLamports)
               .map(Map.Entry::getKey)
               .sorted()
               .map(StakedNodes::line)
@@ -57,11 +57,11 @@ public final class StakedNodes {
     } catch (ConfigException | IOException | IllegalArgumentException | ArithmeticException e) {
       throw new ConfigException("--stakes " + redactedSource() + ": " + e.getMessage(), e);
     }
-    if (rich.isEmpty()) {
+    if (admitted.isEmpty()) {
       throw new ConfigException(
           "--stakes " + redactedSource() + ": no node has the minimum stake; lower --min-stake");
     }
-    return rich;
+    return admitted;
   }
 
   private String redactedSource() {
@@ -94,17 +94,17 @@ public final class StakedNodes {
   /// Starts a refresh in the background if one is due.
   ///
   /// @return whether the list has changed since the last call
-  public boolean look() {
-    boolean isDue = System.nanoTime() - askedNs > PERIOD_NS;
-    if (isDue && asking.compareAndSet(false, true)) {
-      var _ = Thread.startVirtualThread(this::ask);
+  public boolean poll() {
+    boolean isDue = System.nanoTime() - refreshedNs > PERIOD_NS;
+    if (isDue && refreshing.compareAndSet(false, true)) {
+      var _ = Thread.startVirtualThread(this::refresh);
     }
     boolean was = changed;
     changed = false;
     return was;
   }
 
-  private void ask() {
+  private void refresh() {
     try {
       List<String> now = read();
       boolean isNew = !now.equals(lines);
@@ -117,8 +117,8 @@ public final class StakedNodes {
               "cannot refresh the staked nodes; keeping the previous list and retrying in ten minutes: "
                   + e.getMessage());
     } finally {
-      askedNs = System.nanoTime();
-      asking.set(false);
+      refreshedNs = System.nanoTime();
+      refreshing.set(false);
     }
   }
 }

@@ -32,15 +32,15 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     // A mark from another program means that it routes this traffic itself.
     rules.add("add rule %s leave meta mark != 0 return");
     rules.add("add rule %s leave ct mark != 0 return");
-    rules.addAll(choice());
+    rules.addAll(selectionRules());
     rules.add(
         "add rule %s leave meta l4proto { tcp, udp } ct mark set "
             + MARK
             + " meta mark set "
             + MARK);
     rules.add("add chain %s arrive { type filter hook prerouting priority mangle; }");
-    tcp.forEach(each -> rules.add(handOver("tcp", each)));
-    udp.forEach(each -> rules.add(handOver("udp", each)));
+    tcp.forEach(each -> rules.add(tproxyRule("tcp", each)));
+    udp.forEach(each -> rules.add(tproxyRule("udp", each)));
     return rules;
   }
 
@@ -96,7 +96,7 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     return rules;
   }
 
-  private static String handOver(String protocol, Endpoint to) {
+  private static String tproxyRule(String protocol, Endpoint to) {
     return "add rule %s arrive iifname lo meta mark "
         + MARK
         + " meta nfproto "
@@ -114,7 +114,7 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     rules.add("add chain %s leave { type nat hook output priority -100; }");
     rules.add("add rule %s leave fib daddr type != unicast return");
     rules.add("add rule %s leave meta mark != 0 return");
-    rules.addAll(choice());
+    rules.addAll(selectionRules());
     for (Endpoint each : tcp) {
       rules.add(
           "add rule %s leave meta nfproto "
@@ -125,20 +125,20 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     return rules;
   }
 
-  private List<String> choice() {
+  private List<String> selectionRules() {
     var rules = new ArrayList<String>();
     outside.forEach(
         each -> rules.add("add rule %s leave " + family(each) + " daddr " + each + " return"));
     if (!only.isEmpty()) {
-      rules.add(others(true));
-      rules.add(others(false));
+      rules.add(skipUnselected(true));
+      rules.add(skipUnselected(false));
     }
     // A connection that is already open cannot be captured.
     rules.add("add rule %s leave tcp flags & (syn | ack) != syn return");
     return rules;
   }
 
-  private String others(boolean ipv4) {
+  private String skipUnselected(boolean ipv4) {
     String wanted =
         only.stream()
             .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == ipv4)

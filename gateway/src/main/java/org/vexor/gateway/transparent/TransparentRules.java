@@ -17,7 +17,7 @@ import org.vexor.packet.Endpoint;
 /// CAP_NET_ADMIN.
 public final class TransparentRules implements AutoCloseable {
   /// The number of the routing table, and the priority of the first rule.
-  private static final int ROUTES = 0x7678;
+  private static final int ROUTING_TABLE = 0x7678;
 
   private static final int IPV4_PREFIX_BITS = 96;
 
@@ -38,7 +38,7 @@ public final class TransparentRules implements AutoCloseable {
   ///
   /// @throws IllegalStateException if the kernel supports neither, or `nft` is missing
   public static TransparentRules open(RedirectRules traffic, TransparentFront front) {
-    if (!NftTable.removeRemains(TABLE)) {
+    if (!NftTable.deleteStale(TABLE)) {
       throw new IllegalStateException(
           "another `vexor tunnel transparent` is running in this network namespace; stop it "
               + "first");
@@ -46,7 +46,8 @@ public final class TransparentRules implements AutoCloseable {
     boolean ownRoutes = traffic.only().isEmpty();
     MarkedRoutes routes;
     try {
-      routes = MarkedRoutes.open(RedirectRules.MARK, ROUTES, ownRoutes, front.udp().size() > 1);
+      routes =
+          MarkedRoutes.open(RedirectRules.MARK, ROUTING_TABLE, ownRoutes, front.udp().size() > 1);
     } catch (KernelException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
@@ -57,7 +58,7 @@ public final class TransparentRules implements AutoCloseable {
     routes.close();
     var outside = new ArrayList<>(traffic.outside());
     if (ownRoutes) {
-      outside.addAll(neighbours());
+      outside.addAll(connectedNetworks());
     }
     return switch (NftTable.open(
         TABLE, new RedirectRules(traffic.only(), outside).redirect(front.tcp()))) {
@@ -70,7 +71,7 @@ public final class TransparentRules implements AutoCloseable {
   }
 
   /// The directly connected networks.
-  private static List<Network> neighbours() {
+  private static List<Network> connectedNetworks() {
     try {
       return NetworkInterface.networkInterfaces()
           .flatMap(each -> each.getInterfaceAddresses().stream())
@@ -98,8 +99,8 @@ public final class TransparentRules implements AutoCloseable {
     }
     for (Endpoint listener : listeners) {
       String name = (listener.isIpv4() ? "ip" : "ip6") + " vexor_bridges";
-      boolean _ = NftTable.removeRemains(name);
-      switch (NftTable.open(name, traffic.bridges(listener.isIpv4(), neighbours()))) {
+      boolean _ = NftTable.deleteStale(name);
+      switch (NftTable.open(name, traffic.bridges(listener.isIpv4(), connectedNetworks()))) {
         case NftTable.Attempt.Done done -> bridges.add(done.table());
         case NftTable.Attempt.Refused refused -> {
           return Optional.of(
@@ -125,7 +126,7 @@ public final class TransparentRules implements AutoCloseable {
   }
 
   /// Whether UDP is captured too.
-  public boolean leadsUdp() {
+  public boolean capturesUdp() {
     return routes.isPresent();
   }
 

@@ -8,13 +8,13 @@ import org.vexor.masque.uri.UdpTarget;
 /// thread-safe.
 final class DatagramSizes {
   /// The minimum interval between warnings about oversized datagrams.
-  private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
   /// WireGuard's overhead per packet.
   private static final int WIREGUARD_BYTES = 32;
 
-  private int seen;
-  private int said;
+  private int lastSample;
+  private int reported;
   private boolean dropped;
   private long droppedNs;
 
@@ -22,19 +22,19 @@ final class DatagramSizes {
   ///
   /// @param largestBytes 0 without a connection
   /// @return a new size, once two samples in a row agree
-  OptionalInt look(int largestBytes) {
-    boolean isNews = largestBytes == seen && largestBytes > 0 && largestBytes != said;
-    seen = largestBytes;
-    if (!isNews) {
+  OptionalInt sample(int largestBytes) {
+    boolean isNew = largestBytes == lastSample && largestBytes > 0 && largestBytes != reported;
+    lastSample = largestBytes;
+    if (!isNew) {
       return OptionalInt.empty();
     }
-    said = largestBytes;
+    reported = largestBytes;
     return OptionalInt.of(largestBytes);
   }
 
   /// Rate-limits the warnings about oversized datagrams.
   boolean isDue(long nowNs) {
-    if (dropped && nowNs - droppedNs < PAUSE_NS) {
+    if (dropped && nowNs - droppedNs < WARNING_INTERVAL_NS) {
       return false;
     }
     dropped = true;

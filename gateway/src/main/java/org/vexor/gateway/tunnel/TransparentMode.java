@@ -60,12 +60,12 @@ public final class TransparentMode implements TunnelMode {
         Level.INFO,
         "%s to %s goes through %s"
             .formatted(
-                rules.leadsUdp() ? "TCP and UDP" : "TCP",
+                rules.capturesUdp() ? "TCP and UDP" : "TCP",
                 only.isEmpty()
                     ? "all destinations"
                     : String.join(", ", only.stream().map(Network::toString).toList()),
                 template.authority()));
-    if (!rules.leadsUdp()) {
+    if (!rules.capturesUdp()) {
       report(
           Level.WARNING,
           "UDP bypasses the proxy: this kernel has no TPROXY; try `modprobe nft_tproxy`");

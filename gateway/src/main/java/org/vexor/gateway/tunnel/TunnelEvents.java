@@ -75,7 +75,7 @@ public final class TunnelEvents implements FrontListener {
 
   synchronized void sampleDatagramSize(int maxBytes) {
     sizes
-        .look(maxBytes)
+        .sample(maxBytes)
         .ifPresent(
             bytes ->
                 emit(

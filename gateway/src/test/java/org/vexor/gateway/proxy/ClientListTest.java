@@ -43,11 +43,11 @@ final class ClientListTest {
     Path toml = folder.resolve("vexor.toml");
     Files.writeString(toml, "[proxy]\nauth = \"clients\"\n");
     StakedNodes staked = StakedNodes.of(stakes.toString(), 5_000_000_000L);
-    AccessList access = new ClientList(Optional.of(staked)).read(ProxyConfig.read(toml));
+    AccessList access = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.read(toml));
     assertEquals(new AccessDecision.Granted("friend"), judge(access, listed));
     assertEquals(new AccessDecision.Granted(rich.publicKey().toString()), judge(access, rich));
     assertEquals(new AccessDecision.Missing(), judge(access, poor));
-    AccessList alone = new ClientList(Optional.of(staked)).read(ProxyConfig.DEFAULT);
+    AccessList alone = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.DEFAULT);
     assertEquals(new AccessDecision.Missing(), judge(alone, listed));
   }
 
@@ -57,12 +57,12 @@ final class ClientListTest {
     ProxyConfig config =
         ProxyConfig.read(
             Files.writeString(folder.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"));
-    var clients = new ClientList();
+    var clients = new CredentialLoader();
     assertEquals(1, clients.read(config).size());
     Files.writeString(auth, "");
     assertEquals(0, clients.read(config).size());
     assertFalse(clients.read(config).isOpen());
-    assertThrows(ConfigException.class, () -> new ClientList().read(config));
+    assertThrows(ConfigException.class, () -> new CredentialLoader().read(config));
   }
 
   @Test

@@ -46,7 +46,7 @@ final class ProxyCertificateTest {
         new String[] {"localhost", "proxy.example", "127.0.0.1", "192.0.2.7", "198.51.100.7"}) {
       assertTrue(told.contains(name), told);
     }
-    assertEquals(Optional.empty(), second.trouble());
+    assertEquals(Optional.empty(), second.problem());
     assertEquals(authority, Files.readString(pki.resolve("ca.pem")));
     assertEquals(told, own("127.0.0.1:1", "").toString(), "good for both");
   }
@@ -58,9 +58,9 @@ final class ProxyCertificateTest {
     String oldCertificate = Files.readString(pki.resolve("cert.pem"));
     ProxyCertificate _ = own("192.0.2.7:1", "");
     Files.writeString(pki.resolve("cert.pem"), oldCertificate);
-    assertEquals(Optional.empty(), own("192.0.2.7:1", "").trouble());
+    assertEquals(Optional.empty(), own("192.0.2.7:1", "").problem());
     Files.delete(pki.resolve("cert.pem"));
-    assertEquals(Optional.empty(), own("192.0.2.7:1", "").trouble());
+    assertEquals(Optional.empty(), own("192.0.2.7:1", "").problem());
     assertEquals(authority, Files.readString(pki.resolve("ca.pem")));
   }
 
@@ -69,8 +69,8 @@ final class ProxyCertificateTest {
   void aFolderWithoutItsAuthoritysKeySaysWhoIsLockedOut() throws Exception {
     ProxyCertificate _ = own("127.0.0.1:1", "");
     Files.delete(pki.resolve("ca-key.pem"));
-    assertEquals(Optional.empty(), own("127.0.0.1:1", "").trouble());
-    String told = own("192.0.2.7:1", "").trouble().orElseThrow();
+    assertEquals(Optional.empty(), own("127.0.0.1:1", "").problem());
+    String told = own("192.0.2.7:1", "").problem().orElseThrow();
     assertTrue(told.contains("192.0.2.7") && told.contains("--self-signed"), told);
   }
 
@@ -83,22 +83,22 @@ final class ProxyCertificateTest {
                 "127.0.0.1:1",
                 "cert = \"%s/cert.pem\"\nkey = \"%s/key.pem\"\n".formatted(pki, pki)));
     var before = certificate.identity().certificates();
-    assertEquals(Optional.empty(), certificate.look());
+    assertEquals(Optional.empty(), certificate.poll());
 
     Path old = pki;
     pki = folder.resolve("next");
     ProxyCertificate _ = own("127.0.0.1:1", "");
     replace(old, "cert.pem");
-    assertEquals(Optional.empty(), certificate.look(), "not settled yet");
+    assertEquals(Optional.empty(), certificate.poll(), "not settled yet");
     replace(old, "key.pem");
-    assertEquals(Optional.empty(), certificate.look(), "not settled yet");
-    String told = certificate.look().orElseThrow();
+    assertEquals(Optional.empty(), certificate.poll(), "not settled yet");
+    String told = certificate.poll().orElseThrow();
     assertTrue(told.startsWith("certificate reloaded"), told);
     assertNotEquals(before, certificate.identity().certificates());
 
     Files.writeString(old.resolve("key.pem"), "nothing");
-    Optional<String> _ = certificate.look();
-    assertTrue(certificate.look().orElseThrow().contains("keeping the previous one"));
+    Optional<String> _ = certificate.poll();
+    assertTrue(certificate.poll().orElseThrow().contains("keeping the previous one"));
   }
 
   private void replace(Path old, String name) throws Exception {

@@ -43,24 +43,24 @@ final class ProxyReloadTest {
             new SystemResolver(Duration.ofSeconds(1), 1),
             AccessLog.NONE)) {
       var reload = new ProxyReload(proxy, started, () -> ProxyConfig.read(file), List.of(file));
-      assertEquals(Optional.empty(), reload.look());
+      assertEquals(Optional.empty(), reload.poll());
 
       write("allow = [\"10.0.0.0/8\"]\n[proxy.limits]\ntunnels = 7\n");
-      assertEquals("settings reloaded; permitted tunnels continue", reload.look().orElseThrow());
+      assertEquals("settings reloaded; permitted tunnels continue", reload.poll().orElseThrow());
       assertEquals(List.of(Rule.parse("10.0.0.0/8")), proxy.settings().policy().allow());
       assertEquals(7, proxy.settings().limits().tunnels());
-      assertEquals(Optional.empty(), reload.look());
+      assertEquals(Optional.empty(), reload.poll());
 
       write("cores = 3\nname = \"other\"\n");
-      String told = reload.look().orElseThrow();
+      String told = reload.poll().orElseThrow();
       assertTrue(told.endsWith("restart required for: cores, name"), told);
 
       write("alow = []\n");
-      assertTrue(reload.look().orElseThrow().contains("did you mean 'allow'?"));
+      assertTrue(reload.poll().orElseThrow().contains("did you mean 'allow'?"));
       assertEquals(List.of(), proxy.settings().policy().allow(), "the old settings hold");
 
-      reload.ask();
-      assertTrue(reload.look().isPresent(), "asked for without a change");
+      reload.requestReload();
+      assertTrue(reload.poll().isPresent(), "asked for without a change");
     }
   }
 }

@@ -18,7 +18,7 @@ final class DatagramSizesTest {
     int[] said = {0, 0, 0, 0, 1_406, 0, 0, 0, 0, 0, 0, 1_354};
     for (int look = 0; look < found.length; look++) {
       OptionalInt expected = said[look] == 0 ? OptionalInt.empty() : OptionalInt.of(said[look]);
-      assertEquals(expected, sizes.look(found[look]), "look " + look);
+      assertEquals(expected, sizes.sample(found[look]), "look " + look);
     }
   }
 

@@ -24,7 +24,7 @@ final class ManagedTunnel implements UdpTunnel {
 
   private final UdpTarget target;
   private final TunnelListener listener;
-  private final LinkKeeper keeper;
+  private final ConnectionManager keeper;
   private final int initialQueue;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -37,14 +37,18 @@ final class ManagedTunnel implements UdpTunnel {
   private volatile @Nullable UdpFlow active;
   private volatile int maxPayloadBytes;
   private volatile TunnelState state = new TunnelState.Opening();
-  private Optional<TunnelState> doubted = Optional.empty();
+  private Optional<TunnelState> stateBeforeSilence = Optional.empty();
   private volatile List<Endpoint> publicAddresses = List.of();
   private volatile boolean closed;
   private volatile long capsulesBefore;
   private volatile long receivedBefore;
 
   ManagedTunnel(
-      UdpTarget target, TunnelListener listener, LinkKeeper keeper, int queue, int initialQueue) {
+      UdpTarget target,
+      TunnelListener listener,
+      ConnectionManager keeper,
+      int queue,
+      int initialQueue) {
     this.target = target;
     this.listener = listener;
     this.keeper = keeper;
@@ -142,7 +146,7 @@ final class ManagedTunnel implements UdpTunnel {
   }
 
   /// Activates an open flow. Call it on the flow's event loop, while no flow is active.
-  void use(UdpFlow flow, TunnelState.Open open) {
+  void activate(UdpFlow flow, TunnelState.Open open) {
     opened.incrementAndGet();
     capsulesBefore = flowCounters.capsulesSent();
     receivedBefore = flowCounters.received();
@@ -156,7 +160,7 @@ final class ManagedTunnel implements UdpTunnel {
   ///
   /// @return whether it was the active one
   @SuppressWarnings("ReferenceEquality") // compares identity
-  boolean stopUsing(UdpFlow flow) {
+  boolean deactivate(UdpFlow flow) {
     if (active != flow) {
       return false;
     }
@@ -167,7 +171,7 @@ final class ManagedTunnel implements UdpTunnel {
 
   /// Whether this is a bound UDP port.
   boolean isBound() {
-    return target.equals(MasqueClient.EVERYBODY);
+    return target.equals(MasqueClient.ANY_TARGET);
   }
 
   @Override
@@ -186,7 +190,7 @@ final class ManagedTunnel implements UdpTunnel {
   }
 
   /// Whether any payload was received since the tunnel last opened. Thread-safe.
-  boolean answered() {
+  boolean hasReceived() {
     return flowCounters.received() > receivedBefore;
   }
 
@@ -213,19 +217,19 @@ final class ManagedTunnel implements UdpTunnel {
 
   /// Reports the tunnel as lost while the proxy is silent; the flow stays active. Call it on the
   /// control loop.
-  void doubt(String why) {
+  void suspect(String why) {
     if (state instanceof TunnelState.Open open) {
-      doubted = Optional.of(open);
+      stateBeforeSilence = Optional.of(open);
       state(new TunnelState.Lost(why));
     }
   }
 
   /// Restores the state after the proxy responded again. Call it on the control loop.
-  void trust() {
+  void recover() {
     if (active != null && state instanceof TunnelState.Lost) {
-      doubted.ifPresent(this::state);
+      stateBeforeSilence.ifPresent(this::state);
     }
-    doubted = Optional.empty();
+    stateBeforeSilence = Optional.empty();
   }
 
   boolean isClosed() {

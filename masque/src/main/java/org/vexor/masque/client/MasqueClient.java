@@ -25,14 +25,14 @@ import org.vexor.quic.DatagramTransport;
 /// do not call [#close] on its event loops.
 public final class MasqueClient implements AutoCloseable {
   /// The wildcard target of a bound port.
-  static final UdpTarget EVERYBODY = new UdpTarget(BoundRequest.ANY, Optional.empty(), 0xffff);
+  static final UdpTarget ANY_TARGET = new UdpTarget(BoundRequest.ANY, Optional.empty(), 0xffff);
 
   private final ClientOptions options;
   private final Optional<QuicEndpoints> endpoints;
   private final Optional<TcpDialer> streams;
   private final EventLoop control;
-  private final StatusBoard board;
-  private final LinkKeeper keeper;
+  private final StatusPublisher board;
+  private final ConnectionManager keeper;
 
   private MasqueClient(
       ClientOptions options,
@@ -72,8 +72,8 @@ public final class MasqueClient implements AutoCloseable {
             .or(() -> tcp.map(TcpTransport::loops))
             .orElseThrow()
             .next();
-    board = new StatusBoard(options.template().authority(), options.versions().getFirst());
-    keeper = new LinkKeeper(control, options, dialers, board);
+    board = new StatusPublisher(options.template().authority(), options.versions().getFirst());
+    keeper = new ConnectionManager(control, options, dialers, board);
   }
 
   /// Starts connecting.
@@ -110,7 +110,7 @@ public final class MasqueClient implements AutoCloseable {
   /// tunnel is reopened.
   public UdpTunnel bind(TunnelListener listener) {
     var tunnel =
-        new ManagedTunnel(EVERYBODY, listener, keeper, options.queue(), options.initialQueue());
+        new ManagedTunnel(ANY_TARGET, listener, keeper, options.queue(), options.initialQueue());
     control.execute(() -> keeper.tunnels().add(tunnel));
     return tunnel;
   }
@@ -160,10 +160,10 @@ public final class MasqueClient implements AutoCloseable {
     return onControl(keeper::maxPayloadBytes);
   }
 
-  private <T> T onControl(Supplier<T> question) {
+  private <T> T onControl(Supplier<T> query) {
     return control.inEventLoop()
-        ? question.get()
-        : CompletableFuture.supplyAsync(question, control).join();
+        ? query.get()
+        : CompletableFuture.supplyAsync(query, control).join();
   }
 
   /// Closes all tunnels and connections.

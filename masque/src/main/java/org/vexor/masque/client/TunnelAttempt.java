@@ -21,7 +21,7 @@ import org.vexor.packet.Endpoint;
 final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   private final ManagedTunnel tunnel;
   private final Outcome outcome;
-  private Optional<UdpFlow> own = Optional.empty();
+  private Optional<UdpFlow> currentFlow = Optional.empty();
   private List<Endpoint> addresses = List.of();
   private boolean used;
 
@@ -49,13 +49,13 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   public StreamListener response(RequestStream stream, ResponseHead head) {
     var flow = new UdpFlow(stream, this, tunnel.flowCounters());
     addresses = BoundRequest.publicAddresses(head);
-    boolean other = tunnel.isBound() && addresses.isEmpty();
-    if (!head.isSuccess() || head.capsuleObstacle().isPresent() || other) {
+    boolean lacksPublicAddress = tunnel.isBound() && addresses.isEmpty();
+    if (!head.isSuccess() || head.capsuleObstacle().isPresent() || lacksPublicAddress) {
       outcome.refused(head);
       flow.abort(StreamError.CANCELLED, "refused");
       return flow;
     }
-    own = Optional.of(flow);
+    currentFlow = Optional.of(flow);
     Optional<UdpFlow> before = tunnel.active();
     if (before.isEmpty()) {
       use(flow, head);
@@ -72,7 +72,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
         .eventLoop()
         .execute(
             () -> {
-              boolean _ = tunnel.stopUsing(before);
+              boolean _ = tunnel.deactivate(before);
               before.close();
               loop.execute(() -> use(flow, head));
             });
@@ -92,7 +92,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
       tunnel.publicAddresses(addresses);
       BoundRequest.begin(flow);
     }
-    tunnel.use(
+    tunnel.activate(
         flow,
         new TunnelState.Open(flow.stream().version(), flow.usesDatagrams(), head.proxyStatus()));
     flow.open();
@@ -119,7 +119,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
 
   @Override
   public boolean capsule(long type, ByteBuf value) {
-    return own.isEmpty() || BoundRequest.received(own.get(), type, value);
+    return currentFlow.isEmpty() || BoundRequest.received(currentFlow.get(), type, value);
   }
 
   @Override
@@ -129,13 +129,13 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
 
   @Override
   public void maxPayloadChanged() {
-    own.ifPresent(tunnel::maxPayloadChanged);
+    currentFlow.ifPresent(tunnel::maxPayloadChanged);
   }
 
   @Override
   public void ended(FlowEnd end) {
-    boolean mine = own.isPresent() && tunnel.stopUsing(own.get());
-    if (used && mine && !tunnel.isClosed()) {
+    boolean wasActive = currentFlow.isPresent() && tunnel.deactivate(currentFlow.get());
+    if (used && wasActive && !tunnel.isClosed()) {
       outcome.lost(end);
     }
   }

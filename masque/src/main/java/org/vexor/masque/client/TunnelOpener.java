@@ -22,128 +22,128 @@ import org.vexor.quic.cache.Backoff;
 /// control loop.
 final class TunnelOpener {
   /// This many capsules without any response, for this long, suggest that the proxy ignores them.
-  private static final int ENOUGH_CAPSULES = 3;
+  private static final int MIN_UNANSWERED_CAPSULES = 3;
 
   private static final long SILENCE_NS = 5_000_000_000L;
 
-  private final LinkKeeper keeper;
+  private final ConnectionManager keeper;
   private final ClientOptions options;
-  private final Backoff lossPause;
-  private final Backoff refusalPause;
-  private final Map<ManagedTunnel, Place> places = new LinkedHashMap<>();
-  private final Set<Place> waiting = new LinkedHashSet<>();
+  private final Backoff lossBackoff;
+  private final Backoff refusalBackoff;
+  private final Map<ManagedTunnel, TunnelEntry> entries = new LinkedHashMap<>();
+  private final Set<TunnelEntry> waiting = new LinkedHashSet<>();
 
-  TunnelOpener(LinkKeeper keeper, ClientOptions options) {
+  TunnelOpener(ConnectionManager keeper, ClientOptions options) {
     this.keeper = keeper;
     this.options = options;
     ClientTimes times = options.times();
     var random = new SecureRandom();
-    lossPause = new Backoff(times.firstPause(), times.longestPause(), random);
-    refusalPause = new Backoff(times.longestPause(), times.longestRefusalPause(), random);
+    lossBackoff = new Backoff(times.firstPause(), times.longestPause(), random);
+    refusalBackoff = new Backoff(times.longestPause(), times.longestRefusalPause(), random);
   }
 
   void add(ManagedTunnel tunnel) {
-    var place = new Place(tunnel);
-    places.put(tunnel, place);
-    open(place);
+    var entry = new TunnelEntry(tunnel);
+    entries.put(tunnel, entry);
+    open(entry);
   }
 
-  private boolean isWanted(Place place) {
-    return places.containsKey(place.tunnel);
+  private boolean isWanted(TunnelEntry entry) {
+    return entries.containsKey(entry.tunnel);
   }
 
   /// Opens a tunnel on an available connection, or queues it.
-  private void open(Place place) {
-    if (!isWanted(place) || place.opening) {
+  private void open(TunnelEntry entry) {
+    if (!isWanted(entry) || entry.opening) {
       return;
     }
-    Optional<HeldLink> room = keeper.room();
-    if (room.isPresent()) {
-      openOn(place, room.get());
+    Optional<LinkState> available = keeper.availableLink();
+    if (available.isPresent()) {
+      openOn(entry, available.get());
     } else {
-      waiting.add(place);
+      waiting.add(entry);
     }
   }
 
-  private void openOn(Place place, HeldLink held) {
-    waiting.remove(place);
-    place.moveTo(held);
-    place.opening = true;
+  private void openOn(TunnelEntry entry, LinkState held) {
+    waiting.remove(entry);
+    entry.moveTo(held);
+    entry.opening = true;
     FieldLines credentials = options.credentials().fields(true);
     RequestHead head =
-        place.tunnel.isBound()
+        entry.tunnel.isBound()
             ? BoundRequest.head(options.template(), credentials)
             : RequestHead.connectUdp(
                 options.template().authority(),
-                options.template().path(place.tunnel.target()),
+                options.template().path(entry.tunnel.target()),
                 credentials);
-    held.link.request(head, new TunnelAttempt(place.tunnel, new Told(place, held)));
+    held.link.request(head, new TunnelAttempt(entry.tunnel, new AttemptOutcome(entry, held)));
   }
 
   /// Called for a new connection: opens the queued tunnels, and moves those on retired connections.
   void linkUp() {
-    List<Place> all = new ArrayList<>(waiting);
+    List<TunnelEntry> all = new ArrayList<>(waiting);
     waiting.clear();
     all.forEach(this::open);
-    for (Place place : List.copyOf(places.values())) {
-      boolean elsewhere = place.link.filter(keeper::isHeld).isEmpty();
-      if (elsewhere && !place.opening && !waiting.contains(place)) {
-        open(place);
+    for (TunnelEntry entry : List.copyOf(entries.values())) {
+      boolean elsewhere = entry.link.filter(keeper::isActive).isEmpty();
+      if (elsewhere && !entry.opening && !waiting.contains(entry)) {
+        open(entry);
       }
     }
   }
 
   /// Tries the first queued tunnel. Its success triggers the next.
-  void look() {
+  void openNextQueued() {
     waiting.stream().findFirst().ifPresent(this::open);
   }
 
-  private void later(Place place, Backoff pause) {
-    place.failures++;
+  private void retryLater(TunnelEntry entry, Backoff pause) {
+    entry.failures++;
     var _ =
         keeper
             .control()
             .schedule(
-                () -> open(place), pause.pause(place.failures).toNanos(), TimeUnit.NANOSECONDS);
+                () -> open(entry), pause.pause(entry.failures).toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /// Detaches a tunnel from its connection, which may free a stream for a queued one.
-  private void left(Place place) {
-    place.leave();
+  private void detach(TunnelEntry entry) {
+    entry.leave();
     keeper.closeUnused();
-    look();
+    openNextQueued();
   }
 
   /// Reports the tunnels of a silent connection as lost.
-  void doubt(HeldLink held, String why) {
-    on(held).forEach(place -> place.tunnel.doubt(why));
+  void suspect(LinkState held, String why) {
+    on(held).forEach(entry -> entry.tunnel.suspect(why));
   }
 
-  void trust(HeldLink held) {
-    on(held).forEach(place -> place.tunnel.trust());
+  void recover(LinkState held) {
+    on(held).forEach(entry -> entry.tunnel.recover());
   }
 
-  private List<Place> on(HeldLink held) {
-    return places.values().stream()
-        .filter(place -> place.link.filter(held::equals).isPresent())
+  private List<TunnelEntry> on(LinkState held) {
+    return entries.values().stream()
+        .filter(entry -> entry.link.filter(held::equals).isPresent())
         .toList();
   }
 
   void forget(ManagedTunnel tunnel) {
-    Place place = places.remove(tunnel);
-    if (place != null) {
-      waiting.remove(place);
-      left(place);
+    TunnelEntry entry = entries.remove(tunnel);
+    if (entry != null) {
+      waiting.remove(entry);
+      detach(entry);
     }
   }
 
   /// Passes an attempt's result to the control loop.
-  private final class Told implements TunnelAttempt.Outcome {
-    private final Place place;
-    private final HeldLink held;
+  private final class AttemptOutcome implements TunnelAttempt.Outcome {
+    private final TunnelEntry entry;
+    private final LinkState held;
 
-    private Told(Place place, HeldLink held) {
-      this.place = place;
+    private AttemptOutcome(TunnelEntry entry, LinkState held) {
+      this.entry = entry;
       this.held = held;
     }
 
@@ -155,14 +155,14 @@ final class TunnelOpener {
     public void opened() {
       onControl(
           () -> {
-            place.opening = false;
-            place.openedNs = System.nanoTime();
+            entry.opening = false;
+            entry.openedNs = System.nanoTime();
             keeper.closeUnused();
             // A better connection may have been established meanwhile.
-            if (!keeper.isHeld(held)) {
-              open(place);
+            if (!keeper.isActive(held)) {
+              open(entry);
             }
-            look();
+            openNextQueued();
           });
     }
 
@@ -170,12 +170,12 @@ final class TunnelOpener {
     public void refused(ResponseHead head) {
       onControl(
           () -> {
-            place.opening = false;
-            left(place);
-            if (place.tunnel.active().isEmpty()) {
-              place.tunnel.state(new TunnelState.Refused(head.status(), head.proxyStatus()));
+            entry.opening = false;
+            detach(entry);
+            if (entry.tunnel.active().isEmpty()) {
+              entry.tunnel.state(new TunnelState.Refused(head.status(), head.proxyStatus()));
             }
-            later(place, refusalPause);
+            retryLater(entry, refusalBackoff);
           });
     }
 
@@ -183,15 +183,15 @@ final class TunnelOpener {
     public void failed(RequestFailure failure) {
       onControl(
           () -> {
-            place.opening = false;
+            entry.opening = false;
             if (failure.kind() == RequestFailure.Kind.NO_STREAM) {
-              place.leave();
+              entry.leave();
               held.full = true;
-              open(place);
+              open(entry);
               return;
             }
-            left(place);
-            again(failure.toString(), failure.kind() == RequestFailure.Kind.CONNECTION);
+            detach(entry);
+            reopen(failure.toString(), failure.kind() == RequestFailure.Kind.CONNECTION);
           });
     }
 
@@ -199,64 +199,66 @@ final class TunnelOpener {
     public void lost(FlowEnd end) {
       onControl(
           () -> {
-            long openNs = System.nanoTime() - place.openedNs;
+            long openNs = System.nanoTime() - entry.openedNs;
             if (openNs > options.times().longestPause().toNanos()) {
-              place.failures = 0;
+              entry.failures = 0;
             }
-            place.opening = false;
-            left(place);
-            again(ManagedTunnel.reason(end), end.kind() == FlowEnd.Kind.CONNECTION_LOST);
+            entry.opening = false;
+            detach(entry);
+            reopen(ManagedTunnel.reason(end), end.kind() == FlowEnd.Kind.CONNECTION_LOST);
           });
     }
 
     /// @param connection whether the connection failed; then there is no backoff, since
     ///   reconnecting has its own
-    private void again(String why, boolean connection) {
-      if (!isWanted(place)) {
+    private void reopen(String why, boolean connection) {
+      if (!isWanted(entry)) {
         return;
       }
-      if (place.tunnel.active().isEmpty()) {
-        place.tunnel.state(new TunnelState.Lost(why));
+      if (entry.tunnel.active().isEmpty()) {
+        entry.tunnel.state(new TunnelState.Lost(why));
       }
-      if (connection && !keeper.isHeld(held)) {
-        open(place);
+      if (connection && !keeper.isActive(held)) {
+        open(entry);
       } else {
-        later(place, lossPause);
+        retryLater(entry, lossBackoff);
       }
     }
   }
 
   /// Whether the proxy appears to ignore DATAGRAM capsules over HTTP/3. One target may be silent,
   /// but such a proxy is silent on all tunnels.
-  boolean capsulesInVain(long nowNs) {
-    boolean some = false;
-    for (Place place : places.values()) {
-      ManagedTunnel tunnel = place.tunnel;
+  boolean areCapsulesIgnored(long nowNs) {
+    boolean isIgnored = false;
+    for (TunnelEntry entry : entries.values()) {
+      ManagedTunnel tunnel = entry.tunnel;
       boolean capsules =
           tunnel.state() instanceof TunnelState.Open open
               && open.version() == HttpVersion.HTTP_3
               && !open.datagrams();
-      if (capsules && tunnel.answered()) {
+      if (capsules && tunnel.hasReceived()) {
         return false;
       }
-      some |=
-          capsules && tunnel.capsules() >= ENOUGH_CAPSULES && nowNs - place.openedNs >= SILENCE_NS;
+      isIgnored |=
+          capsules
+              && tunnel.capsules() >= MIN_UNANSWERED_CAPSULES
+              && nowNs - entry.openedNs >= SILENCE_NS;
     }
-    return some;
+    return isIgnored;
   }
 
   /// The number of tunnels that are not closed.
   int size() {
-    return places.size();
+    return entries.size();
   }
 
   List<ManagedTunnel> all() {
-    return List.copyOf(places.keySet());
+    return List.copyOf(entries.keySet());
   }
 
   void close() {
     List<ManagedTunnel> open = all();
-    places.clear();
+    entries.clear();
     waiting.clear();
     open.forEach(ManagedTunnel::close);
   }

@@ -35,13 +35,13 @@ public sealed interface TunnelState {
 
     /// Describes the refusal, with the proxy's reason if it gave one.
     public String reason() {
-      var words = new StringBuilder("the proxy answered ").append(status);
-      for (ProxyStatus said : proxyStatus) {
-        said.error().ifPresent(error -> words.append(", ").append(error));
-        said.rcode().ifPresent(code -> words.append(' ').append(code));
-        said.details().ifPresent(details -> words.append(" (").append(details).append(')'));
+      var text = new StringBuilder("the proxy answered ").append(status);
+      for (ProxyStatus member : proxyStatus) {
+        member.error().ifPresent(error -> text.append(", ").append(error));
+        member.rcode().ifPresent(code -> text.append(' ').append(code));
+        member.details().ifPresent(details -> text.append(" (").append(details).append(')'));
       }
-      return words.toString();
+      return text.toString();
     }
   }
 

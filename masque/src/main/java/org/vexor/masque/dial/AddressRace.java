@@ -18,18 +18,18 @@ import java.util.function.Predicate;
 /// @param <A> the address type
 /// @param <T> the result of an attempt
 public final class AddressRace<A, T> {
-  private static final long APART_MS = 250;
+  private static final long ATTEMPT_DELAY_MS = 250;
 
-  private final Queue<A> left;
+  private final Queue<A> remaining;
   private final Function<A, CompletionStage<T>> attempt;
   private final Consumer<T> surplus;
   private final CompletableFuture<T> result = new CompletableFuture<>();
   private int started;
-  private int underWay;
+  private int pending;
 
   private AddressRace(
       List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> surplus) {
-    this.left = new ArrayDeque<>(addresses);
+    this.remaining = new ArrayDeque<>(addresses);
     this.attempt = attempt;
     this.surplus = surplus;
   }
@@ -54,39 +54,39 @@ public final class AddressRace<A, T> {
     boolean first = isIpv4.test(addresses.getFirst());
     List<A> same = addresses.stream().filter(each -> isIpv4.test(each) == first).toList();
     List<A> other = addresses.stream().filter(each -> isIpv4.test(each) != first).toList();
-    var turns = new ArrayList<A>();
+    var interleaved = new ArrayList<A>();
     for (int i = 0; i < Math.max(same.size(), other.size()); i++) {
       if (i < same.size()) {
-        turns.add(same.get(i));
+        interleaved.add(same.get(i));
       }
       if (i < other.size()) {
-        turns.add(other.get(i));
+        interleaved.add(other.get(i));
       }
     }
-    return turns;
+    return interleaved;
   }
 
   private void next() {
     A address;
-    int place;
+    int sequence;
     synchronized (this) {
-      address = left.poll();
+      address = remaining.poll();
       if (address == null || result.isDone()) {
         return;
       }
-      underWay++;
+      pending++;
       started++;
-      place = started;
+      sequence = started;
     }
     var _ = attempt.apply(address).whenComplete(this::ended);
-    CompletableFuture.delayedExecutor(APART_MS, TimeUnit.MILLISECONDS)
-        .execute(() -> nextAfter(place));
+    CompletableFuture.delayedExecutor(ATTEMPT_DELAY_MS, TimeUnit.MILLISECONDS)
+        .execute(() -> nextAfter(sequence));
   }
 
-  private void nextAfter(int place) {
+  private void nextAfter(int sequence) {
     boolean due;
     synchronized (this) {
-      due = started == place;
+      due = started == sequence;
     }
     if (due) {
       next();
@@ -102,8 +102,8 @@ public final class AddressRace<A, T> {
     }
     boolean last;
     synchronized (this) {
-      underWay--;
-      last = underWay == 0 && left.isEmpty();
+      pending--;
+      last = pending == 0 && remaining.isEmpty();
     }
     if (last) {
       boolean wrapped = failure instanceof CompletionException && failure.getCause() != null;

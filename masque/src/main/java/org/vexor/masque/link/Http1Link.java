@@ -17,7 +17,7 @@ import org.vexor.quic.Turns;
 /// fails.
 final class Http1Link implements ProxyLink {
   /// The limit on concurrent handshakes; hundreds at once would all time out on a busy host.
-  static final int DIALS = 32;
+  static final int MAX_CONCURRENT_DIALS = 32;
 
   private final Supplier<CompletionStage<Channel>> dials;
   private final AtomicReference<@Nullable Channel> unused;
@@ -28,7 +28,7 @@ final class Http1Link implements ProxyLink {
   Http1Link(Channel first, Supplier<CompletionStage<Channel>> dials) {
     this.dials = dials;
     this.unused = new AtomicReference<>(first);
-    this.turns = new Turns(DIALS, first.eventLoop());
+    this.turns = new Turns(MAX_CONCURRENT_DIALS, first.eventLoop());
   }
 
   @Override

@@ -12,7 +12,7 @@ final class Http2Link implements ProxyLink {
   private final Http2Connection connection;
   private final CompletableFuture<String> closed = new CompletableFuture<>();
   private volatile long waitingBytes;
-  private volatile long movedNs = System.nanoTime();
+  private volatile long progressNs = System.nanoTime();
 
   Http2Link(Http2Connection connection) {
     this.connection = connection;
@@ -54,9 +54,9 @@ final class Http2Link implements ProxyLink {
     long waiting = connection.waitingBytes();
     if (waiting != waitingBytes) {
       waitingBytes = waiting;
-      movedNs = nowNs;
+      progressNs = nowNs;
     }
-    return Math.max(0, nowNs - Math.max(connection.lastReceivedNs(), movedNs));
+    return Math.max(0, nowNs - Math.max(connection.lastReceivedNs(), progressNs));
   }
 
   @Override

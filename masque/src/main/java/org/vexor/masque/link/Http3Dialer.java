@@ -88,7 +88,7 @@ public final class Http3Dialer implements Dialer {
     return connected
         .exceptionallyCompose(failure -> CompletableFuture.failedStage(refusal(failure)))
         .thenCombine(connection, (_, http3) -> http3)
-        .thenCompose(this::usable);
+        .thenCompose(this::awaitSettings);
   }
 
   private static DialException refusal(Throwable failure) {
@@ -101,9 +101,9 @@ public final class Http3Dialer implements Dialer {
   }
 
   /// Waits for SETTINGS that offer Extended CONNECT.
-  private CompletionStage<ProxyLink> usable(Http3Connection connection) {
+  private CompletionStage<ProxyLink> awaitSettings(Http3Connection connection) {
     var result = new CompletableFuture<ProxyLink>();
-    var late =
+    var settingsTimeout =
         connection
             .quic()
             .channel()
@@ -126,7 +126,7 @@ public final class Http3Dialer implements Dialer {
             .closed()
             .thenAccept(
                 reason -> {
-                  late.cancel(false);
+                  settingsTimeout.cancel(false);
                   result.completeExceptionally(
                       new DialException(
                           DialException.Stage.HANDSHAKE,
@@ -137,7 +137,7 @@ public final class Http3Dialer implements Dialer {
             .settings()
             .thenAccept(
                 peer -> {
-                  late.cancel(false);
+                  settingsTimeout.cancel(false);
                   if (!peer.extendedConnect()) {
                     result.completeExceptionally(
                         new DialException(

@@ -28,7 +28,7 @@ public final class LastingEpoll implements IoHandler {
 
   @Override
   public IoRegistration register(IoHandle handle) throws Exception {
-    return new Lasting(handle, epoll.register(handle));
+    return new RenewableRegistration(handle, epoll.register(handle));
   }
 
   @Override
@@ -62,7 +62,7 @@ public final class LastingEpoll implements IoHandler {
   }
 
   /// Confined to the event loop, except for [#cancel].
-  private final class Lasting implements IoRegistration {
+  private final class RenewableRegistration implements IoRegistration {
     private final IoHandle handle;
     private volatile IoRegistration netty;
 
@@ -71,7 +71,7 @@ public final class LastingEpoll implements IoHandler {
 
     private volatile boolean cancelled;
 
-    private Lasting(IoHandle handle, IoRegistration netty) {
+    private RenewableRegistration(IoHandle handle, IoRegistration netty) {
       this.handle = handle;
       this.netty = netty;
     }

@@ -66,7 +66,7 @@ public final class LinkRace {
     if (cancelled) {
       return;
     }
-    int place = started;
+    int sequence = started;
     var _ =
         dialer
             .dial()
@@ -83,7 +83,7 @@ public final class LinkRace {
       var _ =
           executor.schedule(
               () -> {
-                if (started == place) {
+                if (started == sequence) {
                   startNext();
                 }
               },

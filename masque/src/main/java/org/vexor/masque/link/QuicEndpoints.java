@@ -36,10 +36,10 @@ public final class QuicEndpoints implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("the client was closed");
     }
-    boolean four = address instanceof Inet4Address;
-    Optional<QuicClient> there = four ? ipv4 : ipv6;
-    QuicClient client = there.orElseGet(() -> bind(address));
-    if (four) {
+    boolean isIpv4 = address instanceof Inet4Address;
+    Optional<QuicClient> existing = isIpv4 ? ipv4 : ipv6;
+    QuicClient client = existing.orElseGet(() -> bind(address));
+    if (isIpv4) {
       ipv4 = Optional.of(client);
     } else {
       ipv6 = Optional.of(client);

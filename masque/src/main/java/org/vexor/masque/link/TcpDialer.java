@@ -239,8 +239,9 @@ public final class TcpDialer implements Dialer, AutoCloseable {
       return http2(channel);
     }
     if (versions.contains(HttpVersion.HTTP_1_1)) {
-      TcpTlsContext again = context(List.of(HttpVersion.HTTP_1_1));
-      return CompletableFuture.completedStage(new Http1Link(channel, () -> connectHttp1(again)));
+      TcpTlsContext http1Context = context(List.of(HttpVersion.HTTP_1_1));
+      return CompletableFuture.completedStage(
+          new Http1Link(channel, () -> connectHttp1(http1Context)));
     }
     var _ = channel.close();
     return CompletableFuture.failedStage(
@@ -250,7 +251,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   private CompletionStage<ProxyLink> http2(Channel channel) {
     Http2Connection connection = Http2Connection.client(channel, Http2Options.CLIENT);
     var result = new CompletableFuture<ProxyLink>();
-    var late =
+    var settingsTimeout =
         channel
             .eventLoop()
             .schedule(
@@ -269,7 +270,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
             .settings()
             .whenComplete(
                 (peer, failure) -> {
-                  late.cancel(false);
+                  settingsTimeout.cancel(false);
                   if (failure != null) {
                     result.completeExceptionally(
                         new DialException(
@@ -293,13 +294,13 @@ public final class TcpDialer implements Dialer, AutoCloseable {
               "the proxy does not offer Extended CONNECT (0x08) over HTTP/2"));
       return;
     }
-    TcpTlsContext older = context(List.of(HttpVersion.HTTP_1_1));
+    TcpTlsContext http1Context = context(List.of(HttpVersion.HTTP_1_1));
     var _ =
-        connectHttp1(older)
+        connectHttp1(http1Context)
             .whenComplete(
                 (channel, failure) -> {
                   if (failure == null) {
-                    result.complete(new Http1Link(channel, () -> connectHttp1(older)));
+                    result.complete(new Http1Link(channel, () -> connectHttp1(http1Context)));
                   } else {
                     result.completeExceptionally(failure);
                   }

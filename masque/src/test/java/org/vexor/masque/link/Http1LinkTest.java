@@ -47,16 +47,16 @@ final class Http1LinkTest {
               dials.add(dial);
               return dial;
             });
-    int crowd = Http1Link.DIALS + 8;
+    int crowd = Http1Link.MAX_CONCURRENT_DIALS + 8;
     for (int i = 0; i < crowd; i++) {
       link.request(RequestHead.connectTcp("192.0.2.1:80", FieldLines.EMPTY), handler);
     }
     used.runPendingTasks();
-    assertEquals(Http1Link.DIALS, dials.size());
+    assertEquals(Http1Link.MAX_CONCURRENT_DIALS, dials.size());
     for (int ended = 1; !dials.isEmpty(); ended++) {
       dials.remove().completeExceptionally(new IllegalStateException("refused"));
       used.runPendingTasks();
-      assertEquals(Math.min(Http1Link.DIALS, crowd - ended), dials.size());
+      assertEquals(Math.min(Http1Link.MAX_CONCURRENT_DIALS, crowd - ended), dials.size());
     }
     assertEquals(crowd, failures.size());
   }

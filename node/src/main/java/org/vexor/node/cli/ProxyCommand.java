@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.vexor.gateway.ip.IpGateway;
-import org.vexor.gateway.proxy.ClientList;
+import org.vexor.gateway.proxy.CredentialLoader;
 import org.vexor.gateway.proxy.ProxyCertificate;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxyFigures;
@@ -133,7 +133,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
       case KERNEL -> {
         out.println("                to forward their traffic, run:");
         try {
-          IpGateway.missing(packets).forEach(command -> out.println("  " + command));
+          IpGateway.setupCommands(packets).forEach(command -> out.println("  " + command));
         } catch (IOException e) {
           out.println("  cannot read the forwarding sysctls: " + e);
         }
@@ -232,7 +232,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
       out.println("  CA            " + ca);
     }
     out.println("  certificate   " + certificate);
-    certificate.trouble().ifPresent(why -> out.println("warning: " + why));
+    certificate.problem().ifPresent(why -> out.println("warning: " + why));
     out.println(
         "  clients       "
             + (proxy.settings().access().isOpen()
@@ -265,7 +265,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
     if (!String.valueOf(stakes).contains("://")) { // otherwise this would query an RPC node
-      var _ = ProxySetup.settings(config, new ClientList(proxyOptions.staked()));
+      var _ = ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked()));
     }
     ProxySetup.validate(config);
     var _ = proxyOptions.ports();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.ip.IpConfig;
 import org.vexor.gateway.ip.IpEgress;
-import org.vexor.gateway.ip.ProxyIp;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.StakedNodes;
 import org.vexor.masque.ProxyClient;
@@ -274,7 +274,7 @@ final class ProxyOptionsMixin {
           base.drain(),
           base.limits(),
           certificateNames.isEmpty() ? base.names() : certificateNames,
-          new ProxyIp(
+          new IpConfig(
               ipPool.isEmpty() ? base.ip().pool() : networks(ipPool),
               ipRoutes.isEmpty() ? base.ip().routes() : networks(ipRoutes),
               ipEgress == null ? base.ip().egress() : IpEgress.parse(ipEgress),

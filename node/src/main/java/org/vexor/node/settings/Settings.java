@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.vexor.gateway.config.Nearest;
+import org.vexor.gateway.config.SpellingHint;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.config.VexorToml;
 import org.vexor.gateway.proxy.ProxyConfig;
@@ -49,7 +49,7 @@ public final class Settings {
         throw new ConfigException(
             said.getKey()
                 + " is not a known variable"
-                + Nearest.of(said.getKey(), variables.keySet()));
+                + SpellingHint.of(said.getKey(), variables.keySet()));
       }
     }
     return all;
@@ -87,7 +87,7 @@ public final class Settings {
     for (Map.Entry<String, OptionSpec> option : table.acceptedKeys().entrySet()) {
       String written = option.getKey();
       String key = OptionTable.key(option.getValue());
-      Optional<List<String>> values = said.typed(written);
+      Optional<List<String>> values = said.arguments(written);
       // proxy.name is a key of its own, and not the alias --name.
       if (values.isPresent() && (written.equals(key) || !table.isReadByItsOwner(written))) {
         String source = file + ": " + table.name() + "." + written;
@@ -115,7 +115,7 @@ public final class Settings {
     Set<String> beside = table.command().parent().subcommands().keySet();
     return VexorToml.table(file, table.name().substring(0, dot), beside)
         .table(table.name().substring(dot + 1))
-        .onlyKnown(known);
+        .requireKnownKeys(known);
   }
 
   /// Says whose value a command would not take.

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /// Detects changed or replaced files by their modification times. Not thread-safe.
-final class FileTimes {
+final class FileWatcher {
   private final List<Path> files;
-  private List<Optional<FileTime>> seen;
+  private List<Optional<FileTime>> reported;
   private List<Optional<FileTime>> last;
 
-  FileTimes(List<Path> files) {
+  FileWatcher(List<Path> files) {
     this.files = List.copyOf(files);
-    seen = now();
-    last = seen;
+    reported = now();
+    last = reported;
   }
 
   private List<Optional<FileTime>> now() {
@@ -40,9 +40,9 @@ final class FileTimes {
   /// Whether a file has changed since the last reported change. False while one is missing.
   boolean changed() {
     last = now();
-    boolean changed = !last.equals(seen) && last.stream().allMatch(Optional::isPresent);
+    boolean changed = !last.equals(reported) && last.stream().allMatch(Optional::isPresent);
     if (changed) {
-      seen = last;
+      reported = last;
     }
     return changed;
   }
@@ -53,9 +53,11 @@ final class FileTimes {
     List<Optional<FileTime>> before = last;
     last = now();
     boolean settled =
-        last.equals(before) && !last.equals(seen) && last.stream().allMatch(Optional::isPresent);
+        last.equals(before)
+            && !last.equals(reported)
+            && last.stream().allMatch(Optional::isPresent);
     if (settled) {
-      seen = last;
+      reported = last;
     }
     return settled;
   }

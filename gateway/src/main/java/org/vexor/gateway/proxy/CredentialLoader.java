@@ -15,7 +15,7 @@ import org.vexor.solana.Pubkey;
 
 /// Loads a proxy's credentials. A pipe can be read only once, so its contents are kept across
 /// reloads. Not thread-safe.
-public final class ClientList {
+public final class CredentialLoader {
   private static final Pattern IDENTITY =
       Pattern.compile("(?i)(\\s*key\\s+\\S+\\s+)((?-i)[1-9A-HJ-NP-Za-km-z]{32,44})(\\s.*)?");
 
@@ -26,12 +26,12 @@ public final class ClientList {
   private boolean loaded;
 
   /// A list without staked nodes.
-  public ClientList() {
+  public CredentialLoader() {
     this(Optional.empty());
   }
 
   /// @param staked nodes that are admitted in addition
-  public ClientList(Optional<StakedNodes> staked) {
+  public CredentialLoader(Optional<StakedNodes> staked) {
     this.staked = staked;
   }
 
@@ -50,7 +50,8 @@ public final class ClientList {
     }
     Path file = config.auth().get();
     try {
-      List<String> all = new ArrayList<>(lines(file).stream().map(ClientList::withKey).toList());
+      List<String> all =
+          new ArrayList<>(lines(file).stream().map(CredentialLoader::withHexKey).toList());
       staked.ifPresent(nodes -> all.addAll(nodes.lines()));
       AccessList access = AccessList.parse(all, authorities);
       if (access.size() == 0 && !authorities && !loaded) {
@@ -65,7 +66,7 @@ public final class ClientList {
   }
 
   /// Converts a base58 public key to hexadecimal.
-  private static String withKey(String line) {
+  private static String withHexKey(String line) {
     Matcher matcher = IDENTITY.matcher(line);
     if (!matcher.matches()) {
       return line;

@@ -5,15 +5,16 @@ import java.util.Comparator;
 import java.util.Locale;
 
 /// Suggests the closest known word for a misspelled one.
-public final class Nearest {
-  private Nearest() {}
+public final class SpellingHint {
+  private SpellingHint() {}
 
   /// A message suffix such as "; did you mean 'listen'?"; empty if `known` is.
   public static String of(String given, Collection<String> known) {
-    String small = given.toLowerCase(Locale.ROOT);
+    String lowerCase = given.toLowerCase(Locale.ROOT);
     return known.stream()
         .min(
-            Comparator.<String>comparingInt(each -> distance(each.toLowerCase(Locale.ROOT), small))
+            Comparator.<String>comparingInt(
+                    each -> distance(each.toLowerCase(Locale.ROOT), lowerCase))
                 .thenComparing(Comparator.naturalOrder()))
         .map(each -> "; did you mean '" + each + "'?")
         .orElse("");

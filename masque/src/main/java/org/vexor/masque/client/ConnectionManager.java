@@ -20,8 +20,8 @@ import org.vexor.quic.cache.Backoff;
 
 /// Maintains the connections to the proxy: connects, probes, fails over, and returns to the
 /// preferred HTTP version. Confined to the control loop unless noted.
-final class LinkKeeper {
-  private static final Duration REDIAL_PAUSE = Duration.ofMillis(400);
+final class ConnectionManager {
+  private static final Duration REDIAL_INTERVAL = Duration.ofMillis(400);
 
   /// Covers the first seconds of an outage; after that the regular retries are as fast.
   private static final int REDIALS = 8;
@@ -29,28 +29,29 @@ final class LinkKeeper {
   private final EventLoop control;
   private final ClientOptions options;
   private final List<Dialer> dialers;
-  private final StatusBoard board;
+  private final StatusPublisher status;
   private final Backoff backoff;
   private final TunnelOpener tunnels;
-  private final RequestDesk requests;
-  private final List<HeldLink> links = new ArrayList<>();
-  private final Set<HeldLink> retired = new LinkedHashSet<>();
+  private final RequestDispatcher requests;
+  private final List<LinkState> links = new ArrayList<>();
+  private final Set<LinkState> retired = new LinkedHashSet<>();
   private Optional<LinkRace> race = Optional.empty();
   private boolean dialling;
   private int failures;
   private boolean closed;
 
   /// @param dialers in order of preference
-  LinkKeeper(EventLoop control, ClientOptions options, List<Dialer> dialers, StatusBoard board) {
+  ConnectionManager(
+      EventLoop control, ClientOptions options, List<Dialer> dialers, StatusPublisher status) {
     this.control = control;
     this.options = options;
     this.dialers = dialers;
-    this.board = board;
+    this.status = status;
     this.backoff =
         new Backoff(
             options.times().firstPause(), options.times().longestPause(), new SecureRandom());
     this.tunnels = new TunnelOpener(this, options);
-    this.requests = new RequestDesk(this, board);
+    this.requests = new RequestDispatcher(this, status);
   }
 
   EventLoop control() {
@@ -64,8 +65,8 @@ final class LinkKeeper {
   void start() {
     race();
     every(options.times().probeInterval(), this::probe);
-    every(options.times().probeInterval(), this::lookForSilence);
-    every(options.times().returnInterval(), this::lookForBetter);
+    every(options.times().probeInterval(), this::checkCapsules);
+    every(options.times().returnInterval(), this::tryPreferredVersion);
   }
 
   private void every(Duration interval, Runnable task) {
@@ -96,27 +97,27 @@ final class LinkKeeper {
               public void won(ProxyLink link) {
                 dialling = false;
                 failures = 0;
-                up(link);
+                onConnected(link);
               }
 
               @Override
               public void better(ProxyLink link) {
-                up(link);
+                onConnected(link);
               }
 
               @Override
               public void failed(Dialer dialer, String why) {
-                board.dialFailed(dialer.name(), why);
+                status.dialFailed(dialer.name(), why);
               }
 
               @Override
               public void lost(String why) {
                 dialling = false;
                 failures++;
-                board.unreachable(why);
+                status.unreachable(why);
                 var _ =
                     control.schedule(
-                        LinkKeeper.this::race,
+                        ConnectionManager.this::race,
                         backoff.pause(failures).toNanos(),
                         TimeUnit.NANOSECONDS);
               }
@@ -125,23 +126,23 @@ final class LinkKeeper {
     next.start();
   }
 
-  private void up(ProxyLink link) {
+  private void onConnected(ProxyLink link) {
     if (closed) {
       link.close("the client was closed");
       return;
     }
-    var held = new HeldLink(link, System.nanoTime());
-    var _ = link.closed().thenAcceptAsync(why -> down(held, why), control);
+    var held = new LinkState(link, System.nanoTime());
+    var _ = link.closed().thenAcceptAsync(why -> onClosed(held, why), control);
     use(held);
   }
 
-  private void use(HeldLink held) {
+  private void use(LinkState held) {
     links.add(held);
     links.sort(Comparator.comparing(each -> each.link.version()));
     retireWorse();
-    board.connected(held.link.version());
+    status.connected(held.link.version());
     tunnels.linkUp();
-    requests.look();
+    requests.retryQueued();
   }
 
   /// Retires connections of a worse version than the best. They get no new tunnels, and theirs
@@ -164,7 +165,7 @@ final class LinkKeeper {
   void closeUnused() {
     retired.removeIf(
         held -> {
-          boolean unused = held.isUnused() && !(held.doubted && links.isEmpty());
+          boolean unused = held.isUnused() && !(held.isSuspect && links.isEmpty());
           if (unused) {
             held.link.close("no longer used");
           }
@@ -173,17 +174,17 @@ final class LinkKeeper {
   }
 
   /// Called when a connection closes or receives GOAWAY. After GOAWAY its tunnels continue.
-  private void down(HeldLink held, String why) {
+  private void onClosed(LinkState held, String why) {
     boolean had = links.remove(held);
     retired.remove(held);
     if (had) {
-      lookForAnother(why);
+      reconnect(why);
     }
   }
 
-  private void lookForAnother(String why) {
+  private void reconnect(String why) {
     if (!closed && links.isEmpty()) {
-      board.unreachable(why);
+      status.unreachable(why);
       cancelRace();
       race();
       redial(REDIALS);
@@ -198,12 +199,12 @@ final class LinkKeeper {
 
   /// Marks a silent connection as suspect, and starts replacing it. Tunnels that can will move; TCP
   /// tunnels wait.
-  private void doubt(HeldLink held) {
-    held.doubted = true;
+  private void suspect(LinkState held) {
+    held.isSuspect = true;
     boolean _ = links.remove(held);
     boolean _ = retired.add(held);
-    tunnels.doubt(held, silence());
-    lookForAnother(silence());
+    tunnels.suspect(held, silence());
+    reconnect(silence());
   }
 
   private String silence() {
@@ -211,9 +212,9 @@ final class LinkKeeper {
   }
 
   /// Called when a suspect connection responds again.
-  private void trust(HeldLink held) {
-    held.doubted = false;
-    tunnels.trust(held);
+  private void recover(LinkState held) {
+    held.isSuspect = false;
+    tunnels.recover(held);
     if (links.isEmpty()) {
       cancelRace();
       boolean _ = retired.remove(held);
@@ -243,7 +244,7 @@ final class LinkKeeper {
                           control);
               redial(times - 1);
             },
-            REDIAL_PAUSE.toNanos(),
+            REDIAL_INTERVAL.toNanos(),
             TimeUnit.NANOSECONDS);
   }
 
@@ -255,45 +256,45 @@ final class LinkKeeper {
       return;
     }
     cancelRace();
-    up(link);
+    onConnected(link);
   }
 
   private void probe() {
     long nowNs = System.nanoTime();
     Duration interval = options.times().probeInterval();
-    for (HeldLink held : all()) {
-      held.look(nowNs);
+    for (LinkState held : all()) {
+      held.probe(nowNs);
       boolean silent = held.isSilent(interval, options.times().deadAfter());
       if (held.isLost(interval)) {
         held.link.close("the connection to the proxy timed out");
       } else if (silent && links.contains(held)) {
-        doubt(held);
-      } else if (!silent && held.doubted) {
-        trust(held);
-      } else if (held.doubted && !links.isEmpty()) {
-        held.leaveFor(links.getFirst(), nowNs, silence());
+        suspect(held);
+      } else if (!silent && held.isSuspect) {
+        recover(held);
+      } else if (held.isSuspect && !links.isEmpty()) {
+        held.migrateTo(links.getFirst(), nowNs, silence());
       }
       // The proxy raises its stream limit without notice.
       held.full = false;
     }
     closeUnused();
-    tunnels.look();
-    requests.look();
+    tunnels.openNextQueued();
+    requests.retryQueued();
   }
 
-  private List<HeldLink> all() {
+  private List<LinkState> all() {
     var all = new ArrayList<>(links);
     all.addAll(retired);
     return all;
   }
 
-  private void lookForSilence() {
+  private void checkCapsules() {
     if (!links.isEmpty()) {
-      board.capsulesInVain(tunnels.capsulesInVain(System.nanoTime()));
+      status.setCapsulesIgnored(tunnels.areCapsulesIgnored(System.nanoTime()));
     }
   }
 
-  private void lookForBetter() {
+  private void tryPreferredVersion() {
     boolean worse =
         !links.isEmpty()
             && links.getFirst().link.version().compareTo(options.versions().getFirst()) > 0;
@@ -311,9 +312,9 @@ final class LinkKeeper {
                 (link, failure) -> {
                   dialling = false;
                   if (failure == null) {
-                    up(link);
+                    onConnected(link);
                   } else {
-                    board.dialFailed(dialer.name(), DialException.reason(failure));
+                    status.dialFailed(dialer.name(), DialException.reason(failure));
                     race();
                   }
                 },
@@ -322,8 +323,8 @@ final class LinkKeeper {
 
   /// A connection with capacity for a stream. If there is none, opens another within the limit, and
   /// returns empty.
-  Optional<HeldLink> room() {
-    Optional<HeldLink> found = links.stream().filter(held -> !held.full).findFirst();
+  Optional<LinkState> availableLink() {
+    Optional<LinkState> found = links.stream().filter(held -> !held.full).findFirst();
     if (found.isEmpty() && !links.isEmpty() && links.size() < options.links() && !dialling) {
       boolean best = links.getFirst().link.version() == options.versions().getFirst();
       dial(best ? dialers.getFirst() : dialers.getLast());
@@ -331,7 +332,7 @@ final class LinkKeeper {
     return found;
   }
 
-  boolean isHeld(HeldLink held) {
+  boolean isActive(LinkState held) {
     return links.contains(held);
   }
 
@@ -349,12 +350,12 @@ final class LinkKeeper {
     closed = true;
     race.ifPresent(LinkRace::cancel);
     tunnels.close();
-    List<HeldLink> all = all();
+    List<LinkState> all = all();
     links.clear();
     retired.clear();
     all.forEach(held -> held.link.close("the client was closed"));
-    board.closed();
-    requests.look();
+    status.closed();
+    requests.retryQueued();
   }
 
   boolean isClosed() {

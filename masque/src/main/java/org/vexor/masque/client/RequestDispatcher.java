@@ -14,19 +14,19 @@ import org.vexor.masque.http.StreamListener;
 
 /// Sends requests other than managed UDP tunnels. It retries those that the proxy did not process,
 /// and queues them for a limited time while no stream is available. Confined to the control loop.
-final class RequestDesk {
-  private static final long PATIENCE_NS = Duration.ofSeconds(10).toNanos();
+final class RequestDispatcher {
+  private static final long STREAM_WAIT_NS = Duration.ofSeconds(10).toNanos();
 
   /// Without a connection a request fails sooner, allowing only for a quick reconnect.
-  private static final long PATIENCE_WITHOUT_LINK_NS = Duration.ofSeconds(2).toNanos();
+  private static final long CONNECTION_WAIT_NS = Duration.ofSeconds(2).toNanos();
 
-  private static final int TRIES = 4;
+  private static final int MAX_ATTEMPTS = 4;
 
-  private final LinkKeeper keeper;
-  private final StatusBoard board;
+  private final ConnectionManager keeper;
+  private final StatusPublisher board;
   private final Queue<Pending> waiting = new ArrayDeque<>();
 
-  RequestDesk(LinkKeeper keeper, StatusBoard board) {
+  RequestDispatcher(ConnectionManager keeper, StatusPublisher board) {
     this.keeper = keeper;
     this.board = board;
   }
@@ -36,7 +36,7 @@ final class RequestDesk {
   }
 
   /// Retries the queued requests.
-  void look() {
+  void retryQueued() {
     var all = new ArrayList<>(waiting);
     waiting.clear();
     all.forEach(Pending::send);
@@ -46,7 +46,7 @@ final class RequestDesk {
     private final RequestHead head;
     private final ResponseHandler handler;
     private final long sinceNs = System.nanoTime();
-    private Optional<HeldLink> held = Optional.empty();
+    private Optional<LinkState> held = Optional.empty();
     private int tries;
 
     private Pending(RequestHead head, ResponseHandler handler) {
@@ -55,14 +55,14 @@ final class RequestDesk {
     }
 
     private void send() {
-      held = keeper.room();
+      held = keeper.availableLink();
       if (held.isPresent()) {
         held.get().link.request(head, this);
         return;
       }
       boolean linked = keeper.linkCount() > 0;
       long waitedNs = System.nanoTime() - sinceNs;
-      if (waitedNs < (linked ? PATIENCE_NS : PATIENCE_WITHOUT_LINK_NS) && !keeper.isClosed()) {
+      if (waitedNs < (linked ? STREAM_WAIT_NS : CONNECTION_WAIT_NS) && !keeper.isClosed()) {
         waiting.add(this);
       } else if (linked) {
         handler.failed(
@@ -78,26 +78,26 @@ final class RequestDesk {
     }
 
     @Override
-    public StreamListener response(RequestStream stream, ResponseHead answer) {
+    public StreamListener response(RequestStream stream, ResponseHead response) {
       if (handler instanceof MovableRequest movable) {
-        keeper.control().execute(() -> held.ifPresent(link -> link.carries(movable)));
+        keeper.control().execute(() -> held.ifPresent(link -> link.addMovable(movable)));
       }
-      return handler.response(stream, answer);
+      return handler.response(stream, response);
     }
 
     @Override
     public void failed(RequestFailure failure) {
       switch (failure.kind()) {
-        case NO_STREAM, CONNECTION -> keeper.control().execute(() -> again(failure));
+        case NO_STREAM, CONNECTION -> keeper.control().execute(() -> retry(failure));
         case STREAM, MALFORMED, UNSUPPORTED -> handler.failed(failure);
       }
     }
 
-    private void again(RequestFailure failure) {
+    private void retry(RequestFailure failure) {
       boolean full = failure.kind() == RequestFailure.Kind.NO_STREAM;
       held.ifPresent(link -> link.full |= full);
       tries++;
-      if (full || tries < TRIES) {
+      if (full || tries < MAX_ATTEMPTS) {
         send();
       } else {
         handler.failed(failure);

@@ -12,10 +12,10 @@ import org.vexor.masque.http.HttpVersion;
 
 /// Publishes the [ClientStatus], and logs each change except closing. Written on the control loop;
 /// reads are thread-safe.
-final class StatusBoard {
-  private static final System.Logger LOG = System.getLogger(StatusBoard.class.getName());
+final class StatusPublisher {
+  private static final System.Logger LOG = System.getLogger(StatusPublisher.class.getName());
 
-  private static final String IN_VAIN =
+  private static final String CAPSULES_IGNORED =
       "QUIC datagrams were not negotiated and capsules get no response; the proxy may not "
           + "support them";
 
@@ -26,7 +26,7 @@ final class StatusBoard {
   private volatile ClientStatus status =
       new ClientStatus(Phase.CONNECTING, Optional.empty(), "", Instant.now());
 
-  StatusBoard(String proxy, HttpVersion best) {
+  StatusPublisher(String proxy, HttpVersion best) {
     this.proxy = proxy;
     this.best = best;
   }
@@ -60,11 +60,11 @@ final class StatusBoard {
   }
 
   /// Sets whether the proxy appears to ignore DATAGRAM capsules.
-  void capsulesInVain(boolean now) {
-    boolean said = status.reason().equals(IN_VAIN);
+  void setCapsulesIgnored(boolean now) {
+    boolean isReported = status.reason().equals(CAPSULES_IGNORED);
     if (now && status.phase() == Phase.READY) {
-      change(Phase.DEGRADED, status.version(), IN_VAIN);
-    } else if (!now && said) {
+      change(Phase.DEGRADED, status.version(), CAPSULES_IGNORED);
+    } else if (!now && isReported) {
       change(Phase.READY, status.version(), "");
     }
   }

@@ -6,44 +6,44 @@ import java.util.List;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.link.ProxyLink;
 
-/// The state that [LinkKeeper] holds for one connection. Confined to the control loop.
-final class HeldLink {
+/// The state that [ConnectionManager] holds for one connection. Confined to the control loop.
+final class LinkState {
   /// The timeouts of QUIC (RFC 9000 §10.1) and TCP (RFC 1122 §4.2.3.5), so that a connection
   /// survives a network outage.
-  private static final Duration QUIC_LOST = Duration.ofSeconds(30);
+  private static final Duration QUIC_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration TCP_LOST = Duration.ofSeconds(100);
+  private static final Duration TCP_TIMEOUT = Duration.ofSeconds(100);
 
   /// After a short outage the old connection often recovers just after a new one is established.
-  private static final long SECOND_CHANCE_NS = Duration.ofSeconds(3).toNanos();
+  private static final long MIGRATION_DELAY_NS = Duration.ofSeconds(3).toNanos();
 
   final ProxyLink link;
   int tunnels;
   boolean full;
 
   /// Silent, so a replacement is being opened. Its streams stay open meanwhile.
-  boolean doubted;
+  boolean isSuspect;
 
   private final long sinceNs;
   private final List<MovableRequest> movable = new ArrayList<>();
   private long probedNs;
-  private int unanswered;
+  private int missedProbes;
 
-  HeldLink(ProxyLink link, long nowNs) {
+  LinkState(ProxyLink link, long nowNs) {
     this.link = link;
     this.sinceNs = nowNs;
     this.probedNs = nowNs;
   }
 
   /// Registers a granted request that can move to another connection.
-  void carries(MovableRequest request) {
+  void addMovable(MovableRequest request) {
     movable.removeIf(each -> !each.isOpen());
     movable.add(request);
   }
 
   /// Moves the movable requests, once the other connection has existed for a while.
-  void leaveFor(HeldLink other, long nowNs, String why) {
-    if (nowNs - other.sinceNs > SECOND_CHANCE_NS) {
+  void migrateTo(LinkState other, long nowNs, String why) {
+    if (nowNs - other.sinceNs > MIGRATION_DELAY_NS) {
       movable.stream().filter(MovableRequest::isOpen).forEach(each -> each.move(why));
       movable.clear();
     }
@@ -51,19 +51,19 @@ final class HeldLink {
 
   /// Sends a liveness probe. Missed probes are counted rather than elapsed time, so that a
   /// suspended process does not misjudge the proxy.
-  void look(long nowNs) {
+  void probe(long nowNs) {
     long quietNs = link.probe(nowNs);
-    unanswered = quietNs < nowNs - probedNs ? 0 : unanswered + 1;
+    missedProbes = quietNs < nowNs - probedNs ? 0 : missedProbes + 1;
     probedNs = nowNs;
   }
 
   /// Whether the consecutive missed probes span more than `longest`.
   boolean isSilent(Duration interval, Duration longest) {
-    return unanswered > longest.dividedBy(interval);
+    return missedProbes > longest.dividedBy(interval);
   }
 
   boolean isLost(Duration interval) {
-    return isSilent(interval, link.version() == HttpVersion.HTTP_3 ? QUIC_LOST : TCP_LOST);
+    return isSilent(interval, link.version() == HttpVersion.HTTP_3 ? QUIC_TIMEOUT : TCP_TIMEOUT);
   }
 
   /// Whether it has no tunnels or streams.

@@ -3,11 +3,11 @@ package org.vexor.masque.client;
 import java.util.Optional;
 
 /// The control state of one tunnel. Confined to the control loop.
-final class Place {
+final class TunnelEntry {
   final ManagedTunnel tunnel;
 
   /// The connection that carries it, or on which it is being opened.
-  Optional<HeldLink> link = Optional.empty();
+  Optional<LinkState> link = Optional.empty();
 
   /// Whether a response is pending.
   boolean opening;
@@ -18,11 +18,11 @@ final class Place {
   /// The `System.nanoTime` at which it last opened.
   long openedNs;
 
-  Place(ManagedTunnel tunnel) {
+  TunnelEntry(ManagedTunnel tunnel) {
     this.tunnel = tunnel;
   }
 
-  void moveTo(HeldLink next) {
+  void moveTo(LinkState next) {
     leave();
     link = Optional.of(next);
     next.tunnels++;

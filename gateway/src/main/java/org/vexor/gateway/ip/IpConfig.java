@@ -9,17 +9,17 @@ import org.vexor.masque.proxy.policy.Network;
 /// @param routes advertised to clients; empty for everything reachable
 /// @param egress how packets leave the proxy
 /// @param addressesPerClient quota of one client; 0 for a quarter of the pool
-public record ProxyIp(
+public record IpConfig(
     List<Network> pool, List<Network> routes, IpEgress egress, int addressesPerClient) {
   /// CONNECT-IP is disabled.
-  public static final ProxyIp NONE = new ProxyIp(List.of(), List.of(), IpEgress.KERNEL, 0);
+  public static final IpConfig NONE = new IpConfig(List.of(), List.of(), IpEgress.KERNEL, 0);
 
   /// Whether the host forwards tunneled packets.
-  public boolean isPassedOn() {
+  public boolean hasEgress() {
     return egress != IpEgress.NONE;
   }
 
-  public ProxyIp {
+  public IpConfig {
     pool = List.copyOf(pool);
     routes = List.copyOf(routes);
   }
