@@ -1,8 +1,7 @@
 package org.vexor.gateway.ip;
 
-import java.util.Arrays;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import org.vexor.gateway.config.Choice;
 
 /// How the proxy forwards tunneled packets that are not for another client.
 public enum IpEgress {
@@ -19,18 +18,7 @@ public enum IpEgress {
   ///
   /// @throws IllegalArgumentException if it is unknown
   public static IpEgress parse(String word) {
-    return Arrays.stream(values())
-        .filter(each -> each.word().equals(word))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "ip_egress '"
-                        + word
-                        + "' is not one of "
-                        + Arrays.stream(values())
-                            .map(IpEgress::word)
-                            .collect(Collectors.joining(", "))));
+    return Choice.of("ip_egress", word, values(), IpEgress::word);
   }
 
   private String word() {

@@ -144,51 +144,6 @@ public record ProxyConfig(
     names = List.copyOf(names);
   }
 
-  /// Without names, and without tunnels of IP packets.
-  public ProxyConfig(
-      Optional<String> listen,
-      Optional<Path> cert,
-      Optional<Path> key,
-      Optional<Path> selfSigned,
-      Optional<Path> auth,
-      Optional<Path> clientCa,
-      List<Rule> allow,
-      List<Rule> deny,
-      Set<Transport> transports,
-      List<String> templates,
-      String name,
-      int cores,
-      Wanted backend,
-      Optional<String> networkInterface,
-      int packetBytes,
-      Optional<String> accessLog,
-      boolean logTargets,
-      Duration drain,
-      ProxyLimits limits) {
-    this(
-        listen,
-        cert,
-        key,
-        selfSigned,
-        auth,
-        clientCa,
-        allow,
-        deny,
-        transports,
-        templates,
-        name,
-        cores,
-        backend,
-        networkInterface,
-        packetBytes,
-        accessLog,
-        logTargets,
-        drain,
-        limits,
-        List.of(),
-        IpConfig.NONE);
-  }
-
   /// Reads `[proxy]`, with defaults for absent keys.
   ///
   /// @throws ConfigException if it is invalid

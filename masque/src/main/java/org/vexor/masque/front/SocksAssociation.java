@@ -135,6 +135,12 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
     }
 
     @Override
+    public void tooLarge(UdpTunnel tunnel, int bytes, int largestBytes) {
+      services.counters().tooLarge.increment();
+      services.listener().tooLarge(flow.target(), bytes, largestBytes);
+    }
+
+    @Override
     public void state(UdpTunnel tunnel, TunnelState state) {
       services.listener().state(flow.target(), state);
     }

@@ -1,10 +1,8 @@
 package org.vexor.masque.proxy.policy;
 
-import io.netty.util.NetUtil;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.Optional;
+import java.util.regex.Pattern;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.Subnet;
 
 /// An IP network, encoded as in [Endpoint]: IPv4 is mapped into IPv6.
 ///
@@ -15,67 +13,36 @@ public record Network(long high, long low, int prefixBits) {
   private static final int MAPPED_BITS = 96;
   private static final int BITS = 128;
 
+  /// Four decimal numbers without leading zeros, which some parsers read as octal; or IPv6.
+  private static final Pattern STRICT_LITERAL =
+      Pattern.compile(
+          "(?:(?:0|[1-9]\\d*)\\.){3}(?:0|[1-9]\\d*)|\\[?[\\p{XDigit}.]*:[\\p{XDigit}:.]*]?");
+
   public Network {
     if (prefixBits < 0 || prefixBits > BITS) {
       throw new IllegalArgumentException("invalid prefix length " + prefixBits);
     }
   }
 
-  /// From `ADDRESS` or `ADDRESS/BITS`, without host names.
+  /// Parses `ADDRESS` or `ADDRESS/BITS` as [Subnet#parse] does, but rejects what would be ambiguous
+  /// in an access rule: host bits, zones, and short or zero-padded IPv4 addresses.
   ///
-  /// @throws IllegalArgumentException when it is neither, or bits beyond the prefix are set
+  /// @throws IllegalArgumentException if the text is not such a network
   public static Network parse(String text) {
-    int slash = text.indexOf('/');
-    String literal = slash < 0 ? text : text.substring(0, slash);
-    Endpoint address =
-        address(literal)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "'"
-                            + text
-                            + "' is not a valid network; use 192.0.2.0/24 or 2001:db8::/32"));
-    int family = address.isIpv4() ? BITS - MAPPED_BITS : BITS;
-    int bits = slash < 0 ? family : bits(text, slash, family);
-    var network =
-        new Network(address.high(), address.low(), address.isIpv4() ? MAPPED_BITS + bits : bits);
+    String literal = text.split("/", 2)[0];
+    if (!STRICT_LITERAL.matcher(literal).matches()) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is not a valid network; use 192.0.2.0/24 or 2001:db8::/32");
+    }
+    Subnet subnet = Subnet.parse(text);
+    Subnet address = Subnet.parse(literal);
+    var network = new Network(address.high(), address.low(), subnet.bits());
     if (network.hasHostBits()) {
       throw new IllegalArgumentException(
-          "'" + text + "' has bits set beyond its prefix of " + bits + " bits");
+          "'%s' has bits set beyond its prefix of %d bits"
+              .formatted(text, subnet.bits() - (address.isIpv4() ? MAPPED_BITS : 0)));
     }
     return network;
-  }
-
-  private static int bits(String text, int slash, int most) {
-    try {
-      int bits = Integer.parseInt(text.substring(slash + 1));
-      if (bits >= 0 && bits <= most) {
-        return bits;
-      }
-    } catch (NumberFormatException _) {
-      // Refused below.
-    }
-    throw new IllegalArgumentException("'" + text + "': prefix is not between 0 and " + most);
-  }
-
-  /// An address without a port; empty when the text is a name, or has a zone.
-  private static Optional<Endpoint> address(String literal) {
-    boolean strict =
-        isIpv4(literal) || (NetUtil.isValidIpV6Address(literal) && literal.indexOf('%') < 0);
-    byte[] bytes = strict ? NetUtil.createByteArrayFromIpAddressString(literal) : null;
-    if (bytes == null) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(Endpoint.of(InetAddress.getByAddress(bytes), 0));
-    } catch (UnknownHostException e) {
-      throw new AssertionError("invalid IP address length", e);
-    }
-  }
-
-  /// Four decimal numbers without leading zeros, which some read as octal.
-  private static boolean isIpv4(String literal) {
-    return NetUtil.isValidIpV4Address(literal) && !literal.matches("(^|.*\\.)0[0-9].*");
   }
 
   /// Whether any bit after the prefix is set.

@@ -63,10 +63,6 @@ final class Attachment implements AutoCloseable {
     link = Optional.empty();
   }
 
-  boolean isAttached() {
-    return link.isPresent();
-  }
-
   /// Queries whether the program is still attached. The kernel sends no notification when it is
   /// removed.
   boolean isAttachedInKernel() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.ip.client.IpConfiguration;
@@ -24,21 +26,17 @@ import org.vexor.testkit.net.VirtualHosts;
 final class TunnelRoutesTest {
   private final VirtualHosts hosts = VirtualHosts.create("vxroutes");
   private final VirtualHosts.Host host = hosts.left();
-  private final TunDevice device = NetworkLab.on(host, () -> TunDevice.open("tun0")).join();
+  private final TunDevice device = inHost(() -> TunDevice.open("tun0"));
   private final TunnelRoutes routes =
-      NetworkLab.on(
-              host,
-              () ->
-                  new TunnelRoutes(
-                      "tun0",
-                      new RouteOptions(
-                          List.of(), List.of(InetAddress.ofLiteral("10.77.0.2")), 1_400)))
-          .join();
+      inHost(
+          () ->
+              new TunnelRoutes(
+                  "tun0",
+                  new RouteOptions(List.of(), List.of(InetAddress.ofLiteral("10.77.0.2")), 1_400)));
 
   @BeforeEach
   void addHostRoutes() {
-    NetworkLab.sh(
-        host,
+    sh(
         "for to in default 10.0.0.0/8; do ip route add $to via 10.77.0.2; done; ip route add default via fd77::2");
   }
 
@@ -47,6 +45,16 @@ final class TunnelRoutesTest {
     routes.close();
     device.close();
     hosts.close();
+  }
+
+  private <T> T inHost(Supplier<T> task) {
+    try (var _ = NetworkNamespace.enter(host.path())) {
+      return task.get();
+    }
+  }
+
+  private String sh(String script) {
+    return host.run("sh", "-ec", script);
   }
 
   private void apply(int mtu, List<String> addresses, String... networks) {
@@ -59,7 +67,7 @@ final class TunnelRoutesTest {
   }
 
   private void assertRoute(String query, String expected) {
-    String found = NetworkLab.sh(host, "ip route get " + query);
+    String found = sh("ip route get " + query);
     assertTrue(found.contains(expected), found);
   }
 
@@ -87,7 +95,7 @@ final class TunnelRoutesTest {
   @Test
   void deletedRulesAreRestored() {
     apply(1_500, List.of("198.18.0.2"), "0.0.0.0/0");
-    NetworkLab.sh(host, "ip rule flush protocol 118");
+    sh("ip rule flush protocol 118");
     assertRoute("203.0.113.1", "v0");
     routes.refresh();
     assertRoute("203.0.113.1", "tun0");
@@ -99,11 +107,10 @@ final class TunnelRoutesTest {
   void blocksTrafficUntilADamagedInterfaceIsRestored(String damage) {
     apply(1_500, List.of("198.18.0.2", "fd99::2"), "0.0.0.0/0", "::/0");
     assertFalse(routes.refresh());
-    NetworkLab.sh(host, damage);
+    sh(damage);
     assertRoute("203.0.113.1", "src 198.18.0.2");
     assertRoute("2001:db8::1", "src fd99::2");
-    assertFalse(
-        NetworkLab.sh(host, "ip route get 203.0.113.1; ip route get 2001:db8::1").contains("v0"));
+    assertFalse(sh("ip route get 203.0.113.1; ip route get 2001:db8::1").contains("v0"));
     assertTrue(routes.refresh());
     assertRoute("203.0.113.1", "tun0");
     assertRoute("2001:db8::1", "tun0");
@@ -113,7 +120,7 @@ final class TunnelRoutesTest {
   @Test
   void aDeletedInterfaceIsAnErrorAndDoesNotLeak() {
     apply(1_500, List.of("198.18.0.2"), "0.0.0.0/0");
-    NetworkLab.sh(host, "ip link del tun0");
+    sh("ip link del tun0");
     assertRoute("203.0.113.1", "vexor-guard");
     assertThrows(KernelException.class, routes::refresh);
     assertThrows(KernelException.class, routes::refresh);
