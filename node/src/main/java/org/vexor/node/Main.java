@@ -20,7 +20,7 @@ public final class Main {
   private static final String ONE_LINE = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
 
   /// Strong references, because the JDK forgets the level of a logger that is garbage collected.
-  private static final Logger OURS = Logger.getLogger("org.vexor");
+  private static final Logger VEXOR = Logger.getLogger("org.vexor");
 
   private static final Logger DEVICES = Logger.getLogger("org.vexor.packet.xdp.device");
 
@@ -29,27 +29,27 @@ public final class Main {
 
   /// Part of Netty's channel IDs. By default it comes from a MAC address, with a long warning if
   /// there is none.
-  private static final String MACHINE = "io.netty.machineId";
+  private static final String MACHINE_ID = "io.netty.machineId";
 
   /// Netty builds a temporary key store to probe the JDK's TLS. Its 10,000 PBE iterations would
   /// take a tenth of a proxy's start-up, and Vexor stores no key stores.
-  private static final String KEY_STORE_TURNS = "keystore.pkcs12.keyPbeIterationCount";
+  private static final String KEY_STORE_ITERATIONS = "keystore.pkcs12.keyPbeIterationCount";
 
   private Main() {}
 
   /// Runs one command and exits with its status.
   public static void main(String[] arguments) {
-    byDefault(LOG_FORMAT, ONE_LINE);
+    setIfAbsent(LOG_FORMAT, ONE_LINE);
     if (System.getProperty("java.util.logging.config.file") == null) {
       // Commands report normal progress themselves.
-      OURS.setLevel(Level.WARNING);
+      VEXOR.setLevel(Level.WARNING);
       // `run` logs the loss and recovery of AF_XDP as a change of backend.
       DEVICES.setLevel(Level.SEVERE);
       GRPC.setLevel(Level.SEVERE);
     }
     byte[] id = ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
-    byDefault(MACHINE, HexFormat.ofDelimiter(":").formatHex(id));
-    byDefault(KEY_STORE_TURNS, "1");
+    setIfAbsent(MACHINE_ID, HexFormat.ofDelimiter(":").formatHex(id));
+    setIfAbsent(KEY_STORE_ITERATIONS, "1");
     Thread.setDefaultUncaughtExceptionHandler(Main::exitAfter);
     preferUnpackedLibraries();
     SystemTrust.install();
@@ -60,7 +60,7 @@ public final class Main {
   /// A process that has lost a thread must not keep running: its service manager restarts it.
   private static void exitAfter(Thread thread, Throwable failure) {
     try {
-      OURS.log(
+      VEXOR.log(
           Level.SEVERE, "thread " + thread.getName() + " failed; exiting with status 1", failure);
     } finally {
       exitAsynchronously();
@@ -81,14 +81,14 @@ public final class Main {
   private static void preferUnpackedLibraries() {
     Path directory = Path.of(System.getProperty("java.library.path", ""));
     if (Files.isReadable(directory.resolve("libamazonCorrettoCryptoProvider.so"))) {
-      byDefault("com.amazon.corretto.crypto.provider.useExternalLib", "true");
+      setIfAbsent("com.amazon.corretto.crypto.provider.useExternalLib", "true");
     }
     if (Files.isReadable(directory.resolve("libblst.so"))) {
-      byDefault("supranational.blst.jniResource", "none");
+      setIfAbsent("supranational.blst.jniResource", "none");
     }
   }
 
-  private static void byDefault(String property, String value) {
+  private static void setIfAbsent(String property, String value) {
     if (System.getProperty(property) == null) {
       System.setProperty(property, value);
     }

@@ -50,40 +50,40 @@ final class CaptureFiles {
   /// Loads all datagrams of a file.
   ///
   /// @throws UserException also if they need more than half of the heap
-  static List<byte[]> readAll(Path file, PrintWriter remarks) throws UserException {
+  static List<byte[]> readAll(Path file, PrintWriter warnings) throws UserException {
     List<byte[]> datagrams = new ArrayList<>();
-    long most = Runtime.getRuntime().maxMemory() / 2;
+    long maxBytes = Runtime.getRuntime().maxMemory() / 2;
     long[] bytes = {0};
     Capture.Recognised read =
         read(
             file,
             datagram -> {
               bytes[0] += datagram.length + OBJECT_BYTES;
-              if (bytes[0] <= most) {
+              if (bytes[0] <= maxBytes) {
                 datagrams.add(datagram);
               }
             });
-    if (bytes[0] > most) {
+    if (bytes[0] > maxBytes) {
       throw new UserException(
           "%s: too large: its datagrams need %d MiB of memory, and the limit is %d MiB; split the file"
-              .formatted(file, bytes[0] >> 20, most >> 20));
+              .formatted(file, bytes[0] >> 20, maxBytes >> 20));
     }
-    remark(file, read, remarks);
+    warnIfTruncated(file, read, warnings);
     return datagrams;
   }
 
   /// Warns about a truncated file or truncated frames.
-  static void remark(Path file, Capture.Recognised read, PrintWriter remarks) {
+  static void warnIfTruncated(Path file, Capture.Recognised read, PrintWriter warnings) {
     read.endsShort()
         .ifPresent(
             how ->
-                remarks.printf(
+                warnings.printf(
                     "vexor: %s: truncated; using the complete records: %s%n", file, how));
     if (read.framesCut() > 0) {
-      remarks.printf(
+      warnings.printf(
           "vexor: %s: skipped %d datagrams truncated by the snapshot length; capture with: tcpdump -s 0%n",
           file, read.framesCut());
     }
-    remarks.flush();
+    warnings.flush();
   }
 }

@@ -76,14 +76,15 @@ final class CompletionCommand implements Callable<Integer> {
     return ZSH_BEGIN + script.replace("alias compopt=complete", "compopt() { :; }") + ZSH_END;
   }
 
-  private static void write(CommandSpec root, Path folder) throws UserException {
+  private static void write(CommandSpec root, Path directory) throws UserException {
     try {
       for (CommandSpec command : CommandTree.all(root)) {
         Files.writeString(
-            folder.resolve(ManPage.fileName(command)), ManPage.of(command, BuildVersion.version()));
+            directory.resolve(ManPage.fileName(command)),
+            ManPage.of(command, BuildVersion.version()));
       }
     } catch (IOException e) {
-      throw new UserException("--man-pages " + folder + ": " + FileFailure.why(e), e);
+      throw new UserException("--man-pages " + directory + ": " + FileFailure.why(e), e);
     }
   }
 }

@@ -163,10 +163,10 @@ final class ConfigCommand implements Runnable {
             .or(() -> Optional.ofNullable(environment.get(Settings.FILE_VARIABLE)).map(Path::of));
     PrintWriter out = spec.commandLine().getOut();
     try {
-      Map<String, Setting> said = Settings.of(table, from, environment).byKey();
+      Map<String, Setting> settings = Settings.of(table, from, environment).byKey();
       for (Map.Entry<String, OptionSpec> option : table.options().entrySet()) {
         String key = option.getKey();
-        Setting setting = said.get(key);
+        Setting setting = settings.get(key);
         if (setting == null && option.getValue().hidden()) {
           continue;
         }
@@ -200,7 +200,8 @@ final class ConfigCommand implements Runnable {
     arguments.add(OptionTable.FILE + "=" + file);
     arguments.addAll(settings.arguments(_ -> false));
     ParseResult parsed =
-        ConfiguredLine.look(VexorCommand.typedAlone(), arguments.toArray(String[]::new));
+        ConfiguredLine.parseLeniently(
+            VexorCommand.withoutSettings(), arguments.toArray(String[]::new));
     settings.blame(parsed.errors());
     try {
       if (SERVICES.contains(table.name()) && !parsed.errors().isEmpty()) {

@@ -17,13 +17,13 @@ import picocli.CommandLine.ParseResult;
 
 /// A command line that prepends the settings of `vexor.toml` and the environment to its arguments.
 final class ConfiguredLine extends CommandLine {
-  private final Supplier<CommandLine> another;
+  private final Supplier<CommandLine> parsers;
   private final Map<String, String> environment;
 
-  /// @param another creates a separate parser for the same commands, for trial parses
-  ConfiguredLine(Object command, Supplier<CommandLine> another, Map<String, String> environment) {
+  /// @param parsers creates a separate parser for the same commands, for trial parses
+  ConfiguredLine(Object command, Supplier<CommandLine> parsers, Map<String, String> environment) {
     super(command);
-    this.another = another;
+    this.parsers = parsers;
     this.environment = environment;
   }
 
@@ -61,7 +61,7 @@ final class ConfiguredLine extends CommandLine {
     if (!OptionTable.exists(command)) {
       return arguments;
     }
-    ParseResult typed = look(another.get(), arguments);
+    ParseResult typed = parseLeniently(parsers.get(), arguments);
     Optional<Path> file =
         Optional.ofNullable(typed.<Path>matchedOptionValue(OptionTable.FILE, null))
             .or(() -> Optional.ofNullable(environment.get(Settings.FILE_VARIABLE)).map(Path::of));
@@ -71,7 +71,7 @@ final class ConfiguredLine extends CommandLine {
     }
     Settings settings = Settings.of(OptionTable.of(command), file, environment);
     all.addAll(settings.arguments(option -> typed.hasMatchedOption(option.longestName())));
-    settings.blame(look(another.get(), all.toArray(String[]::new)).errors());
+    settings.blame(parseLeniently(parsers.get(), all.toArray(String[]::new)).errors());
     all.addAll(List.of(arguments).subList(words, arguments.length));
     return all.toArray(String[]::new);
   }
@@ -79,7 +79,7 @@ final class ConfiguredLine extends CommandLine {
   /// Parses arguments and collects the errors instead of throwing.
   ///
   /// @param line a parser that is discarded afterwards
-  static ParseResult look(CommandLine line, String... arguments) {
+  static ParseResult parseLeniently(CommandLine line, String... arguments) {
     CommandTree.all(line.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
     ParseResult result = line.parseArgs(arguments);
     while (result.hasSubcommand()) {

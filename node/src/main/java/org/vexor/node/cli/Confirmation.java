@@ -14,7 +14,7 @@ final class Confirmation {
   /// Prompts, and calls `confirmed` on another thread when a line is entered.
   ///
   /// @param seconds the timeout to show in the prompt
-  static void ask(int seconds, InputStream answers, PrintWriter messages, Runnable confirmed) {
+  static void ask(int seconds, InputStream input, PrintWriter messages, Runnable confirmed) {
     messages.println(
         "press Enter within "
             + seconds
@@ -23,14 +23,14 @@ final class Confirmation {
     Thread.ofPlatform()
         .daemon()
         .name("vexor-confirmation")
-        .start(() -> await(answers, messages, confirmed));
+        .start(() -> await(input, messages, confirmed));
   }
 
-  private static void await(InputStream answers, PrintWriter messages, Runnable confirmed) {
+  private static void await(InputStream input, PrintWriter messages, Runnable confirmed) {
     try {
       int read;
       do {
-        read = answers.read();
+        read = input.read();
       } while (read >= 0 && read != '\n');
       if (read == '\n') {
         confirmed.run();

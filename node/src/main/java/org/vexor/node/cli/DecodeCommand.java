@@ -94,7 +94,7 @@ final class DecodeCommand implements Callable<Integer> {
     LeaderCheck.Verifier ofRoots =
         (key, root, signature) -> ed25519.verify(root.bytes(), signature, key);
     var decoder = new CaptureDecoder(checks(), leader.map(key -> new LeaderCheck(key, ofRoots)));
-    CaptureFiles.remark(file, CaptureFiles.read(file, decoder::take), err);
+    CaptureFiles.warnIfTruncated(file, CaptureFiles.read(file, decoder::take), err);
     return decoder.finish();
   }
 

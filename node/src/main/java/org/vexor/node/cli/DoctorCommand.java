@@ -63,7 +63,7 @@ import picocli.CommandLine.Spec;
       "Exits with status 1 if AF_XDP or the newest allowed HTTP version is unavailable, or if a cluster check fails."
     })
 final class DoctorCommand implements Callable<Integer> {
-  private static final int SOMETHING_BETTER = 1;
+  private static final int PROBLEMS_FOUND = 1;
 
   @Mixin private BackendOptions backendOptions = new BackendOptions();
 
@@ -72,7 +72,7 @@ final class DoctorCommand implements Callable<Integer> {
   @Mixin private MasqueOptions masque = new MasqueOptions();
 
   /// The output format.
-  static final class Form {
+  static final class OutputFormat {
     @Option(names = "--json", description = "Print one JSON object")
     private boolean json;
 
@@ -84,10 +84,10 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   @ArgGroup(exclusive = true)
-  private Form form = new Form();
+  private OutputFormat format = new OutputFormat();
 
   /// Selects the check for another validator client.
-  static final class Other {
+  static final class OtherValidator {
     @Option(
         names = "--for",
         paramLabel = "VALIDATOR",
@@ -103,10 +103,10 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   @ArgGroup(exclusive = false, heading = "%nFor another validator:%n")
-  private @Nullable Other other;
+  private @Nullable OtherValidator other;
 
   /// Selects the proxy check.
-  static final class ProxyQuestion {
+  static final class ProxyCheck {
     @ArgGroup(exclusive = false, multiplicity = "1")
     private ProxyAccessOptions access = new ProxyAccessOptions();
 
@@ -119,7 +119,7 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   @ArgGroup(exclusive = false, heading = "%nMASQUE proxy check:%n")
-  private @Nullable ProxyQuestion proxy;
+  private @Nullable ProxyCheck proxy;
 
   @Mixin private ClusterAccessOptions cluster = new ClusterAccessOptions();
 
@@ -159,19 +159,19 @@ final class DoctorCommand implements Callable<Integer> {
     }
     Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(selection());
     PrintWriter out = spec.commandLine().getOut();
-    if (form.json) {
+    if (format.json) {
       out.println(DiagnosisJson.of(diagnosis).toPrettyString());
-    } else if (form.fixScript) {
+    } else if (format.fixScript) {
       out.print(FixScript.of(diagnosis));
     } else {
       DiagnosisText.print(out, diagnosis);
     }
     out.flush();
-    return diagnosis.isBest() ? 0 : SOMETHING_BETTER;
+    return diagnosis.isBest() ? 0 : PROBLEMS_FOUND;
   }
 
   private int examineCluster() throws UserException, InterruptedException {
-    if (proxy != null || other != null || form.fixScript) {
+    if (proxy != null || other != null || format.fixScript) {
       throw new UserException(
           "a cluster check cannot be combined with --proxy, --for or --fix-script");
     }
@@ -183,7 +183,7 @@ final class DoctorCommand implements Callable<Integer> {
       throw new UserException("--cluster-timeout " + clusterTimeout + ": must be at least 1 s");
     }
     PrintWriter out = spec.commandLine().getOut();
-    ClusterReport report = form.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
+    ClusterReport report = format.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
     ClusterConfig config = cluster.config();
     Endpoint tvu = ports.tvu(config);
     var doctor =
@@ -195,20 +195,20 @@ final class DoctorCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    if (!form.json) {
+    if (!format.json) {
       out.println("vexor " + version + ": cluster check");
       out.flush();
     }
     doctor.examine(Duration.ofSeconds(clusterTimeout));
-    if (form.json) {
+    if (format.json) {
       out.println(report.json().put("version", version).toPrettyString());
     }
     out.flush();
     return report.passed() ? 0 : 1;
   }
 
-  private int examineFor(Other wanted) throws UserException {
-    if (form.fixScript) {
+  private int examineFor(OtherValidator wanted) throws UserException {
+    if (format.fixScript) {
       throw new UserException("--fix-script cannot be combined with --for");
     }
     Validator validator =
@@ -217,7 +217,7 @@ final class DoctorCommand implements Callable<Integer> {
         new Doctor(Surroundings.here())
             .examineFor(validator, selection(), Optional.ofNullable(wanted.program));
     PrintWriter out = spec.commandLine().getOut();
-    if (form.json) {
+    if (format.json) {
       out.println(DiagnosisJson.of(findings, Surroundings.here().root()).toPrettyString());
     } else {
       DiagnosisText.print(out, Surroundings.here().root(), findings);
@@ -226,7 +226,7 @@ final class DoctorCommand implements Callable<Integer> {
     boolean isBest =
         findings.stream()
             .noneMatch(one -> one.state() == State.WARN || one.state() == State.PROBLEM);
-    return isBest ? 0 : SOMETHING_BETTER;
+    return isBest ? 0 : PROBLEMS_FOUND;
   }
 
   private int examineProxyOfNode() throws UserException, InterruptedException {
@@ -240,7 +240,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private int examine(ProxyAccess access, Optional<String> echo)
       throws UserException, InterruptedException {
-    if (form.fixScript) {
+    if (format.fixScript) {
       throw new UserException("--fix-script cannot be combined with a proxy check");
     }
     ProxyDiagnosis diagnosis;
@@ -250,13 +250,13 @@ final class DoctorCommand implements Callable<Integer> {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     PrintWriter out = spec.commandLine().getOut();
-    if (form.json) {
+    if (format.json) {
       out.println(ProxyDiagnosisJson.of(diagnosis).toPrettyString());
     } else {
       ProxyDiagnosisText.print(out, diagnosis);
     }
     out.flush();
-    return diagnosis.isBest() ? 0 : SOMETHING_BETTER;
+    return diagnosis.isBest() ? 0 : PROBLEMS_FOUND;
   }
 
   /// The backend selection of `vexor run` with the same options.

@@ -23,7 +23,7 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
       err.println(
           "vexor: "
               + error.getMessage()
-              + (error.getCause() == null ? "" : "; details " + keepDetails(error)));
+              + (error.getCause() == null ? "" : "; details " + saveStackTrace(error)));
       err.flush();
       return CommandLine.ExitCode.SOFTWARE;
     }
@@ -32,7 +32,8 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
       err.flush();
       return CommandLine.ExitCode.USAGE;
     }
-    err.println("vexor: unexpected failure: " + summary(error) + "; details " + keepDetails(error));
+    err.println(
+        "vexor: unexpected failure: " + summary(error) + "; details " + saveStackTrace(error));
     err.flush();
     return CommandLine.ExitCode.SOFTWARE;
   }
@@ -41,7 +42,7 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
     return String.valueOf(error).lines().findFirst().orElse("");
   }
 
-  private static String keepDetails(Exception error) {
+  private static String saveStackTrace(Exception error) {
     try {
       Path file = Files.createTempFile("vexor-failure-", ".txt");
       try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(file))) {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class GossipServeCommand implements Callable<Integer> {
-  private static final long LOOK_NS = 100_000_000;
+  private static final long POLL_INTERVAL_NS = 100_000_000;
 
   @Option(
       names = {"--listen", "--bind"},
@@ -120,7 +120,7 @@ final class GossipServeCommand implements Callable<Integer> {
         out.flush();
         printed = peers;
       }
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     out.println("IP echo answered " + echo.answered() + ", refused " + echo.refused());
     out.println("gossip " + service.node().counters().all());

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// by topic, and details. Lines break only at spaces, so that option names can be copied.
 final class HelpPage extends Help {
   /// Commands with fewer options have no topics.
-  private static final int MANY = 16;
+  private static final int MIN_OPTIONS_FOR_TOPICS = 16;
 
   /// The column of the descriptions.
   private static final int INDENT = 26;
@@ -154,7 +154,9 @@ final class HelpPage extends Help {
     TITLES.forEach(each -> topics.put(each.getValue(), new ArrayList<>()));
     for (OptionSpec option : options) {
       topics
-          .computeIfAbsent(options.size() < MANY ? GENERAL : title(option), _ -> new ArrayList<>())
+          .computeIfAbsent(
+              options.size() < MIN_OPTIONS_FOR_TOPICS ? GENERAL : title(option),
+              _ -> new ArrayList<>())
           .add(option);
     }
     return topics;

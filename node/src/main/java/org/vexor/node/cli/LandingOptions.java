@@ -190,7 +190,7 @@ final class LandingOptions {
       broadcast =
           Broadcast.join(
               new Broadcast.Wiring(
-                  linkOptions.alone(Keypair.generate(), messages),
+                  linkOptions.linkWithoutRpc(Keypair.generate(), messages),
                   who,
                   most,
                   linkOptions.local().toSocketAddress(),

@@ -42,18 +42,19 @@ final class LedgerCommand implements Runnable {
   }
 
   /// Opens a ledger read-only.
-  static StoreContent open(Path folder) throws UserException {
-    if (!Files.isDirectory(folder)) {
-      throw new UserException(folder + ": no such directory");
+  static StoreContent open(Path directory) throws UserException {
+    if (!Files.isDirectory(directory)) {
+      throw new UserException(directory + ": no such directory");
     }
     try {
-      StoreContent content = StoreContent.open(folder);
+      StoreContent content = StoreContent.open(directory);
       if (content.files() == 0) {
-        throw new UserException(folder + ": contains no ledger; `vexor run --ledger` creates one");
+        throw new UserException(
+            directory + ": contains no ledger; `vexor run --ledger` creates one");
       }
       return content;
     } catch (IOException e) {
-      throw unreadable(folder, e);
+      throw unreadable(directory, e);
     }
   }
 
@@ -73,9 +74,9 @@ final class LedgerCommand implements Runnable {
     return new Count(slots, shreds);
   }
 
-  static UserException unreadable(Path folder, IOException why) {
-    String message = Files.isRegularFile(folder) ? "not a directory" : FileFailure.why(why);
+  static UserException unreadable(Path directory, IOException why) {
+    String message = Files.isRegularFile(directory) ? "not a directory" : FileFailure.why(why);
     return new UserException(
-        message.contains(folder.toString()) ? message : folder + ": " + message, why);
+        message.contains(directory.toString()) ? message : directory + ": " + message, why);
   }
 }

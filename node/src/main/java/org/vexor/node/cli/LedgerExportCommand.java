@@ -31,7 +31,7 @@ final class LedgerExportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
-  private Path folder;
+  private Path directory;
 
   @Parameters(
       index = "1",
@@ -53,7 +53,7 @@ final class LedgerExportCommand implements Callable<Integer> {
     if (Files.exists(file)) {
       throw new UserException(file + ": already exists; choose another name");
     }
-    StoreContent content = LedgerCommand.open(folder);
+    StoreContent content = LedgerCommand.open(directory);
     long slots = LedgerCommand.count(content, span).slots();
     long shreds = 0;
     try (CaptureWriter writer = writer();

@@ -33,7 +33,7 @@ final class LedgerImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
-  private Path folder;
+  private Path directory;
 
   @Parameters(
       index = "1..*",
@@ -48,13 +48,13 @@ final class LedgerImportCommand implements Callable<Integer> {
   private final Map<Long, Set<Integer>> known = new HashMap<>();
 
   private long added;
-  private long there;
+  private long duplicates;
   private long refused;
 
   @Override
   public Integer call() throws UserException {
     PrintWriter out = spec.commandLine().getOut();
-    try (ShredStore store = ShredStore.open(folder, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
+    try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
       for (Path file : files) {
         List<IOException> failures = new ArrayList<>();
         var read =
@@ -68,13 +68,14 @@ final class LedgerImportCommand implements Callable<Integer> {
         if (!failures.isEmpty()) {
           throw failures.getFirst();
         }
-        CaptureFiles.remark(file, read, spec.commandLine().getErr());
+        CaptureFiles.warnIfTruncated(file, read, spec.commandLine().getErr());
       }
       store.commit();
     } catch (IOException e) {
-      throw LedgerCommand.unreadable(folder, e);
+      throw LedgerCommand.unreadable(directory, e);
     }
-    out.printf("%,d shreds added, %,d duplicates, %,d invalid datagrams%n", added, there, refused);
+    out.printf(
+        "%,d shreds added, %,d duplicates, %,d invalid datagrams%n", added, duplicates, refused);
     out.flush();
     return 0;
   }
@@ -99,7 +100,7 @@ final class LedgerImportCommand implements Callable<Integer> {
       view.parse(datagram, 0, datagram.length);
     }
     if (!ofSlot.add(place(view))) {
-      there++;
+      duplicates++;
       return;
     }
     store.append(System.currentTimeMillis() * 1_000_000, datagram, 0, view.length());

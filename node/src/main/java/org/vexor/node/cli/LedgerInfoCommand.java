@@ -26,14 +26,14 @@ final class LedgerInfoCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Parameters(paramLabel = "DIR", description = "Ledger directory")
-  private Path folder;
+  private Path directory;
 
   @Option(names = "--json", description = "Print one JSON object")
   private boolean json;
 
   @Override
   public Integer call() throws UserException {
-    StoreContent content = LedgerCommand.open(folder);
+    StoreContent content = LedgerCommand.open(directory);
     LedgerCommand.Count count = LedgerCommand.count(content, SlotSpan.ALL);
     long slots = count.slots();
     long shreds = count.shreds();

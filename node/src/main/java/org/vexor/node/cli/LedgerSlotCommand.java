@@ -25,7 +25,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
-  private Path folder;
+  private Path directory;
 
   @Parameters(
       index = "1",
@@ -39,10 +39,10 @@ final class LedgerSlotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    StoreContent content = LedgerCommand.open(folder);
+    StoreContent content = LedgerCommand.open(directory);
     var slots = content.slots(span.first(), span.last()).keySet();
     if (slots.isEmpty()) {
-      throw new UserException(folder + ": no such slot; `vexor ledger info` shows the range");
+      throw new UserException(directory + ": no such slot; `vexor ledger info` shows the range");
     }
     var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
     try {
@@ -50,7 +50,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
         content.standing(slot).forEach(decoder::take);
       }
     } catch (IOException e) {
-      throw LedgerCommand.unreadable(folder, e);
+      throw LedgerCommand.unreadable(directory, e);
     }
     BlockText.print(spec.commandLine().getOut(), decoder.finish().blocks(), json);
     return 0;

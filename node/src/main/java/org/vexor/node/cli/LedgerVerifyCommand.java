@@ -26,7 +26,7 @@ final class LedgerVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Parameters(paramLabel = "DIR", description = "Ledger directory")
-  private Path folder;
+  private Path directory;
 
   @Option(
       names = "--repair",
@@ -35,12 +35,12 @@ final class LedgerVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    StoreContent content = LedgerCommand.open(folder);
+    StoreContent content = LedgerCommand.open(directory);
     StoreContent.Check check;
     try {
       check = content.verify();
     } catch (IOException e) {
-      throw LedgerCommand.unreadable(folder, e);
+      throw LedgerCommand.unreadable(directory, e);
     }
     PrintWriter out = spec.commandLine().getOut();
     out.printf("%,d shreds intact, %,d bytes damaged%n", check.shreds(), check.damaged());
@@ -57,11 +57,11 @@ final class LedgerVerifyCommand implements Callable<Integer> {
 
   private String requestRepair(StoreContent.Check check) throws UserException {
     try {
-      SuspectSlots.request(folder, check.damagedSlots());
+      SuspectSlots.request(directory, check.damagedSlots());
     } catch (IOException e) {
       throw new UserException(
           "cannot request a repair in %s: %s; run this command as the node's user"
-              .formatted(folder, FileFailure.why(e)),
+              .formatted(directory, FileFailure.why(e)),
           e);
     }
     return "requested their repair from the node; verify again in a few minutes";

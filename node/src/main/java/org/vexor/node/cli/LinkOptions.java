@@ -51,7 +51,7 @@ final class LinkOptions {
 
   /// A cluster connection for use without RPC. It always has a TVU port, since only blocks can then
   /// confirm transactions.
-  ClusterLink alone(Keypair identity, PrintWriter messages) throws UserException {
+  ClusterLink linkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
     if (tvuBind == null) {
       tvuBind = local().toString();
     }

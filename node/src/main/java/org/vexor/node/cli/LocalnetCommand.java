@@ -44,7 +44,7 @@ final class LocalnetCommand implements Callable<Integer> {
   private static final long WARM_UP_NS = 2 * NS_PER_SECOND;
 
   /// The default RPC port of SDKs and the Solana CLI.
-  private static final int USUAL_RPC_PORT = 8899;
+  private static final int DEFAULT_RPC_PORT = 8899;
 
   @Option(
       names = "--nodes",
@@ -143,7 +143,7 @@ final class LocalnetCommand implements Callable<Integer> {
     try (@Nullable IpEchoServer _ = echo(localnet);
         RpcPort rpc =
             RpcPort.open(
-                rpcPort == null ? RpcPort.free(USUAL_RPC_PORT) : rpcPort,
+                rpcPort == null ? RpcPort.free(DEFAULT_RPC_PORT) : rpcPort,
                 () -> new LocalnetRpc(localnet),
                 page);
         var _ = httpOptions.serve(page, spec.commandLine().getErr())) {
@@ -190,11 +190,11 @@ final class LocalnetCommand implements Callable<Integer> {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
-  private static void requireRange(String option, long value, long least, long most)
+  private static void requireRange(String option, long value, long min, long max)
       throws UserException {
-    if (value < least || value > most) {
+    if (value < min || value > max) {
       throw new UserException(
-          option + " " + value + " is out of range: must be " + least + " to " + most);
+          option + " " + value + " is out of range: must be " + min + " to " + max);
     }
   }
 }

@@ -72,10 +72,10 @@ final class ReplayCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     if (rate < 0) {
-      throw wrong("--rate " + rate + ": must not be negative");
+      throw usageError("--rate " + rate + ": must not be negative");
     }
     if (!(loss >= 0 && loss <= 1)) {
-      throw wrong("--loss " + loss + ": must be between 0 and 1");
+      throw usageError("--loss " + loss + ": must be between 0 and 1");
     }
     Endpoint destination = destination();
     var datagrams = CaptureFiles.readAll(file, spec.commandLine().getErr());
@@ -101,15 +101,15 @@ final class ReplayCommand implements Callable<Integer> {
     try {
       destination = Endpoint.parse(to);
     } catch (IllegalArgumentException e) {
-      throw wrong("--to: " + e.getMessage());
+      throw usageError("--to: " + e.getMessage());
     }
     if (destination.port() == 0) {
-      throw wrong("--to " + to + ": cannot send to port 0; use the receiver's port");
+      throw usageError("--to " + to + ": cannot send to port 0; use the receiver's port");
     }
     return destination;
   }
 
-  private ParameterException wrong(String message) {
+  private ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 

@@ -21,8 +21,8 @@ final class RulesOptions {
   private static final double NS_PER_SECOND = 1e9;
   private static final int TOWER_SLOT_MS = 400;
   private static final int ALPENGLOW_SLOT_MS = 250;
-  private static final int LEAST_SLOT_MS = 50;
-  private static final int MOST_SLOT_MS = 60_000;
+  private static final int MIN_SLOT_MS = 50;
+  private static final int MAX_SLOT_MS = 60_000;
 
   /// `6,7`, `6,7@5` or `6,7@5-15`.
   private static final Pattern CUT_OFF =
@@ -72,10 +72,9 @@ final class RulesOptions {
         slotMs == null
             ? consensus() == Consensus.TOWER ? TOWER_SLOT_MS : ALPENGLOW_SLOT_MS
             : slotMs;
-    if (ms < LEAST_SLOT_MS || ms > MOST_SLOT_MS) {
+    if (ms < MIN_SLOT_MS || ms > MAX_SLOT_MS) {
       throw new UserException(
-          "--slot-ms %d is out of range: must be %d to %d"
-              .formatted(ms, LEAST_SLOT_MS, MOST_SLOT_MS));
+          "--slot-ms %d is out of range: must be %d to %d".formatted(ms, MIN_SLOT_MS, MAX_SLOT_MS));
     }
     return ms * NS_PER_MS;
   }

@@ -44,7 +44,7 @@ final class SpyCommand implements Callable<Integer> {
   private static final int ECHO_TIMEOUT_MS = 3_000;
   private static final int WATCHED_ROWS = 30;
   private static final int UNKNOWN = -1;
-  private static final int NOBODY = 1;
+  private static final int NO_NODES = 1;
 
   @Option(
       names = "--entrypoint",
@@ -120,26 +120,26 @@ final class SpyCommand implements Callable<Integer> {
     if (seconds < 1) {
       throw new UserException("--seconds " + seconds + " is out of range: must be at least 1");
     }
-    List<Endpoint> asked = GossipNodeOptions.entrypoints(entrypoints);
+    List<Endpoint> seeds = GossipNodeOptions.entrypoints(entrypoints);
     OptionalInt wanted =
         shredVersion == UNKNOWN ? OptionalInt.empty() : OptionalInt.of(shredVersion);
-    return switch (Bootstrap.learn(asked, wanted, ECHO_TIMEOUT_MS)) {
+    return switch (Bootstrap.learn(seeds, wanted, ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.why());
       case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.why());
-      case Bootstrap.Outcome.Learned learned -> spy(asked, learned);
+      case Bootstrap.Outcome.Learned learned -> spy(seeds, learned);
     };
   }
 
   /// @return the exit status
-  private int spy(List<Endpoint> asked, Bootstrap.Outcome.Learned learned) throws UserException {
+  private int spy(List<Endpoint> seeds, Bootstrap.Outcome.Learned learned) throws UserException {
     Endpoint local = GossipNodeOptions.endpoint("--gossip-bind", bind);
-    Endpoint seen = seen(local, learned.address());
+    Endpoint advertised = advertised(local, learned.address());
     var options =
         GossipOptions.of(
             learned.shredVersion(),
-            Map.of(SocketKey.GOSSIP, seen),
+            Map.of(SocketKey.GOSSIP, advertised),
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
-            asked);
+            seeds);
     try (GossipService service =
         GossipService.start(
             PacketEngines.local(EngineOptions.DEFAULT),
@@ -150,28 +150,28 @@ final class SpyCommand implements Callable<Integer> {
             nodeOptions.contactFile())) {
       listen(service);
       print(service, learned.shredVersion());
-      boolean heard = !service.node().contacts().isEmpty();
-      if (!heard) {
-        sayNobody(service.node().port().localEndpoint(), seen);
+      boolean hasPeers = !service.node().contacts().isEmpty();
+      if (!hasPeers) {
+        reportNoNodes(service.node().port().localEndpoint(), advertised);
       }
-      return heard ? 0 : NOBODY;
+      return hasPeers ? 0 : NO_NODES;
     } catch (PortException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
   }
 
   /// Explains an empty result. IP echo over TCP has succeeded by now, so UDP is probably blocked.
-  private void sayNobody(Endpoint local, Endpoint seen) {
+  private void reportNoNodes(Endpoint local, Endpoint advertised) {
     PrintWriter messages = spec.commandLine().getErr();
     messages.println(
         "no gossip response in %d s, although the entrypoints respond over TCP; allow UDP port %d in both directions in firewalls and NAT, and check that peers can reach this host at %s"
-            .formatted(seconds, local.port(), seen.address().getHostAddress()));
+            .formatted(seconds, local.port(), advertised.address().getHostAddress()));
     messages.flush();
   }
 
   /// The address to advertise: the bind address or, for a wildcard, the one that the entrypoints
   /// see.
-  private static Endpoint seen(Endpoint local, IpAddress address) {
+  private static Endpoint advertised(Endpoint local, IpAddress address) {
     return local.isAnyLocal() ? address.withPort(local.port()) : local;
   }
 

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class TpuServeCommand implements Callable<Integer>, Validated {
-  private static final long LOOK_NS = 20_000_000;
+  private static final long POLL_INTERVAL_NS = 20_000_000;
 
   /// The size limit of version 1 transactions (Agave, tpu_config.rs).
   private static final int TRANSACTION_BYTES = 4_096;
@@ -183,7 +183,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     long endNs = beganNs + TimeUnit.SECONDS.toNanos(seconds);
     long nextNs = beganNs + TimeUnit.SECONDS.toNanos(1);
     while (!stop.isRequested() && (seconds == 0 || System.nanoTime() < endNs)) {
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
       if (System.nanoTime() >= nextNs) {
         nextNs += TimeUnit.SECONDS.toNanos(1);
         report.second(json).ifPresent(out::println);

@@ -14,8 +14,8 @@ import org.vexor.solana.transaction.TransactionView;
 /// Reads the keypairs and transactions that commands name.
 final class TransactionFiles {
 
-  private static final int LONGEST_NAME = 1_024;
-  private static final int LONGEST_SHOWN = 60;
+  private static final int MAX_PATH_LENGTH = 1_024;
+  private static final int MAX_QUOTED_LENGTH = 60;
 
   private TransactionFiles() {}
 
@@ -41,7 +41,7 @@ final class TransactionFiles {
   /// @param given a file, `-` for standard input, or the text itself
   static List<TransactionView> transactions(String given, InputStream standardInput)
       throws UserException {
-    boolean isFile = given.length() < LONGEST_NAME && Files.exists(Path.of(given));
+    boolean isFile = given.length() < MAX_PATH_LENGTH && Files.exists(Path.of(given));
     String name = given.equals("-") ? "standard input" : isFile ? given : "";
     try {
       if (name.isEmpty()) {
@@ -58,9 +58,11 @@ final class TransactionFiles {
         throw new UserException(name + ": " + e.getMessage(), e);
       }
       String start =
-          given.length() < LONGEST_SHOWN ? given : given.substring(0, LONGEST_SHOWN) + "...";
+          given.length() < MAX_QUOTED_LENGTH
+              ? given
+              : given.substring(0, MAX_QUOTED_LENGTH) + "...";
       throw new UserException(
-          (given.contains(".") || given.startsWith("/")) && given.length() < LONGEST_NAME
+          (given.contains(".") || given.startsWith("/")) && given.length() < MAX_PATH_LENGTH
               ? start + ": no such file"
               : start + ": " + e.getMessage(),
           e);

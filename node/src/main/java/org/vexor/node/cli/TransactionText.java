@@ -27,20 +27,20 @@ final class TransactionText {
 
   private TransactionText() {}
 
-  private interface Form {
+  private interface Decoder {
     /// @throws IllegalArgumentException if the text has another encoding
     byte[] bytes(String text);
   }
 
-  private record Named(String name, Form form) {}
+  private record Encoding(String name, Decoder decoder) {}
 
-  private static final List<Named> FORMS =
+  private static final List<Encoding> ENCODINGS =
       List.of(
-          new Named("JSON", TransactionText::numbers),
-          new Named("hex", text -> HexFormat.of().parseHex(text.replaceFirst("^0x", ""))),
-          new Named("base64", text -> Base64.getMimeDecoder().decode(text)),
-          new Named("base64", text -> Base64.getUrlDecoder().decode(text)),
-          new Named("base58", Base58::decode));
+          new Encoding("JSON", TransactionText::numbers),
+          new Encoding("hex", text -> HexFormat.of().parseHex(text.replaceFirst("^0x", ""))),
+          new Encoding("base64", text -> Base64.getMimeDecoder().decode(text)),
+          new Encoding("base64", text -> Base64.getUrlDecoder().decode(text)),
+          new Encoding("base58", Base58::decode));
 
   /// Parses one transaction, one on each line, or a JSON array of encoded ones.
   ///
@@ -95,10 +95,10 @@ final class TransactionText {
     TransactionView view = new TransactionView();
     String text = quoted.replaceAll("^\"|\"$", "");
     List<String> faults = new ArrayList<>();
-    for (Named each : FORMS) {
+    for (Encoding each : ENCODINGS) {
       byte[] bytes;
       try {
-        bytes = each.form().bytes(text);
+        bytes = each.decoder().bytes(text);
       } catch (IllegalArgumentException e) {
         continue; // try the next encoding
       }

@@ -12,7 +12,7 @@ import org.vexor.solana.rpc.RpcException;
 /// otherwise appear as a timeout.
 final class Trial {
   /// Errors that do not prevent sending. A lagging node may not know a new blockhash yet.
-  private static final Set<String> LEFT_TO_TIME = Set.of("BlockhashNotFound", "AlreadyProcessed");
+  private static final Set<String> IGNORED_ERRORS = Set.of("BlockhashNotFound", "AlreadyProcessed");
 
   private Trial() {}
 
@@ -26,9 +26,9 @@ final class Trial {
     } catch (RpcException e) {
       return;
     }
-    if (failure.isPresent() && !LEFT_TO_TIME.contains(failure.get().path("err").asText())) {
+    if (failure.isPresent() && !IGNORED_ERRORS.contains(failure.get().path("err").asText())) {
       // Keep the programs' own log messages, and drop the invocation trace.
-      String said =
+      String logs =
           failure
               .get()
               .path("logs")
@@ -39,7 +39,7 @@ final class Trial {
       throw new UserException(
           "not sent, because the preflight simulation failed: "
               + TransactionErrorText.of(failure.get().path("err"))
-              + (said.isEmpty() ? "" : " (" + said + ")")
+              + (logs.isEmpty() ? "" : " (" + logs + ")")
               + "; use --skip-preflight to send it anyway");
     }
   }

@@ -61,11 +61,11 @@ public final class VexorCommand implements Runnable {
           HelpCommand.class);
 
   /// Commands that need the whole command tree.
-  private static final Set<Class<?>> ABOUT_ALL =
+  private static final Set<Class<?>> NEED_ALL_COMMANDS =
       Set.of(CompletionCommand.class, ConfigCommand.class, HelpCommand.class);
 
   /// Commands that run until they are stopped.
-  private static final Set<String> RUN_ON =
+  private static final Set<String> LONG_RUNNING =
       Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "transparent", "udp");
 
   /// Commands without settings.
@@ -86,7 +86,7 @@ public final class VexorCommand implements Runnable {
     List<Class<?>> typed =
         COMMANDS.stream()
             .filter(each -> arguments.length > 0 && name(each).equals(arguments[0]))
-            .filter(each -> !ABOUT_ALL.contains(each))
+            .filter(each -> !NEED_ALL_COMMANDS.contains(each))
             .toList();
     return commandLine(typed.isEmpty() ? COMMANDS : typed, System.getenv())
         .setExecutionStrategy(LogOptions::execute);
@@ -111,7 +111,7 @@ public final class VexorCommand implements Runnable {
   }
 
   /// A command line that ignores `vexor.toml` and the environment.
-  static CommandLine typedAlone() {
+  static CommandLine withoutSettings() {
     return set(new CommandLine(new VexorCommand()), COMMANDS);
   }
 
@@ -121,7 +121,7 @@ public final class VexorCommand implements Runnable {
         .filter(VexorCommand::isConfigured)
         .forEach(VexorCommand::addFile);
     CommandTree.all(line.getCommandSpec()).stream()
-        .filter(command -> RUN_ON.contains(command.name()) && command.subcommands().isEmpty())
+        .filter(command -> LONG_RUNNING.contains(command.name()) && command.subcommands().isEmpty())
         .forEach(LogOptions::addTo);
     CommandLine doctor = line.getSubcommands().get("doctor");
     if (doctor != null) {

@@ -50,8 +50,8 @@ import picocli.CommandLine.Spec;
     exitCodeList = {"1:The vote was rejected or did not land"},
     mixinStandardHelpOptions = true)
 final class VoteSendCommand implements Callable<Integer>, Validated {
-  private static final long LOOK_NS = 200_000_000;
-  private static final long PATIENCE_NS = 60_000_000_000L;
+  private static final long POLL_INTERVAL_NS = 200_000_000;
+  private static final long LANDING_TIMEOUT_NS = 60_000_000_000L;
 
   @Spec private CommandSpec spec;
 
@@ -83,7 +83,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       paramLabel = "DIR",
       required = true,
       description = "Directory for the vote history, which prevents double votes")
-  private Path guardFolder = Path.of("");
+  private Path guardDirectory = Path.of("");
 
   @Option(
       names = "--no-vote-udp",
@@ -139,7 +139,12 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       }
       return new AlpenglowVote(cluster, spec.commandLine().getOut(), messages)
           .send(
-              named.get(), payer, voter, account, guardFolder, Duration.ofSeconds(timeoutSeconds));
+              named.get(),
+              payer,
+              voter,
+              account,
+              guardDirectory,
+              Duration.ofSeconds(timeoutSeconds));
     }
     VoteReading.Vote like = content.like();
     if ((quic || gossip) && !cluster.hasLink()) {
@@ -151,10 +156,10 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     }
     try (RpcClient client = cluster.rpc();
         MasqueOptions.Outward outward = masque.open(messages);
-        VoteGuard guard = VoteGuard.open(guardFolder, account)) {
+        VoteGuard guard = VoteGuard.open(guardDirectory, account)) {
       AlpenglowVote.refuseTower(client);
       if (guard.last().isEmpty()) {
-        AlpenglowVote.warnOfNewHistory(guardFolder, messages);
+        AlpenglowVote.warnOfNewHistory(guardDirectory, messages);
       }
       ClusterRpc rpc = new ClusterRpc(client);
       Optional<ClusterLink> link = cluster.link(gossip ? payer : Keypair.generate(), messages);
@@ -232,7 +237,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   private static boolean landed(VoteOutcome.Sent sent, ClusterRpc rpc, PrintWriter out)
       throws RpcException {
     long startNs = System.nanoTime();
-    while (System.nanoTime() - startNs < PATIENCE_NS) {
+    while (System.nanoTime() - startNs < LANDING_TIMEOUT_NS) {
       Optional<SignatureStatus> status =
           rpc.signatureStatuses(List.of(sent.signature())).getFirst();
       if (status.isPresent()) {
@@ -243,7 +248,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
         out.flush();
         return status.get().error().isEmpty();
       }
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     out.println("timed out waiting for the vote to land");
     out.flush();

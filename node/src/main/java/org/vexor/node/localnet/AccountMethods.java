@@ -32,7 +32,7 @@ final class AccountMethods {
   private static final int INTERNAL = -32603;
 
   /// As in Agave (rpc-client-api/src/request.rs).
-  private static final int MOST_ACCOUNTS = 100;
+  private static final int MAX_ACCOUNTS = 100;
 
   /// The `rentEpoch` of a rent-exempt account: the maximum u64.
   private static final BigInteger RENT_EXEMPT =
@@ -91,10 +91,10 @@ final class AccountMethods {
   }
 
   private static JsonNode at(long slot, JsonNode value) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    answer.putObject("context").put("slot", slot);
-    answer.set("value", value);
-    return answer;
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
+    result.putObject("context").put("slot", slot);
+    result.set("value", value);
+    return result;
   }
 
   private static Pubkey key(JsonNode text) throws RpcException {
@@ -106,8 +106,8 @@ final class AccountMethods {
   }
 
   private JsonNode accounts(JsonNode keys, JsonNode options) throws RpcException {
-    if (!keys.isArray() || keys.size() > MOST_ACCOUNTS) {
-      throw new RpcException("Too many inputs provided; max " + MOST_ACCOUNTS, INVALID_PARAMS);
+    if (!keys.isArray() || keys.size() > MAX_ACCOUNTS) {
+      throw new RpcException("Too many inputs provided; max " + MAX_ACCOUNTS, INVALID_PARAMS);
     }
     long slot = slot(options);
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
@@ -171,15 +171,15 @@ final class AccountMethods {
     if (!lamports.canConvertToLong() || lamports.asLong() <= 0) {
       throw new RpcException("Invalid params: lamports must be above 0", INVALID_PARAMS);
     }
-    Transaction gift = localnet.gift(key(params.path(0)), lamports.asLong());
-    Outcome outcome = banks.at(slots.applyAsLong(Commitment.PROCESSED)).simulate(gift, _ -> {});
+    Transaction airdrop = localnet.gift(key(params.path(0)), lamports.asLong());
+    Outcome outcome = banks.at(slots.applyAsLong(Commitment.PROCESSED)).simulate(airdrop, _ -> {});
     if (outcome.error().isPresent()) {
       throw new RpcException("airdrop request failed: " + outcome.error().get(), INTERNAL);
     }
-    if (!localnet.submit(gift.signatures().getFirst(), gift.toByteArray())) {
+    if (!localnet.submit(airdrop.signatures().getFirst(), airdrop.toByteArray())) {
       throw new RpcException("airdrop request failed: too many transactions are pending", INTERNAL);
     }
-    return JsonNodeFactory.instance.textNode(gift.signatures().getFirst().toString());
+    return JsonNodeFactory.instance.textNode(airdrop.signatures().getFirst().toString());
   }
 
   private JsonNode simulate(JsonNode params) throws RpcException {

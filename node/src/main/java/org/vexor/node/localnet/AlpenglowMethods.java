@@ -21,14 +21,14 @@ final class AlpenglowMethods {
   ///
   /// @param now the context slot
   static JsonNode rankMap(RankMap ranks, JsonNode slot, long now) {
-    ObjectNode whole = JsonNodeFactory.instance.objectNode();
-    whole.putObject("context").put("slot", now);
+    ObjectNode response = JsonNodeFactory.instance.objectNode();
+    response.putObject("context").put("slot", now);
     if (Epochs.PUBLIC_CLUSTERS.epoch(Math.max(0, slot.asLong())) != ranks.epoch()) {
-      return whole.putNull("value");
+      return response.putNull("value");
     }
-    ObjectNode answer = whole.putObject("value");
-    answer.put("epoch", ranks.epoch()).put("totalStake", ranks.totalStake());
-    ArrayNode validators = answer.putArray("validators");
+    ObjectNode result = response.putObject("value");
+    result.put("epoch", ranks.epoch()).put("totalStake", ranks.totalStake());
+    ArrayNode validators = result.putArray("validators");
     for (RankedValidator each : ranks.validators()) {
       validators
           .addObject()
@@ -38,20 +38,20 @@ final class AlpenglowMethods {
           .put("blsPubkeyCompressed", each.key().toString())
           .put("stake", each.stake());
     }
-    return whole;
+    return response;
   }
 
   /// getAgGenesisCert: the genesis block, with an empty set of signers.
   static JsonNode genesisCertificate(Hash genesis) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    ObjectNode block = answer.putObject("block").put("slot", 0);
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
+    ObjectNode block = result.putObject("block").put("slot", 0);
     bytes(block.putArray("blockId"), genesis.bytes());
     byte[] signature = new byte[BlsAggregate.UNCOMPRESSED_BYTES];
     signature[0] = INFINITY;
-    ObjectNode votes = answer.putObject("signature");
+    ObjectNode votes = result.putObject("signature");
     bytes(votes.putArray("signature"), signature);
     votes.putArray("bitmap");
-    return answer;
+    return result;
   }
 
   private static void bytes(ArrayNode array, byte[] bytes) {

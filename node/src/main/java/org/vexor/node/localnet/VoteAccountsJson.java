@@ -16,9 +16,9 @@ final class VoteAccountsJson {
 
   /// @param options the request's configuration; `votePubkey` selects one account
   static JsonNode of(Cluster cluster, ChainView view, JsonNode options) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    var current = answer.putArray("current");
-    var delinquent = answer.putArray("delinquent");
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
+    var current = result.putArray("current");
+    var delinquent = result.putArray("delinquent");
     String only = options.path("votePubkey").asText();
     long newest = view.blocks().latest().slot();
     for (Cluster.Member member : cluster.members()) {
@@ -39,6 +39,6 @@ final class VoteAccountsJson {
               .put("rootSlot", view.rootOf(member.voteAccount()));
       account.putArray("epochCredits");
     }
-    return answer;
+    return result;
   }
 }

@@ -96,7 +96,7 @@ public final class ManPage {
     return String.join(" ", paragraphs);
   }
 
-  private record Entry(String term, String says) {}
+  private record Entry(String term, String description) {}
 
   static String signature(OptionSpec option) {
     String names = CommandTree.names(option);
@@ -104,10 +104,10 @@ public final class ManPage {
   }
 
   private void section(String title, String... paragraphs) {
-    List<String> said = Arrays.stream(paragraphs).filter(each -> !each.isBlank()).toList();
-    if (!said.isEmpty()) {
+    List<String> nonBlank = Arrays.stream(paragraphs).filter(each -> !each.isBlank()).toList();
+    if (!nonBlank.isEmpty()) {
       text.append(".SH ").append(title).append('\n');
-      said.forEach(each -> text.append(escaped(each)).append("\n.PP\n"));
+      nonBlank.forEach(each -> text.append(escaped(each)).append("\n.PP\n"));
     }
   }
 
@@ -116,7 +116,7 @@ public final class ManPage {
       text.append(".SH ").append(title).append('\n');
       for (Entry entry : entries) {
         text.append(".TP\n\\fB").append(escaped(entry.term)).append("\\fR\n");
-        text.append(escaped(entry.says)).append('\n');
+        text.append(escaped(entry.description)).append('\n');
       }
     }
   }

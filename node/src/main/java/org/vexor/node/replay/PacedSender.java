@@ -14,7 +14,7 @@ public final class PacedSender {
   private static final long WAIT_NS = 200_000;
 
   /// The timeout for a port that accepts nothing. The kernel normally takes microseconds.
-  private static final long STUCK_NS = 5_000_000_000L;
+  private static final long STALL_TIMEOUT_NS = 5_000_000_000L;
 
   private static final double NS_PER_SECOND = 1e9;
 
@@ -52,7 +52,7 @@ public final class PacedSender {
       int moved = engine.doWork();
       if (moved > 0 || next > before) {
         lastProgress = now;
-      } else if ((next < due || port.queued() > 0) && now - lastProgress > STUCK_NS) {
+      } else if ((next < due || port.queued() > 0) && now - lastProgress > STALL_TIMEOUT_NS) {
         return next;
       }
       if (next == before) {

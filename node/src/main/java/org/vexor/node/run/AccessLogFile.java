@@ -18,11 +18,11 @@ import org.vexor.node.log.LineOutput;
 /// Writes one JSON line for each completed request, on its own thread. Records are dropped and
 /// counted when the queue is full.
 public final class AccessLogFile implements AccessLog, AutoCloseable {
-  private static final int WAITING = 8_192;
+  private static final int QUEUE_CAPACITY = 8_192;
   private static final double NS_PER_MS = 1e6;
-  private static final long LAST_WORDS_MS = 500;
+  private static final long CLOSE_TIMEOUT_MS = 500;
 
-  private final BlockingQueue<TunnelRecord> queue = new ArrayBlockingQueue<>(WAITING);
+  private final BlockingQueue<TunnelRecord> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final LongAdder dropped = new LongAdder();
   private final PrintWriter out;
   private final Thread writer;
@@ -59,7 +59,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
   private void write() {
     try {
       while (!closed || !queue.isEmpty()) {
-        TunnelRecord next = queue.poll(LAST_WORDS_MS / 5, TimeUnit.MILLISECONDS);
+        TunnelRecord next = queue.poll(CLOSE_TIMEOUT_MS / 5, TimeUnit.MILLISECONDS);
         if (next != null) {
           out.println(json(next));
         }
@@ -97,7 +97,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
   public void close() {
     closed = true;
     try {
-      boolean _ = writer.join(Duration.ofMillis(LAST_WORDS_MS));
+      boolean _ = writer.join(Duration.ofMillis(CLOSE_TIMEOUT_MS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

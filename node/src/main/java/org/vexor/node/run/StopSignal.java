@@ -11,18 +11,18 @@ import org.vexor.node.log.LineOutput;
 /// expect. After SIGINT it is 130.
 public final class StopSignal {
   /// SIGTERM must end the process in under a second.
-  private static final long PATIENCE_MS = 800;
+  private static final long DEFAULT_TIMEOUT_MS = 800;
 
   /// The exit status of a process killed by SIGTERM.
   private static final int TERMINATED = 143;
 
   private final CountDownLatch finished = new CountDownLatch(1);
-  private final long patienceMs;
+  private final long timeoutMs;
   private final AtomicLong deadlineNs = new AtomicLong();
   private volatile boolean requested;
 
-  private StopSignal(long patienceMs) {
-    this.patienceMs = patienceMs;
+  private StopSignal(long timeoutMs) {
+    this.timeoutMs = timeoutMs;
   }
 
   /// Installs the handlers with the default timeout.
@@ -35,9 +35,9 @@ public final class StopSignal {
   /// Installs the handlers.
   ///
   /// @param wakeup called once on a signal, on another thread
-  /// @param more added to the shutdown timeout
-  public static StopSignal install(Runnable wakeup, Duration more) {
-    var signal = new StopSignal(PATIENCE_MS + more.toMillis());
+  /// @param extraTime added to the shutdown timeout
+  public static StopSignal install(Runnable wakeup, Duration extraTime) {
+    var signal = new StopSignal(DEFAULT_TIMEOUT_MS + extraTime.toMillis());
     Runtime.getRuntime()
         .addShutdownHook(
             Thread.ofPlatform()
@@ -62,7 +62,7 @@ public final class StopSignal {
   private boolean stop(Runnable wakeup) {
     request();
     long now = System.nanoTime();
-    if (deadlineNs.compareAndSet(0, now + TimeUnit.MILLISECONDS.toNanos(patienceMs))) {
+    if (deadlineNs.compareAndSet(0, now + TimeUnit.MILLISECONDS.toNanos(timeoutMs))) {
       wakeup.run();
     }
     return awaitFinished(deadlineNs.get() - now);
@@ -83,9 +83,9 @@ public final class StopSignal {
     finished.countDown();
   }
 
-  private boolean awaitFinished(long patienceNs) {
+  private boolean awaitFinished(long timeoutNs) {
     try {
-      if (finished.await(patienceNs, TimeUnit.NANOSECONDS)) {
+      if (finished.await(timeoutNs, TimeUnit.NANOSECONDS)) {
         return true;
       }
       System.err.println("vexor: shutdown timed out");

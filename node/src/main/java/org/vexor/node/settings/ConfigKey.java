@@ -7,9 +7,9 @@ import picocli.CommandLine.Model.OptionSpec;
 /// A key of the configuration file and its description.
 ///
 /// @param sample the default, or an upper-case placeholder
-public record ConfigKey(String name, String sample, String says) {
+public record ConfigKey(String name, String sample, String description) {
   /// By table, the keys that are not derived from an option.
-  public static final Map<String, List<ConfigKey>> OF_OWNERS =
+  public static final Map<String, List<ConfigKey>> WITHOUT_OPTION =
       Map.of(
           "masque",
           List.of(

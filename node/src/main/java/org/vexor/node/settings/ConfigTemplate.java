@@ -18,7 +18,7 @@ public final class ConfigTemplate {
     tables.put("run", List.of()); // first in the file
     for (OptionTable table : OptionTable.all(top)) {
       var keys = new ArrayList<ConfigKey>();
-      List<ConfigKey> owned = ConfigKey.OF_OWNERS.getOrDefault(table.name(), List.of());
+      List<ConfigKey> owned = ConfigKey.WITHOUT_OPTION.getOrDefault(table.name(), List.of());
       table.options().entrySet().stream()
           .filter(option -> !option.getValue().hidden())
           .filter(option -> owned.stream().noneMatch(each -> each.name().equals(option.getKey())))
@@ -26,10 +26,12 @@ public final class ConfigTemplate {
       keys.addAll(owned);
       tables.put(table.name(), keys);
       if (table.name().equals("proxy")) {
-        tables.put("proxy.limits", ConfigKey.OF_OWNERS.getOrDefault("proxy.limits", List.of()));
+        tables.put(
+            "proxy.limits", ConfigKey.WITHOUT_OPTION.getOrDefault("proxy.limits", List.of()));
       }
     }
-    tables.put(VexorToml.MASQUE, ConfigKey.OF_OWNERS.getOrDefault(VexorToml.MASQUE, List.of()));
+    tables.put(
+        VexorToml.MASQUE, ConfigKey.WITHOUT_OPTION.getOrDefault(VexorToml.MASQUE, List.of()));
     var text = new StringBuilder();
     comment(
         text,
@@ -42,14 +44,14 @@ public final class ConfigTemplate {
     text.append("\n[").append(name).append("]\n");
     for (ConfigKey key : keys) {
       text.append('\n');
-      comment(text, key.says());
+      comment(text, key.description());
       text.append('#').append(key.name()).append(" = ").append(key.sample()).append('\n');
     }
   }
 
-  private static void comment(StringBuilder text, String says) {
+  private static void comment(StringBuilder text, String description) {
     int column = 0;
-    for (String word : says.split("\\s+", -1)) {
+    for (String word : description.split("\\s+", -1)) {
       if (column == 0 || column + 1 + word.length() > COLUMNS) {
         text.append(column == 0 ? "# " : "\n# ").append(word);
         column = 2 + word.length();

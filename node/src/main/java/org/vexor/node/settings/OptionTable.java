@@ -20,14 +20,14 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   public static final String FILE = "--config";
 
   /// Options that have no key.
-  private static final Set<String> OF_A_CALL = Set.of("--help", "--version", FILE);
+  private static final Set<String> WITHOUT_KEY = Set.of("--help", "--version", FILE);
 
   /// The table of a command.
   public static OptionTable of(CommandSpec command) {
     var options = new TreeMap<String, OptionSpec>();
     for (OptionSpec option : command.options()) {
       String name = option.longestName();
-      if (!OF_A_CALL.contains(name) && !isOfMasque(name)) {
+      if (!WITHOUT_KEY.contains(name) && !isMasqueOption(name)) {
         options.put(key(option), option);
       }
     }
@@ -59,7 +59,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   }
 
   /// The MASQUE client options of all commands share the table `[masque]`.
-  private static boolean isOfMasque(String option) {
+  private static boolean isMasqueOption(String option) {
     return option.equals("--enable-masque") || option.startsWith("--masque-");
   }
 
@@ -71,7 +71,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
         .forEach((key, option) -> variables.put(prefix() + key.toUpperCase(Locale.ROOT), option));
     for (OptionSpec option : CommandTree.options(command)) {
       String name = option.longestName();
-      if (isOfMasque(name)) {
+      if (isMasqueOption(name)) {
         String key =
             name.equals("--enable-masque") ? "enabled" : name.substring("--masque-".length());
         variables.put("VEXOR_MASQUE_" + key.replace('-', '_').toUpperCase(Locale.ROOT), option);
@@ -96,7 +96,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   }
 
   /// Whether the proxy reads and reloads this key itself.
-  boolean isReadByItsOwner(String key) {
+  boolean isReloadable(String key) {
     return name.equals("proxy") && ProxyConfig.KEYS.contains(key);
   }
 }

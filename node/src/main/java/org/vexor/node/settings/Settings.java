@@ -89,7 +89,7 @@ public final class Settings {
       String key = OptionTable.key(option.getValue());
       Optional<List<String>> values = said.arguments(written);
       // proxy.name is a key of its own, and not the alias --name.
-      if (values.isPresent() && (written.equals(key) || !table.isReadByItsOwner(written))) {
+      if (values.isPresent() && (written.equals(key) || !table.isReloadable(written))) {
         String source = file + ": " + table.name() + "." + written;
         Setting earlier = settings.put(key, Setting.of(option.getValue(), values.get(), source));
         if (earlier != null) {
@@ -99,7 +99,7 @@ public final class Settings {
                   + String.join(" and ", OptionTable.keys(option.getValue()))
                   + "; remove one");
         }
-        if (table.isReadByItsOwner(key)) {
+        if (table.isReloadable(key)) {
           readByOwner.add(key);
         }
       }

@@ -32,8 +32,7 @@ public final class StartupKeys {
           table.options().keySet().stream()
               .filter(
                   key ->
-                      !table.isReadByItsOwner(key)
-                          && !Objects.equals(atStart.get(key), now.get(key)))
+                      !table.isReloadable(key) && !Objects.equals(atStart.get(key), now.get(key)))
               .toList();
       return changed.isEmpty() ? "" : "; restart to apply " + String.join(", ", changed);
     } catch (ConfigException _) {

@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
 
 /// Finds and queries the status socket of a running process.
 public final class StatusClient {
-  private static final long PATIENCE_NS = 5_000_000_000L;
+  private static final long TIMEOUT_NS = 5_000_000_000L;
 
   /// A typical document has a few kilobytes.
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   private StatusClient() {}
 
@@ -33,26 +33,26 @@ public final class StatusClient {
     return find(own, StatusFolder.alternatives());
   }
 
-  static Path find(StatusFolder folder) throws StatusException {
-    return find(folder, List.of());
+  static Path find(StatusFolder directory) throws StatusException {
+    return find(directory, List.of());
   }
 
-  /// @param alternatives searched only if `folder` has no socket
-  static Path find(StatusFolder folder, List<StatusFolder> alternatives) throws StatusException {
-    List<Path> alive = new ArrayList<>(folder.alive());
+  /// @param alternatives searched only if `directory` has no socket
+  static Path find(StatusFolder directory, List<StatusFolder> alternatives) throws StatusException {
+    List<Path> alive = new ArrayList<>(directory.alive());
     if (alive.isEmpty()) {
       for (StatusFolder other : alternatives) {
-        other.alive().stream().filter(StatusClient::answers).forEach(alive::add);
+        other.alive().stream().filter(StatusClient::responds).forEach(alive::add);
       }
     }
     if (alive.size() > 1) {
       // A socket that is not named after a PID may be stale, which only a query reveals.
-      alive = alive.stream().filter(StatusClient::answers).toList();
+      alive = alive.stream().filter(StatusClient::responds).toList();
     }
     if (alive.isEmpty()) {
       throw new StatusException(
           "no node of this user is running (no socket in "
-              + folder.path()
+              + directory.path()
               + "); start one with 'vexor run', or name its socket with --socket");
     }
     if (alive.size() > 1) {
@@ -63,7 +63,7 @@ public final class StatusClient {
     return alive.getFirst();
   }
 
-  private static boolean answers(Path socket) {
+  private static boolean responds(Path socket) {
     try {
       return !ask(socket).isMissingNode();
     } catch (StatusException e) {
@@ -76,8 +76,8 @@ public final class StatusClient {
   /// @throws StatusException if the connection fails or takes more than five seconds
   public static JsonNode ask(Path socket) throws StatusException {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      byte[] answer = read(channel, socket);
-      return new ObjectMapper().readTree(new String(answer, StandardCharsets.UTF_8));
+      byte[] response = read(channel, socket);
+      return new ObjectMapper().readTree(new String(response, StandardCharsets.UTF_8));
     } catch (JsonProcessingException e) {
       throw new StatusException("invalid status response from " + socket + "; check --socket", e);
     } catch (IOException | IllegalArgumentException e) {
@@ -93,8 +93,8 @@ public final class StatusClient {
 
   private static byte[] read(SocketChannel channel, Path socket)
       throws IOException, StatusException {
-    ByteBuffer buffer = ByteBuffer.allocate(MOST_BYTES);
-    long deadlineNs = System.nanoTime() + PATIENCE_NS;
+    ByteBuffer buffer = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
+    long deadlineNs = System.nanoTime() + TIMEOUT_NS;
     channel.configureBlocking(false);
     try (Selector selector = Selector.open()) {
       channel.register(selector, SelectionKey.OP_READ);

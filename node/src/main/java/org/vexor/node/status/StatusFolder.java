@@ -23,10 +23,10 @@ final class StatusFolder {
       PosixFilePermissions.fromString("rwx------");
   private static final String SUFFIX = ".sock";
 
-  private final Path folder;
+  private final Path directory;
 
-  StatusFolder(Path folder) {
-    this.folder = folder;
+  StatusFolder(Path directory) {
+    this.directory = directory;
   }
 
   /// The directory of this process's user.
@@ -82,12 +82,12 @@ final class StatusFolder {
   }
 
   Path path() {
-    return folder;
+    return directory;
   }
 
   /// The socket of a process.
   Path socket(long pid) {
-    return folder.resolve(pid + SUFFIX);
+    return directory.resolve(pid + SUFFIX);
   }
 
   /// Creates the directory if it is missing.
@@ -95,29 +95,29 @@ final class StatusFolder {
   /// @throws StatusException if that fails, or the directory is not private to this user
   void prepare() throws StatusException {
     try {
-      Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+      Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
     } catch (FileAlreadyExistsException e) {
-      requirePrivate(folder);
+      requirePrivate(directory);
     } catch (IOException | UnsupportedOperationException e) {
       throw new StatusException(
-          "cannot create the status socket directory " + folder + ": " + e, e);
+          "cannot create the status socket directory " + directory + ": " + e, e);
     }
   }
 
   /// @throws StatusException unless only this user can access the directory
-  static void requirePrivate(Path folder) throws StatusException {
+  static void requirePrivate(Path directory) throws StatusException {
     try {
       PosixFileAttributes found =
-          Files.readAttributes(folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+          Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
       boolean ours = found.owner().equals(Files.getOwner(Path.of("/proc/self")));
       if (!found.isDirectory() || !ours || !found.permissions().equals(OWNER_ONLY)) {
         throw new StatusException(
             "the status socket directory %s must be accessible only to this user; run chmod 700 %s, or remove it"
-                .formatted(folder, folder));
+                .formatted(directory, directory));
       }
     } catch (IOException | UnsupportedOperationException e) {
       throw new StatusException(
-          "cannot check the permissions of the status socket directory " + folder + ": " + e, e);
+          "cannot check the permissions of the status socket directory " + directory + ": " + e, e);
     }
   }
 
@@ -125,7 +125,7 @@ final class StatusFolder {
   ///
   /// @throws StatusException if the directory is unreadable
   List<Path> alive() throws StatusException {
-    return sockets().stream().filter(socket -> !isLeftBehind(socket)).toList();
+    return sockets().stream().filter(socket -> !isStale(socket)).toList();
   }
 
   /// Removes the sockets of dead processes.
@@ -134,30 +134,32 @@ final class StatusFolder {
   void clean() throws StatusException {
     try {
       for (Path socket : sockets()) {
-        if (isLeftBehind(socket)) {
+        if (isStale(socket)) {
           Files.deleteIfExists(socket);
         }
       }
     } catch (IOException e) {
-      throw new StatusException("cannot remove stale status sockets from " + folder + ": " + e, e);
+      throw new StatusException(
+          "cannot remove stale status sockets from " + directory + ": " + e, e);
     }
   }
 
   private List<Path> sockets() throws StatusException {
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       return List.of();
     }
     List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> sockets = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
+    try (DirectoryStream<Path> sockets = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
       sockets.forEach(found::add);
     } catch (IOException | DirectoryIteratorException e) {
-      throw new StatusException("cannot list the status socket directory " + folder + ": " + e, e);
+      throw new StatusException(
+          "cannot list the status socket directory " + directory + ": " + e, e);
     }
     found.sort(null);
     return found;
   }
 
-  private static boolean isLeftBehind(Path socket) {
+  private static boolean isStale(Path socket) {
     String name = socket.getFileName().toString();
     String pid = name.substring(0, name.length() - SUFFIX.length());
     return pid.matches("\\d{1,9}") && ProcessHandle.of(Long.parseLong(pid)).isEmpty();

@@ -25,7 +25,7 @@ public final class StatusServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StatusServer.class.getName());
 
   /// The write timeout.
-  private static final long PATIENCE_NS = 1_000_000_000L;
+  private static final long WRITE_TIMEOUT_NS = 1_000_000_000L;
 
   private final Path socket;
   private final ServerSocketChannel server;
@@ -47,18 +47,18 @@ public final class StatusServer implements AutoCloseable {
   /// @param document called on the server's thread for each connection
   /// @throws StatusException if the directory is not private
   public static StatusServer start(Supplier<String> document) throws StatusException {
-    StatusFolder folder = StatusFolder.ofThisUser();
-    folder.prepare();
-    folder.clean();
-    return start(folder.socket(ProcessHandle.current().pid()), document);
+    StatusFolder directory = StatusFolder.ofThisUser();
+    directory.prepare();
+    directory.clean();
+    return start(directory.socket(ProcessHandle.current().pid()), document);
   }
 
   /// Listens on a path.
   ///
   /// @throws StatusException if its directory is not private, or binding fails
   public static StatusServer start(Path socket, Supplier<String> document) throws StatusException {
-    Path folder = socket.toAbsolutePath().getParent();
-    StatusFolder.requirePrivate(folder == null ? Path.of("/") : folder);
+    Path directory = socket.toAbsolutePath().getParent();
+    StatusFolder.requirePrivate(directory == null ? Path.of("/") : directory);
     try {
       // An existing socket was left by an earlier process.
       Files.deleteIfExists(socket);
@@ -87,7 +87,7 @@ public final class StatusServer implements AutoCloseable {
     while (server.isOpen()) {
       try (SocketChannel client = server.accept()) {
         if (isOwner(client)) {
-          answer(client);
+          respond(client);
         }
       } catch (AsynchronousCloseException e) {
         return; // closed by close()
@@ -109,10 +109,10 @@ public final class StatusServer implements AutoCloseable {
     return peer.user().equals(Files.getOwner(socket)) || peer.user().getName().equals("root");
   }
 
-  private void answer(SocketChannel client) throws IOException {
+  private void respond(SocketChannel client) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap((document.get() + "\n").getBytes(StandardCharsets.UTF_8));
     client.configureBlocking(false);
-    long deadlineNs = clockNs.getAsLong() + PATIENCE_NS;
+    long deadlineNs = clockNs.getAsLong() + WRITE_TIMEOUT_NS;
     try (Selector selector = Selector.open()) {
       client.register(selector, SelectionKey.OP_WRITE);
       while (bytes.hasRemaining()) {
@@ -134,7 +134,7 @@ public final class StatusServer implements AutoCloseable {
     try {
       server.close();
       Files.deleteIfExists(socket);
-      thread.join(2 * PATIENCE_NS / 1_000_000);
+      thread.join(2 * WRITE_TIMEOUT_NS / 1_000_000);
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot remove the status socket " + socket + ": " + e);
     } catch (InterruptedException e) {

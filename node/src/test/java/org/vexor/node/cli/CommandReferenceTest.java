@@ -58,7 +58,7 @@ final class CommandReferenceTest {
   @Test
   void options() throws IOException {
     commands.forEach(this::command);
-    new TreeMap<>(ConfigKey.OF_OWNERS)
+    new TreeMap<>(ConfigKey.WITHOUT_OPTION)
         .forEach(
             (table, keys) -> {
               page.paragraph("## Keys of `[" + table + "]`");
@@ -134,7 +134,8 @@ final class CommandReferenceTest {
   }
 
   private static List<String> keyRow(ConfigKey key) {
-    return row(key.name(), key.says(), key.sample().matches(".*[A-Z].*") ? "" : code(key.sample()));
+    return row(
+        key.name(), key.description(), key.sample().matches(".*[A-Z].*") ? "" : code(key.sample()));
   }
 
   private static String link(String file, CommandSpec command) {

@@ -41,10 +41,10 @@ public final class FileFailure {
     Throwable cause = failure;
     for (int depth = 0; cause != null && depth < 10; depth++) {
       if (cause instanceof FileSystemException system && system.getMessage() != null) {
-        String told = system.getMessage();
-        boolean isNameAlone = told.equals(system.getFile());
-        return isNameAlone && message.endsWith(told)
-            ? message.substring(0, message.length() - told.length()) + why(system)
+        String causeMessage = system.getMessage();
+        boolean isNameAlone = causeMessage.equals(system.getFile());
+        return isNameAlone && message.endsWith(causeMessage)
+            ? message.substring(0, message.length() - causeMessage.length()) + why(system)
             : message;
       }
       cause = cause.getCause();

@@ -16,12 +16,12 @@ record DropAdvice(boolean isLoss, String what, String action) {
   static DropAdvice of(Map<DropReason, Long> drops) {
     return drops.entrySet().stream()
         .max(Map.Entry.comparingByValue())
-        .map(most -> of(most.getKey()))
+        .map(reason -> of(reason.getKey()))
         .orElse(SLOW);
   }
 
-  private static DropAdvice of(DropReason most) {
-    return switch (most) {
+  private static DropAdvice of(DropReason reason) {
+    return switch (reason) {
       case RECEIVE_NOT_ALLOWED -> new DropAdvice(false, "rejected by --tvu-allow", "");
       case RECEIVE_TRUNCATED ->
           new DropAdvice(true, "dropped as oversized", "restrict senders with --tvu-allow");
@@ -33,7 +33,7 @@ record DropAdvice(boolean isLoss, String what, String action) {
       case SEND_TOO_LARGE, SEND_UNREACHABLE, SEND_REFUSED ->
           new DropAdvice(
               true,
-              "not sent (" + most.name().toLowerCase(java.util.Locale.ROOT) + ")",
+              "not sent (" + reason.name().toLowerCase(java.util.Locale.ROOT) + ")",
               "check this host's routes and firewall");
       case RECEIVE_BUFFER_FULL,
           RECEIVE_NO_FRAME,

@@ -43,12 +43,12 @@ public final class ReceiveHealth {
   private static final long SECOND_NS = 1_000_000_000L;
 
   /// Invalid packets are reported once they are all that has arrived for this long.
-  private static final long USELESS_NS = 5 * SECOND_NS;
+  private static final long INVALID_TIMEOUT_NS = 5 * SECOND_NS;
 
-  private static final int MANY = 8;
+  private static final int MIN_INVALID_PACKETS = 8;
 
   /// The timeout for receiving nothing. A cluster needs several seconds to discover a node.
-  private static final long SILENT_NS = 30 * SECOND_NS;
+  private static final long IDLE_TIMEOUT_NS = 30 * SECOND_NS;
 
   private final TvuReceiver receiver;
   private final LongSupplier clockNs;
@@ -81,7 +81,8 @@ public final class ReceiveHealth {
     IntakeCounters counters = receiver.counters();
     long nowNs = clockNs.getAsLong();
     long goodNow = counters.kept() + counters.duplicates() + counters.surplus();
-    company.ifPresent(joined -> joined.silent(goodNow <= good && nowNs - goodNs >= USELESS_NS));
+    company.ifPresent(
+        joined -> joined.silent(goodNow <= good && nowNs - goodNs >= INVALID_TIMEOUT_NS));
     if (goodNow > good) {
       good = goodNow;
       goodNs = nowNs;
@@ -90,24 +91,24 @@ public final class ReceiveHealth {
       trouble = Optional.empty();
       return;
     }
-    long came = counters.datagrams() - datagrams;
-    if (came >= MANY && nowNs - goodNs >= USELESS_NS) {
-      trouble = Optional.of(useless(came, counters.drops()));
-    } else if (came < MANY && nowNs - goodNs >= SILENT_NS) {
+    long received = counters.datagrams() - datagrams;
+    if (received >= MIN_INVALID_PACKETS && nowNs - goodNs >= INVALID_TIMEOUT_NS) {
+      trouble = Optional.of(diagnoseInvalid(received, counters.drops()));
+    } else if (received < MIN_INVALID_PACKETS && nowNs - goodNs >= IDLE_TIMEOUT_NS) {
       trouble = Optional.of(silent((nowNs - goodNs) / SECOND_NS));
     }
   }
 
-  private Trouble useless(long came, Map<String, Long> dropsNow) {
+  private Trouble diagnoseInvalid(long received, Map<String, Long> dropsNow) {
     var since = new HashMap<String, Long>();
     dropsNow.forEach((name, count) -> since.put(name, count - drops.getOrDefault(name, 0L)));
-    String most =
+    String topReason =
         since.entrySet().stream()
             .max(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)
             .orElse("");
-    String what = "dropped the last %d packets (%s): ".formatted(came, most);
-    return switch (most) {
+    String what = "dropped the last %d packets (%s): ".formatted(received, topReason);
+    return switch (topReason) {
       case "wrong_version" ->
           new Trouble(
               what + "their shred version differs from this node's",

@@ -159,7 +159,7 @@ public final class Aggregator {
       try {
         String text = lines[1].substring(Math.min(lines[1].length(), "data: ".length()));
         JsonNode state = mapper.readTree(text);
-        if (state.isMissingNode() || node.told(lines[0].substring("event: ".length()), state)) {
+        if (state.isMissingNode() || node.update(lines[0].substring("event: ".length()), state)) {
           client.close();
         }
       } catch (JacksonException e) {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /// `node` label, and invalid lines are dropped. Not thread-safe.
 final class MergedMetrics {
   private static final String NAME = "[a-zA-Z_:][a-zA-Z0-9_:]*";
-  private static final Pattern ABOUT = Pattern.compile("# (HELP|TYPE) (" + NAME + ") .*");
+  private static final Pattern METADATA = Pattern.compile("# (HELP|TYPE) (" + NAME + ") .*");
   private static final String LABEL =
       "[a-zA-Z_][a-zA-Z0-9_]*=\"[^\"\\\\]*+(?:\\\\[\\\\\"n][^\"\\\\]*+)*+\"";
   private static final Pattern SAMPLE =
@@ -20,25 +20,26 @@ final class MergedMetrics {
   /// The suffixes of a histogram's samples.
   private static final Pattern PART = Pattern.compile("(?:_bucket|_sum|_count)?");
 
-  private static final Pattern TAKEN = Pattern.compile("(^|,)node=");
-  private static final int LONGEST_LINE = 2_000;
+  private static final Pattern NODE_LABEL = Pattern.compile("(^|,)node=");
+  private static final int MAX_LINE_LENGTH = 2_000;
 
   private final Map<String, Metric> metrics = new LinkedHashMap<>();
 
-  private record Metric(StringBuilder about, StringBuilder samples) {}
+  private record Metric(StringBuilder metadata, StringBuilder samples) {}
 
   /// Adds the metrics of a node.
   MergedMetrics add(String node, String text) {
     String label = "node=\"" + node.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     String described = "";
     boolean isNew = false;
-    for (String line : text.lines().filter(each -> each.length() <= LONGEST_LINE).toList()) {
-      Matcher about = ABOUT.matcher(line);
-      if (about.matches()) {
-        isNew = about.group(2).equals(described) ? isNew : !metrics.containsKey(about.group(2));
-        described = about.group(2);
+    for (String line : text.lines().filter(each -> each.length() <= MAX_LINE_LENGTH).toList()) {
+      Matcher metadata = METADATA.matcher(line);
+      if (metadata.matches()) {
+        isNew =
+            metadata.group(2).equals(described) ? isNew : !metrics.containsKey(metadata.group(2));
+        described = metadata.group(2);
         if (isNew) {
-          metric(described).about().append(line).append('\n');
+          metric(described).metadata().append(line).append('\n');
         }
         continue;
       }
@@ -47,7 +48,7 @@ final class MergedMetrics {
         String labels =
             sample.group(2) == null || sample.group(2).isEmpty()
                 ? ""
-                : "," + TAKEN.matcher(sample.group(2)).replaceAll("$1exported_node=");
+                : "," + NODE_LABEL.matcher(sample.group(2)).replaceAll("$1exported_node=");
         metric(described)
             .samples()
             .append(sample.group(1))
@@ -73,7 +74,7 @@ final class MergedMetrics {
   /// The merged text.
   String text() {
     var text = new StringBuilder();
-    metrics.values().forEach(metric -> text.append(metric.about()).append(metric.samples()));
+    metrics.values().forEach(metric -> text.append(metric.metadata()).append(metric.samples()));
     return text.toString();
   }
 }

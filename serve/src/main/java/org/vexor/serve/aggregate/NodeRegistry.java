@@ -32,7 +32,7 @@ public final class NodeRegistry implements ComponentSource {
       "a node name has 1 to 64 ASCII letters, digits, inner spaces and . : @ _ -";
 
   /// Nodes report every 5 s.
-  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(12);
+  private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(12);
 
   final Map<String, NodeView> nodes = new ConcurrentSkipListMap<>();
   private final Optional<Path> file;
@@ -85,7 +85,7 @@ public final class NodeRegistry implements ComponentSource {
   /// Disconnects silent nodes, logs changes and saves new names. Call it once a second.
   public void tick() {
     for (NodeView node : nodes.values()) {
-      node.disconnectIfSilent(SILENCE_NS);
+      node.disconnectIfSilent(IDLE_TIMEOUT_NS);
       if (node.isLive() && live.add(node.name())) {
         log.info("node " + node.name() + " connected");
       } else if (!node.isLive() && live.remove(node.name())) {

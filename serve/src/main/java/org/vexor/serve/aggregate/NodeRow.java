@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /// One node's row in the fleet table, built from the topics of [Uplink#SUMMARY]. Not thread-safe.
 final class NodeRow {
   private static final double MS_PER_SECOND = 1e3;
-  private static final int LONGEST = 500;
+  private static final int MAX_TEXT_LENGTH = 500;
   private static final int MAX_ALERTS = 5;
 
   private String program = "";
@@ -24,7 +24,7 @@ final class NodeRow {
   private long atMs;
   private double inPerSecond;
 
-  void told(String topic, JsonNode state) {
+  void update(String topic, JsonNode state) {
     switch (topic) {
       case "about" -> {
         program = shortened(state.path("program").asText());
@@ -72,7 +72,7 @@ final class NodeRow {
   }
 
   private static String shortened(String text) {
-    return text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "...";
+    return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
   }
 
   ObjectNode json() {

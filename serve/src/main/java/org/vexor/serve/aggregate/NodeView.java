@@ -12,10 +12,10 @@ import org.vexor.serve.page.Broadcast;
 
 /// The latest reports of one node. Thread-safe.
 final class NodeView {
-  private static final int MOST_TOPICS = 32;
+  private static final int MAX_TOPICS = 32;
 
   /// Twice the size of all topics of a node in a large cluster.
-  private static final int MOST_CHARACTERS = 4 << 20;
+  private static final int MAX_CHARACTERS = 4 << 20;
 
   private final String name;
   private final Broadcast broadcast = new Broadcast();
@@ -47,12 +47,12 @@ final class NodeView {
 
   /// Replaces the node's connection, and closes the previous one.
   ///
-  /// @param which identifies the process, to detect two nodes with one name
-  synchronized void connected(SocketClient now, String which) {
+  /// @param runId identifies the process, to detect two nodes with one name
+  synchronized void connected(SocketClient now, String runId) {
     reportedNs = clockNs.getAsLong();
     client.ifPresent(SocketClient::close);
     client = Optional.of(now);
-    run = which;
+    run = runId;
     changed();
     pace();
   }
@@ -84,18 +84,18 @@ final class NodeView {
   /// Stores a report.
   ///
   /// @return whether the node has exceeded the limit of topics or size
-  synchronized boolean told(String topic, JsonNode state) {
+  synchronized boolean update(String topic, JsonNode state) {
     reportedNs = clockNs.getAsLong();
     String text = state.toString();
     lengths.put(topic, text.length());
-    if (lengths.size() > MOST_TOPICS
-        || lengths.values().stream().mapToLong(Integer::longValue).sum() > MOST_CHARACTERS) {
+    if (lengths.size() > MAX_TOPICS
+        || lengths.values().stream().mapToLong(Integer::longValue).sum() > MAX_CHARACTERS) {
       return true;
     }
     if (topic.equals(Uplink.METRICS)) {
       metrics = state.asText();
     } else {
-      row.told(topic, state);
+      row.update(topic, state);
       broadcast.tell(topic, text);
     }
     return false;

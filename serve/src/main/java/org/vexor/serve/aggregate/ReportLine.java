@@ -19,8 +19,8 @@ import org.vexor.base.net.Connector;
 
 /// One WebSocket connection to an aggregator, driven by one thread.
 final class ReportLine implements WebSocket.Listener {
-  private static final Duration CONNECT = Duration.ofSeconds(20);
-  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(60);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
+  private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
   private static final int UNAUTHORIZED = 401;
 
   private CompletableFuture<WebSocket> socket = new CompletableFuture<>();
@@ -29,9 +29,9 @@ final class ReportLine implements WebSocket.Listener {
   /// This field and the following ones are written by the HTTP client's threads.
   private volatile Optional<String> end = Optional.empty();
 
-  private volatile boolean isLively;
-  private volatile boolean isWelcome;
-  private volatile long heardNs = System.nanoTime();
+  private volatile boolean isViewed;
+  private volatile boolean isAccepted;
+  private volatile long receivedNs = System.nanoTime();
 
   private ReportLine() {}
 
@@ -40,7 +40,8 @@ final class ReportLine implements WebSocket.Listener {
       Connector connector, HttpClient http, URI address, Optional<String> token) {
     var line = new ReportLine();
     line.socket =
-        connector.webSocket(http, address, CONNECT, token.map(secret -> "Bearer " + secret), line);
+        connector.webSocket(
+            http, address, CONNECT_TIMEOUT, token.map(secret -> "Bearer " + secret), line);
     return line;
   }
 
@@ -55,7 +56,7 @@ final class ReportLine implements WebSocket.Listener {
     if (sending.isCompletedExceptionally()) {
       return Optional.of(reason(sending.exceptionNow()));
     }
-    return System.nanoTime() - heardNs > SILENCE_NS
+    return System.nanoTime() - receivedNs > IDLE_TIMEOUT_NS
         ? Optional.of("no response for 60 s")
         : Optional.empty();
   }
@@ -86,13 +87,13 @@ final class ReportLine implements WebSocket.Listener {
   }
 
   /// Whether the aggregator has accepted this node.
-  boolean isWelcome() {
-    return isWelcome;
+  boolean isAccepted() {
+    return isAccepted;
   }
 
   /// Whether this node's page is open at the aggregator.
-  boolean isLively() {
-    return isLively;
+  boolean isViewed() {
+    return isViewed;
   }
 
   /// Whether all earlier sends have completed.
@@ -115,13 +116,13 @@ final class ReportLine implements WebSocket.Listener {
 
   @Override
   public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
-    String word = text.toString();
-    heardNs = System.nanoTime();
-    if (word.startsWith(Uplink.REFUSED)) {
-      end = Optional.of(word.substring(Uplink.REFUSED.length()));
+    String message = text.toString();
+    receivedNs = System.nanoTime();
+    if (message.startsWith(Uplink.REFUSED)) {
+      end = Optional.of(message.substring(Uplink.REFUSED.length()));
     } else {
-      isLively = word.equals(Uplink.LIVELY);
-      isWelcome = true;
+      isViewed = message.equals(Uplink.LIVELY);
+      isAccepted = true;
     }
     from.request(1);
     return null;
@@ -129,7 +130,7 @@ final class ReportLine implements WebSocket.Listener {
 
   @Override
   public @Nullable CompletionStage<?> onPong(WebSocket from, ByteBuffer message) {
-    heardNs = System.nanoTime();
+    receivedNs = System.nanoTime();
     from.request(1);
     return null;
   }

@@ -46,8 +46,8 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private static final int TICK_MS = 500;
   private static final int CALM_TICKS = 10;
   private static final int METRICS_TICKS = 20;
-  private static final int SHORTEST_PAUSE = 2;
-  private static final int LONGEST_PAUSE = 60;
+  private static final int MIN_BACKOFF_TICKS = 2;
+  private static final int MAX_BACKOFF_TICKS = 60;
   private static final Duration CONNECT = Duration.ofSeconds(20);
 
   private final To to;
@@ -68,7 +68,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private int pause;
   private Optional<ReportLine> line = Optional.empty();
   private boolean isReading;
-  private String said = "";
+  private String lastMessage = "";
 
   /// Why no reports are delivered; empty while they are.
   private volatile String failure = "not connected yet";
@@ -123,7 +123,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
       if (line.isEmpty()) {
         connect();
       } else {
-        look(line.get());
+        poll(line.get());
       }
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot report", e);
@@ -137,7 +137,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     }
   }
 
-  private void look(ReportLine open) {
+  private void poll(ReportLine open) {
     Optional<String> end = open.end();
     if (end.isPresent()) {
       open.abort();
@@ -145,12 +145,13 @@ public final class Uplink implements ComponentSource, AutoCloseable {
       line = Optional.empty();
       read(false);
       ticks = 0;
-      pause = Math.clamp(2L * pause, SHORTEST_PAUSE, LONGEST_PAUSE);
-      say(
+      pause = Math.clamp(2L * pause, MIN_BACKOFF_TICKS, MAX_BACKOFF_TICKS);
+      logChange(
           System.Logger.Level.WARNING,
           "cannot report to " + address.getAuthority() + ", retrying: " + end.get());
-    } else if (open.isWelcome()) {
-      say(System.Logger.Level.INFO, "reporting to " + address.getAuthority() + " as " + to.name());
+    } else if (open.isAccepted()) {
+      logChange(
+          System.Logger.Level.INFO, "reporting to " + address.getAuthority() + " as " + to.name());
       if (!failure.isEmpty()) {
         failure = "";
         connections.incrementAndGet();
@@ -161,9 +162,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   }
 
   private void report(ReportLine open) {
-    read(open.isLively());
+    read(open.isViewed());
     if (!isReading && ticks % CALM_TICKS == 0) {
-      program.feed().tell(SUMMARY, outbox);
+      program.feed().publish(SUMMARY, outbox);
     }
     if (ticks % METRICS_TICKS == 0) {
       outbox.send("event: metrics\ndata: " + TextNode.valueOf(program.exposition()) + "\n\n");
@@ -184,9 +185,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     isReading = wanted;
   }
 
-  private void say(System.Logger.Level level, String now) {
-    if (!now.equals(said)) {
-      said = now;
+  private void logChange(System.Logger.Level level, String now) {
+    if (!now.equals(lastMessage)) {
+      lastMessage = now;
       log.log(level, now);
     }
   }

@@ -10,7 +10,7 @@ import org.vexor.serve.spy.ContactRow.Order;
 /// Topic `gossip`: the peers by descending stake, each as identity, version, client, stake in SOL
 /// and address.
 public final class GossipJson {
-  private static final int MOST = 8_000;
+  private static final int MAX_PEERS = 8_000;
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
   private GossipJson() {}
@@ -18,7 +18,7 @@ public final class GossipJson {
   public static ArrayNode of(List<KnownContact> contacts) {
     ArrayNode json = JsonNodeFactory.instance.arrayNode();
     ContactRow.of(contacts, "", Order.STAKE, System.currentTimeMillis()).stream()
-        .limit(MOST)
+        .limit(MAX_PEERS)
         .forEach(
             row ->
                 json.addArray()

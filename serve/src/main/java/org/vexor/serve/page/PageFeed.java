@@ -37,7 +37,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   /// Used only by the feed's thread.
   private long tick;
 
-  private boolean isTurning;
+  private boolean isPolling;
 
   private record Topic(String name, int ticks, Supplier<JsonNode> state) {}
 
@@ -108,22 +108,22 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   /// Polls the due topics and reschedules itself, until the last subscriber has left.
-  private void turn() {
-    isTurning = broadcast.isRead();
-    if (!isTurning) {
+  private void poll() {
+    isPolling = broadcast.isRead();
+    if (!isPolling) {
       broadcast.forget();
       return;
     }
     tick++;
     for (Topic topic : topics) {
       if (tick % topic.ticks() == 0 || !broadcast.knows(topic.name())) {
-        tell(topic);
+        publish(topic);
       }
     }
-    var _ = thread.schedule(this::turn, TICK_MS, TimeUnit.MILLISECONDS);
+    var _ = thread.schedule(this::poll, TICK_MS, TimeUnit.MILLISECONDS);
   }
 
-  private void tell(Topic topic) {
+  private void publish(Topic topic) {
     state(topic).ifPresent(text -> broadcast.tell(topic.name(), text));
   }
 
@@ -141,7 +141,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   /// Sends the current value of some topics to one client, asynchronously.
-  public void tell(Set<String> names, SocketClient reader) {
+  public void publish(Set<String> names, SocketClient reader) {
     thread.execute(
         () ->
             topics.stream()
@@ -162,8 +162,8 @@ public final class PageFeed implements EventSource, AutoCloseable {
     broadcast.join(reader);
     thread.execute(
         () -> {
-          if (!isTurning) {
-            turn();
+          if (!isPolling) {
+            poll();
           }
         });
   }

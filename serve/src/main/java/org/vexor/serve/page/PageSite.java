@@ -37,14 +37,14 @@ public final class PageSite {
           "uplot-license.txt");
 
   /// The page shows untrusted text, so its Content-Security-Policy allows only this origin.
-  private static final String MAY =
+  private static final String CSP =
       "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src data:;"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   private static final List<String> STYLES = List.of("page.css", "uplot.css");
 
   /// The metrics table has its script and style inline.
-  private static final String FIGURES_MAY =
+  private static final String METRICS_TABLE_CSP =
       "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src"
           + " 'self'";
 
@@ -59,7 +59,7 @@ public final class PageSite {
       HttpAnswer answer =
           name.equals("index.html")
               ? index()
-              : answer(type, read(name), name.equals("figures.html") ? FIGURES_MAY : MAY);
+              : answer(type, read(name), name.equals("figures.html") ? METRICS_TABLE_CSP : CSP);
       site.get(path(name), _ -> answer);
     }
     return site.events("/events", feed);
@@ -69,17 +69,17 @@ public final class PageSite {
   /// paint.
   private static HttpAnswer index() throws IOException {
     String page = new String(read("index.html"), StandardCharsets.UTF_8);
-    var may = new StringBuilder("style-src 'self'");
+    var policy = new StringBuilder("style-src 'self'");
     for (String name : STYLES) {
       byte[] style = read(name);
       String text = new String(style, StandardCharsets.UTF_8);
       page =
           page.replace(
               "<link rel=\"stylesheet\" href=\"" + name + "\">", "<style>" + text + "</style>");
-      may.append(" 'sha256-").append(sha256(style)).append('\'');
+      policy.append(" 'sha256-").append(sha256(style)).append('\'');
     }
     return answer(
-        HTML, page.getBytes(StandardCharsets.UTF_8), MAY.replace("style-src 'self'", may));
+        HTML, page.getBytes(StandardCharsets.UTF_8), CSP.replace("style-src 'self'", policy));
   }
 
   private static String sha256(byte[] of) {
@@ -90,9 +90,9 @@ public final class PageSite {
     }
   }
 
-  private static HttpAnswer answer(String type, byte[] body, String may) {
+  private static HttpAnswer answer(String type, byte[] body, String policy) {
     return HttpAnswer.of(type, body)
-        .with("Content-Security-Policy", may)
+        .with("Content-Security-Policy", policy)
         .with("X-Content-Type-Options", "nosniff")
         .with("Referrer-Policy", "no-referrer")
         .with("Cache-Control", "no-cache");

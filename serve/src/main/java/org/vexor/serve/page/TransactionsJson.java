@@ -18,9 +18,9 @@ public final class TransactionsJson {
   private static final int SHOWN = 24;
 
   /// Sampling a few per slot keeps a busy sender's transactions listed until they land.
-  private static final int OF_A_SLOT = 2;
+  private static final int MAX_PER_SLOT = 2;
 
-  private static final int LOOKED_AT = 1_024;
+  private static final int SAMPLE_SIZE = 1_024;
 
   private TransactionsJson() {}
 
@@ -34,8 +34,8 @@ public final class TransactionsJson {
     json.put("open", counts.open());
     ArrayNode last = json.putArray("last");
     var inSlot = new HashMap<Long, Integer>();
-    history.latest(LOOKED_AT).stream()
-        .filter(story -> inSlot.merge(sent(story), 1, Integer::sum) <= OF_A_SLOT)
+    history.latest(SAMPLE_SIZE).stream()
+        .filter(story -> inSlot.merge(sent(story), 1, Integer::sum) <= MAX_PER_SLOT)
         .limit(SHOWN)
         .forEach(story -> put(last.addObject(), story));
     return json;

@@ -14,9 +14,9 @@ final class NodeRowTest {
   void showsVersionBackendAndAlerts() throws Exception {
     var json = new JsonMapper();
     var row = new NodeRow();
-    row.told("about", json.readTree("{\"program\":\"run\",\"version\":\"1.2\"}"));
-    row.told("traffic", json.readTree("{\"by\":{\"backend\":\"AF_XDP\"}}"));
-    row.told(
+    row.update("about", json.readTree("{\"program\":\"run\",\"version\":\"1.2\"}"));
+    row.update("traffic", json.readTree("{\"by\":{\"backend\":\"AF_XDP\"}}"));
+    row.update(
         "parts",
         PartsJson.of(
             List.of(
