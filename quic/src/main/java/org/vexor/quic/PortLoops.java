@@ -38,11 +38,13 @@ public final class PortLoops implements AutoCloseable {
     return start(name, count, engines, IdleMode.BLOCK);
   }
 
-  /// Starts event loops with an idle strategy. [IdleMode#BUSY_POLL] saves the wake-up before each
-  /// send, and occupies one core per loop.
-  ///
-  /// @throws org.vexor.packet.PortException if an engine cannot be opened
-  public static PortLoops start(
+  /// Like [#start], but the event loops never sleep. That saves the wake-up before each send, and
+  /// occupies one core per loop.
+  public static PortLoops startBusyPolling(String name, int count, Supplier<PacketEngine> engines) {
+    return start(name, count, engines, IdleMode.BUSY_POLL);
+  }
+
+  private static PortLoops start(
       String name, int count, Supplier<PacketEngine> engines, IdleMode idle) {
     return new PortLoops(
         name,

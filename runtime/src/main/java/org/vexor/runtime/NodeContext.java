@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -23,6 +25,7 @@ import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.runtime.tvu.TvuWatch;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.RpcClient;
@@ -46,6 +49,7 @@ public final class NodeContext {
   volatile boolean isRunning;
   private final Keypair identity;
   private final Supervisor supervisor;
+  final List<Consumer<BooleanSupplier>> warmUps = new CopyOnWriteArrayList<>();
   private final Subscriptions subscriptions = new Subscriptions();
 
   NodeContext(NodeConfig config) {
@@ -72,6 +76,17 @@ public final class NodeContext {
 
   public Subscriptions subscribe() {
     return subscriptions;
+  }
+
+  /// Runs a JIT warm-up in the background after the TVU's, unless warm-ups are disabled. The task
+  /// must return once its argument is true. Call it by [Service#start] at the latest.
+  public void addWarmUp(Consumer<BooleanSupplier> task) {
+    warmUps.add(task);
+  }
+
+  /// The idle strategy of latency-sensitive threads.
+  public IdleMode idleMode() {
+    return config.idle;
   }
 
   public Keypair identity() {

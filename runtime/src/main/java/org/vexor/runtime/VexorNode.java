@@ -78,8 +78,9 @@ public final class VexorNode implements AutoCloseable {
     if (!config.forward.isEmpty()) {
       services.add(new ForwardService(config.forward));
     }
-    config.warmUp.filter(_ -> hasThreads).map(WarmUpService::new).ifPresent(services::add);
     services.addAll(config.services);
+    // Last, so that the other services have registered their warm-ups when it starts.
+    config.warmUp.filter(_ -> hasThreads).map(WarmUpService::new).ifPresent(services::add);
 
     context.cluster.connect(context);
     config.listeners.forEach(context.subscribe()::blocks);

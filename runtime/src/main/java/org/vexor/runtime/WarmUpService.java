@@ -5,7 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.vexor.turbine.tvu.WarmUp;
 
-/// Has the JVM compile the receive path before a burst needs it.
+/// Makes the JIT compile the receive path, and those of [NodeContext#addWarmUp], before traffic
+/// needs them.
 final class WarmUpService implements Service {
   private static final Duration STOP_TIMEOUT = Duration.ofMillis(300);
   private final Duration delay;
@@ -29,6 +30,7 @@ final class WarmUpService implements Service {
                   LockSupport.parkNanos(delay.toNanos());
                   if (!isClosed) {
                     long _ = WarmUp.run(node.config.threading, () -> isClosed);
+                    node.warmUps.forEach(task -> task.accept(() -> isClosed));
                   }
                 });
   }

@@ -51,6 +51,9 @@ public final class SendPathWarmUp {
   /// @return the number of transactions that were delivered
   /// @throws IllegalStateException if loopback cannot be bound
   public static long run(BooleanSupplier cancelled) {
+    if (cancelled.getAsBoolean()) {
+      return 0;
+    }
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Keypair identity = Keypair.generate();
     var delivered = new LongAdder();

@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.vexor.netty.IdleMode;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
@@ -221,8 +220,7 @@ final class DeliveryTest {
   void deliversFromABusyPollingLoop() {
     TpuServer server = lab.server();
     try (PortLoops loops =
-            PortLoops.start(
-                "tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT), IdleMode.BUSY_POLL);
+            PortLoops.startBusyPolling("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
         LeaderPaths paths = LeaderPaths.direct(loops, TpuLab.anyPort(), 1, lab.clientKey);
         QuicSender _ = connectedSender(paths, lab.target(server))) {
       assertEquals(1, lab.received.count.get());

@@ -19,11 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.vexor.bench.process.MeasuredProcess;
-import org.vexor.netty.IdleMode;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.Application;
 import org.vexor.quic.ConnectRequest;
@@ -52,8 +53,7 @@ import org.vexor.tpu.server.TpuServer;
 ///
 /// - `--job send --target HOST:PORT [--rate R]`: the sender on one connection
 /// - `--job clients --target HOST:PORT --connections N`: full load on N connections
-/// - `--job delivery --target HOST:PORT --count N --gap-us N [--idle BUSY_POLL]`: see
-///   [DeliveryTimes]
+/// - `--job delivery --target HOST:PORT --count N --gap-us N [--idle spin]`: see [DeliveryTimes]
 /// - `--job handshakes --target HOST:PORT`: see [HandshakeLoad]
 /// - `--job serve --port PORT`: see [CountingServer]
 /// - `--job ports --port FIRST --count N`: N servers for the `idle` job; runs until killed
@@ -236,9 +236,11 @@ public final class TpuRates {
 
   private void delivery() throws InterruptedException {
     long _ = SendPathWarmUp.run(() -> false);
-    IdleMode idle = IdleMode.valueOf(text("--idle", "BLOCK"));
+    Supplier<PacketEngine> engine = () -> PacketEngines.local(EngineOptions.DEFAULT);
     PortLoops loops =
-        PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT), idle);
+        text("--idle", "").equals("spin")
+            ? PortLoops.startBusyPolling("tpu", 1, engine)
+            : PortLoops.start("tpu", 1, engine);
     DeliveryTimes.print(
         sender(paths(loops), DeliveryTimes.history()),
         new TpuTarget(Pubkey.ZERO, target()),

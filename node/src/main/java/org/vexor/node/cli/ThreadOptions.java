@@ -29,7 +29,7 @@ final class ThreadOptions {
       defaultValue = "sleep",
       description =
           "Idle strategy of the TVU threads: sleep, backoff, yield, or spin for the lowest"
-              + " latency at one core each (default ${DEFAULT-VALUE})")
+              + " latency at one core each, also for the TPU client (default ${DEFAULT-VALUE})")
   private String idle = "sleep";
 
   @Option(

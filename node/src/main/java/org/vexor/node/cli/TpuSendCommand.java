@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.vexor.netty.IdleMode;
 import org.vexor.node.tpu.LoadReport;
 import org.vexor.node.tpu.PacedLoad;
 import org.vexor.node.tpu.SendMeter;
@@ -169,11 +168,9 @@ final class TpuSendCommand implements Callable<Integer> {
       throws UserException {
     try (MasqueOptions.Outward outward = masque.open(spec.commandLine().getErr());
         PortLoops loops =
-            PortLoops.start(
-                "tpu-send",
-                1,
-                () -> PacketEngines.open(selection),
-                busyPoll ? IdleMode.BUSY_POLL : IdleMode.BLOCK);
+            busyPoll
+                ? PortLoops.startBusyPolling("tpu-send", 1, () -> PacketEngines.open(selection))
+                : PortLoops.start("tpu-send", 1, () -> PacketEngines.open(selection));
         LeaderRoutes routes = outward.way().leaders(loops, local, 1, keypair);
         QuicSender sender =
             QuicSender.start(

@@ -2,13 +2,17 @@ package org.vexor.runtime.sending;
 
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.tvu.IdleMode;
+import org.vexor.tpu.SendPathWarmUp;
 import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.send.LeaderPaths;
 
@@ -25,8 +29,12 @@ final class QuicTransport implements SendingService.Transport {
   @Override
   public SendTransactionService.SenderFactory open(NodeContext node) throws ConfigException {
     Egress egress = routes.get();
+    Supplier<PacketEngine> engine = () -> PacketEngines.local(EngineOptions.DEFAULT);
     PortLoops started =
-        PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+        node.idleMode() == IdleMode.SPIN
+            ? PortLoops.startBusyPolling("tpu-client", 1, engine)
+            : PortLoops.start("tpu-client", 1, engine);
+    node.addWarmUp(SendPathWarmUp::run);
     loops = Optional.of(started);
     LeaderPaths opened =
         node.openDynamicPort("TPU client", port -> bind(node, egress, started, port));
