@@ -33,10 +33,10 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Holds the code against docs/architecture.md: who may know whom, and the shape of packages and
+/// Enforces docs/architecture.md: the dependencies between modules, and the rules for packages and
 /// files.
 final class ArchitectureTest {
-  /// Each floor and what it may see besides itself and the JDK's and third parties' packages.
+  /// The Vexor modules that each module may depend on, besides `base`.
   private static final Map<String, Set<String>> ARROWS =
       Map.ofEntries(
           Map.entry("base", Set.of()),
@@ -83,13 +83,12 @@ final class ArchitectureTest {
 
   private static final int LONGEST_FILE_LINES = 400;
 
-  /// Longer files, each with its reason.
+  /// Files that may exceed the limit, with the reason.
   private static final Map<String, String> LONG_FOR_A_REASON =
       Map.of(
           "PacketPortContract.java", "a contract is one class that each implementation inherits");
 
-  /// Where a library begins in its root package: they know the packages beneath them, and nobody
-  /// there knows them.
+  /// Facades in a module's root package. They use its subpackages, which must not use them.
   private static final Set<String> ENTRIES = Set.of("org.vexor.packet.UdpPort");
 
   private static final Pattern OPENS_TCP =
@@ -161,8 +160,8 @@ final class ArchitectureTest {
     Set<String> floors = new TreeSet<>();
     vexor.forEach(type -> floors.add(type.getPackageName().split("\\.", -1)[2]));
     floors.removeAll(ARROWS.keySet());
-    floors.remove("examples"); // may know all; on the class path of some builds
-    assertEquals(Set.of(), floors, "packages that ARROWS does not know");
+    floors.remove("examples"); // may depend on every module; on the class path of some builds
+    assertEquals(Set.of(), floors, "packages missing from DEPENDENCIES");
     assertTrue(vexor.contain("org.vexor.node.Main"), "the importer saw the program");
   }
 
@@ -177,7 +176,7 @@ final class ArchitectureTest {
   }
 
   private static DescribedPredicate<JavaClass> isAnEntry() {
-    return DescribedPredicate.describe("entries", type -> ENTRIES.contains(type.getName()));
+    return DescribedPredicate.describe("facades", type -> ENTRIES.contains(type.getName()));
   }
 
   @Test
@@ -190,7 +189,7 @@ final class ArchitectureTest {
         .check(vexor);
   }
 
-  /// A client that is built elsewhere would bypass proxies and `--masque-policy require`.
+  /// A client created elsewhere would bypass proxies and `--masque-policy require`.
   @Test
   void onlyTheConnectorOpensOutboundTcp() {
     var violations = new TreeSet<String>();
@@ -234,8 +233,8 @@ final class ArchitectureTest {
         .check(vexor);
   }
 
-  /// Those buffers and queues need `jdk.internal.misc` opened by an option of the JVM, which the
-  /// users of a library would have to know of.
+  /// These Agrona types need `--add-opens` for `jdk.internal.misc`, which every user of the
+  /// libraries would have to pass.
   @Test
   void nobodyUsesWhatNeedsAnOptionOfTheJvm() {
     noClasses()

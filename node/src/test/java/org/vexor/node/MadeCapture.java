@@ -12,17 +12,17 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.shredder.Shredder;
 
-/// A file of shreds that a leader of our own made, for `shreds replay`: a list with u32 lengths.
+/// A generated capture file for `shreds replay`: shreds with u32 length prefixes.
 ///
-/// @param shreds how many there are
-/// @param leader who signed them, in base58
+/// @param shreds their number
+/// @param leader the key that signed them, in base58
 public record MadeCapture(Path file, long shreds, String leader) {
-  /// The shred version in all of them.
+  /// The shred version.
   public static final int VERSION = 7;
 
   private static final int BATCH_BYTES = 80_000;
 
-  /// Writes `slots` slots of three sets each.
+  /// Writes `slots` slots of three FEC sets each.
   public static MadeCapture write(Path file, int slots) throws IOException {
     Keypair leader = Keypair.fromSeed(new byte[32]);
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);

@@ -6,7 +6,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketException;
 
-/// Sends back what it gets, on 127.0.0.1.
+/// A UDP echo server on 127.0.0.1.
 public final class UdpEcho implements AutoCloseable {
   private static final int LONGEST = 2_048;
 
@@ -16,7 +16,7 @@ public final class UdpEcho implements AutoCloseable {
     this.socket = socket;
   }
 
-  /// Starts one on any port.
+  /// Starts a server on an ephemeral port.
   public static UdpEcho start() {
     try {
       var echo = new UdpEcho(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
@@ -40,7 +40,7 @@ public final class UdpEcho implements AutoCloseable {
         socket.send(packet);
       }
     } catch (IOException _) {
-      // Closed, as the test is over.
+      // The socket was closed.
     }
   }
 

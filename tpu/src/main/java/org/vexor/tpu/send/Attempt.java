@@ -1,11 +1,11 @@
 package org.vexor.tpu.send;
 
-/// A transaction on its way to one target.
+/// One attempt to send a transaction to one target.
 ///
-/// @param queuedNs since when it waits
-/// @param connections that it was lost with before
+/// @param queuedNs when it was queued
+/// @param connections how many connections have closed while it was in flight
 record Attempt(Pending pending, TpuTarget target, long queuedNs, int connections) {
-  /// The same, once more from the beginning.
+  /// This attempt, queued again after its connection closed.
   Attempt again(long nowNs) {
     return new Attempt(pending, target, nowNs, connections + 1);
   }

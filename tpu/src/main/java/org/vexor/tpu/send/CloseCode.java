@@ -3,29 +3,29 @@ package org.vexor.tpu.send;
 import java.time.Duration;
 import org.vexor.quic.CloseReason;
 
-/// Why a transaction port ended a connection, in the codes of its own (agave
-/// streamer/src/nonblocking/quic.rs), and what is right then.
+/// The application close codes of a TPU server (Agave's streamer/src/nonblocking/quic.rs), and how
+/// the sender reacts to each.
 enum CloseCode {
-  /// 1: the server needed the place for another; come again as after any loss.
+  /// Code 1: evicted for another client. Reconnects with the usual backoff.
   DROPPED(Duration.ZERO, true),
 
-  /// 2: this address made too many connections within a minute, where a place comes free after 7.5
-  /// s; or this identity is not served by the server's rules, which change slowly.
+  /// Code 2: the IP address exceeded the connection rate limit, which refills every 7.5 s, or the
+  /// server's slowly changing rules reject this identity.
   DISALLOWED(Duration.ofSeconds(10), true),
 
-  /// 3: more streams than were granted. This sender obeys the credit, so it is the server's view
-  /// that differs; a pause lets it settle.
+  /// Code 3: more streams than granted. This sender obeys the stream limit, so the server's count
+  /// differs; a pause lets it recover.
   TOO_MANY_STREAMS(Duration.ofSeconds(1), true),
 
-  /// 4: too many connections of this identity or address, others of the same user's counted in. New
-  /// ones from one address are held to 8 a minute.
+  /// Code 4: too many connections from this identity or IP address, including other processes. An
+  /// address may open 8 per minute.
   TOO_MANY_CONNECTIONS(Duration.ofSeconds(10), true),
 
-  /// 5: something sent was no transaction to the server; what was under way is not sent there
-  /// again.
+  /// Code 5: a stream was not a valid transaction. Transactions in flight are not resent to this
+  /// target.
   INVALID_STREAM(Duration.ofSeconds(1), false),
 
-  /// No code of a transaction port.
+  /// Any other close reason.
   OTHER(Duration.ZERO, true);
 
   private final Duration pause;
@@ -44,12 +44,12 @@ enum CloseCode {
     return coded ? values()[(int) reason.code() - 1] : OTHER;
   }
 
-  /// How long not to connect again, at least.
+  /// The minimum delay before reconnecting.
   Duration pause() {
     return pause;
   }
 
-  /// Whether what was under way may be sent there again.
+  /// Whether the transactions in flight may be resent to the same target.
   boolean worthAgain() {
     return worthAgain;
   }

@@ -5,25 +5,25 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/// When a connection to a port may begin. Leaders count the handshakes of an address: 8 a minute,
-/// the place of one free again after 7.5 s; what comes above that is turned away or not answered at
-/// all (agave streamer/src/nonblocking/quic.rs). This takes half of it, so that others behind the
-/// same address get in too, however often connections fail. Any thread.
+/// Rate-limits handshakes per destination. Leaders allow an IP address 8 per minute, refilled every
+/// 7.5 s, and reject or ignore the excess (Agave's streamer/src/nonblocking/quic.rs). This uses
+/// half of that rate, however often connections fail, which leaves some to other clients behind the
+/// same address. Thread-safe.
 final class Handshakes {
-  /// At once, after a time without any.
+  /// Handshakes allowed without delay after an idle period.
   private static final int BURST = 4;
 
   private static final long EACH_NS = Duration.ofSeconds(15).toNanos();
 
-  /// Ports remembered; those that were left alone long enough are forgotten first.
+  /// At this number of destinations, those whose allowance is full again are removed.
   private static final int MOST = 4_096;
 
-  /// Until when the places of each port are taken, one after the other.
+  /// When each destination's allowance will be full again.
   private final Map<InetSocketAddress, Long> takenUntilNs = new HashMap<>();
 
-  /// Takes a place.
+  /// Reserves a handshake.
   ///
-  /// @return how long to wait before the handshake begins
+  /// @return how long to wait before starting it
   synchronized Duration take(InetSocketAddress port, long nowNs) {
     if (takenUntilNs.size() >= MOST) {
       takenUntilNs.values().removeIf(until -> until - nowNs <= 0);

@@ -25,9 +25,9 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.crypto.Keypair;
 
-/// The ways to leaders: UDP ports of this host from which connections go out under one identity,
-/// and a tunnel where there is one. A leader allows an address a few handshakes a minute: all
-/// senders on these paths share them, and one that comes too early waits. Any thread.
+/// The paths to leaders: local UDP ports that connect under one identity, and an optional tunnel.
+/// Leaders limit handshakes per IP address, so all senders on these paths share one rate limiter,
+/// which delays excess handshakes. Thread-safe.
 public final class LeaderPaths implements Connector, AutoCloseable {
   private final QuicClient client;
   private final PathSelector selector;
@@ -48,23 +48,23 @@ public final class LeaderPaths implements Connector, AutoCloseable {
             Route.over("direct", client), tunnel, policy, PathOptions.DEFAULT, timer, observer);
   }
 
-  /// Directly and not otherwise.
+  /// Opens direct paths only.
   ///
-  /// @param local where to bind; with several ports its port number is 0
-  /// @param ports and so event loops, over which connections are spread
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param local the bind address; port 0 if there are several ports
+  /// @param ports the number of ports, and so of event loops, that connections are spread over
+  /// @throws IllegalStateException if the address cannot be bound
   public static LeaderPaths direct(
       PortLoops loops, InetSocketAddress local, int ports, Keypair identity) {
     return routed(
         loops, local, ports, identity, Optional::empty, _ -> RoutePolicy.DIRECT_ONLY, _ -> {});
   }
 
-  /// Directly or through a tunnel, as the policy says.
+  /// Opens direct paths and adds a tunnel; a policy chooses between them.
   ///
-  /// @param tunnel asked for each connection; connects with [#tls] of the same identity
-  /// @param policy asked for each connection
-  /// @param observer told of each choice; must not block
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param tunnel called for each connection; must connect with [#tls] of the same identity
+  /// @param policy called for each connection
+  /// @param observer receives each decision; must not block
+  /// @throws IllegalStateException if the address cannot be bound
   public static LeaderPaths routed(
       PortLoops loops,
       InetSocketAddress local,
@@ -79,7 +79,8 @@ public final class LeaderPaths implements Connector, AutoCloseable {
     return new LeaderPaths(loops, client, tunnel, policy, observer);
   }
 
-  /// What a client of transaction ports shows, by which its stake is known, and believes.
+  /// The TLS options of a TPU client. Leaders derive its stake from the identity in its
+  /// certificate.
   public static TlsOptions tls(Keypair identity) {
     Ed25519Key key = Ed25519Key.of(identity.publicKey().bytes());
     return TlsOptions.solana(TlsIdentity.solana(identity.privateKey(), key));
@@ -102,21 +103,21 @@ public final class LeaderPaths implements Connector, AutoCloseable {
     return selector.better(present, request);
   }
 
-  /// Gives them what ends when they do, such as the tunnel that they take.
+  /// Sets an action to run when these paths close, such as closing their tunnel.
   ///
-  /// @param last called once these paths are closed
-  /// @return these
+  /// @param last runs after the ports are closed
+  /// @return this
   public LeaderPaths closing(Runnable last) {
     behind = last;
     return this;
   }
 
-  /// On the event loops of these paths.
+  /// A timer on the event loops of these paths.
   public Timer timer() {
     return timer;
   }
 
-  /// The direct ports.
+  /// The client of the direct ports.
   public QuicClient client() {
     return client;
   }

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.vexor.solana.Signature;
 
-/// The transactions under way and those that came through a short while ago; tells counters and
-/// listener what happens to them. Any thread.
+/// Tracks the pending transactions and the recently delivered ones, and reports their events to the
+/// counters and the listener. Thread-safe.
 final class Ledger {
   private final ConcurrentMap<Signature, Pending> pending = new ConcurrentHashMap<>();
   private final RecentSignatures done;
@@ -16,7 +16,7 @@ final class Ledger {
   private final int capacity;
   private volatile long slot = Long.MIN_VALUE;
 
-  /// @param capacity transactions under way, and as many remembered
+  /// @param capacity the maximum number of pending transactions, and of remembered signatures
   Ledger(int capacity, SendListener listener) {
     this.capacity = capacity;
     this.done = new RecentSignatures(capacity);
@@ -31,7 +31,7 @@ final class Ledger {
     return pending.size();
   }
 
-  /// Puts a transaction in the book; empty when it, or its double, is in there.
+  /// Adds a transaction, unless the table is full or it is a duplicate.
   Submission enter(Pending transaction) {
     if (pending.size() >= capacity) {
       return Submission.FULL;
@@ -50,7 +50,7 @@ final class Ledger {
     return request.lastValidSlot() < slot;
   }
 
-  /// A later slot ends what is too old for it.
+  /// Advances the slot, and expires the transactions that can no longer land.
   synchronized void advance(long now) {
     if (now <= slot) {
       return;
@@ -63,7 +63,7 @@ final class Ledger {
     }
   }
 
-  /// Ends one, if it is not over.
+  /// Ends a transaction; false if it had already ended.
   boolean end(Pending transaction, Ending ending) {
     if (!transaction.end()) {
       return false;
@@ -116,7 +116,7 @@ final class Ledger {
     transaction.settle(attempt.target(), false).ifPresent(ending -> end(transaction, ending));
   }
 
-  /// An attempt went down with its connection and is begun again.
+  /// Records that an attempt was queued again after its connection closed.
   void begunAgain(Attempt attempt, String detail) {
     counters.add(LossReason.CONNECTION_LOST);
     counters.addQueued();

@@ -8,12 +8,12 @@ import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Lookup;
 import org.vexor.quic.cache.Target;
 
-/// One target: what waits for it, and its connection while there is one.
+/// The queue of one target, and its connection if it has one.
 ///
-/// Any thread puts in. While there is a connection its event loop takes out; else nobody does, and
-/// the sender's ticks throw out what has waited too long.
+/// Any thread may enqueue. The connection's event loop dequeues; without a connection, the sender's
+/// tick drops the attempts that have waited too long.
 final class Outlet {
-  /// The cache is told of use no more often, as it takes a lock.
+  /// The minimum interval between cache lookups, which take a lock.
   private static final long TOUCH_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Target target;
@@ -21,7 +21,7 @@ final class Outlet {
   private final SenderOptions options;
   private final Waiting waiting;
 
-  /// Open connections, the one that serves last: two while one gives way to another.
+  /// The open connections, the active one last. There are two during a route change.
   private final List<Session> open = new ArrayList<>();
 
   private volatile @Nullable Session serving;
@@ -48,7 +48,7 @@ final class Outlet {
     return waiting;
   }
 
-  /// Puts an attempt in, or loses it.
+  /// Queues an attempt, or reports it as lost if the queue is full.
   void put(Attempt attempt, ConnectionCache cache, long nowNs) {
     ledger.queued(attempt);
     if (!waiting.offer(attempt)) {
@@ -59,7 +59,7 @@ final class Outlet {
     wake();
   }
 
-  /// Keeps the connection in use, and has one made where there is none.
+  /// Marks the connection as used, and starts connecting if there is none.
   void touch(ConnectionCache cache, long nowNs) {
     if (nowNs - touchedNs < TOUCH_NS) {
       return;
@@ -73,7 +73,7 @@ final class Outlet {
         };
   }
 
-  /// Whoever serves looks at what waits.
+  /// Makes the active session drain the queue.
   void wake() {
     Session now = serving;
     if (now != null) {
@@ -81,7 +81,7 @@ final class Outlet {
     }
   }
 
-  /// A connection is there, and serves from now on.
+  /// Makes a new connection the active one.
   void opened(Session opened) {
     synchronized (open) {
       trouble = "";
@@ -94,12 +94,13 @@ final class Outlet {
     return serving != null;
   }
 
-  /// Whether what waits is for this connection: it may have been replaced by a better one.
+  /// Whether a session is the active one. One on a better route may have replaced it.
   boolean isServedBy(Session asking) {
     return serving == asking;
   }
 
-  /// A connection is gone; one that it had taken the place of serves again.
+  /// Removes a closed connection. If it had replaced one that is still open, that becomes active
+  /// again.
   void closed(Session gone, String why) {
     synchronized (open) {
       open.remove(gone);
@@ -113,7 +114,8 @@ final class Outlet {
     wake();
   }
 
-  /// Ends a connection that has gone silent; loses what waits for too long while there is none.
+  /// Closes a connection that has gone silent. Without a connection, drops the attempts that have
+  /// timed out.
   void expire(ConnectionCache cache, long nowNs) {
     Session now = serving;
     if (now != null) {
@@ -131,12 +133,12 @@ final class Outlet {
     }
   }
 
-  /// Nobody wanted it for so long, and nothing is in it.
+  /// Whether it has no queue and no connection, and has been unused for `afterNs`.
   boolean isUnused(long nowNs, long afterNs) {
     return waiting.isEmpty() && serving == null && nowNs - touchedNs > afterNs;
   }
 
-  /// Loses all that waits.
+  /// Reports all queued attempts as lost.
   void close() {
     Attempt next = waiting.poll();
     while (next != null) {

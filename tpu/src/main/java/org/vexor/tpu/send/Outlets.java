@@ -10,9 +10,9 @@ import org.vexor.quic.Application;
 import org.vexor.quic.cache.Target;
 import org.vexor.quic.tls.Ed25519Key;
 
-/// The outlets of a sender, made as they are asked for. Any thread.
+/// The queues of a sender's targets, created on demand. Thread-safe.
 final class Outlets {
-  /// Unused for longer, an outlet is forgotten; the cache closes connections before that.
+  /// A queue is removed after this long without use. The cache closes idle connections sooner.
   private static final long FORGOTTEN_NS = TimeUnit.MINUTES.toNanos(5);
 
   private final Map<TpuTarget, Target> targets = new ConcurrentHashMap<>();
@@ -50,7 +50,7 @@ final class Outlets {
             : Optional.of(Ed25519Key.of(target.identity().bytes())));
   }
 
-  /// Who speaks on the next connection to a target.
+  /// Creates the handler of each new connection to a target.
   Application application(Target target) {
     return new Application.Callbacks(_ -> new Session(of(target)));
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Signature;
 
-/// A transaction under way. Any thread.
+/// The state of a pending transaction. Thread-safe.
 final class Pending {
   private final SendRequest request;
   private final long bornNs;
@@ -52,17 +52,17 @@ final class Pending {
     return bornNs;
   }
 
-  /// A block holds it, or no longer.
+  /// Pauses resending while a block holds the transaction, or resumes it.
   synchronized void rest(boolean holds) {
     resting = holds;
   }
 
-  /// Whether nothing is to be sent now.
+  /// Whether it has ended or is paused.
   synchronized boolean isIdle() {
     return over || resting;
   }
 
-  /// Whether it is sent again by itself now, which then counts.
+  /// Uses up one automatic retry; false if it has ended, is paused or has none left.
   synchronized boolean takeRetry() {
     if (over || resting || retries == 0) {
       return false;
@@ -71,22 +71,23 @@ final class Pending {
     return true;
   }
 
-  /// Begins an attempt; not when it is over, or when one with this target has no outcome yet.
+  /// Starts an attempt; false if it has ended, or an attempt to this target is outstanding.
   synchronized boolean begin(TpuTarget target) {
     return !over && !open.contains(target) && open.add(target);
   }
 
-  /// All targets of a round were begun; without further rounds it ends with the last attempt.
+  /// Records that all attempts of a round have started. After the last round, the transaction ends
+  /// with its last attempt.
   ///
-  /// @return how it ended, when it did
+  /// @return its ending, if it is due now
   synchronized Optional<Ending> roundBegun(boolean lastRound) {
     complete = lastRound;
     return ending();
   }
 
-  /// An attempt has its outcome.
+  /// Records the outcome of an attempt.
   ///
-  /// @return how it ended, when it did
+  /// @return the transaction's ending, if it is due now
   synchronized Optional<Ending> settle(TpuTarget target, boolean delivered) {
     open.remove(target);
     acknowledged |= delivered;
@@ -100,9 +101,9 @@ final class Pending {
     return Optional.of(acknowledged ? Ending.DELIVERED : Ending.UNDELIVERED);
   }
 
-  /// Ends it.
+  /// Marks it as ended.
   ///
-  /// @return false when it was over before
+  /// @return false if it had already ended
   synchronized boolean end() {
     boolean was = over;
     over = true;

@@ -14,13 +14,13 @@ import org.vexor.quic.cache.Connector;
 import org.vexor.quic.path.Timer;
 import org.vexor.solana.Signature;
 
-/// The sender, on QUIC connections that a [Connector] opens.
+/// A [TransactionSender] over the QUIC connections that a [Connector] opens. Thread-safe.
 public final class QuicSender implements TransactionSender {
-  /// How often it looks at what waits, and for what is due to be sent again.
+  /// The interval of timeout and resend checks.
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /// With nothing under way it looks at the outlets in one tick of so many: a thousand that are
-  /// kept and not used would else cost as much as their connections do.
+  /// Without pending transactions, the target queues are checked only every this many ticks.
+  /// Checking a thousand idle ones on each tick would cost as much as their connections.
   private static final int ROUND_TICKS = 10;
 
   private final SenderOptions options;
@@ -30,10 +30,10 @@ public final class QuicSender implements TransactionSender {
   private final Outlets outlets;
   private final ConnectionCache cache;
 
-  /// In the order in which they are due.
+  /// Scheduled resends, earliest first.
   private final Queue<Due> rounds = new ConcurrentLinkedQueue<>();
 
-  /// Of the one tick after the other.
+  /// Accessed only by [#tick], which never runs concurrently.
   private int ticks;
 
   private volatile boolean closed;
@@ -65,12 +65,12 @@ public final class QuicSender implements TransactionSender {
             observer);
   }
 
-  /// Starts one.
+  /// Starts a sender.
   ///
-  /// @param connector mostly [org.vexor.quic.path.PathSelector#connect], over clients that show the
-  ///   identity ([org.vexor.quic.tls.TlsOptions#solana])
-  /// @param timer mostly on the event loops of those clients; tasks are short
-  /// @param observer told of each change of a connection
+  /// @param connector usually [org.vexor.quic.path.PathSelector#connect], over clients that present
+  ///   the sender's identity ([org.vexor.quic.tls.TlsOptions#solana])
+  /// @param timer usually on the event loops of those clients; its tasks are short
+  /// @param observer notified of each change of a connection
   public static QuicSender start(
       Connector connector,
       SenderOptions options,
@@ -120,7 +120,7 @@ public final class QuicSender implements TransactionSender {
     return entered;
   }
 
-  /// Those of the request first; when there are none, or it is sent again, who leads now.
+  /// The request's own targets, or else the current leaders.
   private List<TpuTarget> targets(SendRequest request) {
     return request.targets().isEmpty() ? leaders.leaders() : request.targets();
   }
@@ -248,12 +248,12 @@ public final class QuicSender implements TransactionSender {
     return ledger.size();
   }
 
-  /// What became of all so far.
+  /// The sender's counters.
   public SenderCounters counters() {
     return ledger.counters();
   }
 
-  /// The connections.
+  /// The connection cache.
   public ConnectionCache connections() {
     return cache;
   }

@@ -14,15 +14,16 @@ import org.vexor.quic.StreamReceiver;
 import org.vexor.quic.message.MessageSender;
 import org.vexor.quic.message.MessageSender.Taken;
 
-/// One connection to a target: sends what waits there as far as the leader's credit and the path
-/// allow. Its event loop's, but for [#wake].
+/// One connection to a target. It sends the target's queue as far as stream limits and congestion
+/// control allow. Confined to its event loop, except where noted.
 final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt> {
-  /// Lost with so many connections, an attempt is given up: it may be what ends them.
+  /// An attempt is abandoned once this many connections have closed with it in flight: it may be
+  /// the cause.
   private static final int CONNECTIONS = 4;
 
-  /// A leader that turns a client away does so right after the handshake, when its QUIC may have
-  /// acknowledged what came with that. Acknowledgements count once it had this time, from the first
-  /// of them on, to do it.
+  /// A leader rejects a client right after the handshake, by which time its QUIC stack may have
+  /// acknowledged the first streams. Acknowledgements therefore count only this long after the
+  /// first one.
   private static final Duration TRIAL = Duration.ofMillis(50);
 
   private final Outlet outlet;
@@ -32,7 +33,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private Optional<QuicConnection> connection = Optional.empty();
   private Optional<MessageSender<Attempt>> sender = Optional.empty();
 
-  /// Polled, and not taken yet by the connection.
+  /// Dequeued, but not yet accepted by the connection.
   private @Nullable Attempt held;
 
   private final List<Early> early = new ArrayList<>();
@@ -68,16 +69,17 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     early.clear();
   }
 
-  /// Ends the connection when nothing was heard for so long though answers are due: a leader that
-  /// died says nothing, and QUIC would wait for its idle time-out. Any thread, once the outlet
-  /// knows of this session.
+  /// Closes the connection if acknowledgements are outstanding and nothing has arrived within
+  /// `limit`. A dead leader sends nothing, and QUIC would wait for its idle timeout. Thread-safe
+  /// once the session is registered with its queue.
   void endIfSilent(long nowNs, Duration limit) {
     if (waits && nowNs - heardNs > limit.toNanos()) {
       connection.orElseThrow().close(0, "no acknowledgement for " + limit.toSeconds() + " s");
     }
   }
 
-  /// There is something to send. Any thread, once the outlet knows of this session.
+  /// Schedules sending on the event loop. Thread-safe once the session is registered with its
+  /// queue.
   void wake() {
     if (!woken.get() && woken.compareAndSet(false, true)) {
       boolean _ = connection.orElseThrow().execute(pumpTask);
@@ -90,7 +92,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     sender.ifPresent(MessageSender::flush);
   }
 
-  /// Outcomes first, as they make room.
+  /// Processes outcomes first, since they free capacity.
   private void pump() {
     if (sender.isEmpty()) {
       return;
@@ -181,7 +183,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
   }
 
-  /// What was polled and cannot be sent here is for whoever serves the outlet next.
+  /// Returns an unsent attempt to the queue, for the next active session.
   private void giveBack() {
     Attempt unsent = held;
     held = null;

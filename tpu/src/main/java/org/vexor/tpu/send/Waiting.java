@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// What waits for one target, by priority; bounded. Any thread.
+/// A bounded priority queue of attempts. Thread-safe.
 final class Waiting {
   private final int limit;
   private final AtomicInteger size = new AtomicInteger();
@@ -28,7 +28,7 @@ final class Waiting {
     return size.get() == 0;
   }
 
-  /// False when it is full.
+  /// Returns false if the queue is full.
   boolean offer(Attempt attempt) {
     if (size.incrementAndGet() > limit) {
       size.decrementAndGet();
@@ -37,7 +37,7 @@ final class Waiting {
     return queues.get(attempt.pending().request().priority().ordinal()).add(attempt);
   }
 
-  /// The next one, of the highest priority there is.
+  /// Removes the oldest attempt of the highest priority.
   @Nullable Attempt poll() {
     if (size.get() == 0) {
       return null;
@@ -52,11 +52,11 @@ final class Waiting {
     return null;
   }
 
-  /// The next one if it waits since before that; of any priority.
+  /// Removes an attempt of any priority that was queued before the given time.
   @Nullable Attempt pollOlder(long thanNs) {
     for (int i = 0; i < queues.size(); i++) {
       Attempt next = queues.get(i).peek();
-      // Whoever else polls takes it away; then it is no longer this one's affair.
+      // The removal fails if another thread has polled it meanwhile.
       if (next != null && next.queuedNs() - thanNs < 0 && queues.get(i).remove(next)) {
         size.decrementAndGet();
         return next;

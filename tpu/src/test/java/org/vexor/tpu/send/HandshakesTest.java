@@ -12,7 +12,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
-/// Held against a leader that counts.
+/// Checks the limiter against a leader's rate limit.
 final class HandshakesTest {
   private static final InetSocketAddress PORT = port(9);
   private static final long MINUTE_NS = 60_000_000_000L;

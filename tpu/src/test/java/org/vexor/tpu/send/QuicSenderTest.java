@@ -32,7 +32,7 @@ final class QuicSenderTest {
     return parts.mapToLong(Long::longValue).sum();
   }
 
-  /// Every account of the sender closes once nothing is under way.
+  /// Waits until nothing is pending, and checks that the counters add up.
   private static void assertClosed(QuicSender sender) {
     TpuLab.await("all ended", () -> sender.pending() == 0);
     SenderCounters counters = sender.counters();
@@ -136,7 +136,6 @@ final class QuicSenderTest {
     assertClosed(sender);
   }
 
-  /// No more waits for one target than may.
   @Test
   void aFullQueueLosesWhatComesLast() {
     QuicSender sender = lab.sender(ONCE.withWaiting(10), LeaderSource.NONE);
@@ -169,7 +168,7 @@ final class QuicSenderTest {
     TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == 1);
   }
 
-  /// Firedancer makes a new TLS key at each start, Agave shows the identity's.
+  /// Firedancer generates a TLS key at each start; Agave uses its identity key.
   @Test
   void leadersWithARandomAndWithTheirOwnKeyGetTheSame() {
     var toOwn = new TpuLab.Received();
@@ -191,7 +190,6 @@ final class QuicSenderTest {
     assertClosed(sender);
   }
 
-  /// What was under way with a leader that went away is sent to it again when it is back.
   @Test
   void goesOnWhenALeaderIsBack() throws Exception {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());

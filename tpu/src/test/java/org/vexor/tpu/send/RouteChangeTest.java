@@ -21,7 +21,7 @@ import org.vexor.quic.path.RoutedConnection;
 import org.vexor.tpu.TpuLab;
 import org.vexor.tpu.server.TpuServer;
 
-/// A sender whose connection gives way to one by a better route.
+/// A sender's connection is replaced by one on a better route.
 final class RouteChangeTest {
   private static final Duration OFTEN = Duration.ofMillis(100);
 
@@ -32,7 +32,7 @@ final class RouteChangeTest {
     lab.close();
   }
 
-  /// Finds something better each time it is asked, a few times.
+  /// Offers a better route the first three times that it is asked.
   private static final class Restless implements Connector {
     private final LeaderPaths paths;
     private final AtomicInteger left = new AtomicInteger(3);
