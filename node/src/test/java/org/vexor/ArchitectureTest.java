@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /// files.
 final class ArchitectureTest {
   /// The Vexor modules that each module may depend on, besides `base`.
-  private static final Map<String, Set<String>> ARROWS =
+  private static final Map<String, Set<String>> DEPENDENCIES =
       Map.ofEntries(
           Map.entry("base", Set.of()),
           Map.entry("linux", Set.of()),
@@ -81,15 +81,15 @@ final class ArchitectureTest {
                   "localnet")),
           Map.entry("testkit", Set.of("linux", "packet", "solana")));
 
-  private static final int LONGEST_FILE_LINES = 400;
+  private static final int MAX_FILE_LINES = 400;
 
   /// Files that may exceed the limit, with the reason.
-  private static final Map<String, String> LONG_FOR_A_REASON =
+  private static final Map<String, String> LONG_FILES =
       Map.of(
           "PacketPortContract.java", "a contract is one class that each implementation inherits");
 
   /// Facades in a module's root package. They use its subpackages, which must not use them.
-  private static final Set<String> ENTRIES = Set.of("org.vexor.packet.UdpPort");
+  private static final Set<String> FACADES = Set.of("org.vexor.packet.UdpPort");
 
   private static final Pattern OPENS_TCP =
       Pattern.compile(
@@ -122,7 +122,7 @@ final class ArchitectureTest {
   private static Path root;
 
   @BeforeAll
-  static void readTheHouse() {
+  static void importClasses() {
     vexor =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -135,18 +135,18 @@ final class ArchitectureTest {
   }
 
   @Test
-  void aFloorSeesOnlyWhatItsArrowsAllow() {
-    ARROWS.forEach(
-        (floor, seen) -> {
+  void modulesUseOnlyTheirAllowedDependencies() {
+    DEPENDENCIES.forEach(
+        (module, allowed) -> {
           List<String> forbidden =
-              ARROWS.keySet().stream()
+              DEPENDENCIES.keySet().stream()
                   .filter(other -> !other.equals("base"))
-                  .filter(other -> !other.equals(floor) && !seen.contains(other))
+                  .filter(other -> !other.equals(module) && !allowed.contains(other))
                   .map(other -> "org.vexor." + other + "..")
                   .toList();
           noClasses()
               .that()
-              .resideInAPackage("org.vexor." + floor + "..")
+              .resideInAPackage("org.vexor." + module + "..")
               .should()
               .dependOnClassesThat()
               .resideInAnyPackage(forbidden.toArray(String[]::new))
@@ -156,12 +156,12 @@ final class ArchitectureTest {
   }
 
   @Test
-  void everyPackageBelongsToAFloor() {
-    Set<String> floors = new TreeSet<>();
-    vexor.forEach(type -> floors.add(type.getPackageName().split("\\.", -1)[2]));
-    floors.removeAll(ARROWS.keySet());
-    floors.remove("examples"); // may depend on every module; on the class path of some builds
-    assertEquals(Set.of(), floors, "packages missing from DEPENDENCIES");
+  void everyPackageBelongsToAModule() {
+    Set<String> modules = new TreeSet<>();
+    vexor.forEach(type -> modules.add(type.getPackageName().split("\\.", -1)[2]));
+    modules.removeAll(DEPENDENCIES.keySet());
+    modules.remove("examples"); // may depend on every module; on the class path of some builds
+    assertEquals(Set.of(), modules, "packages missing from DEPENDENCIES");
     assertTrue(vexor.contain("org.vexor.node.Main"), "the importer saw the program");
   }
 
@@ -171,21 +171,21 @@ final class ArchitectureTest {
         .matching("org.vexor.(**)")
         .should()
         .beFreeOfCycles()
-        .ignoreDependency(isAnEntry(), alwaysTrue())
+        .ignoreDependency(isFacade(), alwaysTrue())
         .check(vexor);
   }
 
-  private static DescribedPredicate<JavaClass> isAnEntry() {
-    return DescribedPredicate.describe("facades", type -> ENTRIES.contains(type.getName()));
+  private static DescribedPredicate<JavaClass> isFacade() {
+    return DescribedPredicate.describe("facades", type -> FACADES.contains(type.getName()));
   }
 
   @Test
-  void nobodyBeneathKnowsAnEntry() {
+  void librariesDoNotUseFacades() {
     noClasses()
-        .that(not(isAnEntry()))
+        .that(not(isFacade()))
         .and(not(resideInAnyPackage("org.vexor.node..", "org.vexor.examples..")))
         .should()
-        .dependOnClassesThat(isAnEntry())
+        .dependOnClassesThat(isFacade())
         .check(vexor);
   }
 
@@ -215,7 +215,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyTheFloorsOfStreamsAndTheProgramsServersKnowNetty() {
+  void onlyStreamAndServerModulesUseNetty() {
     noClasses()
         .that(
             not(
@@ -236,7 +236,7 @@ final class ArchitectureTest {
   /// These Agrona types need `--add-opens` for `jdk.internal.misc`, which every user of the
   /// libraries would have to pass.
   @Test
-  void nobodyUsesWhatNeedsAnOptionOfTheJvm() {
+  void noCodeNeedsAddOpens() {
     noClasses()
         .that(not(resideInAPackage("org.vexor.bench..")))
         .should()
@@ -279,7 +279,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void classesAreNamedForWhatTheyAre() {
+  void classNamesHaveNoGenericSuffix() {
     classes().should().haveNameNotMatching(".*(Util|Utils|Manager|Helper)(\\$.*)?").check(vexor);
   }
 
@@ -288,12 +288,11 @@ final class ArchitectureTest {
     var tooLong = new ArrayList<String>();
     for (Path file : javaFiles()) {
       long lines = lineCount(file);
-      if (lines > LONGEST_FILE_LINES
-          && !LONG_FOR_A_REASON.containsKey(file.getFileName().toString())) {
+      if (lines > MAX_FILE_LINES && !LONG_FILES.containsKey(file.getFileName().toString())) {
         tooLong.add(root.relativize(file) + ": " + lines + " lines");
       }
     }
-    assertEquals(List.of(), tooLong, "files over " + LONGEST_FILE_LINES + " lines");
+    assertEquals(List.of(), tooLong, "files over " + MAX_FILE_LINES + " lines");
   }
 
   private static List<Path> javaFiles() throws IOException {
@@ -302,10 +301,11 @@ final class ArchitectureTest {
         root,
         new SimpleFileVisitor<>() {
           @Override
-          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-            String name = folder.getFileName().toString();
-            boolean ours = folder.equals(root) || !(name.startsWith(".") || name.equals("target"));
-            return ours ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
+          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            String name = directory.getFileName().toString();
+            boolean isSource =
+                directory.equals(root) || !(name.startsWith(".") || name.equals("target"));
+            return isSource ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
           }
 
           @Override

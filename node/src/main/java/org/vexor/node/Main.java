@@ -22,10 +22,10 @@ public final class Main {
   /// Strong references, because the JDK forgets the level of a logger that is garbage collected.
   private static final Logger VEXOR = Logger.getLogger("org.vexor");
 
-  private static final Logger DEVICES = Logger.getLogger("org.vexor.packet.xdp.device");
+  private static final Logger XDP_DEVICE_LOGGER = Logger.getLogger("org.vexor.packet.xdp.device");
 
   /// Logs a stack trace for every malformed request or failed handshake of a client.
-  private static final Logger GRPC = Logger.getLogger("io.grpc");
+  private static final Logger GRPC_LOGGER = Logger.getLogger("io.grpc");
 
   /// Part of Netty's channel IDs. By default it comes from a MAC address, with a long warning if
   /// there is none.
@@ -44,8 +44,8 @@ public final class Main {
       // Commands report normal progress themselves.
       VEXOR.setLevel(Level.WARNING);
       // `run` logs the loss and recovery of AF_XDP as a change of backend.
-      DEVICES.setLevel(Level.SEVERE);
-      GRPC.setLevel(Level.SEVERE);
+      XDP_DEVICE_LOGGER.setLevel(Level.SEVERE);
+      GRPC_LOGGER.setLevel(Level.SEVERE);
     }
     byte[] id = ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
     setIfAbsent(MACHINE_ID, HexFormat.ofDelimiter(":").formatHex(id));

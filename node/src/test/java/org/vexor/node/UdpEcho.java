@@ -8,7 +8,7 @@ import java.net.SocketException;
 
 /// A UDP echo server on 127.0.0.1.
 public final class UdpEcho implements AutoCloseable {
-  private static final int LONGEST = 2_048;
+  private static final int MAX_DATAGRAM_BYTES = 2_048;
 
   private final DatagramSocket socket;
 
@@ -32,10 +32,10 @@ public final class UdpEcho implements AutoCloseable {
   }
 
   private void run() {
-    var packet = new DatagramPacket(new byte[LONGEST], LONGEST);
+    var packet = new DatagramPacket(new byte[MAX_DATAGRAM_BYTES], MAX_DATAGRAM_BYTES);
     try {
       while (!socket.isClosed()) {
-        packet.setLength(LONGEST);
+        packet.setLength(MAX_DATAGRAM_BYTES);
         socket.receive(packet);
         socket.send(packet);
       }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.node.MadeCapture;
+import org.vexor.node.GeneratedCapture;
 import org.vexor.node.VexorProcess;
 
 final class RunCommandTest {
@@ -30,12 +30,12 @@ final class RunCommandTest {
             temporary.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = folder.resolve("status.sock").toString();
-    MadeCapture made = MadeCapture.write(temporary.resolve("made.bin"), 5);
+    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
     try (VexorProcess node =
         VexorProcess.start(
             "run",
             "--shred-version",
-            Integer.toString(MadeCapture.VERSION),
+            Integer.toString(GeneratedCapture.VERSION),
             "--leader",
             made.leader(),
             "--tvu-bind",

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
-import org.vexor.node.MadeCapture;
+import org.vexor.node.GeneratedCapture;
 import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
@@ -31,7 +31,7 @@ final class RunOnXdpTest {
 
   @Test
   void blocksAreCompleteAccountsCloseAndStatusNamesAfXdp() throws Exception {
-    MadeCapture made = MadeCapture.write(temporary.resolve("made.bin"), SLOTS);
+    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = node(hosts, made)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -57,7 +57,7 @@ final class RunOnXdpTest {
   /// As fast as the sender can, into a JVM that has just started: what is not kept is named.
   @Test
   void everyDatagramSentAtFullSpeedIsAccountedFor() throws Exception {
-    MadeCapture made = MadeCapture.write(temporary.resolve("made.bin"), 2 * SLOTS);
+    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 2 * SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = node(hosts, made)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -91,7 +91,7 @@ final class RunOnXdpTest {
 
   @Test
   void aLostInterfaceIsSaidAndSoIsItsReturn() throws Exception {
-    MadeCapture made = MadeCapture.write(temporary.resolve("made.bin"), SLOTS);
+    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
         VexorProcess node = node(hosts, made)) {
       node.awaitErr(line -> line.startsWith("  driver "));
@@ -114,14 +114,14 @@ final class RunOnXdpTest {
   @ValueSource(strings = {"af_xdp", "udp"})
   void parallelThreadsCompleteBlocksAndForwardThroughTheActiveBackend(String backend)
       throws Exception {
-    MadeCapture made = MadeCapture.write(temporary.resolve("made.bin"), 4);
+    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 4);
     try (var hosts = VirtualHosts.create("vxrun", VirtualHosts.Options.standard().withQueues(2))) {
       hosts.right().ip("neigh", "add", "10.77.0.9", "lladdr", "02:00:00:00:00:09", "dev", "v0");
       try (var node =
           VexorProcess.startBehind(
               List.of("ip", "netns", "exec", hosts.right().namespace()),
               "run",
-              "--shred-version=" + MadeCapture.VERSION,
+              "--shred-version=" + GeneratedCapture.VERSION,
               "--leader=" + made.leader(),
               "--backend=" + backend,
               "--receive-threads=2",
@@ -145,7 +145,7 @@ final class RunOnXdpTest {
     }
   }
 
-  private VexorProcess node(VirtualHosts hosts, MadeCapture made) throws Exception {
+  private VexorProcess node(VirtualHosts hosts, GeneratedCapture made) throws Exception {
     Files.createDirectory(
         socket().getParent(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -153,7 +153,7 @@ final class RunOnXdpTest {
         List.of("ip", "netns", "exec", hosts.right().namespace()),
         "run",
         "--shred-version",
-        Integer.toString(MadeCapture.VERSION),
+        Integer.toString(GeneratedCapture.VERSION),
         "--leader",
         made.leader(),
         "--tvu-bind",
@@ -169,7 +169,7 @@ final class RunOnXdpTest {
   }
 
   /// From the other host, on this thread.
-  private static void replay(VirtualHosts hosts, MadeCapture made, String rate) {
+  private static void replay(VirtualHosts hosts, GeneratedCapture made, String rate) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
       String to = hosts.right().ipv4() + ":9004";
       String file = made.file().toString();

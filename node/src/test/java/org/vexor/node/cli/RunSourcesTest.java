@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gossip.bootstrap.IpEchoServer;
-import org.vexor.node.MadeCapture;
+import org.vexor.node.GeneratedCapture;
 import org.vexor.node.VexorProcess;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
@@ -34,11 +34,11 @@ final class RunSourcesTest {
             temporary.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     String socket = folder.resolve("status.sock").toString();
-    MadeCapture made = MadeCapture.write(temporary.resolve("made.bin"), 5);
+    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
     try (VexorProcess node =
         VexorProcess.start(
             "run",
-            "--shred-version=" + MadeCapture.VERSION,
+            "--shred-version=" + GeneratedCapture.VERSION,
             "--leader=" + made.leader(),
             "--tvu-bind=127.0.0.1:0",
             "--backend=udp",

@@ -6,7 +6,7 @@ package org.vexor.tpu.send;
 /// @param connections how many connections have closed while it was in flight
 record Attempt(Pending pending, TpuTarget target, long queuedNs, int connections) {
   /// This attempt, queued again after its connection closed.
-  Attempt again(long nowNs) {
+  Attempt retry(long nowNs) {
     return new Attempt(pending, target, nowNs, connections + 1);
   }
 }

@@ -29,19 +29,19 @@ enum CloseCode {
   OTHER(Duration.ZERO, true);
 
   private final Duration pause;
-  private final boolean worthAgain;
+  private final boolean isRetryable;
 
-  CloseCode(Duration pause, boolean worthAgain) {
+  CloseCode(Duration pause, boolean isRetryable) {
     this.pause = pause;
-    this.worthAgain = worthAgain;
+    this.isRetryable = isRetryable;
   }
 
   static CloseCode of(CloseReason reason) {
-    boolean coded =
+    boolean isTpuCode =
         reason.kind() == CloseReason.Kind.PEER_APPLICATION
             && reason.code() >= 1
             && reason.code() <= OTHER.ordinal();
-    return coded ? values()[(int) reason.code() - 1] : OTHER;
+    return isTpuCode ? values()[(int) reason.code() - 1] : OTHER;
   }
 
   /// The minimum delay before reconnecting.
@@ -50,7 +50,7 @@ enum CloseCode {
   }
 
   /// Whether the transactions in flight may be resent to the same target.
-  boolean worthAgain() {
-    return worthAgain;
+  boolean isRetryable() {
+    return isRetryable;
   }
 }

@@ -32,8 +32,8 @@ public final class LeaderPaths implements Connector, AutoCloseable {
   private final QuicClient client;
   private final PathSelector selector;
   private final Timer timer;
-  private final Handshakes handshakes = new Handshakes();
-  private volatile Runnable behind = () -> {};
+  private final HandshakeLimiter handshakes = new HandshakeLimiter();
+  private volatile Runnable onClose = () -> {};
 
   private LeaderPaths(
       PortLoops loops,
@@ -88,13 +88,13 @@ public final class LeaderPaths implements Connector, AutoCloseable {
 
   @Override
   public CompletionStage<RoutedConnection> connect(ConnectRequest request) {
-    Duration pause = handshakes.take(request.remote(), timer.nowNs());
+    Duration pause = handshakes.reserve(request.remote(), timer.nowNs());
     if (pause.isZero()) {
       return selector.connect(request);
     }
-    var turn = new CompletableFuture<Void>();
-    timer.after(pause, () -> turn.complete(null));
-    return turn.thenCompose(_ -> selector.connect(request));
+    var delayed = new CompletableFuture<Void>();
+    timer.after(pause, () -> delayed.complete(null));
+    return delayed.thenCompose(_ -> selector.connect(request));
   }
 
   @Override
@@ -108,7 +108,7 @@ public final class LeaderPaths implements Connector, AutoCloseable {
   /// @param last runs after the ports are closed
   /// @return this
   public LeaderPaths closing(Runnable last) {
-    behind = last;
+    onClose = last;
     return this;
   }
 
@@ -125,6 +125,6 @@ public final class LeaderPaths implements Connector, AutoCloseable {
   @Override
   public void close() {
     client.close();
-    behind.run();
+    onClose.run();
   }
 }

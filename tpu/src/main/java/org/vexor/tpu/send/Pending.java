@@ -8,16 +8,16 @@ import org.vexor.solana.Signature;
 /// The state of a pending transaction. Thread-safe.
 final class Pending {
   private final SendRequest request;
-  private final long bornNs;
+  private final long submittedNs;
   private final boolean isOneShot;
 
   /// Targets with an attempt that has no outcome yet.
-  private final List<TpuTarget> open = new ArrayList<>(2);
+  private final List<TpuTarget> outstanding = new ArrayList<>(2);
 
   private boolean acknowledged;
-  private boolean complete;
-  private boolean over;
-  private boolean resting;
+  private boolean isLastRound;
+  private boolean ended;
+  private boolean paused;
   private int retries;
 
   Pending(SendRequest request, long nowNs) {
@@ -27,7 +27,7 @@ final class Pending {
   Pending(SendRequest request, long nowNs, boolean isOneShot) {
     this.isOneShot = isOneShot;
     this.request = request;
-    this.bornNs = nowNs;
+    this.submittedNs = nowNs;
     this.retries = request.retries();
   }
 
@@ -48,23 +48,23 @@ final class Pending {
     return isOneShot;
   }
 
-  long bornNs() {
-    return bornNs;
+  long submittedNs() {
+    return submittedNs;
   }
 
   /// Pauses resending while a block holds the transaction, or resumes it.
-  synchronized void rest(boolean holds) {
-    resting = holds;
+  synchronized void setPaused(boolean isPaused) {
+    paused = isPaused;
   }
 
   /// Whether it has ended or is paused.
   synchronized boolean isIdle() {
-    return over || resting;
+    return ended || paused;
   }
 
   /// Uses up one automatic retry; false if it has ended, is paused or has none left.
   synchronized boolean takeRetry() {
-    if (over || resting || retries == 0) {
+    if (ended || paused || retries == 0) {
       return false;
     }
     retries--;
@@ -73,15 +73,15 @@ final class Pending {
 
   /// Starts an attempt; false if it has ended, or an attempt to this target is outstanding.
   synchronized boolean begin(TpuTarget target) {
-    return !over && !open.contains(target) && open.add(target);
+    return !ended && !outstanding.contains(target) && outstanding.add(target);
   }
 
   /// Records that all attempts of a round have started. After the last round, the transaction ends
   /// with its last attempt.
   ///
   /// @return its ending, if it is due now
-  synchronized Optional<Ending> roundBegun(boolean lastRound) {
-    complete = lastRound;
+  synchronized Optional<Ending> roundStarted(boolean lastRound) {
+    isLastRound = lastRound;
     return ending();
   }
 
@@ -89,13 +89,13 @@ final class Pending {
   ///
   /// @return the transaction's ending, if it is due now
   synchronized Optional<Ending> settle(TpuTarget target, boolean delivered) {
-    open.remove(target);
+    outstanding.remove(target);
     acknowledged |= delivered;
     return ending();
   }
 
   private Optional<Ending> ending() {
-    if (!complete || over || !open.isEmpty()) {
+    if (!isLastRound || ended || !outstanding.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(acknowledged ? Ending.DELIVERED : Ending.UNDELIVERED);
@@ -105,12 +105,12 @@ final class Pending {
   ///
   /// @return false if it had already ended
   synchronized boolean end() {
-    boolean was = over;
-    over = true;
-    return !was;
+    boolean wasEnded = ended;
+    ended = true;
+    return !wasEnded;
   }
 
-  synchronized boolean isOver() {
-    return over;
+  synchronized boolean hasEnded() {
+    return ended;
   }
 }

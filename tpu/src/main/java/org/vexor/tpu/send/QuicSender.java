@@ -21,24 +21,24 @@ public final class QuicSender implements TransactionSender {
 
   /// Without pending transactions, the target queues are checked only every this many ticks.
   /// Checking a thousand idle ones on each tick would cost as much as their connections.
-  private static final int ROUND_TICKS = 10;
+  private static final int IDLE_SCAN_TICKS = 10;
 
   private final SenderOptions options;
   private final LeaderSource leaders;
   private final Timer timer;
-  private final Ledger ledger;
-  private final Outlets outlets;
+  private final PendingTable table;
+  private final TargetQueues queues;
   private final ConnectionCache cache;
 
   /// Scheduled resends, earliest first.
-  private final Queue<Due> rounds = new ConcurrentLinkedQueue<>();
+  private final Queue<Resend> resends = new ConcurrentLinkedQueue<>();
 
   /// Accessed only by [#tick], which never runs concurrently.
   private int ticks;
 
   private volatile boolean closed;
 
-  private record Due(Pending pending, long atNs) {}
+  private record Resend(Pending pending, long atNs) {}
 
   private QuicSender(
       Connector connector,
@@ -51,12 +51,12 @@ public final class QuicSender implements TransactionSender {
     this.options = options;
     this.leaders = leaders;
     this.timer = timer;
-    this.ledger = new Ledger(options.pending(), listener);
-    this.outlets = new Outlets(ledger, options, timer::nowNs);
+    this.table = new PendingTable(options.pending(), listener);
+    this.queues = new TargetQueues(table, options, timer::nowNs);
     this.cache =
         new ConnectionCache(
             connector,
-            outlets::application,
+            queues::application,
             KeepAlive.asThePeerNeeds(KeepAlive.abandonedStream()),
             options.cache(),
             reason -> CloseCode.of(reason).pause(),
@@ -86,15 +86,15 @@ public final class QuicSender implements TransactionSender {
 
   @Override
   public Submission submit(SendRequest request) {
-    return ledger.counters().add(take(request, false));
+    return table.counters().add(accept(request, false));
   }
 
   @Override
   public Submission submitOnce(SendRequest request) {
-    return ledger.counters().add(take(request, true));
+    return table.counters().add(accept(request, true));
   }
 
-  private Submission take(SendRequest request, boolean isOneShot) {
+  private Submission accept(SendRequest request, boolean isOneShot) {
     if (closed) {
       return Submission.CLOSED;
     }
@@ -104,7 +104,7 @@ public final class QuicSender implements TransactionSender {
     if (request.transaction().length > MAX_TRANSACTION_BYTES) {
       return Submission.TOO_LARGE;
     }
-    if (ledger.isStale(request)) {
+    if (table.isStale(request)) {
       return Submission.STALE;
     }
     List<TpuTarget> targets = targets(request);
@@ -113,11 +113,11 @@ public final class QuicSender implements TransactionSender {
     }
     long nowNs = timer.nowNs();
     var pending = new Pending(request, nowNs, isOneShot);
-    Submission entered = ledger.enter(pending);
-    if (entered == Submission.ACCEPTED) {
+    Submission submission = table.add(pending);
+    if (submission == Submission.ACCEPTED) {
       round(pending, targets, nowNs);
     }
-    return entered;
+    return submission;
   }
 
   /// The request's own targets, or else the current leaders.
@@ -128,16 +128,16 @@ public final class QuicSender implements TransactionSender {
   private void round(Pending pending, List<TpuTarget> targets, long nowNs) {
     begin(pending, targets, nowNs);
     boolean last = pending.isOneShot() || options.resendEvery().isZero();
-    pending.roundBegun(last).ifPresent(ending -> ledger.end(pending, ending));
+    pending.roundStarted(last).ifPresent(ending -> table.end(pending, ending));
     if (!last) {
-      rounds.add(new Due(pending, nowNs + options.resendEvery().toNanos()));
+      resends.add(new Resend(pending, nowNs + options.resendEvery().toNanos()));
     }
   }
 
   private void begin(Pending pending, List<TpuTarget> targets, long nowNs) {
     for (TpuTarget target : targets) {
       if (pending.begin(target)) {
-        outlets.of(target).put(new Attempt(pending, target, nowNs, 0), cache, nowNs);
+        queues.of(target).put(new Attempt(pending, target, nowNs, 0), cache, nowNs);
       }
     }
   }
@@ -147,29 +147,29 @@ public final class QuicSender implements TransactionSender {
       return;
     }
     long nowNs = timer.nowNs();
-    Due next = rounds.peek();
+    Resend next = resends.peek();
     while (next != null && nowNs - next.atNs() >= 0) {
-      rounds.remove();
+      resends.remove();
       again(next.pending(), nowNs);
-      next = rounds.peek();
+      next = resends.peek();
     }
     ticks++;
-    boolean isRound = ticks % ROUND_TICKS == 0;
-    if (isRound || ledger.size() > 0) {
-      outlets.forEach(outlet -> outlet.expire(cache, nowNs));
+    boolean isScanDue = ticks % IDLE_SCAN_TICKS == 0;
+    if (isScanDue || table.size() > 0) {
+      queues.forEach(queue -> queue.expire(cache, nowNs));
     }
-    if (isRound) {
-      outlets.forget(nowNs);
+    if (isScanDue) {
+      queues.removeUnused(nowNs);
     }
     timer.after(TICK, this::tick);
   }
 
   private void again(Pending pending, long nowNs) {
-    if (pending.isOver()) {
+    if (pending.hasEnded()) {
       return;
     }
-    if (nowNs - pending.bornNs() >= options.giveUpAfter().toNanos()) {
-      boolean _ = ledger.end(pending, Ending.TIMED_OUT);
+    if (nowNs - pending.submittedNs() >= options.giveUpAfter().toNanos()) {
+      boolean _ = table.end(pending, Ending.TIMED_OUT);
       return;
     }
     round(pending, pending.takeRetry() ? leadersOr(pending.request().targets()) : List.of(), nowNs);
@@ -182,17 +182,17 @@ public final class QuicSender implements TransactionSender {
 
   @Override
   public boolean rest(Signature signature) {
-    Optional<Pending> pending = ledger.find(signature);
-    pending.ifPresent(found -> found.rest(true));
+    Optional<Pending> pending = table.find(signature);
+    pending.ifPresent(found -> found.setPaused(true));
     return pending.isPresent();
   }
 
   @Override
   public boolean resume(Signature signature) {
-    Optional<Pending> pending = ledger.find(signature);
+    Optional<Pending> pending = table.find(signature);
     pending.ifPresent(
         found -> {
-          found.rest(false);
+          found.setPaused(false);
           if (found.takeRetry()) {
             begin(found, leadersOr(found.request().targets()), timer.nowNs());
           }
@@ -202,7 +202,7 @@ public final class QuicSender implements TransactionSender {
 
   @Override
   public boolean again(Signature signature) {
-    Optional<Pending> pending = ledger.find(signature).filter(found -> !found.isIdle());
+    Optional<Pending> pending = table.find(signature).filter(found -> !found.isIdle());
     pending.ifPresent(found -> begin(found, leadersOr(found.request().targets()), timer.nowNs()));
     return pending.isPresent();
   }
@@ -223,34 +223,34 @@ public final class QuicSender implements TransactionSender {
   }
 
   private boolean end(Signature signature, Ending ending) {
-    Optional<Pending> pending = ledger.find(signature);
-    return pending.isPresent() && ledger.end(pending.get(), ending);
+    Optional<Pending> pending = table.find(signature);
+    return pending.isPresent() && table.end(pending.get(), ending);
   }
 
   @Override
   public void slot(long slot) {
-    ledger.advance(slot);
+    table.advance(slot);
   }
 
   @Override
   public void warm(Collection<TpuTarget> targets) {
     long nowNs = timer.nowNs();
-    targets.forEach(target -> outlets.of(target).touch(cache, nowNs));
+    targets.forEach(target -> queues.of(target).touch(cache, nowNs));
   }
 
   @Override
   public boolean isConnected(TpuTarget target) {
-    return outlets.isConnected(target);
+    return queues.isConnected(target);
   }
 
   @Override
   public int pending() {
-    return ledger.size();
+    return table.size();
   }
 
   /// The sender's counters.
   public SenderCounters counters() {
-    return ledger.counters();
+    return table.counters();
   }
 
   /// The connection cache.
@@ -261,8 +261,8 @@ public final class QuicSender implements TransactionSender {
   @Override
   public void close() {
     closed = true;
-    ledger.endAll(Ending.CLOSED);
+    table.endAll(Ending.CLOSED);
     cache.close();
-    outlets.forEach(Outlet::close);
+    queues.forEach(TargetQueue::close);
   }
 }

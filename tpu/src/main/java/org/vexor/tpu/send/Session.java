@@ -19,15 +19,15 @@ import org.vexor.quic.message.MessageSender.Taken;
 final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt> {
   /// An attempt is abandoned once this many connections have closed with it in flight: it may be
   /// the cause.
-  private static final int CONNECTIONS = 4;
+  private static final int MAX_CONNECTIONS_PER_ATTEMPT = 4;
 
   /// A leader rejects a client right after the handshake, by which time its QUIC stack may have
   /// acknowledged the first streams. Acknowledgements therefore count only this long after the
   /// first one.
-  private static final Duration TRIAL = Duration.ofMillis(50);
+  private static final Duration PROBATION = Duration.ofMillis(50);
 
-  private final Outlet outlet;
-  private final Ledger ledger;
+  private final TargetQueue queue;
+  private final PendingTable table;
   private final AtomicBoolean woken = new AtomicBoolean();
   private final Runnable pumpTask = this::pumpNow;
   private Optional<QuicConnection> connection = Optional.empty();
@@ -36,44 +36,44 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// Dequeued, but not yet accepted by the connection.
   private @Nullable Attempt held;
 
-  private final List<Early> early = new ArrayList<>();
-  private boolean onTrial = true;
-  private volatile long heardNs;
-  private volatile boolean waits;
+  private final List<ProvisionalAck> provisional = new ArrayList<>();
+  private boolean onProbation = true;
+  private volatile long lastReceivedNs;
+  private volatile boolean awaitsAck;
 
-  private record Early(Attempt attempt, long tookNs) {}
+  private record ProvisionalAck(Attempt attempt, long elapsedNs) {}
 
-  Session(Outlet outlet) {
-    this.outlet = outlet;
-    this.ledger = outlet.ledger();
+  Session(TargetQueue queue) {
+    this.queue = queue;
+    this.table = queue.table();
   }
 
   @Override
   public void opened(QuicConnection opened) {
     connection = Optional.of(opened);
-    sender = Optional.of(opened.messages(outlet.options().underWay(), this));
-    heardNs = System.nanoTime();
-    opened.onTurn(this::packetsCame);
-    outlet.opened(this);
+    sender = Optional.of(opened.messages(queue.options().underWay(), this));
+    lastReceivedNs = System.nanoTime();
+    opened.onTurn(this::onPackets);
+    queue.opened(this);
     pumpNow();
   }
 
-  private void packetsCame() {
-    heardNs = System.nanoTime();
+  private void onPackets() {
+    lastReceivedNs = System.nanoTime();
     pump();
   }
 
-  private void trialOver() {
-    onTrial = false;
-    early.forEach(each -> ledger.acknowledged(each.attempt(), each.tookNs()));
-    early.clear();
+  private void endProbation() {
+    onProbation = false;
+    provisional.forEach(each -> table.acknowledged(each.attempt(), each.elapsedNs()));
+    provisional.clear();
   }
 
   /// Closes the connection if acknowledgements are outstanding and nothing has arrived within
   /// `limit`. A dead leader sends nothing, and QUIC would wait for its idle timeout. Thread-safe
   /// once the session is registered with its queue.
   void endIfSilent(long nowNs, Duration limit) {
-    if (waits && nowNs - heardNs > limit.toNanos()) {
+    if (awaitsAck && nowNs - lastReceivedNs > limit.toNanos()) {
       connection.orElseThrow().close(0, "no acknowledgement for " + limit.toSeconds() + " s");
     }
   }
@@ -100,20 +100,20 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     MessageSender<Attempt> to = sender.get();
     to.settle();
     offer(to);
-    if (to.underWay() > 0 && !waits) {
-      heardNs = System.nanoTime();
+    if (to.underWay() > 0 && !awaitsAck) {
+      lastReceivedNs = System.nanoTime();
     }
-    waits = to.underWay() > 0;
+    awaitsAck = to.underWay() > 0;
   }
 
   private void offer(MessageSender<Attempt> to) {
-    if (!outlet.isServedBy(this)) {
-      giveBack();
+    if (!queue.isActive(this)) {
+      requeueHeld();
       return;
     }
     long nowNs = System.nanoTime();
     while (true) {
-      Attempt next = held == null ? outlet.waiting().poll() : held;
+      Attempt next = held == null ? queue.waiting().poll() : held;
       held = next;
       if (next == null) {
         return;
@@ -122,7 +122,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
         if (to.offer(next, next.pending().bytes(), nowNs) != Taken.YES) {
           return;
         }
-        ledger.sent(next, nowNs);
+        table.sent(next, nowNs);
       }
       held = null;
     }
@@ -130,11 +130,11 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private boolean isWanted(Attempt attempt) {
     if (attempt.pending().isIdle()) {
-      ledger.lost(attempt, LossReason.NO_LONGER_WANTED, "");
+      table.lost(attempt, LossReason.NO_LONGER_WANTED, "");
       return false;
     }
-    if (ledger.isStale(attempt.pending().request())) {
-      ledger.lost(attempt, LossReason.STALE, "");
+    if (table.isStale(attempt.pending().request())) {
+      table.lost(attempt, LossReason.STALE, "");
       return false;
     }
     return true;
@@ -142,20 +142,20 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   @Override
   public void acknowledged(Attempt attempt, long takenNs) {
-    long tookNs = System.nanoTime() - takenNs;
-    if (onTrial) {
-      if (early.isEmpty()) {
-        connection.orElseThrow().schedule(this::trialOver, TRIAL);
+    long elapsedNs = System.nanoTime() - takenNs;
+    if (onProbation) {
+      if (provisional.isEmpty()) {
+        connection.orElseThrow().schedule(this::endProbation, PROBATION);
       }
-      early.add(new Early(attempt, tookNs));
+      provisional.add(new ProvisionalAck(attempt, elapsedNs));
     } else {
-      ledger.acknowledged(attempt, tookNs);
+      table.acknowledged(attempt, elapsedNs);
     }
   }
 
   @Override
   public void stopped(Attempt attempt, long takenNs) {
-    ledger.lost(attempt, LossReason.STOPPED, "");
+    table.lost(attempt, LossReason.STOPPED, "");
   }
 
   @Override
@@ -165,15 +165,15 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   @Override
   public void closed(QuicConnection gone, CloseReason reason) {
-    outlet.closed(this, reason.toString());
+    queue.closed(this, reason.toString());
     CloseCode code = CloseCode.of(reason);
     long nowNs = System.nanoTime();
-    giveBack();
+    requeueHeld();
     if (code == CloseCode.OTHER) {
-      trialOver();
+      endProbation();
     }
-    early.forEach(each -> lost(each.attempt(), reason, code, nowNs));
-    early.clear();
+    provisional.forEach(each -> lost(each.attempt(), reason, code, nowNs));
+    provisional.clear();
     if (sender.isPresent()) {
       MessageSender<Attempt> from = sender.get();
       sender = Optional.empty();
@@ -184,30 +184,31 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   }
 
   /// Returns an unsent attempt to the queue, for the next active session.
-  private void giveBack() {
+  private void requeueHeld() {
     Attempt unsent = held;
     held = null;
     if (unsent != null) {
-      again(unsent);
+      requeue(unsent);
     }
   }
 
   private void lost(Attempt attempt, CloseReason reason, CloseCode code, long nowNs) {
-    if (!code.worthAgain()) {
-      ledger.lost(attempt, LossReason.INVALID, reason.toString());
-    } else if (attempt.connections() + 1 >= CONNECTIONS || attempt.pending().isOver()) {
-      ledger.lost(attempt, LossReason.CONNECTION_LOST, reason.toString());
+    if (!code.isRetryable()) {
+      table.lost(attempt, LossReason.INVALID, reason.toString());
+    } else if (attempt.connections() + 1 >= MAX_CONNECTIONS_PER_ATTEMPT
+        || attempt.pending().hasEnded()) {
+      table.lost(attempt, LossReason.CONNECTION_LOST, reason.toString());
     } else {
-      ledger.begunAgain(attempt, reason.toString());
-      again(attempt.again(nowNs));
+      table.requeued(attempt, reason.toString());
+      requeue(attempt.retry(nowNs));
     }
   }
 
-  private void again(Attempt attempt) {
-    if (outlet.waiting().offer(attempt)) {
-      outlet.wake();
+  private void requeue(Attempt attempt) {
+    if (queue.waiting().offer(attempt)) {
+      queue.wake();
     } else {
-      ledger.lost(attempt, LossReason.QUEUE_FULL, "");
+      table.lost(attempt, LossReason.QUEUE_FULL, "");
     }
   }
 }

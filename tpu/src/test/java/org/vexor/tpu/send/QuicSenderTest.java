@@ -33,7 +33,7 @@ final class QuicSenderTest {
   }
 
   /// Waits until nothing is pending, and checks that the counters add up.
-  private static void assertClosed(QuicSender sender) {
+  private static void assertCountersBalance(QuicSender sender) {
     TpuLab.await("all ended", () -> sender.pending() == 0);
     SenderCounters counters = sender.counters();
     assertEquals(
@@ -63,11 +63,11 @@ final class QuicSenderTest {
     }
     assertEquals(lab.clientKey.publicKey(), lab.received.origins.peek().identity().orElseThrow());
     assertEquals(requests.size(), lab.told.sent.get());
-    assertClosed(sender);
+    assertCountersBalance(sender);
   }
 
   @Test
-  void refusesWhatCannotBeSent() {
+  void rejectsInvalidSubmissions() {
     TpuServer server = lab.server();
     QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
     SendRequest request = lab.transfer(lab.target(server));
@@ -87,11 +87,11 @@ final class QuicSenderTest {
         Submission.EMPTY, sender.submit(SendRequest.of(old.signature(), new byte[0], 1_000)));
     sender.close();
     assertEquals(Submission.CLOSED, sender.submit(lab.transfer(lab.target(server))));
-    assertClosed(sender);
+    assertCountersBalance(sender);
   }
 
   @Test
-  void sendsAgainUntilItHasLanded() {
+  void resendsUntilLanded() {
     TpuServer server = lab.server();
     QuicSender sender =
         lab.sender(
@@ -102,11 +102,11 @@ final class QuicSenderTest {
     TpuLab.await("three times", () -> lab.received.count.get() >= 3);
     assertTrue(sender.landed(request.signature()));
     assertEquals(Ending.LANDED, lab.told.ended.get(request.signature()));
-    assertClosed(sender);
+    assertCountersBalance(sender);
   }
 
   @Test
-  void aSlotEndsWhatIsTooOld() {
+  void expiresAfterTheLastValidSlot() {
     QuicSender sender =
         lab.sender(SenderOptions.DEFAULT, () -> List.of(silentTarget(lab.serverKey)));
     SendRequest request = lab.transfer();
@@ -118,7 +118,7 @@ final class QuicSenderTest {
     sender.slot(6);
     assertEquals(Ending.EXPIRED, lab.told.ended.get(request.signature()));
     sender.close();
-    assertClosed(sender);
+    assertCountersBalance(sender);
   }
 
   private static TpuTarget silentTarget(Keypair key) {
@@ -127,28 +127,28 @@ final class QuicSenderTest {
   }
 
   @Test
-  void whatFindsNoConnectionIsLostWithTheReason() {
+  void anAttemptWithoutAConnectionTimesOut() {
     QuicSender sender = lab.sender(ONCE.withPatience(Duration.ofMillis(300)), LeaderSource.NONE);
     SendRequest request = lab.transfer(silentTarget(lab.serverKey));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     TpuLab.await("given up", () -> lab.told.endings(Ending.UNDELIVERED) == 1);
     assertEquals(1, lab.told.losses(LossReason.NO_CONNECTION));
-    assertClosed(sender);
+    assertCountersBalance(sender);
   }
 
   @Test
-  void aFullQueueLosesWhatComesLast() {
+  void aFullQueueDropsNewAttempts() {
     QuicSender sender = lab.sender(ONCE.withWaiting(10), LeaderSource.NONE);
     for (int i = 0; i < 15; i++) {
       assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(silentTarget(lab.serverKey))));
     }
     assertEquals(5, lab.told.losses(LossReason.QUEUE_FULL));
     sender.close();
-    assertClosed(sender);
+    assertCountersBalance(sender);
   }
 
   @Test
-  void aLeaderWithAnotherKeyGetsNothingWhereTheRuleIsStrict() {
+  void strictCertificateCheckingRejectsAnotherKey() {
     TpuServer server = lab.server();
     var wrong = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
     SenderOptions strict = ONCE.withPatience(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
@@ -160,7 +160,7 @@ final class QuicSenderTest {
   }
 
   @Test
-  void aLeaderWithARandomCertificateIsServed() {
+  void aRandomCertificateIsAcceptedByDefault() {
     TpuServer server = lab.server();
     var random = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
     QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
@@ -170,7 +170,7 @@ final class QuicSenderTest {
 
   /// Firedancer generates a TLS key at each start; Agave uses its identity key.
   @Test
-  void leadersWithARandomAndWithTheirOwnKeyGetTheSame() {
+  void deliversToLeadersWithRandomAndIdentityKeys() {
     var toOwn = new TpuLab.Received();
     var toRandom = new TpuLab.Received();
     var own =
@@ -187,11 +187,11 @@ final class QuicSenderTest {
     assertEquals(500, toOwn.transactions.size());
     assertEquals(toOwn.transactions.keySet(), toRandom.transactions.keySet());
     assertEquals(1_000, lab.told.acknowledged.get());
-    assertClosed(sender);
+    assertCountersBalance(sender);
   }
 
   @Test
-  void goesOnWhenALeaderIsBack() throws Exception {
+  void reconnectsWhenALeaderRestarts() throws Exception {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
     TpuServer first = lab.server(address, ServerLimits.DEFAULT, true);
     QuicSender sender = lab.sender(ONCE.withPatience(Duration.ofSeconds(20)), LeaderSource.NONE);
@@ -203,7 +203,7 @@ final class QuicSenderTest {
     TpuLab.await("delivered again", () -> lab.told.endings(Ending.DELIVERED) == 2);
     assertEquals(1, second.connections());
     assertEquals(2, lab.received.count.get());
-    assertClosed(sender);
+    assertCountersBalance(sender);
   }
 
   private static int freePort() throws Exception {
@@ -213,7 +213,7 @@ final class QuicSenderTest {
   }
 
   @Test
-  void connectionsAreOpenedAhead() {
+  void warmOpensConnectionsInAdvance() {
     TpuServer server = lab.server();
     QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
     sender.warm(List.of(lab.target(server)));

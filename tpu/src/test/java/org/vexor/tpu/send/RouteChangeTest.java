@@ -23,7 +23,7 @@ import org.vexor.tpu.server.TpuServer;
 
 /// A sender's connection is replaced by one on a better route.
 final class RouteChangeTest {
-  private static final Duration OFTEN = Duration.ofMillis(100);
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofMillis(100);
 
   private final TpuLab lab = new TpuLab();
 
@@ -33,11 +33,11 @@ final class RouteChangeTest {
   }
 
   /// Offers a better route the first three times that it is asked.
-  private static final class Restless implements Connector {
+  private static final class SwitchingConnector implements Connector {
     private final LeaderPaths paths;
-    private final AtomicInteger left = new AtomicInteger(3);
+    private final AtomicInteger remaining = new AtomicInteger(3);
 
-    private Restless(LeaderPaths paths) {
+    private SwitchingConnector(LeaderPaths paths) {
       this.paths = paths;
     }
 
@@ -49,7 +49,7 @@ final class RouteChangeTest {
     @Override
     public Optional<CompletionStage<RoutedConnection>> better(
         RouteDecision present, ConnectRequest request) {
-      return left.getAndDecrement() > 0 ? Optional.of(connect(request)) : Optional.empty();
+      return remaining.getAndDecrement() > 0 ? Optional.of(connect(request)) : Optional.empty();
     }
   }
 
@@ -59,23 +59,23 @@ final class RouteChangeTest {
     try (LeaderPaths paths = LeaderPaths.direct(lab.loops(), TpuLab.anyPort(), 1, lab.clientKey);
         QuicSender sender =
             QuicSender.start(
-                new Restless(paths),
+                new SwitchingConnector(paths),
                 SenderOptions.DEFAULT
                     .withResendEvery(Duration.ZERO)
-                    .withCache(CacheOptions.DEFAULT.withKeepAliveInterval(OFTEN)),
+                    .withCache(CacheOptions.DEFAULT.withKeepAliveInterval(KEEP_ALIVE_INTERVAL)),
                 LeaderSource.NONE,
                 lab.told,
                 paths.timer(),
                 new SplittableRandom(1),
                 CacheObserver.NONE)) {
-      int made = 0;
+      int submitted = 0;
       while (sender.connections().count(CacheEvent.REPLACED) < 3) {
-        made++;
+        submitted++;
         assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
-        int sofar = made;
-        TpuLab.await("not too many", () -> lab.told.endings(Ending.DELIVERED) > sofar - 100);
+        int soFar = submitted;
+        TpuLab.await("not too many", () -> lab.told.endings(Ending.DELIVERED) > soFar - 100);
       }
-      int all = made;
+      int all = submitted;
       TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == all);
       assertEquals(all, lab.received.count.get());
       assertTrue(

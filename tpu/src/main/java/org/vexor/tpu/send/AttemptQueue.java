@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// A bounded priority queue of attempts. Thread-safe.
-final class Waiting {
+final class AttemptQueue {
   private final int limit;
   private final AtomicInteger size = new AtomicInteger();
   private final List<Queue<Attempt>> queues = new ArrayList<>();
 
-  Waiting(int limit) {
+  AttemptQueue(int limit) {
     this.limit = limit;
     for (Priority _ : Priority.values()) {
       queues.add(new ConcurrentLinkedQueue<>());
@@ -53,11 +53,11 @@ final class Waiting {
   }
 
   /// Removes an attempt of any priority that was queued before the given time.
-  @Nullable Attempt pollOlder(long thanNs) {
+  @Nullable Attempt pollOlder(long cutoffNs) {
     for (int i = 0; i < queues.size(); i++) {
       Attempt next = queues.get(i).peek();
       // The removal fails if another thread has polled it meanwhile.
-      if (next != null && next.queuedNs() - thanNs < 0 && queues.get(i).remove(next)) {
+      if (next != null && next.queuedNs() - cutoffNs < 0 && queues.get(i).remove(next)) {
         size.decrementAndGet();
         return next;
       }

@@ -8,18 +8,18 @@ import org.vexor.solana.Signature;
 
 /// Tracks the pending transactions and the recently delivered ones, and reports their events to the
 /// counters and the listener. Thread-safe.
-final class Ledger {
+final class PendingTable {
   private final ConcurrentMap<Signature, Pending> pending = new ConcurrentHashMap<>();
-  private final RecentSignatures done;
+  private final RecentSignatures recent;
   private final SenderCounters counters = new SenderCounters();
   private final SendListener listener;
   private final int capacity;
   private volatile long slot = Long.MIN_VALUE;
 
   /// @param capacity the maximum number of pending transactions, and of remembered signatures
-  Ledger(int capacity, SendListener listener) {
+  PendingTable(int capacity, SendListener listener) {
     this.capacity = capacity;
-    this.done = new RecentSignatures(capacity);
+    this.recent = new RecentSignatures(capacity);
     this.listener = listener;
   }
 
@@ -32,12 +32,12 @@ final class Ledger {
   }
 
   /// Adds a transaction, unless the table is full or it is a duplicate.
-  Submission enter(Pending transaction) {
+  Submission add(Pending transaction) {
     if (pending.size() >= capacity) {
       return Submission.FULL;
     }
     boolean known =
-        done.contains(transaction.signature())
+        recent.contains(transaction.signature())
             || pending.putIfAbsent(transaction.signature(), transaction) != null;
     return known ? Submission.DUPLICATE : Submission.ACCEPTED;
   }
@@ -70,7 +70,7 @@ final class Ledger {
     }
     boolean _ = pending.remove(transaction.signature(), transaction);
     if (ending == Ending.LANDED || (ending == Ending.DELIVERED && !transaction.isOneShot())) {
-      done.add(transaction.signature());
+      recent.add(transaction.signature());
     }
     counters.add(ending);
     listener.ended(transaction.signature(), ending);
@@ -86,23 +86,23 @@ final class Ledger {
 
   void queued(Attempt attempt) {
     counters.addQueued();
-    if (!attempt.pending().isOver()) {
+    if (!attempt.pending().hasEnded()) {
       listener.queued(attempt.pending().signature(), attempt.target());
     }
   }
 
   void sent(Attempt attempt, long nowNs) {
     counters.addSent();
-    if (!attempt.pending().isOver()) {
+    if (!attempt.pending().hasEnded()) {
       listener.sent(attempt.pending().signature(), attempt.target(), nowNs - attempt.queuedNs());
     }
   }
 
-  void acknowledged(Attempt attempt, long tookNs) {
+  void acknowledged(Attempt attempt, long elapsedNs) {
     counters.addAcknowledged();
     Pending transaction = attempt.pending();
-    if (!transaction.isOver()) {
-      listener.acknowledged(transaction.signature(), attempt.target(), tookNs);
+    if (!transaction.hasEnded()) {
+      listener.acknowledged(transaction.signature(), attempt.target(), elapsedNs);
     }
     transaction.settle(attempt.target(), true).ifPresent(ending -> end(transaction, ending));
   }
@@ -117,10 +117,10 @@ final class Ledger {
   }
 
   /// Records that an attempt was queued again after its connection closed.
-  void begunAgain(Attempt attempt, String detail) {
+  void requeued(Attempt attempt, String detail) {
     counters.add(LossReason.CONNECTION_LOST);
     counters.addQueued();
-    if (!attempt.pending().isOver()) {
+    if (!attempt.pending().hasEnded()) {
       Signature signature = attempt.pending().signature();
       listener.lost(signature, attempt.target(), LossReason.CONNECTION_LOST, detail);
       listener.queued(signature, attempt.target());

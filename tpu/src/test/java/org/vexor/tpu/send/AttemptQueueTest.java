@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-final class WaitingTest {
+final class AttemptQueueTest {
   private static final TpuTarget TARGET =
       new TpuTarget(Pubkey.ZERO, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
 
-  private final Waiting waiting = new Waiting(3);
+  private final AttemptQueue waiting = new AttemptQueue(3);
 
   private static Attempt attempt(Priority priority, long queuedNs) {
     var request =
@@ -27,7 +27,7 @@ final class WaitingTest {
   }
 
   @Test
-  void theUrgentGoFirstAndOthersInOrder() {
+  void pollsByPriority() {
     Attempt low = attempt(Priority.LOW, 1);
     Attempt normal = attempt(Priority.NORMAL, 2);
     Attempt high = attempt(Priority.HIGH, 3);
@@ -41,7 +41,7 @@ final class WaitingTest {
   }
 
   @Test
-  void theOldAreFoundWhateverTheirPriority() {
+  void pollOlderIgnoresPriority() {
     Attempt old = attempt(Priority.LOW, 10);
     Attempt young = attempt(Priority.HIGH, 30);
     assertTrue(waiting.offer(young) && waiting.offer(old));

@@ -13,7 +13,7 @@ import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
 /// Checks the limiter against a leader's rate limit.
-final class HandshakesTest {
+final class HandshakeLimiterTest {
   private static final InetSocketAddress PORT = port(9);
   private static final long MINUTE_NS = 60_000_000_000L;
   private static final int ALLOWED = 8;
@@ -23,27 +23,27 @@ final class HandshakesTest {
   }
 
   @Property
-  void aLeaderNeverCountsMoreThanItAllowsAnAddress(
+  void neverExceedsALeadersRateLimit(
       @ForAll @Size(max = 200) List<@LongRange(min = 0, max = 20_000_000_000L) Long> pauses) {
-    Handshakes handshakes = new Handshakes();
-    List<Long> begun = new ArrayList<>();
+    HandshakeLimiter handshakes = new HandshakeLimiter();
+    List<Long> startsNs = new ArrayList<>();
     long nowNs = -5;
     for (long pause : pauses) {
       nowNs += pause;
-      long atNs = nowNs + handshakes.take(PORT, nowNs).toNanos();
-      begun.add(atNs);
-      long withinMinute = begun.stream().filter(earlier -> atNs - earlier < MINUTE_NS).count();
+      long atNs = nowNs + handshakes.reserve(PORT, nowNs).toNanos();
+      startsNs.add(atNs);
+      long withinMinute = startsNs.stream().filter(earlier -> atNs - earlier < MINUTE_NS).count();
       assertTrue(withinMinute <= ALLOWED, () -> "one more within a minute: " + withinMinute);
     }
   }
 
   @Property
-  void theFirstFewAreNotKeptWaiting(@ForAll long nowNs) {
-    Handshakes handshakes = new Handshakes();
+  void aBurstIsNotDelayed(@ForAll long nowNs) {
+    HandshakeLimiter handshakes = new HandshakeLimiter();
     for (int i = 0; i < 4; i++) {
-      assertEquals(0, handshakes.take(PORT, nowNs).toNanos());
+      assertEquals(0, handshakes.reserve(PORT, nowNs).toNanos());
     }
-    assertTrue(handshakes.take(PORT, nowNs).toNanos() > 0);
-    assertEquals(0, handshakes.take(port(10), nowNs).toNanos());
+    assertTrue(handshakes.reserve(PORT, nowNs).toNanos() > 0);
+    assertEquals(0, handshakes.reserve(port(10), nowNs).toNanos());
   }
 }

@@ -9,28 +9,28 @@ import java.util.Map;
 /// 7.5 s, and reject or ignore the excess (Agave's streamer/src/nonblocking/quic.rs). This uses
 /// half of that rate, however often connections fail, which leaves some to other clients behind the
 /// same address. Thread-safe.
-final class Handshakes {
+final class HandshakeLimiter {
   /// Handshakes allowed without delay after an idle period.
   private static final int BURST = 4;
 
-  private static final long EACH_NS = Duration.ofSeconds(15).toNanos();
+  private static final long INTERVAL_NS = Duration.ofSeconds(15).toNanos();
 
   /// At this number of destinations, those whose allowance is full again are removed.
-  private static final int MOST = 4_096;
+  private static final int PRUNE_THRESHOLD = 4_096;
 
   /// When each destination's allowance will be full again.
-  private final Map<InetSocketAddress, Long> takenUntilNs = new HashMap<>();
+  private final Map<InetSocketAddress, Long> reservedUntilNs = new HashMap<>();
 
   /// Reserves a handshake.
   ///
   /// @return how long to wait before starting it
-  synchronized Duration take(InetSocketAddress port, long nowNs) {
-    if (takenUntilNs.size() >= MOST) {
-      takenUntilNs.values().removeIf(until -> until - nowNs <= 0);
+  synchronized Duration reserve(InetSocketAddress destination, long nowNs) {
+    if (reservedUntilNs.size() >= PRUNE_THRESHOLD) {
+      reservedUntilNs.values().removeIf(until -> until - nowNs <= 0);
     }
-    long known = takenUntilNs.getOrDefault(port, nowNs);
+    long known = reservedUntilNs.getOrDefault(destination, nowNs);
     long from = known - nowNs > 0 ? known : nowNs;
-    takenUntilNs.put(port, from + EACH_NS);
-    return Duration.ofNanos(Math.max(0, from - nowNs - (BURST - 1) * EACH_NS));
+    reservedUntilNs.put(destination, from + INTERVAL_NS);
+    return Duration.ofNanos(Math.max(0, from - nowNs - (BURST - 1) * INTERVAL_NS));
   }
 }

@@ -12,47 +12,47 @@ import org.vexor.quic.cache.Target;
 ///
 /// Any thread may enqueue. The connection's event loop dequeues; without a connection, the sender's
 /// tick drops the attempts that have waited too long.
-final class Outlet {
+final class TargetQueue {
   /// The minimum interval between cache lookups, which take a lock.
-  private static final long TOUCH_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long TOUCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Target target;
-  private final Ledger ledger;
+  private final PendingTable table;
   private final SenderOptions options;
-  private final Waiting waiting;
+  private final AttemptQueue waiting;
 
   /// The open connections, the active one last. There are two during a route change.
   private final List<Session> open = new ArrayList<>();
 
-  private volatile @Nullable Session serving;
+  private volatile @Nullable Session active;
   private volatile long touchedNs;
-  private volatile String trouble = "";
+  private volatile String lastFailure = "";
 
-  Outlet(Target target, Ledger ledger, SenderOptions options, long nowNs) {
+  TargetQueue(Target target, PendingTable table, SenderOptions options, long nowNs) {
     this.target = target;
-    this.ledger = ledger;
+    this.table = table;
     this.options = options;
-    this.waiting = new Waiting(options.waiting());
-    this.touchedNs = nowNs - 2 * TOUCH_NS;
+    this.waiting = new AttemptQueue(options.waiting());
+    this.touchedNs = nowNs - 2 * TOUCH_INTERVAL_NS;
   }
 
-  Ledger ledger() {
-    return ledger;
+  PendingTable table() {
+    return table;
   }
 
   SenderOptions options() {
     return options;
   }
 
-  Waiting waiting() {
+  AttemptQueue waiting() {
     return waiting;
   }
 
   /// Queues an attempt, or reports it as lost if the queue is full.
   void put(Attempt attempt, ConnectionCache cache, long nowNs) {
-    ledger.queued(attempt);
+    table.queued(attempt);
     if (!waiting.offer(attempt)) {
-      ledger.lost(attempt, LossReason.QUEUE_FULL, "");
+      table.lost(attempt, LossReason.QUEUE_FULL, "");
       return;
     }
     touch(cache, nowNs);
@@ -61,13 +61,13 @@ final class Outlet {
 
   /// Marks the connection as used, and starts connecting if there is none.
   void touch(ConnectionCache cache, long nowNs) {
-    if (nowNs - touchedNs < TOUCH_NS) {
+    if (nowNs - touchedNs < TOUCH_INTERVAL_NS) {
       return;
     }
     touchedNs = nowNs;
-    trouble =
+    lastFailure =
         switch (cache.find(target)) {
-          case Lookup.Open _, Lookup.Connecting _ -> trouble;
+          case Lookup.Open _, Lookup.Connecting _ -> lastFailure;
           case Lookup.BackedOff off -> off.why();
           case Lookup.Closed _ -> "the sender is closed";
         };
@@ -75,7 +75,7 @@ final class Outlet {
 
   /// Makes the active session drain the queue.
   void wake() {
-    Session now = serving;
+    Session now = active;
     if (now != null) {
       now.wake();
     }
@@ -84,31 +84,31 @@ final class Outlet {
   /// Makes a new connection the active one.
   void opened(Session opened) {
     synchronized (open) {
-      trouble = "";
+      lastFailure = "";
       open.add(opened);
-      serving = opened;
+      active = opened;
     }
   }
 
   boolean isConnected() {
-    return serving != null;
+    return active != null;
   }
 
   /// Whether a session is the active one. One on a better route may have replaced it.
-  boolean isServedBy(Session asking) {
-    return serving == asking;
+  boolean isActive(Session session) {
+    return active == session;
   }
 
   /// Removes a closed connection. If it had replaced one that is still open, that becomes active
   /// again.
-  void closed(Session gone, String why) {
+  void closed(Session session, String reason) {
     synchronized (open) {
-      open.remove(gone);
+      open.remove(session);
       if (open.isEmpty()) {
-        trouble = why;
-        serving = null;
+        lastFailure = reason;
+        active = null;
       } else {
-        serving = open.getLast();
+        active = open.getLast();
       }
     }
     wake();
@@ -117,7 +117,7 @@ final class Outlet {
   /// Closes a connection that has gone silent. Without a connection, drops the attempts that have
   /// timed out.
   void expire(ConnectionCache cache, long nowNs) {
-    Session now = serving;
+    Session now = active;
     if (now != null) {
       now.endIfSilent(nowNs, options.silence());
     }
@@ -128,21 +128,21 @@ final class Outlet {
     long limitNs = nowNs - options.patience().toNanos();
     Attempt old = waiting.pollOlder(limitNs);
     while (old != null) {
-      ledger.lost(old, LossReason.NO_CONNECTION, trouble);
+      table.lost(old, LossReason.NO_CONNECTION, lastFailure);
       old = waiting.pollOlder(limitNs);
     }
   }
 
   /// Whether it has no queue and no connection, and has been unused for `afterNs`.
   boolean isUnused(long nowNs, long afterNs) {
-    return waiting.isEmpty() && serving == null && nowNs - touchedNs > afterNs;
+    return waiting.isEmpty() && active == null && nowNs - touchedNs > afterNs;
   }
 
   /// Reports all queued attempts as lost.
   void close() {
     Attempt next = waiting.poll();
     while (next != null) {
-      ledger.lost(next, LossReason.CLOSED, "");
+      table.lost(next, LossReason.CLOSED, "");
       next = waiting.poll();
     }
   }

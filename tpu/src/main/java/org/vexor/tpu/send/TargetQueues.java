@@ -11,35 +11,35 @@ import org.vexor.quic.cache.Target;
 import org.vexor.quic.tls.Ed25519Key;
 
 /// The queues of a sender's targets, created on demand. Thread-safe.
-final class Outlets {
+final class TargetQueues {
   /// A queue is removed after this long without use. The cache closes idle connections sooner.
-  private static final long FORGOTTEN_NS = TimeUnit.MINUTES.toNanos(5);
+  private static final long IDLE_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
 
   private final Map<TpuTarget, Target> targets = new ConcurrentHashMap<>();
-  private final Map<Target, Outlet> outlets = new ConcurrentHashMap<>();
-  private final Ledger ledger;
+  private final Map<Target, TargetQueue> queues = new ConcurrentHashMap<>();
+  private final PendingTable table;
   private final SenderOptions options;
   private final LongSupplier clockNs;
 
-  Outlets(Ledger ledger, SenderOptions options, LongSupplier clockNs) {
-    this.ledger = ledger;
+  TargetQueues(PendingTable table, SenderOptions options, LongSupplier clockNs) {
+    this.table = table;
     this.options = options;
     this.clockNs = clockNs;
   }
 
-  Outlet of(TpuTarget target) {
+  TargetQueue of(TpuTarget target) {
     return of(targets.computeIfAbsent(target, this::connectionTarget));
   }
 
   boolean isConnected(TpuTarget target) {
     Target known = targets.get(target);
-    Outlet outlet = known == null ? null : outlets.get(known);
-    return outlet != null && outlet.isConnected();
+    TargetQueue queue = known == null ? null : queues.get(known);
+    return queue != null && queue.isConnected();
   }
 
-  private Outlet of(Target target) {
-    return outlets.computeIfAbsent(
-        target, _ -> new Outlet(target, ledger, options, clockNs.getAsLong()));
+  private TargetQueue of(Target target) {
+    return queues.computeIfAbsent(
+        target, _ -> new TargetQueue(target, table, options, clockNs.getAsLong()));
   }
 
   private Target connectionTarget(TpuTarget target) {
@@ -55,12 +55,12 @@ final class Outlets {
     return new Application.Callbacks(_ -> new Session(of(target)));
   }
 
-  void forEach(Consumer<Outlet> action) {
-    outlets.values().forEach(action);
+  void forEach(Consumer<TargetQueue> action) {
+    queues.values().forEach(action);
   }
 
-  void forget(long nowNs) {
-    outlets.values().removeIf(outlet -> outlet.isUnused(nowNs, FORGOTTEN_NS));
-    targets.values().removeIf(target -> !outlets.containsKey(target));
+  void removeUnused(long nowNs) {
+    queues.values().removeIf(queue -> queue.isUnused(nowNs, IDLE_TIMEOUT_NS));
+    targets.values().removeIf(target -> !queues.containsKey(target));
   }
 }

@@ -16,14 +16,14 @@ import org.vexor.turbine.shredder.Shredder;
 ///
 /// @param shreds their number
 /// @param leader the key that signed them, in base58
-public record MadeCapture(Path file, long shreds, String leader) {
+public record GeneratedCapture(Path file, long shreds, String leader) {
   /// The shred version.
   public static final int VERSION = 7;
 
   private static final int BATCH_BYTES = 80_000;
 
   /// Writes `slots` slots of three FEC sets each.
-  public static MadeCapture write(Path file, int slots) throws IOException {
+  public static GeneratedCapture write(Path file, int slots) throws IOException {
     Keypair leader = Keypair.fromSeed(new byte[32]);
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);
     byte[] batch = new byte[BATCH_BYTES];
@@ -43,7 +43,7 @@ public record MadeCapture(Path file, long shreds, String leader) {
             });
       }
     }
-    return new MadeCapture(file, count[0], leader.publicKey().toString());
+    return new GeneratedCapture(file, count[0], leader.publicKey().toString());
   }
 
   private static void append(OutputStream out, byte[] bytes, int offset, int length) {
