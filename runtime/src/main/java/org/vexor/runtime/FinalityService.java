@@ -32,6 +32,9 @@ final class FinalityService extends ReportingService {
         .onProgress(
             progress -> {
               node.receiver().follow(progress);
+              if (node.config.repairs()) {
+                node.ledger.ifPresent(ledger -> ledger.content().repairsFrom(progress.nextSlot()));
+              }
               if (progress.finalizedSlot() >= 0) {
                 node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
               }

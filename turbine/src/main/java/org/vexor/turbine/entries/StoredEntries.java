@@ -17,7 +17,7 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.StoreContent;
 
-/// Reads the entries of a stored block, hashing only one shred per FEC set.
+/// Reads the entries of a stored block, normally hashing one shred per FEC set.
 public final class StoredEntries {
   private StoredEntries() {}
 
@@ -62,7 +62,7 @@ public final class StoredEntries {
         : List.copyOf(shreds.values());
   }
 
-  /// The shreds of a FEC set share a signature, and each set names the root of the one before.
+  /// The shreds of a FEC set share a Merkle root, and each set names the root of the one before.
   private static boolean isOneBlock(Collection<byte[]> shreds, ShredView view) {
     var hasher = new MerkleHasher();
     byte[] root = new byte[ShredLayout.ROOT_BYTES];

@@ -3,11 +3,14 @@ package org.vexor.turbine.repair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -31,6 +34,8 @@ public final class LedgerRepair implements Agent {
   private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long POLL_NS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(2);
+
   /// Includes the discovery of peers after a start.
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
@@ -39,6 +44,10 @@ public final class LedgerRepair implements Agent {
   private final Optional<RepairDesk> desk;
   private final LongSupplier clockNs;
   private final Map<BlockRef, Long> deadlinesNs = new LinkedHashMap<>();
+
+  /// The fetched blocks that the store's writer may not have committed yet, by slot.
+  private final Map<Long, Long> committedByNs = new HashMap<>();
+
   private final AtomicLong repaired = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
   private long nextCheckNs;
@@ -55,6 +64,7 @@ public final class LedgerRepair implements Agent {
     this.clockNs = clockNs;
     nextCheckNs = clockNs.getAsLong();
     nextPollNs = nextCheckNs;
+    publish();
   }
 
   /// The parent of a block; empty unless exactly that block is stored completely.
@@ -84,7 +94,8 @@ public final class LedgerRepair implements Agent {
       nextPollNs = nowNs + POLL_NS;
       content.suspects().takeRequest(content.folder());
     }
-    desk.ifPresent(this::storeFetched);
+    committedByNs.values().removeIf(deadlineNs -> nowNs - deadlineNs >= 0);
+    desk.ifPresent(from -> storeFetched(from, nowNs));
     for (BlockRef block : List.copyOf(deadlinesNs.keySet())) {
       if (nowNs - deadlinesNs.getOrDefault(block, nowNs) >= 0) {
         deadlinesNs.remove(block);
@@ -98,17 +109,28 @@ public final class LedgerRepair implements Agent {
       } catch (UncheckedIOException e) {
         giveUp(suspect.getAsLong(), "cannot be read: " + e.getMessage());
       } finally {
+        publish();
         content.suspects().remove(suspect.getAsLong()); // last, since the check may add it again
       }
     }
-    desk.ifPresent(each -> each.wantForLedger(List.copyOf(deadlinesNs.keySet())));
+    publish();
     return 0;
   }
 
-  private void storeFetched(RepairDesk from) {
+  private void publish() {
+    if (desk.isPresent()) {
+      desk.get().wantForLedger(List.copyOf(deadlinesNs.keySet()));
+      Set<Long> slots = new HashSet<>(committedByNs.keySet());
+      deadlinesNs.keySet().forEach(block -> slots.add(block.slot()));
+      content.suspects().fetching(slots);
+    }
+  }
+
+  private void storeFetched(RepairDesk from, long nowNs) {
     for (var block = from.nextForLedger(); block != null; block = from.nextForLedger()) {
       if (deadlinesNs.remove(block.block()) != null) {
         block.shreds().forEach(shred -> store.accept(shred, 0, shred.length));
+        committedByNs.put(block.block().slot(), nowNs + COMMIT_NS);
         repaired.incrementAndGet();
         LOG.log(Level.INFO, "ledger: repaired the damaged block of slot " + block.block().slot());
       }
@@ -118,6 +140,7 @@ public final class LedgerRepair implements Agent {
   private void check(long slot, long nowNs) {
     if (content.finality().from(slot).orElse(null) instanceof ChainEntry.Block entry
         && entry.lastSlot() == slot
+        && !committedByNs.containsKey(slot)
         && !deadlinesNs.containsKey(entry.block())
         && parentOf(content, entry.block()).isEmpty()) {
       if (desk.isPresent()) {

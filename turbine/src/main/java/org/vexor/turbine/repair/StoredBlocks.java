@@ -8,11 +8,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.base.FixedWindow;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
 /// An LRU cache of the blocks that peers request, with a rate limit on disk reads. Not thread-safe.
 final class StoredBlocks {
   private static final int READS_PER_SECOND = 50;
+
+  /// Index lookups for older slots, each of which may read from disk.
+  private static final int LOOKUPS_PER_SECOND = 1_000;
+
+  /// The indexes of this many of the newest slots are in memory or in the page cache.
+  private static final int RECENT_SLOTS = 1_024;
+
   private static final long MAX_BYTES = 64L << 20;
 
   /// How long a cached slot is served before it is checked for new shreds.
@@ -24,23 +32,42 @@ final class StoredBlocks {
   private final LongSupplier clockNs;
   private final FixedWindow reads;
   private final Map<Long, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
+  private final FixedWindow lookups;
   private long bytes;
+  private long oldestRecentSlot;
+  private long refreshNs;
 
   StoredBlocks(StoreContent content, LongSupplier clockNs) {
     this.content = content;
     this.clockNs = clockNs;
     reads = new FixedWindow(TimeUnit.SECONDS.toNanos(1), clockNs.getAsLong());
+    refreshNs = clockNs.getAsLong();
+    lookups = new FixedWindow(TimeUnit.SECONDS.toNanos(1), refreshNs);
   }
 
   /// The stored shreds of a slot; empty if there are none, or if a read would exceed the rate
   /// limit.
   Optional<StoredBlock> of(long slot) {
     long now = clockNs.getAsLong();
-    int records = content.shreds(slot);
+    if (now - refreshNs >= 0) {
+      refreshNs = now + TimeUnit.SECONDS.toNanos(1);
+      oldestRecentSlot =
+          content
+                  .finality()
+                  .last()
+                  .map(ChainEntry::lastSlot)
+                  .orElseGet(() -> content.lastSlot().orElse(0))
+              - RECENT_SLOTS;
+    }
     Cached cached = cache.get(slot);
-    boolean isCurrent =
-        cached != null && (cached.records() == records || now - cached.sinceNs() < STALE_NS);
-    if (records > 0 && !isCurrent && reads.tryAdd(1, READS_PER_SECOND, now)) {
+    if ((cached != null && now - cached.sinceNs() < STALE_NS)
+        || (slot < oldestRecentSlot && !lookups.tryAdd(1, LOOKUPS_PER_SECOND, now))) {
+      return Optional.ofNullable(cached).map(Cached::block);
+    }
+    int records = content.shreds(slot);
+    if (cached != null && cached.records() == records) {
+      cache.put(slot, new Cached(cached.block(), records, now));
+    } else if (records > 0 && reads.tryAdd(1, READS_PER_SECOND, now)) {
       cached = read(slot, records, now);
     }
     return records == 0 || cached == null ? Optional.empty() : Optional.of(cached.block());

@@ -317,7 +317,14 @@ public final class ShredStore implements Closeable {
   /// Deletes a segment, and the finalized chain up to the last block that has shreds in it.
   private void purge(Segment oldest) throws IOException {
     FinalityLog log = content.finality();
-    for (SlotRange range : table.index(oldest).all().reversed()) {
+    List<SlotRange> ranges = List.of();
+    try {
+      ranges = table.index(oldest).all();
+    } catch (IOException e) {
+      // An unreadable segment must still go; the next purge covers its part of the chain.
+      content.readFailed(e);
+    }
+    for (SlotRange range : ranges.reversed()) {
       if (log.from(range.slot()).orElse(null) instanceof ChainEntry.Block block
           && block.lastSlot() == range.slot()) {
         log.purge(range.slot());

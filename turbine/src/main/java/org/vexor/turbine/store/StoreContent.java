@@ -28,6 +28,7 @@ public final class StoreContent {
   private final SuspectSlots suspects = new SuspectSlots();
   private final SegmentCatalog catalog;
   private final Checkpoint checkpoint;
+  private volatile long firstUnsettledSlot = Long.MAX_VALUE;
 
   /// The result of a verification.
   ///
@@ -50,7 +51,7 @@ public final class StoreContent {
   private StoreContent(Path directory) throws IOException {
     this.directory = directory;
     // The log is read first, so that it names no block newer than the segments.
-    finality = FinalityLog.open(directory, this::failed);
+    finality = FinalityLog.open(directory, this::readFailed);
     catalog = new SegmentCatalog(directory);
     catalog.load().forEach(table::add);
     checkpoint = new Checkpoint(directory, finality);
@@ -83,6 +84,17 @@ public final class StoreContent {
   /// The slots that may be damaged and have not been checked or repaired yet.
   public SuspectSlots suspects() {
     return suspects;
+  }
+
+  /// Sets the lowest slot whose block the node still repairs if it is missing.
+  public void repairsFrom(long slot) {
+    firstUnsettledSlot = slot;
+  }
+
+  /// Whether a block that is missing or damaged now may still be stored, so that a reader should
+  /// wait for it.
+  public boolean isBeingRepaired(long slot) {
+    return slot >= firstUnsettledSlot || suspects.isPending(slot);
   }
 
   /// Whether all data shreds of a slot are stored. Reads them.
@@ -150,12 +162,12 @@ public final class StoreContent {
     try {
       return query.run();
     } catch (IOException e) {
-      failed(e);
+      readFailed(e);
       return fallback;
     }
   }
 
-  private void failed(IOException e) {
+  void readFailed(IOException e) {
     readFailure.set(Optional.of(e.toString()));
   }
 

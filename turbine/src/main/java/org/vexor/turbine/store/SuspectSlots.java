@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// The slots of a store that may have lost shreds: a read found corrupt records, the slot was never
@@ -13,6 +14,8 @@ public final class SuspectSlots {
   private static final int CAPACITY = 65_536;
 
   private final NavigableSet<Long> slots = new TreeSet<>();
+  private Set<Long> fetching = Set.of();
+  private boolean hasRepair;
 
   SuspectSlots() {}
 
@@ -31,6 +34,17 @@ public final class SuspectSlots {
   /// Removes a slot that has been checked.
   public synchronized void remove(long slot) {
     slots.remove(slot);
+  }
+
+  /// Sets the slots that are being fetched from peers.
+  public synchronized void fetching(Set<Long> current) {
+    fetching = Set.copyOf(current);
+    hasRepair = true;
+  }
+
+  /// Whether the slot is being fetched, or waits for that. False if nothing fetches.
+  synchronized boolean isPending(long slot) {
+    return hasRepair && (slots.contains(slot) || fetching.contains(slot));
   }
 
   /// Asks the node that writes a store, now or at its next start, to repair these slots.

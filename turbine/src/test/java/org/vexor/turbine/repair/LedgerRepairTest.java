@@ -26,6 +26,8 @@ import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
+import org.vexor.turbine.entries.StoredEntries;
+import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.ShredStore;
@@ -146,6 +148,41 @@ final class LedgerRepairTest {
     zeroPage(segment(2), 8_192);
     assertEquals(1, runNode(62, false).lost());
     assertEquals(List.of(103L), verify().damagedSlots());
+  }
+
+  @Test
+  void aReaderIsToldToWaitOnlyWhileRepairIsUnderWay() throws IOException {
+    zeroPage(segment(2), 8_192);
+    StoreContent content = StoreContent.open(directory);
+    var _ = content.standing(103);
+    assertFalse(content.isBeingRepaired(103), "nothing repairs this store");
+    var repair = new LedgerRepair(content, ShredSink.NONE, Optional.of(desk), () -> nowNs);
+    for (int second = 0; second <= 60; second++, nowNs += 1_000_000_000) {
+      assertTrue(content.isBeingRepaired(103));
+      repair.doWork();
+    }
+    assertFalse(content.isBeingRepaired(103));
+  }
+
+  @Test
+  void aSetWithTwoSignaturesOfOneRootIsOneSet(@TempDir Path other) throws IOException {
+    try (ShredStore store = ShredStore.open(other, OPTIONS)) {
+      for (long slot : List.of(100L, 101L)) {
+        List<byte[]> shreds = BLOCKS.getOrDefault(slot, List.of());
+        for (int i = 0; i < shreds.size(); i++) {
+          byte[] shred = shreds.get(i).clone();
+          if (i == 5) {
+            shred[ShredLayout.SIGNATURE_OFFSET] ^= 1;
+            shred[ShredLayout.DATA_HEADER_BYTES] ^=
+                (byte) (slot - 100); // in slot 101, another root too
+          }
+          store.append(1, shred, 0, shred.length);
+        }
+      }
+      store.commit();
+      assertEquals(96, StoredEntries.shreds(store.content(), 100).size());
+      assertEquals(List.of(), StoredEntries.shreds(store.content(), 101));
+    }
   }
 
   @Test

@@ -111,7 +111,7 @@ final class Cursor<S> {
       block = result.join().orElse(null);
     }
     return block == null
-        ? notStored(name.slot(), name.slot(), false)
+        ? notStored(name.slot(), name.slot(), stored.ledger().isBeingRepaired(name.slot()))
         : deliver(block, Optional.of(name.id()));
   }
 
@@ -186,7 +186,9 @@ final class Cursor<S> {
   /// delivered when they are complete.
   private boolean isAtSeam() {
     boolean mayBeRepairedAgain =
-        nextSlot <= stored.lastSlotAtStart() && stored.ledger().finality().last().isPresent();
+        nextSlot <= stored.lastSlotAtStart()
+            && (stored.ledger().finality().last().isPresent()
+                || stored.ledger().isBeingRepaired(stored.lastSlotAtStart()));
     return live.complete().containsKey(lastSlot())
         && nextSlot > live.finalizedSlot()
         && !mayBeRepairedAgain

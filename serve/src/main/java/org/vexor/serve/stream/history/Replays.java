@@ -158,10 +158,11 @@ final class Replays<S> {
 
   private void awaitBlocks(Cursor<S> cursor, Cursor.Step.Missing step) {
     cursor.isWaiting = true;
-    int timeout =
-        stored.ledger().finality().last().isPresent()
-            ? REPAIR_TIMEOUT_TICKS
-            : REORDER_TIMEOUT_TICKS;
+    boolean hasChain = stored.ledger().finality().last().isPresent();
+    if (!hasChain && stored.ledger().isBeingRepaired(step.gap().lastSlot())) {
+      cursor.waitedTicks = 0; // without a validator set, repair has its own timeout
+    }
+    int timeout = hasChain ? REPAIR_TIMEOUT_TICKS : REORDER_TIMEOUT_TICKS;
     if (!step.mayArrive() || cursor.waitedTicks > timeout) {
       skip(cursor, step.gap());
     }
