@@ -63,20 +63,20 @@ import tech.kwik.flupke.Http3Client;
 import tech.kwik.flupke.HttpStream;
 import tech.kwik.flupke.server.Http3ApplicationProtocolFactory;
 
-/// flupke, HTTP/3 on kwik, knows no datagrams of HTTP: over HTTP/3 all payloads go by capsules, as
-/// RFC 9297 §3 wants where no datagrams were agreed on.
+/// Interoperability with flupke (HTTP/3 on kwik). It does not support HTTP Datagrams, so all
+/// payloads travel in DATAGRAM capsules (RFC 9297 §3).
 @EnabledOnOs(OS.LINUX)
 final class FlupkePeerTest {
   private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
   private static final int LENGTH = 1_200;
   private static final int PATIENCE_SECONDS = 20;
 
-  /// DATAGRAM (RFC 9297 §3.5), its length as a varint of two bytes, context 0 of RFC 9298.
+  /// Capsule type DATAGRAM (RFC 9297 §3.5), a two-byte length and context ID 0 (RFC 9298).
   private static final int CAPSULE_HEADER = 4;
 
   private static final int TWO_BYTES = 0x4000;
 
-  /// kwik allows nothing unless told.
+  /// kwik allows no streams by default.
   private static final int STREAMS = 10;
 
   private static final int WINDOW = 1 << 16;
@@ -162,7 +162,7 @@ final class FlupkePeerTest {
                       socket.send(packet);
                     }
                   } catch (IOException e) {
-                    // Closed with the lab.
+                    // The socket was closed.
                   }
                 });
     return UdpTarget.of(HERE, socket.getLocalPort());
@@ -197,7 +197,7 @@ final class FlupkePeerTest {
     assertEquals(1, tunnel.counters().capsulesSent());
   }
 
-  /// An HTTP/3 server that sends back each byte of a CONNECT-UDP stream, and so each capsule.
+  /// Starts an HTTP/3 server that echoes the bytes of each CONNECT-UDP stream, and so each capsule.
   private int serve() throws Exception {
     var socket = lab.also(new DatagramSocket(0, HERE), DatagramSocket::close);
     char[] password = {'x'};
@@ -225,7 +225,7 @@ final class FlupkePeerTest {
     server.registerApplicationProtocol(
         HttpVersion.HTTP_3.alpn(),
         new Http3ApplicationProtocolFactory(
-            (_, _) -> {}, // without a status it is the extension that answers
+            (_, _) -> {}, // Sets no status, so that the extension responds.
             Map.of("connect-udp", _ -> FlupkePeerTest::grant)));
     server.start();
     lab.also(server, ServerConnector::close);
@@ -252,7 +252,7 @@ final class FlupkePeerTest {
                       out.flush();
                     }
                   } catch (IOException e) {
-                    // The client is gone with the lab.
+                    // The client disconnected.
                   }
                 });
   }

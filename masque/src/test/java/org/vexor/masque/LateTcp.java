@@ -23,7 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Passes TCP connections on with a delay, each end as it was; and nothing while it is cut.
+/// A TCP relay that adds latency and can limit or pause traffic. Preserves half-closes and resets.
 public final class LateTcp implements AutoCloseable {
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final Channel server;
@@ -35,12 +35,12 @@ public final class LateTcp implements AutoCloseable {
     server = listen(loops, port, serverPort, delay);
   }
 
-  /// Listens on the loopback port of this number.
+  /// Listens on loopback and relays to `serverPort`.
   public static LateTcp start(EventLoopGroup loops, int port, int serverPort, Duration delay) {
     return new LateTcp(loops, port, serverPort, delay);
   }
 
-  /// Each direction carries so much, all connections together.
+  /// Limits the bandwidth of each direction, shared by all connections.
   public LateTcp slow(long bitsPerSecond) {
     up.rate(bitsPerSecond);
     down.rate(bitsPerSecond);
@@ -51,7 +51,7 @@ public final class LateTcp implements AutoCloseable {
     return ((InetSocketAddress) server.localAddress()).getPort();
   }
 
-  /// What is sent from now on waits, as TCP's repetitions make it; or all goes on.
+  /// Pauses or resumes the relay. Data is delayed rather than lost, as with TCP retransmission.
   public void cut(boolean now) {
     connections.forEach(each -> each.config().setAutoRead(!now));
   }
@@ -110,7 +110,7 @@ public final class LateTcp implements AutoCloseable {
       this.delayNs = delay.toNanos();
     }
 
-    /// Behind all that came before: each time the oldest is done.
+    /// Schedules a task after the delay. Each timer runs the oldest task, which preserves order.
     private void later(Runnable task) {
       tasks.add(task);
       long inNs = Math.max(delayNs, lastNs - System.nanoTime());
@@ -122,7 +122,7 @@ public final class LateTcp implements AutoCloseable {
       long waitNs = line.take(((ByteBuf) message).readableBytes());
       if (waitNs > 0) {
         lastNs = System.nanoTime() + waitNs + delayNs;
-        // The sender notices by its window.
+        // Applies backpressure through the TCP window.
         context.channel().config().setAutoRead(false);
         var _ =
             context
@@ -160,7 +160,7 @@ public final class LateTcp implements AutoCloseable {
           });
     }
 
-    /// A connection that breaks becomes inactive after this.
+    /// `channelInactive` follows and propagates the reset.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       var _ = context.close();

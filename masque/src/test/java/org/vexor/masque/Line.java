@@ -2,19 +2,19 @@ package org.vexor.masque;
 
 import java.util.concurrent.TimeUnit;
 
-/// One direction of a way that carries so much a second. Any thread.
+/// Models the serialization delay of one direction of a link. Thread-safe.
 final class Line {
   private long bitsPerSecond;
   private long freeNs = System.nanoTime();
 
-  /// @param bits a second; 0 for as much as comes
+  /// @param bits bits per second; 0 for unlimited
   synchronized void rate(long bits) {
     bitsPerSecond = bits;
   }
 
-  /// Sends something.
+  /// Queues bytes for transmission.
   ///
-  /// @return nanoseconds until it is on its way
+  /// @return nanoseconds until they have been transmitted
   synchronized long take(int bytes) {
     long nowNs = System.nanoTime();
     if (bitsPerSecond == 0) {

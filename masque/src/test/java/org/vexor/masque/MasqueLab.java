@@ -28,7 +28,7 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// QUIC endpoints on loopback that speak HTTP/3 and go with the test.
+/// Creates HTTP/3 endpoints on loopback and closes them after the test.
 public final class MasqueLab implements AutoCloseable {
   public static final TlsIdentity SERVER_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
 
@@ -76,7 +76,7 @@ public final class MasqueLab implements AutoCloseable {
             .connect(ConnectRequest.named(server.localAddress(), "localhost", application)));
   }
 
-  /// Closed with the lab.
+  /// Registers a resource to be closed with the lab.
   public <T> T also(T resource, Consumer<T> close) {
     open.add(() -> close.accept(resource));
     return resource;
@@ -94,7 +94,7 @@ public final class MasqueLab implements AutoCloseable {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("waited in vain for " + what.get());
+        throw new AssertionError("timed out waiting for " + what.get());
       }
       Thread.onSpinWait();
     }

@@ -17,8 +17,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 
-/// Stands where a proxy's UDP port would be and passes datagrams on, as a real network does: late,
-/// not all of them, and none while it is cut or that are too wide for it.
+/// A UDP relay that emulates latency, packet loss, bandwidth limits, outages and a small MTU.
 public final class UdpRelay implements AutoCloseable {
   private static final int LARGEST = 65_535;
   private static final long LONGEST_WAIT_NS = 200_000_000;
@@ -57,30 +56,29 @@ public final class UdpRelay implements AutoCloseable {
     return relay;
   }
 
-  /// Nothing gets through from now on, as behind a firewall that says nothing; or all again.
+  /// Starts or stops silently dropping all datagrams.
   public void cut(boolean now) {
     cut = now;
   }
 
-  /// The server sees clients come from other ports from now on, and the old ones lead nowhere: so
-  /// it is when a router gets another address.
+  /// Emulates NAT rebinding: clients get new source ports, and the old ones are closed.
   public void move() {
     moved = true;
   }
 
-  /// Larger datagrams vanish.
+  /// Silently drops datagrams above this size.
   public void narrow(int widestBytes) {
     widest = widestBytes;
   }
 
-  /// Datagrams come late, and a share of them, 0 to 1, not at all.
+  /// Adds a one-way delay and random loss with a probability from 0 to 1.
   public UdpRelay impair(Duration delay, double share) {
     delayNs = delay.toNanos();
     loss = share;
     return this;
   }
 
-  /// Each direction carries so much; what would wait too long for it is lost.
+  /// Limits the bandwidth of each direction. Datagrams that would queue too long are dropped.
   public UdpRelay slow(long bitsPerSecond) {
     up.rate(bitsPerSecond);
     down.rate(bitsPerSecond);
@@ -103,7 +101,7 @@ public final class UdpRelay implements AutoCloseable {
           int _ = waitMs > 0 ? selector.select(waitMs) : selector.selectNow();
         }
         for (SelectionKey key : selector.selectedKeys()) {
-          // What was read before may have closed it: see back.
+          // A rebinding earlier in this iteration may have closed the channel.
           if (key.isValid()) {
             take((DatagramChannel) key.channel(), (SocketAddress) key.attachment(), buffer);
           }
@@ -113,7 +111,7 @@ public final class UdpRelay implements AutoCloseable {
       }
     } catch (IOException | ClosedSelectorException e) {
       if (front.isOpen()) {
-        throw new AssertionError("the relay ends, and with it the test's network", e);
+        throw new AssertionError("the relay failed", e);
       }
     }
   }

@@ -36,7 +36,7 @@ final class ClientListTest {
     Keypair rich = Keypair.generate();
     Keypair poor = Keypair.generate();
     Path auth = folder.resolve("clients");
-    Files.writeString(auth, "key  friend\t" + listed.publicKey() + "  # a remark\nbasic a b\n");
+    Files.writeString(auth, "key  friend\t" + listed.publicKey() + "  # a comment\nbasic a b\n");
     Path stakes = folder.resolve("stakes");
     Files.writeString(
         stakes, rich.publicKey() + " 5000000000\n" + poor.publicKey() + " 4999999999\n");

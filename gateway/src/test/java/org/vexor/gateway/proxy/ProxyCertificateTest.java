@@ -64,7 +64,7 @@ final class ProxyCertificateTest {
     assertEquals(authority, Files.readString(pki.resolve("ca.pem")));
   }
 
-  /// As such folders were before the authority's key was kept.
+  /// Directories written by older releases have no CA key.
   @Test
   void aFolderWithoutItsAuthoritysKeySaysWhoIsLockedOut() throws Exception {
     ProxyCertificate _ = own("127.0.0.1:1", "");

@@ -60,7 +60,7 @@ final class ProxyConfigTest {
     assertEquals(ProxyLimits.DEFAULT.connections(), config.limits().connections());
   }
 
-  /// Wherever the program is started.
+  /// Relative paths do not depend on the working directory.
   @Test
   void filesAreFoundBesideTheirFile() throws Exception {
     ProxyConfig config = ProxyConfig.read(file("[proxy]\nself_signed = \"own\"\nauth = \"/a\"\n"));

@@ -60,7 +60,7 @@ final class ProxyReloadTest {
       assertEquals(List.of(), proxy.settings().policy().allow(), "the old settings hold");
 
       reload.requestReload();
-      assertTrue(reload.poll().isPresent(), "asked for without a change");
+      assertTrue(reload.poll().isPresent(), "a requested reload runs without a change");
     }
   }
 }

@@ -17,10 +17,10 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A proxy on one host, its client on another, and a firewall between them.
+/// Fallback to HTTP/2 when a firewall blocks UDP to the proxy.
 @RequiresRoot
 final class BlockedUdpTest {
-  /// Before HTTP/3's handshake is given up, so that nobody waited for that.
+  /// The fallback must not wait for the HTTP/3 handshake timeout.
   private static final Duration SOON = ClientTimes.DEFAULT.handshake();
 
   private final TwoHosts hosts = TwoHosts.create("vxudp", VirtualHosts.Options.standard());
@@ -35,7 +35,7 @@ final class BlockedUdpTest {
                     SOON, Duration.ofMillis(250), Duration.ofMillis(500))));
   }
 
-  /// What comes to the proxy by UDP is lost without a word.
+  /// Silently drops UDP to the proxy's port.
   private void block(int port) {
     Assumptions.assumeTrue(
         List.of("/usr/sbin/nft", "/sbin/nft", "/usr/bin/nft").stream()

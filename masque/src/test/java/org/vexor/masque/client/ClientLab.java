@@ -25,7 +25,7 @@ import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 
-/// What tests of the client share: a lab, its proxies and clients, and what comes out of a tunnel.
+/// Base class of the client tests, with factories for proxies and clients.
 abstract class ClientLab {
   static final UdpTarget TARGET = UdpTarget.of("192.0.2.1:53");
 
@@ -56,7 +56,7 @@ abstract class ClientLab {
         MasqueClient::close);
   }
 
-  /// What comes out of a tunnel.
+  /// Records a tunnel's payloads and state changes.
   static final class Box implements TunnelListener {
     final Queue<byte[]> received = new ConcurrentLinkedQueue<>();
     final Queue<TunnelState> states = new ConcurrentLinkedQueue<>();

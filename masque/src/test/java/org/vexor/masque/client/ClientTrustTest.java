@@ -27,7 +27,7 @@ import org.vexor.quic.tls.ClientCertificate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 
-/// Who the client lets itself be served by, and how it proves who it is.
+/// Server verification and client authentication.
 final class ClientTrustTest extends ClientLab {
   @Test
   void aRefusalIsToldWithItsReasonAndTriedAgain() {
@@ -104,7 +104,7 @@ final class ClientTrustTest extends ClientLab {
     MasqueClient unknown = client(proxy, options -> options.withVersions(version));
     UdpTunnel tunnel = unknown.open(TARGET, new Box());
     if (version == HttpVersion.HTTP_1_1) {
-      // TLS on TCP tells only when something is read, which is with the first request.
+      // With TLS 1.3 over TCP, the client sees the rejection only on its first read.
       MasqueLab.await("the loss", () -> tunnel.state() instanceof TunnelState.Lost);
     } else {
       phase(unknown, Phase.UNREACHABLE);

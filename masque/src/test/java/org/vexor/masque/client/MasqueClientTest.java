@@ -76,7 +76,7 @@ final class MasqueClientTest extends ClientLab {
     phase(client, Phase.READY);
   }
 
-  /// Grants every tunnel, and throws away what comes.
+  /// Accepts every tunnel and discards its data.
   private static final class Deaf implements RequestHandler {
     @Override
     public StreamListener request(ServerStream stream, RequestHead head) {
@@ -105,7 +105,7 @@ final class MasqueClientTest extends ClientLab {
     MasqueClient client = client(proxy, options -> options);
     var box = new Box();
     UdpTunnel tunnel = client.open(TARGET, box);
-    // 1,452 bytes of packet, 34 of overhead, one of quarter stream id and one of context id.
+    // A 1,452-byte packet less 34 bytes of overhead, the quarter stream ID and the context ID.
     MasqueLab.await("discovery", () -> tunnel.maxPayloadBytes() == 1_452 - 36);
     MasqueLab.await(
         "the server's", () -> echo.flows.getFirst().stream().maxDatagramBytes() == 1_452 - 35);
@@ -246,7 +246,7 @@ final class MasqueClientTest extends ClientLab {
     assertEquals(4, tunnel.counters().queued());
     assertEquals(2, tunnel.counters().notOpen());
     proxy(echo, port).http3(Http3Options.SERVER, 100);
-    MasqueLab.await("those that waited", () -> box.received.size() == 4);
+    MasqueLab.await("the queued payloads", () -> box.received.size() == 4);
     assertArrayEquals(new byte[] {0}, box.received.peek());
     tunnel.close();
     tunnel.close();

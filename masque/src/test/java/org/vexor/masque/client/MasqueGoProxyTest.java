@@ -31,7 +31,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Our client through masque-go's proxy.
+/// Interoperability of our client with masque-go's proxy.
 final class MasqueGoProxyTest {
   private final MasqueLab lab = new MasqueLab();
   @TempDir private Path folder;
@@ -91,7 +91,8 @@ final class MasqueGoProxyTest {
     }
   }
 
-  /// Sends until it comes back: UDP promises nothing, and the echo may not be up yet.
+  /// Retries until the echo arrives: datagrams can be lost, and the echo server may still be
+  /// starting.
   private static void echoes(UdpTunnel tunnel, Box box, int length) {
     byte[] payload = RecordedTunnel.bytes(length);
     long[] sentNs = {0};

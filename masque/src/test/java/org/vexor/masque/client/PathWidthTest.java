@@ -15,8 +15,7 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// What a tunnel carries over links of several widths, and over IPv6, as nobody configured
-/// anything.
+/// Path MTU discovery with default settings, and IPv6 transport.
 @RequiresRoot
 final class PathWidthTest {
   private static final long AGAIN_NS = 50_000_000;
@@ -39,7 +38,7 @@ final class PathWidthTest {
       var box = new ClientLab.Box();
       UdpTunnel tunnel = client.open(TwoHosts.target(echo), box);
       ClientLab.open(tunnel);
-      // What does not fit yet is lost.
+      // Payloads are dropped until discovery has raised the limit.
       var askedNs = new AtomicLong(System.nanoTime() - AGAIN_NS);
       MasqueLab.await(
           () -> "an echo of " + payload + " bytes: " + tunnel.counters(),

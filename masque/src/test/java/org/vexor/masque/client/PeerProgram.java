@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/// One of the programs around masque-go, as a process.
+/// A running test program built from `peers/masque-go`.
 final class PeerProgram implements AutoCloseable {
   private final Process process;
 
@@ -19,7 +19,7 @@ final class PeerProgram implements AutoCloseable {
     this.process = process;
   }
 
-  /// Starts it; the test is skipped where the programs are not built.
+  /// Starts the program, or skips the test if it is not built.
   static PeerProgram start(String program, String... arguments) throws IOException {
     Path file = Path.of(System.getProperty("vexor.peers", "/nowhere"), program);
     Assumptions.assumeTrue(
@@ -37,7 +37,7 @@ final class PeerProgram implements AutoCloseable {
             .start());
   }
 
-  /// A UDP port number that was free a moment ago.
+  /// Returns a UDP port that was free when checked.
   static int freePort() throws IOException {
     try (var socket =
         new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
@@ -45,7 +45,7 @@ final class PeerProgram implements AutoCloseable {
     }
   }
 
-  /// At once, as by SIGKILL.
+  /// Sends SIGKILL and waits for the exit.
   void kill() throws InterruptedException {
     process.destroyForcibly();
     process.waitFor(10, TimeUnit.SECONDS);

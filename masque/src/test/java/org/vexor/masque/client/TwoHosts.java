@@ -41,7 +41,7 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.quic.PortLoops;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A proxy and what it leads to on one host, its clients on another, and a cable between them.
+/// Two linked network namespaces: one for the proxy and its targets, one for the clients.
 final class TwoHosts implements AutoCloseable {
   private static final int LONGEST = 2_048;
 
@@ -49,7 +49,7 @@ final class TwoHosts implements AutoCloseable {
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
 
-  /// Its thread is the client's host's.
+  /// Runs in the client's namespace.
   private final PortLoops packets;
 
   private TwoHosts(VirtualHosts hosts) {
@@ -73,8 +73,8 @@ final class TwoHosts implements AutoCloseable {
     return hosts.left();
   }
 
-  /// On a thread of that host: sockets that are opened meanwhile and threads that are started are
-  /// its own for good.
+  /// Runs a task in the host's namespace. Sockets and threads that it creates stay in that
+  /// namespace.
   private static <T> T on(VirtualHosts.Host host, Callable<T> work) {
     var task =
         new FutureTask<>(
@@ -92,12 +92,12 @@ final class TwoHosts implements AutoCloseable {
     }
   }
 
-  /// @param address of the proxy's host, which its clients may go to
+  /// Starts a proxy that listens on `address` and allows it as a target.
   MasqueProxy proxy(String address) {
     return proxy(address, Wanted.UDP);
   }
 
-  /// The same on another backend.
+  /// Starts a proxy on the given backend.
   MasqueProxy proxy(String address, Wanted backend) {
     var listen = new InetSocketAddress(address, 0);
     return on(
@@ -124,7 +124,7 @@ final class TwoHosts implements AutoCloseable {
                 AccessLog.NONE));
   }
 
-  /// Sends back what it gets, at an address of the proxy's host.
+  /// Starts a UDP echo server in the proxy's namespace.
   DatagramSocket echo(String address) {
     DatagramSocket socket =
         on(
@@ -142,7 +142,7 @@ final class TwoHosts implements AutoCloseable {
                   socket.send(packet);
                 }
               } catch (IOException _) {
-                // Closed, as the test is over.
+                // The socket was closed.
               }
             });
     return socket;
@@ -152,7 +152,7 @@ final class TwoHosts implements AutoCloseable {
     return UdpTarget.of(echo.getLocalAddress(), echo.getLocalPort());
   }
 
-  /// A client on the other host.
+  /// Starts a client in the client's namespace.
   MasqueClient client(String proxy, int port, UnaryOperator<ClientOptions> change) {
     VirtualHosts.Host host = hosts.right();
     ClientOptions options =

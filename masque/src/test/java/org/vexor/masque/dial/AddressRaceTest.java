@@ -29,7 +29,7 @@ final class AddressRaceTest {
     CompletableFuture<String> result = run("silent", "answers", "unused");
     assertEquals("b", MasqueLab.await(result));
     attempt("silent").complete("a");
-    assertEquals(List.of("a"), surplus, "what comes late is to be closed");
+    assertEquals(List.of("a"), surplus, "a late connection must be closed");
     assertEquals(2, attempts.size());
   }
 

@@ -32,13 +32,13 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 
-/// A proxy that serves 127.0.0.1, a client of it, and something that answers behind it.
+/// A proxy that allows loopback targets, a client, and a UDP echo target.
 final class FrontLab implements AutoCloseable {
   private static final int PATIENCE_MS = 20_000;
 
   final MasqueLab lab = new MasqueLab();
 
-  /// Netty's own channels on the JDK's send no empty datagrams.
+  /// Netty's NIO channels cannot send empty datagrams.
   final PortLoops ports =
       PortLoops.start(
           "front-lab", 1, () -> PacketEngines.local(new EngineOptions(2_048, 512, 256)));
@@ -55,9 +55,9 @@ final class FrontLab implements AutoCloseable {
     this(change, (lab, port) -> port);
   }
 
-  /// What stands between the client and the proxy.
+  /// Sets up the network path between the client and the proxy.
   interface Way {
-    /// Gives the port to go by.
+    /// Returns the port that the client connects to.
     int to(MasqueLab lab, int proxyPort) throws IOException;
   }
 
@@ -75,9 +75,9 @@ final class FrontLab implements AutoCloseable {
     Thread.ofVirtual().start(() -> echo(echo));
   }
 
-  /// A proxy that serves 127.0.0.1.
+  /// Starts a proxy that allows loopback targets.
   ///
-  /// @param upstream by which it does, if by any
+  /// @param upstream the next proxy in the chain, if any
   static MasqueProxy proxy(MasqueLab lab, Optional<Upstream> upstream) {
     ProxyLimits limits = ProxyLimits.DEFAULT;
     return lab.also(
@@ -105,7 +105,7 @@ final class FrontLab implements AutoCloseable {
         MasqueProxy::close);
   }
 
-  /// Sends all back until the socket is closed.
+  /// Echoes datagrams until the socket is closed.
   private static void echo(DatagramSocket socket) {
     var packet = new DatagramPacket(new byte[0x10000], 0x10000);
     try {
@@ -115,20 +115,20 @@ final class FrontLab implements AutoCloseable {
         socket.send(packet);
       }
     } catch (SocketException _) {
-      // Closed, as the test is over.
+      // The socket was closed.
     } catch (IOException e) {
       throw new AssertionError("the echo failed", e);
     }
   }
 
-  /// A local program's socket.
+  /// Opens the UDP socket of a local application.
   DatagramSocket program() throws SocketException {
     var socket = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     socket.setSoTimeout(PATIENCE_MS);
     return lab.also(socket, DatagramSocket::close);
   }
 
-  /// Sends, and gives the next datagram that comes.
+  /// Sends a datagram and returns the next one received.
   static byte[] ask(DatagramSocket socket, InetSocketAddress to, byte[] payload)
       throws IOException {
     socket.send(new DatagramPacket(payload, payload.length, to));

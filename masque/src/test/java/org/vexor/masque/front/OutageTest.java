@@ -28,9 +28,9 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.uri.UdpTarget;
 
-/// The way to the proxy fails for a while, or becomes another one.
+/// Temporary outages and changes of the path to the proxy.
 final class OutageTest {
-  /// So short that a test need not wait long until the client is in doubt.
+  /// Short timeouts, so that the client detects an outage quickly.
   private static final ClientTimes QUICK =
       new ClientTimes(
           Duration.ofSeconds(3),
@@ -122,7 +122,7 @@ final class OutageTest {
                   try {
                     program.getOutputStream().write(new byte[50_000_000]);
                   } catch (IOException _) {
-                    // as it should be
+                    // Expected: the connection is reset.
                   }
                 });
         assertEquals(100_000, accepted.getInputStream().readNBytes(100_000).length);
@@ -164,7 +164,7 @@ final class OutageTest {
     }
   }
 
-  /// RFC 8899 §4.3: black holes.
+  /// Black hole detection (RFC 8899 §4.3).
   @Test
   void aWayThatGotNarrowerIsLeftForOneThatIsFoundOutAnew() throws Exception {
     try (FrontLab lab = lab(HttpVersion.HTTP_3);

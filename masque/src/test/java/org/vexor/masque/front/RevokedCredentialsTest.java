@@ -22,7 +22,7 @@ import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Credentials that are taken from a proxy's list while their owner has tunnels.
+/// Revocation of credentials that have open tunnels.
 final class RevokedCredentialsTest {
   private static void letIn(FrontLab lab, String... lines) {
     assertEquals(Map.of(), change(lab, lines));

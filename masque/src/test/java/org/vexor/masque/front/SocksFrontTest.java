@@ -26,7 +26,7 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// With raw bytes in the place of a SOCKS client.
+/// Drives the SOCKS5 and HTTP listener with raw bytes.
 final class SocksFrontTest {
   private static final int PATIENCE_MS = 20_000;
   private static final byte[] NO_LOGIN = HexFormat.of().parseHex("050100");
@@ -55,7 +55,7 @@ final class SocksFrontTest {
           try {
             open.close();
           } catch (IOException e) {
-            throw new AssertionError("a socket does not close", e);
+            throw new AssertionError("cannot close the socket", e);
           }
         });
   }
@@ -83,7 +83,7 @@ final class SocksFrontTest {
     out.flush();
   }
 
-  /// A TCP server that sends all back, then ends.
+  /// Starts a TCP echo server.
   private static ServerSocket mirror(FrontLab lab) throws IOException {
     var server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     Thread.ofVirtual()
@@ -95,7 +95,7 @@ final class SocksFrontTest {
                   Thread.ofVirtual().start(() -> mirror(accepted));
                 }
               } catch (IOException _) {
-                // Closed, as the test is over.
+                // The server socket was closed.
               }
             });
     return lab.lab.also(
@@ -104,7 +104,7 @@ final class SocksFrontTest {
           try {
             open.close();
           } catch (IOException e) {
-            throw new AssertionError("a server does not close", e);
+            throw new AssertionError("cannot close the server", e);
           }
         });
   }
@@ -113,7 +113,7 @@ final class SocksFrontTest {
     try (socket) {
       long _ = socket.getInputStream().transferTo(socket.getOutputStream());
     } catch (IOException _) {
-      // The other side is gone.
+      // The peer disconnected.
     }
   }
 
@@ -219,7 +219,7 @@ final class SocksFrontTest {
       SocksFront front = front(lab, Optional.empty());
       UdpTarget target = UdpTarget.of("localhost:" + mirror(lab).getLocalPort());
       Socket client = connect(lab, front);
-      // All at once, as an eager client does; the body is longer than any window.
+      // Pipelines the greeting, request and data. The body exceeds every flow control window.
       byte[] body = RecordedTunnel.bytes(3_000_000);
       send(client, NO_LOGIN, request(1, target), Arrays.copyOf(body, 1_000));
       Thread writer =
@@ -248,7 +248,7 @@ final class SocksFrontTest {
       SocksFront front = front(lab, Optional.empty());
       Socket control = connect(lab, front);
       send(control, NO_LOGIN, request(3, UdpTarget.of("192.0.2.1:1")));
-      // Many name their target, not the port that they will send from.
+      // Many clients send their target here rather than their source port.
       assertEquals("0500" + "05000001" + "7f000001", read(control, 10));
       var first =
           new InetSocketAddress(
@@ -273,7 +273,7 @@ final class SocksFrontTest {
           assertArrayEquals(whole, FrontLab.ask(program, relay, whole));
         }
       }
-      // A fragment, and something that is no header.
+      // A fragment and two invalid headers.
       for (String wrong : new String[] {"000001017f0000010009", "0000", "00000007"}) {
         byte[] bytes = HexFormat.of().parseHex(wrong);
         program.send(new DatagramPacket(bytes, bytes.length, relay));
@@ -339,7 +339,7 @@ final class SocksFrontTest {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.empty());
       Socket client = connect(lab, front);
-      // As TLS begins.
+      // The start of a TLS ClientHello.
       send(client, HexFormat.of().parseHex("16030100"));
       assertEquals(-1, client.getInputStream().read());
     }

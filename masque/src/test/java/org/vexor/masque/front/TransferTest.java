@@ -29,32 +29,32 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Every byte arrives and every end is what it was, whoever ends first, on long ways and bad ones.
-/// `-Dvexor.masque.transfers=25` moves so many times as much, over ways up to 300 ms, 2 % loss and
+/// Checks that TCP tunnels deliver every byte and preserve half-closes and resets, under latency
+/// and loss. `-Dvexor.masque.transfers=25` runs 25 rounds over paths of up to 300 ms, 2 % loss and
 /// 1 Mbit/s.
 final class TransferTest {
   private static final int ROUNDS = Integer.getInteger("vexor.masque.transfers", 0);
   private static final int BYTES = ROUNDS == 0 ? 300_000 : 1_000_000;
 
-  /// With 2 % loss and 300 ms no congestion control in use moves more than some 40 kB/s, and all
-  /// transfers of a way share that.
+  /// With 2 % loss and 300 ms, congestion control limits a path to about 40 kB/s, shared by all its
+  /// transfers.
   private static final int PATIENCE_MS = ROUNDS == 0 ? 60_000 : 200_000 * ROUNDS;
 
-  /// Between a program and what it speaks to.
+  /// The direction of a transfer, and which side closes first.
   enum Talk {
-    /// The program sends all and ends; the target answers with how much came.
+    /// The client sends and closes first.
     UP,
-    /// The target sends all and ends; the program ends after that.
+    /// The target sends and closes first.
     DOWN,
-    /// The target ends first, and the program sends all after that.
+    /// The target closes its direction, then the client sends.
     UP_AFTER_THE_TARGETS_END,
-    /// The program ends first, and the target sends all after that.
+    /// The client closes its direction, then the target sends.
     DOWN_AFTER_THE_PROGRAMS_END
   }
 
-  /// @param bitsPerSecond 0 for as many as go through
+  /// @param bitsPerSecond 0 for unlimited
   record Way(HttpVersion version, int roundTripMs, double loss, long bitsPerSecond) {
-    /// On slow ways fewer.
+    /// Bandwidth-limited paths run fewer rounds.
     int rounds() {
       return Math.max(1, bitsPerSecond == 0 ? ROUNDS : ROUNDS / 8);
     }
@@ -76,7 +76,7 @@ final class TransferTest {
     return ways.stream();
   }
 
-  /// A front whose client reaches the proxy over such a way.
+  /// Creates a lab whose client reaches the proxy over the given path.
   private static FrontLab lab(Way way) throws IOException {
     Duration delay = Duration.ofMillis(way.roundTripMs / 2);
     return new FrontLab(
@@ -108,7 +108,7 @@ final class TransferTest {
         SocksFront::close);
   }
 
-  /// A connection through the front that was granted.
+  /// Opens a connection through the SOCKS5 listener.
   static Socket connect(SocksFront front, ServerSocket target) throws IOException {
     var socket = new Socket(front.address().getAddress(), front.address().getPort());
     socket.setSoTimeout(PATIENCE_MS);
@@ -127,7 +127,7 @@ final class TransferTest {
     return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   }
 
-  /// One side of a talk: what it received.
+  /// Runs one side of a transfer and returns the number of bytes it received.
   private static int side(Socket socket, boolean sends, boolean endsFirst) throws IOException {
     OutputStream out = socket.getOutputStream();
     if (endsFirst) {
@@ -230,7 +230,7 @@ final class TransferTest {
     }
   }
 
-  /// What a server said before it went away still arrives, though it took not all.
+  /// A response is delivered even if the target closes without reading the whole request.
   @Test
   void anAnswerBeforeTheEndOfTheUploadArrives() throws Exception {
     try (FrontLab lab = lab(new Way(HttpVersion.HTTP_3, 0, 0, 0));

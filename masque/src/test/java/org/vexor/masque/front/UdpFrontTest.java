@@ -115,11 +115,11 @@ final class UdpFrontTest {
       DatagramSocket program = lab.program();
       assertEquals(3, FrontLab.ask(program, front.address(), new byte[3]).length);
       program.send(new DatagramPacket(new byte[2_000], 2_000, front.address()));
-      MasqueLab.await("word of it", () -> !dropped.isEmpty());
+      MasqueLab.await("the drop report", () -> !dropped.isEmpty());
       Dropped first = dropped.remove();
       assertEquals(2_000, first.bytes());
       assertEquals(1L, front.counters().figures().get("dropped_too_large"));
-      // Probing may have found more room since.
+      // Path MTU discovery may have raised the limit since.
       assertTrue(first.largest() >= 1_000 && first.largest() <= lab.client.maxPayloadBytes());
       byte[] largest = RecordedTunnel.bytes(first.largest());
       assertArrayEquals(largest, FrontLab.ask(program, front.address(), largest));

@@ -33,9 +33,9 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 
-/// A proxy that reaches targets by another one.
+/// Proxy chaining.
 final class UpstreamTest {
-  /// @param between by which the two speak to each other
+  /// @param between the HTTP version between the two proxies
   private static FrontLab lab(HttpVersion between) throws IOException {
     return new FrontLab(
         options -> options,
@@ -109,7 +109,7 @@ final class UpstreamTest {
             }
             return received.contains("there and back");
           });
-      // The first proxy does not know where a name leads, the second does.
+      // Only the second proxy resolves names.
       UdpTunnel refused = lab.client.open(UdpTarget.of("nowhere.invalid:9"), (_, _) -> {});
       MasqueLab.await("a refusal", () -> refused.state() instanceof TunnelState.Refused);
       TunnelState.Refused state = assertInstanceOf(TunnelState.Refused.class, refused.state());

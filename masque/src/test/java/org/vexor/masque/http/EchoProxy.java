@@ -25,7 +25,7 @@ import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// A server of the HTTP versions that one names, all on one port number.
+/// A test server for any set of HTTP versions on one port number.
 public final class EchoProxy implements AutoCloseable {
   private final MasqueLab lab;
   private final RequestHandler handler;
@@ -33,7 +33,7 @@ public final class EchoProxy implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
   private int port;
 
-  /// What it shows, and wants of its clients; to be set before it listens.
+  /// The server's TLS options. Set them before it listens.
   public TlsOptions tls = MasqueLab.serverTls();
 
   public EchoProxy(MasqueLab lab, RequestHandler handler, int port) {
@@ -64,8 +64,8 @@ public final class EchoProxy implements AutoCloseable {
     return this;
   }
 
-  /// Null while the port is taken: of a socket that was just closed, the JDK's selector lets go at
-  /// the next turn of its loop.
+  /// Returns null while the port is in use: the JDK releases a closed socket only on its selector's
+  /// next iteration.
   private @Nullable QuicServer bind(Http3Options options, int streams) {
     try {
       return QuicServer.bind(

@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Answers every CONNECT-UDP with a tunnel that sends all back, and everything else with 404.
+/// Accepts every CONNECT-UDP request and echoes its payloads. Responds to other requests with 404.
 public final class EchoServer implements RequestHandler {
-  /// Listens to nothing.
+  /// Ignores all stream events.
   public static final StreamListener IGNORED = new Ignored();
 
   public final List<FlowEnd> ends = new CopyOnWriteArrayList<>();

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
-/// The answer to a client that asked a proxy for a page.
+/// Records the response to a forwarded HTTP request.
 public final class RecordedPage implements ResponseHandler, StreamListener {
   public final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
   public final CompletableFuture<String> body = new CompletableFuture<>();

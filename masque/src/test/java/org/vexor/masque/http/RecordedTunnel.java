@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.vexor.masque.MasqueLab;
 
-/// A client's tunnel that remembers what came, or why there is none.
+/// A client tunnel that records its response, payloads and failure.
 public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
   public final CompletableFuture<UdpFlow> flow = new CompletableFuture<>();
   public final CompletableFuture<ResponseHead> head = new CompletableFuture<>();

@@ -33,7 +33,7 @@ import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
 import org.vexor.quic.tls.TcpTlsContext;
 
-/// HTTP/2 and HTTP/1.1, each our client to our server on TLS.
+/// Our HTTP/2 and HTTP/1.1 clients against our servers, over TLS.
 final class TcpVersionsTest {
   private final MasqueLab lab = new MasqueLab();
   private final EchoServer echo = new EchoServer();
@@ -75,7 +75,7 @@ final class TcpVersionsTest {
         channel -> channel.close().syncUninterruptibly());
   }
 
-  /// Makes something of the connection at once when its handshake is done.
+  /// Connects, and applies `use` to the channel as soon as the handshake completes.
   private <T> T connect(Channel server, HttpVersion version, Function<Channel, T> use)
       throws Exception {
     TcpTlsContext tls =

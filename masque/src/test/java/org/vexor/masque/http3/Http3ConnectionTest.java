@@ -247,7 +247,7 @@ final class Http3ConnectionTest {
     assertTrue(peer.opened.join().isOpen());
   }
 
-  /// masque-go closes a tunnel so, and QUIC then forgets the stream before our end is sent.
+  /// masque-go closes tunnels this way, and QUIC then discards the stream before our FIN is sent.
   @Test
   void streamsThatThePeerEndsAndStopsAreGone() throws Exception {
     RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
@@ -259,11 +259,11 @@ final class Http3ConnectionTest {
     }
     Http3Connection connection = accepted.element();
     MasqueLab.await("all ends", () -> echo.ends.size() == 20);
-    // The last ones are looked at when others open.
+    // The last streams are swept when new ones open.
     for (int i = 0; i < 10; i++) {
       request(peer, new RawPeer.Received(), RawPeer.connectUdp("/udp/"));
     }
-    MasqueLab.await("no stream is left but those", () -> connection.openStreams() == 10);
+    MasqueLab.await("only the new streams to remain", () -> connection.openStreams() == 10);
   }
 
   private static Object end(QuicStream stream, int code) {

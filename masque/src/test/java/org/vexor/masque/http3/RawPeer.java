@@ -17,8 +17,8 @@ import org.vexor.quic.QuicStream;
 import org.vexor.quic.StreamKind;
 import org.vexor.quic.StreamReceiver;
 
-/// The far side of an HTTP/3 connection in raw bytes, so that it can do what no codec would. Header
-/// sections are literals without Huffman code (RFC 9204 §4.5.6).
+/// An HTTP/3 peer that writes raw bytes, so that it can send what a codec would reject. Field
+/// sections use literals without Huffman coding (RFC 9204 §4.5.6).
 final class RawPeer implements ConnectionHandler {
   static final int DATA = 0x00;
   static final int HEADERS = 0x01;
@@ -36,7 +36,7 @@ final class RawPeer implements ConnectionHandler {
     this.settings = settings;
   }
 
-  /// What came on a stream.
+  /// Records the data and the end of a stream.
   static final class Received implements StreamReceiver {
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     final CompletableFuture<Long> reset = new CompletableFuture<>();
@@ -111,7 +111,7 @@ final class RawPeer implements ConnectionHandler {
     return frame.writeBytes(value);
   }
 
-  /// A HEADERS frame of names and values in turn.
+  /// Encodes a HEADERS frame from alternating names and values.
   static ByteBuf headers(String... fields) {
     ByteBuf section = Unpooled.buffer().writeByte(0).writeByte(0);
     for (int i = 0; i < fields.length; i += 2) {

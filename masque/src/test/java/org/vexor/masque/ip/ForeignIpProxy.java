@@ -12,7 +12,7 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http2.Http2Options;
 
-/// A proxy that grants every request and says what a test has it say.
+/// A CONNECT-IP proxy that accepts every request and sends what the test scripts.
 final class ForeignIpProxy implements AutoCloseable {
   private final BlockingQueue<RawIpEnd> tunnels = new LinkedBlockingQueue<>();
   private final EchoProxy server;
@@ -33,7 +33,7 @@ final class ForeignIpProxy implements AutoCloseable {
     return flow;
   }
 
-  /// The next request that came.
+  /// Waits for the next tunnel.
   RawIpEnd next() throws InterruptedException {
     return RawIpEnd.next(tunnels);
   }

@@ -73,7 +73,7 @@ final class IpCapsuleTest {
           1 | 00 04 c000020b 18                    | bits beyond the prefix
           1 | 00 04 c000020b                       | cut short
           1 | 00 04 c000020b 20 00                 | more than whole entries
-          1 | 00 06 00000000000000000000ffff01020304 80 | IPv4 in the clothes of IPv6
+          1 | 00 06 00000000000000000000ffff01020304 80 | an IPv4-mapped address
           2 | ''                                   | asks for nothing
           2 | 00 04 00000000 20                    | without an id
           2 | 01 04 00000000 20 01 04 00000000 20  | the same id twice
@@ -101,7 +101,7 @@ final class IpCapsuleTest {
     }
   }
 
-  /// As somebody may configure them.
+  /// A configuration may contain overlapping routes.
   @Test
   void routesThatOverlapAreToldAsOne() {
     assertEquals(

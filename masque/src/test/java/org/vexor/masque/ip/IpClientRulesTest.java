@@ -13,7 +13,7 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.proxy.policy.Network;
 
-/// Our client with a proxy that changes its mind, or knows no rules.
+/// Our CONNECT-IP client against a proxy that reconfigures the tunnel or violates the protocol.
 final class IpClientRulesTest {
   private static final int UDP = 17;
   private static final IpCapsule EVERYWHERE =
@@ -81,7 +81,7 @@ final class IpClientRulesTest {
     assertEquals(2, wishes.addresses().stream().map(AssignedAddress::requestId).distinct().count());
   }
 
-  /// Connections lean on the address that they began with.
+  /// Open connections depend on their source address.
   @Test
   void aProxyThatBeganAnewIsAskedForTheAddressBefore() throws Exception {
     var tunnel = proxy.next();
@@ -98,7 +98,7 @@ final class IpClientRulesTest {
     assertEquals("10.9.0.7", host.address());
   }
 
-  /// As connect-ip-go 0.1.0 does, which ends the stream at such a capsule.
+  /// connect-ip-go 0.1.0 closes the stream when it receives ADDRESS_REQUEST.
   @Test
   void aProxyThatCannotBeAskedIsAskedOnce() throws Exception {
     var tunnel = proxy.next();
@@ -124,10 +124,10 @@ final class IpClientRulesTest {
                 IpRange.of(Network.parse("9.0.0.0/8"), 0),
                 IpRange.of(Network.parse("9.9.9.0/24"), 0))));
     assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(tunnel.end).kind());
-    assertTrue(MasqueLab.await(proxy.next().flow).packets().isOpen(), "it is asked anew");
+    assertTrue(MasqueLab.await(proxy.next().flow).packets().isOpen(), "the client reconnects");
   }
 
-  /// By this a proxy finds out that 1,280 bytes go through (RFC 9484 §7.2).
+  /// A proxy uses this to verify an MTU of 1,280 bytes (RFC 9484 §7.2).
   @Test
   void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
     var tunnel = proxy.next();

@@ -15,14 +15,14 @@ import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.proxy.ProxyOptions;
 import org.vexor.masque.uri.UriTemplate;
 
-/// A client with a tunnel whose near end is in memory.
+/// A CONNECT-IP client with an in-memory interface.
 final class IpHost implements IpTunnelListener {
   final MemoryPort port = new MemoryPort();
   final BlockingQueue<IpConfiguration> configurations = new LinkedBlockingQueue<>();
   final BlockingQueue<String> losses = new LinkedBlockingQueue<>();
   final IpTunnel tunnel;
 
-  /// @param at port of the proxy, or of what stands in front of it
+  /// @param at the port of the proxy, or of a relay in front of it
   IpHost(MasqueLab lab, int at, HttpVersion version, IpScope scope) {
     var client =
         lab.also(
@@ -55,7 +55,7 @@ final class IpHost implements IpTunnelListener {
     return next;
   }
 
-  /// Its only address of IPv4.
+  /// Waits for the next configuration and returns its IPv4 address.
   String address() throws InterruptedException {
     return next().addresses().getFirst().toString().replace("/32", "");
   }

@@ -25,19 +25,19 @@ import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
 
-/// A proxy of IP packets on loopback and clients of it; both ends of every tunnel are in memory.
+/// A CONNECT-IP proxy on loopback and its clients, all with in-memory interfaces.
 final class IpLab implements AutoCloseable {
   static final UriTemplate TEMPLATE =
       UriTemplate.parseIp("https://localhost" + UriTemplate.DEFAULT_IP_PATH);
 
-  /// The only name that there is.
+  /// The only host name that resolves.
   static final String HOST = "host.test";
 
   final MasqueLab lab = new MasqueLab();
   final MemoryPort world = new MemoryPort();
   final MasqueProxy proxy;
 
-  /// @param pool networks of the pool
+  /// @param pool the address pool's networks in CIDR notation
   IpLab(String... pool) {
     this(Integer.MAX_VALUE, pool);
   }
@@ -86,7 +86,7 @@ final class IpLab implements AutoCloseable {
             : new Resolution.NotFound("NXDOMAIN"));
   }
 
-  /// A client with a tunnel.
+  /// Starts a client and opens its tunnel.
   IpHost host(HttpVersion version, IpScope scope) {
     return new IpHost(lab, proxy.localAddress().getPort(), version, scope);
   }

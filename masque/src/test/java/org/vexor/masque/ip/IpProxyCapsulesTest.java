@@ -18,7 +18,7 @@ import org.vexor.masque.http.FlowEnd;
 import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.proxy.policy.Network;
 
-/// What a proxy answers to capsules of addresses and routes.
+/// The proxy's responses to address and route capsules.
 @EnabledOnOs(OS.LINUX)
 final class IpProxyCapsulesTest {
   private static final int UDP = 17;
@@ -39,7 +39,7 @@ final class IpProxyCapsulesTest {
     return IpPackets.ipv4(source, "9.9.9.9", 64, UDP, new byte[8]);
   }
 
-  /// A tunnel with its addresses and routes.
+  /// Opens a tunnel and checks its assigned addresses.
   private RawIpClient.Tunnel open(String... addresses) throws Exception {
     var raw = client.ask("*", "*");
     assertEquals(assign(addresses), raw.capsule());
@@ -98,7 +98,7 @@ final class IpProxyCapsulesTest {
     }
   }
 
-  /// Whole capsules, type and length in front.
+  /// Each input is a complete capsule, including type and length.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

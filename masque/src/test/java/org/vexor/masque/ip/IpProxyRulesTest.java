@@ -18,7 +18,7 @@ import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.policy.Network;
 
-/// What a proxy lets go through, of a client that keeps to nothing.
+/// The proxy's packet filter, against a client that ignores its configuration.
 @EnabledOnOs(OS.LINUX)
 final class IpProxyRulesTest {
   private static final int UDP = 17;
@@ -45,7 +45,7 @@ final class IpProxyRulesTest {
   void packetsThatAreNotItsOwnGoNowhere() throws Exception {
     var raw = client.ask("9.9.9.0/24", "17");
     raw.send(udp("10.9.0.3", "9.9.9.9"));
-    assertEquals(BAD_SOURCE, raw.packet().getUnsignedShort(20), "a source of somebody else");
+    assertEquals(BAD_SOURCE, raw.packet().getUnsignedShort(20), "spoofed source");
     raw.send(udp("10.9.0.2", "8.8.8.8"));
     assertEquals(NO_ROUTE, raw.packet().getUnsignedShort(20), "off the route");
     raw.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, 6, new byte[8]));
@@ -62,7 +62,7 @@ final class IpProxyRulesTest {
     assertEquals(3, dropped(IpDrop.MALFORMED));
   }
 
-  /// Neither addresses of a link nor its groups, whatever the policy says.
+  /// Link-local unicast and multicast are dropped regardless of the policy.
   @Test
   void nothingLeavesTheLinkThatIsForItAlone() throws Exception {
     var raw = client.ask("*", "*");
@@ -87,7 +87,7 @@ final class IpProxyRulesTest {
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
 
-  /// A client that asked for one protocol of one network hears of no others, but for errors.
+  /// A scoped tunnel receives only matching packets and ICMP errors.
   @Test
   void nothingComesFromOffTheRoutes() throws Exception {
     var raw = client.ask("9.9.9.0/24", "17");
@@ -101,7 +101,7 @@ final class IpProxyRulesTest {
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
 
-  /// By this a client finds out that 1,280 bytes go through (RFC 9484 §7.2).
+  /// A client uses this to verify an MTU of 1,280 bytes (RFC 9484 §7.2).
   @Test
   void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
     var raw = client.ask("*", "*");

@@ -30,7 +30,7 @@ final class IpRangeTest {
         List.of("10.0.0.1/32", "10.0.0.2/31", "10.0.0.4/31", "10.0.0.6/32"), networks(range));
   }
 
-  /// As a client takes its proxy's own address out of what goes through the tunnel.
+  /// A client excludes its proxy's address from the tunnel this way.
   @Test
   void anAddressCanBeLeftOut() {
     IpRange all = IpRange.of(Network.parse("0.0.0.0/0"), 0);

@@ -21,7 +21,7 @@ import org.vexor.masque.ip.proxy.IpCounters;
 import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.policy.Network;
 
-/// Client and proxy over real connections.
+/// CONNECT-IP between our client and our proxy over real connections.
 @EnabledOnOs(OS.LINUX)
 final class IpTunnelTest {
   private static final int UDP = 17;
@@ -47,7 +47,7 @@ final class IpTunnelTest {
       assertEquals(2, now.routes().size());
       assertTrue(now.mtu() >= 1_280);
       for (int length : new int[] {8, 1_100}) {
-        // Marks for queues and congestion are the inner packet's own business.
+        // The inner packet's DSCP and ECN bits are preserved.
         ByteBuf out = udp("10.9.0.2", "9.9.9.9", 53, length).setByte(1, 0xbb);
         host.port.arrives(out.copy());
         assertEquals(out, lab.world.next());
@@ -63,13 +63,13 @@ final class IpTunnelTest {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var host = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       assertEquals("10.9.0.2", host.address());
-      // Mail, by the policy of this proxy; a special address, by every one's.
+      // Port 25 is denied by this proxy's policy, and private addresses by default.
       host.port.arrives(udp("10.9.0.2", "9.9.9.9", 25, 8));
       assertEquals(0x030d, host.port.next().getUnsignedShort(20));
       host.port.arrives(udp("10.9.0.2", "192.168.1.1", 53, 8));
       assertEquals(0x030d, host.port.next().getUnsignedShort(20));
       assertEquals(2, counters(lab).dropped(IpDrop.PROHIBITED));
-      // The client itself sends nothing from an address that it does not have.
+      // The client drops packets from a source address that it was not assigned.
       host.port.arrives(udp("10.9.0.7", "9.9.9.9", 53, 8));
       ByteBuf right = udp("10.9.0.2", "9.9.9.9", 53, 8);
       host.port.arrives(right.copy());
@@ -90,7 +90,7 @@ final class IpTunnelTest {
       assertEquals(0x0304, told.getUnsignedShort(20));
       int fits = told.getInt(24);
       assertTrue(fits >= 1_100 && fits < 1_500, "fits: " + fits);
-      // A kernel takes nothing from outside that bears its own address, such as 10.9.0.1.
+      // The kernel drops inbound packets whose source is a local address, such as 10.9.0.1.
       assertEquals(0x0a090002, told.getInt(12));
     }
   }
@@ -146,7 +146,7 @@ final class IpTunnelTest {
     }
   }
 
-  /// IPv6 has no use for a way that carries less than 1,280 bytes (RFC 9484 §7.2).
+  /// IPv6 requires an MTU of at least 1,280 bytes (RFC 9484 §7.2).
   @Test
   void aNarrowWayCarriesNoIpv6() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24", "fd09::/64");

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.packet.EngineThread;
 
-/// A port whose other end is a test.
+/// An in-memory [IpPort] that the test drives.
 final class MemoryPort implements IpPort {
   private final CompletableFuture<Receiver> receiver = new CompletableFuture<>();
   private final BlockingQueue<ByteBuf> sent = new LinkedBlockingQueue<>();
@@ -24,16 +24,16 @@ final class MemoryPort implements IpPort {
     sent.add(packet.copy());
   }
 
-  /// As if it came from the host.
+  /// Injects a packet as if the host had sent it.
   void arrives(ByteBuf packet) {
     receiver.join().packet(packet);
   }
 
-  /// The next packet that came out of the tunnel.
+  /// Waits for the next packet from the tunnel.
   ByteBuf next() throws InterruptedException {
     ByteBuf next = sent.poll(20, TimeUnit.SECONDS);
     if (next == null) {
-      throw new AssertionError("no packet came");
+      throw new AssertionError("no packet was received");
     }
     return next;
   }

@@ -17,7 +17,7 @@ import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UriTemplate;
 
-/// A client that keeps to nothing: it sends whatever capsules and packets it is told to.
+/// A CONNECT-IP client that sends arbitrary capsules and packets without validation.
 final class RawIpClient {
   private final MasqueClient client;
 
@@ -43,7 +43,7 @@ final class RawIpClient {
     return tunnel;
   }
 
-  /// One request.
+  /// One CONNECT-IP request and its tunnel.
   static final class Tunnel extends RawIpEnd implements ResponseHandler {
     final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
 

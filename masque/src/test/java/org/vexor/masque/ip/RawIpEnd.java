@@ -10,8 +10,7 @@ import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowEnd;
 import org.vexor.masque.http.RequestStream;
 
-/// One end of an IP tunnel that keeps to nothing: it sends whatever capsules and packets it is told
-/// to, and has what comes.
+/// One end of an IP tunnel that sends arbitrary capsules and packets, and records what it receives.
 class RawIpEnd implements IpFlowHandler {
   private static final int PATIENCE_SECONDS = 20;
 
@@ -44,12 +43,12 @@ class RawIpEnd implements IpFlowHandler {
         });
   }
 
-  /// What the other end says next of addresses or routes.
+  /// Waits for the peer's next address or route capsule.
   final IpCapsule capsule() throws InterruptedException {
     return next(capsules);
   }
 
-  /// The next packet from the other end.
+  /// Waits for the peer's next packet.
   final ByteBuf packet() throws InterruptedException {
     return next(packets);
   }
@@ -57,7 +56,7 @@ class RawIpEnd implements IpFlowHandler {
   static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
     T next = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
     if (next == null) {
-      throw new AssertionError("nothing came");
+      throw new AssertionError("nothing was received");
     }
     return next;
   }

@@ -26,7 +26,7 @@ final class Http1LinkTest {
       new ResponseHandler() {
         @Override
         public StreamListener response(RequestStream stream, ResponseHead head) {
-          throw new AssertionError("nobody answers here");
+          throw new AssertionError("unexpected response");
         }
 
         @Override

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
 final class LastingEpollTest {
-  /// More than the kernel takes of it at once.
+  /// Larger than the socket's send buffer.
   private static final int ANSWER = 20_000_000;
 
   private static final int PARTS = 10;
 
-  /// Answers when the client has ended its direction, in parts that each have to wait for room.
+  /// Responds after the client's half-close, in parts that each wait for writability.
   private static final class Late extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {

@@ -16,7 +16,7 @@ import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.uri.UriTemplate;
 
 final class TcpDialerTest {
-  /// Whoever closes the event loops after it would have them complain otherwise.
+  /// A pending handshake would log errors when the event loops shut down.
   @Test
   void aClosedClientLeavesNoHandshakeUnderWay() throws IOException {
     try (var proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -30,7 +30,7 @@ final class TcpDialerTest {
       try (Socket accepted = proxy.accept()) {
         assertTrue(accepted.getInputStream().read() >= 0, "a handshake begins");
         client.close();
-        accepted.setSoTimeout(5_000); // a handshake may take longer
+        accepted.setSoTimeout(5_000); // Shorter than the handshake timeout, so only `close` can end the connection in time.
         while (accepted.getInputStream().read() >= 0) {}
       }
     }

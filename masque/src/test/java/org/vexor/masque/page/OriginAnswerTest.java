@@ -14,7 +14,7 @@ import net.jqwik.api.constraints.Size;
 import org.vexor.masque.http.ResponseHead;
 
 final class OriginAnswerTest {
-  /// All that was told, in a line.
+  /// Records all callbacks as one line of text.
   private static final class Told implements OriginResponse.Reader {
     private final StringBuilder text = new StringBuilder();
     private int ends;
@@ -48,7 +48,7 @@ final class OriginAnswerTest {
     }
   }
 
-  /// @param cuts how much comes at a time
+  /// @param cuts the sizes of the successive reads
   private static Told read(byte[] bytes, List<Byte> cuts) {
     var told = new Told();
     try (var answer = new OriginResponse(false, told)) {

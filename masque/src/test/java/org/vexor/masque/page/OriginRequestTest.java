@@ -65,7 +65,7 @@ final class OriginRequestTest {
     return Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1);
   }
 
-  /// HTTP/2 and HTTP/3 need not say whether there is a body before there is one.
+  /// HTTP/2 and HTTP/3 requests can have a body without Content-Length.
   @Test
   void aBodyThatWasNotAnnouncedGoesInChunks() {
     OriginRequest request = begun("POST", FieldLines.EMPTY);
@@ -100,7 +100,7 @@ final class OriginRequestTest {
     assertFalse(wire.text().contains("cd"));
   }
 
-  /// Whatever a client of HTTP/2 puts into its fields, the origin sees one request.
+  /// No method, path or field from an HTTP/2 client can smuggle a second request to the origin.
   @Property(tries = 500)
   void whatMayPassIsOneRequest(
       @ForAll @Size(max = 12) List<Byte> letters,

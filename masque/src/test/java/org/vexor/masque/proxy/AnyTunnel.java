@@ -113,7 +113,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     open.flush();
   }
 
-  /// HTTP forwarding over HTTP/1.1, which Vexor's own client does not speak.
+  /// Sends a forwarded request over HTTP/1.1, which Vexor's own client does not support.
   void forwardOver(Channel channel, FieldLines fields) {
     channel
         .pipeline()

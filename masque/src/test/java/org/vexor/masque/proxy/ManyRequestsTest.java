@@ -23,7 +23,7 @@ import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.uri.UdpTarget;
 
-/// More requests on a connection than it is made for leave it as it was.
+/// A connection stays usable after requests exceed its stream limit.
 final class ManyRequestsTest {
   private static final int STREAMS = 5;
 
@@ -65,7 +65,7 @@ final class ManyRequestsTest {
     flow.stream().eventLoop().execute(flow::close);
   }
 
-  /// RFC 9000 §2.1: a number that is passed over would be a stream that never closes.
+  /// A skipped stream ID would implicitly open a stream that never closes (RFC 9000 §2.1).
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void aBurstAboveTheStreamLimitTakesNothingAway(HttpVersion version) throws Exception {
@@ -105,7 +105,7 @@ final class ManyRequestsTest {
     return tunnel.flow.isDone();
   }
 
-  /// As browsers do with what was refused.
+  /// Browsers cancel refused requests this way.
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void hundredsOfRequestsThatAreGivenUpDoNotEndTheConnection(HttpVersion version) throws Exception {

@@ -30,8 +30,8 @@ import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.testkit.AgavePeer;
 
-/// masque-go's client through our proxy. Skipped without -Dvexor.peers=DIR with the programs built
-/// from peers/masque-go.
+/// Interoperability of masque-go's client with our proxy. Skipped unless `-Dvexor.peers=DIR` names
+/// the programs built from `peers/masque-go`.
 final class MasqueGoTest {
   private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
 

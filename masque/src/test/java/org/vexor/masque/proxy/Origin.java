@@ -11,14 +11,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A web server that gives each connection the same bytes and remembers what came by it.
+/// An origin server that sends a fixed response and records each request.
 final class Origin implements AutoCloseable {
   private final ServerSocket socket = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
   private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
   private final String until;
   private final String answer;
 
-  /// @param until the end of what is read before the answer goes out
+  /// @param until the response is sent once the request ends with this text
   Origin(String until, String answer) throws IOException {
     this.until = until;
     this.answer = answer;
@@ -33,7 +33,7 @@ final class Origin implements AutoCloseable {
         }
       }
     } catch (IOException _) {
-      // Closed, as the test is over.
+      // The server socket was closed.
     }
   }
 
@@ -50,7 +50,7 @@ final class Origin implements AutoCloseable {
       connection.shutdownOutput();
       in.transferTo(received);
     } catch (IOException _) {
-      // Reset: what came is still of interest.
+      // The connection was reset; the partial request is still recorded.
     }
     requests.add(text(received));
   }
@@ -63,11 +63,11 @@ final class Origin implements AutoCloseable {
     return "127.0.0.1:" + socket.getLocalPort();
   }
 
-  /// All that came by the next connection, when that is over.
+  /// Waits for the next connection to close, and returns all that it received.
   String request() throws InterruptedException {
     String request = requests.poll(20, TimeUnit.SECONDS);
     if (request == null) {
-      throw new AssertionError("nobody came");
+      throw new AssertionError("no request arrived");
     }
     return request;
   }

@@ -47,7 +47,7 @@ import org.vexor.quic.QuicClient;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// A proxy on loopback, its clients over each HTTP version, and UDP targets that echo.
+/// A proxy on loopback, clients for each HTTP version, and UDP echo targets.
 final class ProxyLab implements AutoCloseable {
   static final UriTemplate TEMPLATE = UriTemplate.ofProxy("https://localhost");
   static final Rule LOOPBACK = Rule.parse("127.0.0.0/8");
@@ -99,11 +99,11 @@ final class ProxyLab implements AutoCloseable {
         false);
   }
 
-  /// A connection of a client.
+  /// A client connection.
   interface Requests extends AutoCloseable {
     void send(RequestHead head, ResponseHandler handler);
 
-    /// Without a word on the streams.
+    /// Closes the connection without closing its streams first.
     @Override
     void close();
 
@@ -171,7 +171,7 @@ final class ProxyLab implements AutoCloseable {
     };
   }
 
-  /// @param agreed sets up the channel as soon as the handshake is done, before anything is read
+  /// @param agreed sets up the channel after the handshake, before the first read
   <T> T tcp(HttpVersion version, InetSocketAddress to, Function<Channel, T> agreed)
       throws Exception {
     TcpTlsContext tls =
@@ -205,7 +205,7 @@ final class ProxyLab implements AutoCloseable {
     return MasqueLab.await(ready);
   }
 
-  /// A target that sends all back, and beside each answer one of `extra` bytes when that is not 0.
+  /// Starts a UDP echo target. If `extra` is positive, a datagram of that size precedes each echo.
   UdpTarget echo(InetAddress address, int extra) throws IOException {
     var socket = lab.also(new DatagramSocket(0, address), DatagramSocket::close);
     Thread _ =
@@ -224,7 +224,7 @@ final class ProxyLab implements AutoCloseable {
                       packet.setLength(65_535);
                     }
                   } catch (IOException e) {
-                    // Closed with the lab.
+                    // The socket was closed.
                   }
                 });
     return UdpTarget.of(address, socket.getLocalPort());

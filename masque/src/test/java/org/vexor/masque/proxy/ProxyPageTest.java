@@ -30,7 +30,7 @@ import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.TunnelRecord;
 
-/// Pages by `http`, which programs ask a proxy for whole.
+/// HTTP forwarding of `http://` URLs.
 @EnabledOnOs(OS.LINUX)
 final class ProxyPageTest {
   private static final String END = "\r\n\r\n";
@@ -54,7 +54,7 @@ final class ProxyPageTest {
     return answer(proxy, request);
   }
 
-  /// All that comes until the connection is over.
+  /// Sends a request and reads until the connection closes.
   private RawAnswer answer(MasqueProxy from, String request) throws Exception {
     return RawAnswer.to(request, lab, from, HttpVersion.HTTP_1_1, "");
   }
@@ -126,7 +126,7 @@ final class ProxyPageTest {
     }
   }
 
-  /// Its system resets the connection then, as there is something that it did not read.
+  /// Closing with unread data makes the origin's kernel reset the connection.
   @Test
   void anOriginMayRefuseALargeBodyAndLeave() throws Exception {
     try (var origin = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -138,7 +138,7 @@ final class ProxyPageTest {
                   String refusal = "HTTP/1.1 413 No\r\nContent-Length: 4\r\n\r\nless";
                   connection.getOutputStream().write(refusal.getBytes(StandardCharsets.US_ASCII));
                 } catch (IOException _) {
-                  // The answer is missed then.
+                  // The assertions on the response then fail.
                 }
               });
       int length = 20_000_000;

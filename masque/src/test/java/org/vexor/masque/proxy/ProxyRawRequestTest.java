@@ -14,7 +14,7 @@ import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.resolve.Resolution;
 
-/// HTTP/1.1 in raw bytes, as no client of ours would send it.
+/// Raw HTTP/1.1 requests that our own client never sends.
 @EnabledOnOs(OS.LINUX)
 final class ProxyRawRequestTest {
   private static final String UPGRADE = "Connection: Upgrade\r\nUpgrade: connect-udp\r\n";
@@ -30,7 +30,7 @@ final class ProxyRawRequestTest {
     lab.close();
   }
 
-  /// All that comes until the header section is over, or the connection.
+  /// Sends a request and reads until the header section ends or the connection closes.
   private String answer(String request) throws Exception {
     return answer(HttpVersion.HTTP_1_1, request);
   }
@@ -85,7 +85,7 @@ final class ProxyRawRequestTest {
     }
   }
 
-  /// As each program of Go does that is told of a proxy by HTTPS_PROXY.
+  /// Go programs do this when they use `HTTPS_PROXY`.
   @Test
   void http11IsServedWhereHttp2WasAgreedOn() throws Exception {
     try (var target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -196,7 +196,7 @@ final class ProxyRefusalTest {
     second.echoes(1);
     refused(client.udp(target), 503, "connection_limit_reached");
     second.flow.join().stream().eventLoop().execute(second.flow.join()::close);
-    MasqueLab.await("room", () -> proxy.gate().ledger().tunnels() == 1);
+    MasqueLab.await("a free slot", () -> proxy.gate().ledger().tunnels() == 1);
     client.udp(target).echoes(1);
   }
 
@@ -265,7 +265,7 @@ final class ProxyRefusalTest {
     int port = proxy.localAddress().getPort();
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_2, proxy);
     refused(client.udp(UdpTarget.of("127.0.0.2:" + port)), 508, "proxy_loop_detected");
-    // A socket is all that it takes; nothing is sent there.
+    // The proxy only opens a socket; nothing is sent to this address.
     RecordedTunnel elsewhere = client.udp(UdpTarget.of("192.0.2.1:" + port));
     assertNotEquals(508, MasqueLab.await(elsewhere.head).status());
   }

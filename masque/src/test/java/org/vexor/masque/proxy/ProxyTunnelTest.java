@@ -150,10 +150,10 @@ final class ProxyTunnelTest {
     assertTrue(System.nanoTime() - killedNs < Duration.ofSeconds(1).toNanos());
     MasqueLab.await("places freed", () -> proxy.gate().ledger().tunnels() == 0);
     MasqueLab.await("records", () -> lab.records.size() == tunnels);
-    assertTrue(lab.records.peek().target().isEmpty(), "targets are not logged unasked");
+    assertTrue(lab.records.peek().target().isEmpty(), "targets are not logged by default");
   }
 
-  /// Sends a line, and keeps what comes.
+  /// Sends one line and records the reply.
   private static final class Talk implements ResponseHandler, StreamListener {
     private final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
     private final CompletableFuture<String> heard = new CompletableFuture<>();

@@ -10,12 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.HttpVersion;
 
-/// What a proxy sends to a client that writes its request itself.
+/// The proxy's raw response to a raw request.
 ///
-/// @param inOrder whether TLS said goodbye
+/// @param inOrder whether the connection ended with a TLS close_notify
 record RawAnswer(String text, boolean inOrder) {
-  /// @param agreed in the handshake, whatever is spoken then
-  /// @param enough ends it, or else the end of the connection
+  /// @param agreed the version to negotiate with ALPN, regardless of the request's
+  /// @param enough reading stops at this text; if empty, at the end of the connection
   static RawAnswer to(
       String request, ProxyLab lab, MasqueProxy proxy, HttpVersion agreed, String enough)
       throws Exception {

@@ -47,7 +47,7 @@ final class UriTemplateTest {
     assertTrue(template.match("/x/a/53?other=1").isEmpty());
   }
 
-  /// Clients write it either way.
+  /// Clients send the wildcard with or without percent-encoding.
   @Test
   void everythingIsAStarOfIpTunnels() {
     UriTemplate template = UriTemplate.parseIp("https://p" + UriTemplate.DEFAULT_IP_PATH);

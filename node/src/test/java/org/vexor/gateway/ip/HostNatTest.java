@@ -14,9 +14,7 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// ```
-/// client ──10.77.0.0/24── proxy ──192.0.2.0/24── world, which knows no way to the pool
-/// ```
+/// NAT egress to a host that has no route back to the address pool.
 @RequiresRoot
 final class HostNatTest {
   private static final String WORLD = "192.0.2.9";

@@ -16,11 +16,8 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// What becomes of a tunnel when something goes wrong around it, and of its host when it ends.
-///
-/// ```
-/// clients ──10.77.0.0/24── proxy, whose pool has one address for a client
-/// ```
+/// Recovery of an IP tunnel from failures, and cleanup of the host afterwards. The proxy's pool has
+/// a single client address.
 @RequiresRoot
 final class IpTunnelLifeTest {
   private static final String PORT = ":22544";
@@ -40,7 +37,7 @@ final class IpTunnelLifeTest {
     hosts.close();
   }
 
-  /// All that a tunnel could leave behind on its host.
+  /// Returns the host's addresses, routes and routing rules.
   private String state() {
     return hosts
         .left()
@@ -106,7 +103,7 @@ final class IpTunnelLifeTest {
         .anyMatch(line -> line.startsWith(device) && line.contains("198.18.0.2/32"));
   }
 
-  /// Whether packets of a size get through now.
+  /// Returns whether an unfragmented ping of this size succeeds.
   private boolean pings(int bytes) {
     String ping = "ping -c 1 -W 1 -M do -s " + (bytes - 28) + " 198.18.0.1 || true";
     return hosts.left().run("sh", "-c", ping).contains(" 0% packet loss");
@@ -125,7 +122,7 @@ final class IpTunnelLifeTest {
       client.await(() -> has("alice") && pings(1_400));
       assertTrue(kill(first));
       awaitLine(client, "lost");
-      assertTrue(has("alice"), "nothing goes past a tunnel that is lost");
+      assertTrue(has("alice"), "the interface stays while the tunnel is down");
       try (VexorProcess _ = proxy()) {
         client.await(() -> pings(100));
         hosts.cut();
@@ -135,7 +132,7 @@ final class IpTunnelLifeTest {
         for (VirtualHosts.Host host : List.of(hosts.left(), hosts.right())) {
           host.ip("link", "set", "v0", "mtu", "1300");
         }
-        // Until large packets are lost nobody can know.
+        // The smaller MTU is detected only after large packets are lost.
         client.await(() -> pings(mtu("alice")) && mtu("alice") < 1_300);
         assertEquals(0, client.terminate());
       }

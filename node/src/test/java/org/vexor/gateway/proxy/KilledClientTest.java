@@ -24,8 +24,8 @@ import org.vexor.quic.CloseReason;
 
 @EnabledOnOs(OS.LINUX)
 final class KilledClientTest {
-  /// Half of what a client is given to answer in, and a fraction of QUIC's idle time-out: sooner is
-  /// only who was told that the port is closed.
+  /// Well below the keep-alive and idle timeouts, so only an ICMP port unreachable can end the
+  /// connection in time.
   private static final Duration SOON = Duration.ofSeconds(5);
 
   private static final int ROUNDS = 100;
@@ -35,7 +35,7 @@ final class KilledClientTest {
   private static void await(Duration patience, BooleanSupplier condition) {
     long endNs = System.nanoTime() + patience.toNanos();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, "waited in vain");
+      assertTrue(System.nanoTime() < endNs, "timed out");
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }
   }
@@ -48,7 +48,7 @@ final class KilledClientTest {
     return Integer.parseInt(listen.substring(listen.lastIndexOf(':') + 1));
   }
 
-  /// Until an echo came back, so that the tunnel is there.
+  /// Retries until an echo returns, which shows that the tunnel is open.
   private static void echo(int port, DatagramSocket target) throws IOException {
     target.setSoTimeout(200);
     try (var own = new DatagramSocket()) {
@@ -92,7 +92,7 @@ final class KilledClientTest {
                 "none")) {
       echo(portOf(client), target);
       assertEquals(1, proxy.gate().ledger().tunnels());
-      // SIGKILL: not a word to the proxy.
+      // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());
       await(SOON, () -> proxy.gate().ledger().tunnels() == 0);
       await(

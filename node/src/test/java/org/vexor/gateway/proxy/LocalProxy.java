@@ -7,22 +7,22 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 
-/// A proxy on 127.0.0.1 to all of this host, as a file of `vexor proxy` says.
+/// Starts in-process proxies from a generated configuration file.
 public final class LocalProxy {
   private LocalProxy() {}
 
-  /// Starts one.
+  /// Starts a proxy on 127.0.0.1 that allows loopback targets.
   ///
-  /// @param folder for its file, and its certificate: [#authority]
-  /// @param port 0 for any
-  /// @param more lines of its file
+  /// @param folder receives the configuration and certificates; see [#authority]
+  /// @param port 0 for an ephemeral port
+  /// @param more additional configuration lines
   public static MasqueProxy start(Path folder, int port, String more) throws Exception {
     return start(folder, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", more);
   }
 
-  /// Starts one on another address, for `tester:secret`.
+  /// Starts a proxy on `address` with the credentials `tester:secret`.
   ///
-  /// @param allow where they may go, as a list of TOML
+  /// @param allow the allowed targets, as a TOML array
   public static MasqueProxy startOpen(Path folder, String address, String allow) throws Exception {
     Path clients = Files.writeString(folder.resolve("clients"), "basic tester secret\n");
     return start(folder, address + ":0", allow, "auth = \"" + clients + "\"");
@@ -49,7 +49,7 @@ public final class LocalProxy {
         AccessLog.NONE);
   }
 
-  /// What it is known by.
+  /// Returns the path of the proxy's CA certificate.
   public static Path authority(Path folder) {
     return folder.resolve("own/ca.pem");
   }

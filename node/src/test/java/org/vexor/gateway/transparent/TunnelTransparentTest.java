@@ -29,8 +29,8 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Programs on one host, a proxy and the servers behind it on another: with addresses that only the
-/// proxy is asked for. A server says whom it sees.
+/// Applications run on one host, the proxy and the servers on another. Each server replies with the
+/// source address that it sees, which shows whether the proxy was used.
 @EnabledOnOs(OS.LINUX)
 @RequiresRoot
 final class TunnelTransparentTest {
@@ -67,13 +67,13 @@ final class TunnelTransparentTest {
                   socket.send(new DatagramPacket(seen, seen.length, packet.getSocketAddress()));
                 }
               } catch (IOException _) {
-                // Closed, as the test is over.
+                // The socket was closed.
               }
             });
     return socket;
   }
 
-  /// Answers when the program has ended its direction: whom it sees, and much besides.
+  /// Replies after the client's half-close with the client's address and a large body.
   private static ServerSocket tcpServer(String address) throws IOException {
     var server = new ServerSocket(PORT, 5, InetAddress.getByName(address));
     Thread.ofPlatform()
@@ -86,7 +86,7 @@ final class TunnelTransparentTest {
                   socket.getOutputStream().write(socket.getInetAddress().getAddress());
                   socket.getOutputStream().write(new byte[LONG_ANSWER + asked]);
                 } catch (IOException _) {
-                  // A connection that broke, or the test is over.
+                  // The connection was reset, or the server socket was closed.
                 }
               }
             });
@@ -104,7 +104,7 @@ final class TunnelTransparentTest {
           socket.receive(packet);
           return InetAddress.getByAddress(Arrays.copyOf(packet.getData(), packet.getLength()));
         } catch (SocketTimeoutException _) {
-          // Lost, or the tunnel is not open yet.
+          // The datagram was lost, or the tunnel is not open yet.
         }
       }
     }
@@ -175,7 +175,7 @@ final class TunnelTransparentTest {
 
         try (VexorProcess tunnel = tunnel(hosts, port)) {
           for (String address : FAR) {
-            // The proxy's host talks to itself.
+            // The source is the server's own address, because the proxy runs on its host.
             InetAddress far = InetAddress.getByName(address);
             assertEquals(far, on(programs, () -> askTcp(address)));
             assertEquals(far, on(programs, () -> askUdp(address)));

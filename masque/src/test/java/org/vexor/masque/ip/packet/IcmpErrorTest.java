@@ -55,7 +55,7 @@ final class IcmpErrorTest {
     assertTrue(told.release());
   }
 
-  /// An error about an error, to or about a group, or to nobody, would be answered again.
+  /// No ICMP error is sent for an ICMP error, a multicast packet or an unspecified source.
   @ParameterizedTest
   @CsvSource({
     "10.0.0.2, 192.0.2.7, 1, 8, true",

@@ -32,7 +32,7 @@ final class IpHeaderTest {
     assertEquals(0xffff, Checksum.sum(packet, 0, 20));
   }
 
-  /// The protocol to match is that of the outermost header that is no extension.
+  /// The protocol is that of the first header that is not an extension header.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

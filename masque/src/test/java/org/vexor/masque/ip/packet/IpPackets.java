@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.net.InetAddress;
 
-/// Packets by hand.
+/// Builds IP packets for tests.
 public final class IpPackets {
   private IpPackets() {}
 
-  /// An IPv4 packet with a right checksum.
+  /// Builds an IPv4 packet with a valid header checksum.
   public static ByteBuf ipv4(String source, String target, int hops, int protocol, byte[] payload) {
     ByteBuf packet = Unpooled.buffer();
     packet.writeByte(0x45).writeByte(0).writeShort(20 + payload.length).writeInt(0x1234_4000);
@@ -18,7 +18,7 @@ public final class IpPackets {
     return packet.setShort(10, Checksum.of(Checksum.sum(packet, 0, 20))).writeBytes(payload);
   }
 
-  /// An IPv6 packet; extension headers are the payload's.
+  /// Builds an IPv6 packet. Extension headers are part of `payload`.
   public static ByteBuf ipv6(String source, String target, int hops, int next, byte[] payload) {
     ByteBuf packet = Unpooled.buffer();
     packet.writeInt(6 << 28).writeShort(payload.length).writeByte(next).writeByte(hops);

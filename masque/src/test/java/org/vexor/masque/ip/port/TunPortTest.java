@@ -28,12 +28,12 @@ import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.PortLoops;
 
-/// On interfaces of its own; where none may be made there is nothing to see.
+/// Uses real TUN devices. Skipped without permission to create one.
 @EnabledOnOs(OS.LINUX)
 final class TunPortTest {
   private static final Network OWN = Network.parse("198.18.11.1");
 
-  /// As IPv6 counts: 24 of IPv4.
+  /// An IPv4 /24 in IPv4-mapped form.
   private static final int NETWORK_BITS = 120;
 
   private static final int UDP_HEADERS = 28;
@@ -68,7 +68,7 @@ final class TunPortTest {
     void start(TunPort port, IpPort.Receiver receiver);
   }
 
-  /// Asks a neighbour that is not there, and answers in its name.
+  /// Sends datagrams to an address behind the device, and replies as that address.
   private static void exchange(Start start, String thread) throws Exception {
     BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     TunDevice device = device();
@@ -109,7 +109,7 @@ final class TunPortTest {
     return new Arrival(Thread.currentThread().getName(), Unpooled.copiedBuffer(packet));
   }
 
-  /// The kernel greets its neighbours by IPv6 meanwhile.
+  /// Skips the kernel's IPv6 neighbour discovery packets.
   private static Arrival ofIpv4(BlockingQueue<Arrival> arrivals) throws InterruptedException {
     Arrival next;
     do {
@@ -119,7 +119,7 @@ final class TunPortTest {
     return next;
   }
 
-  /// From its target to its source; the sums of both headers stay as they are.
+  /// Swaps the addresses and ports, which leaves both checksums valid.
   private static ByteBuf turned(ByteBuf packet) {
     return packet
         .copy()

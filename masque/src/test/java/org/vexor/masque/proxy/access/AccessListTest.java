@@ -27,7 +27,7 @@ final class AccessListTest {
   private static final AccessList LIST =
       AccessList.parse(
           List.of(
-              "# who may",
+              "# users",
               "",
               "basic alice correct horse battery staple",
               "basic  bob   sha256:" + PASSWORD_DIGEST,
@@ -58,7 +58,8 @@ final class AccessListTest {
         LIST.judge(authorization("proxy-authorization", "bearer s3cr3t"), NOBODY));
   }
 
-  /// Behind a password, where older files may mean it as a part of that, both count.
+  /// Older files may have passwords that contain ` #`, so a password matches with and without its
+  /// comment.
   @Test
   void aRemarkIsNoPartOfASecret() {
     AccessList list =

@@ -17,7 +17,7 @@ import org.vexor.masque.http2.Http2Options;
 final class IdleWatchTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /// Answers nothing, as a tunnel to a slow target.
+  /// No request in these tests may reach the handler.
   private static final RequestHandler SLOW =
       (_, _) -> {
         throw new IllegalStateException("reached");

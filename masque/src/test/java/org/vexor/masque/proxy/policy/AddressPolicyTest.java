@@ -32,7 +32,7 @@ final class AddressPolicyTest {
     return policy.judge(address(literal), port) instanceof Verdict.Allowed;
   }
 
-  /// One address of each denied IPv4 range, its first or last.
+  /// Addresses at the boundaries of each denied IPv4 range.
   private static final List<String> DENIED =
       List.of(
           "0.0.0.0",

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import org.junit.jupiter.api.Test;
 
-/// What the C library says through the JDK.
+/// Classification of the `getaddrinfo` messages that the JDK passes on.
 final class SystemResolverTest {
   @Test
   void aNameWithoutAnAddressIsThere() {
