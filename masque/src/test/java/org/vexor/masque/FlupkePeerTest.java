@@ -67,9 +67,9 @@ import tech.kwik.flupke.server.Http3ApplicationProtocolFactory;
 /// payloads travel in DATAGRAM capsules (RFC 9297 §3).
 @EnabledOnOs(OS.LINUX)
 final class FlupkePeerTest {
-  private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
+  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
   private static final int LENGTH = 1_200;
-  private static final int PATIENCE_SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 20;
 
   /// Capsule type DATAGRAM (RFC 9297 §3.5), a two-byte length and context ID 0 (RFC 9298).
   private static final int CAPSULE_HEADER = 4;
@@ -82,7 +82,8 @@ final class FlupkePeerTest {
   private static final int WINDOW = 1 << 16;
 
   private final LocalAuthority authority =
-      LocalAuthority.create(List.of("localhost"), List.of(HERE), Instant.now(), new SecureRandom());
+      LocalAuthority.create(
+          List.of("localhost"), List.of(LOOPBACK), Instant.now(), new SecureRandom());
   private final MasqueLab lab = new MasqueLab();
 
   @AfterEach
@@ -91,12 +92,12 @@ final class FlupkePeerTest {
   }
 
   @Test
-  @Timeout(PATIENCE_SECONDS)
-  void itsClientGetsThroughOurProxyByCapsules() throws Exception {
+  @Timeout(TIMEOUT_SECONDS)
+  void flupkeClientUsesOurProxyWithCapsules() throws Exception {
     UdpTarget target = echo();
     UriTemplate template = UriTemplate.ofProxy("https://127.0.0.1");
     MasqueProxy proxy =
-        lab.also(
+        lab.register(
             MasqueProxy.start(
                 new ProxyOptions(
                     "lab",
@@ -150,7 +151,7 @@ final class FlupkePeerTest {
   }
 
   private UdpTarget echo() throws IOException {
-    var socket = lab.also(new DatagramSocket(0, HERE), DatagramSocket::close);
+    var socket = lab.register(new DatagramSocket(0, LOOPBACK), DatagramSocket::close);
     Thread _ =
         Thread.ofVirtual()
             .start(
@@ -165,15 +166,15 @@ final class FlupkePeerTest {
                     // The socket was closed.
                   }
                 });
-    return UdpTarget.of(HERE, socket.getLocalPort());
+    return UdpTarget.of(LOOPBACK, socket.getLocalPort());
   }
 
   @Test
-  void ourClientTurnsToCapsulesAtItsServer() throws Exception {
+  void ourClientFallsBackToCapsulesWithFlupkeServer() throws Exception {
     int port = serve();
     var echoed = new Echoes();
     MasqueClient client =
-        lab.also(
+        lab.register(
             MasqueClient.start(
                 ClientOptions.of(
                         UriTemplate.ofProxy("https://127.0.0.1:" + port),
@@ -199,7 +200,7 @@ final class FlupkePeerTest {
 
   /// Starts an HTTP/3 server that echoes the bytes of each CONNECT-UDP stream, and so each capsule.
   private int serve() throws Exception {
-    var socket = lab.also(new DatagramSocket(0, HERE), DatagramSocket::close);
+    var socket = lab.register(new DatagramSocket(0, LOOPBACK), DatagramSocket::close);
     char[] password = {'x'};
     KeyStore keys = KeyStore.getInstance("PKCS12");
     keys.load(null, password);
@@ -228,7 +229,7 @@ final class FlupkePeerTest {
             (_, _) -> {}, // Sets no status, so that the extension responds.
             Map.of("connect-udp", _ -> FlupkePeerTest::grant)));
     server.start();
-    lab.also(server, ServerConnector::close);
+    lab.register(server, ServerConnector::close);
     return socket.getLocalPort();
   }
 
@@ -244,11 +245,11 @@ final class FlupkePeerTest {
         Thread.ofVirtual()
             .start(
                 () -> {
-                  byte[] some = new byte[2 * LENGTH];
+                  byte[] buffer = new byte[2 * LENGTH];
                   try (InputStream in = stream.getInputStream();
                       OutputStream out = stream.getOutputStream()) {
-                    for (int n = in.read(some); n >= 0; n = in.read(some)) {
-                      out.write(some, 0, n);
+                    for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+                      out.write(buffer, 0, n);
                       out.flush();
                     }
                   } catch (IOException e) {

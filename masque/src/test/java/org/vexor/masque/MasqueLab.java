@@ -32,7 +32,7 @@ import org.vexor.quic.tls.TlsOptions;
 public final class MasqueLab implements AutoCloseable {
   public static final TlsIdentity SERVER_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
 
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long TIMEOUT_SECONDS = 20;
 
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
@@ -59,14 +59,15 @@ public final class MasqueLab implements AutoCloseable {
   }
 
   public QuicServer server(EndpointOptions options, Application application) {
-    return also(
+    return register(
         QuicServer.bind(
             transport, anyPort(), 1, serverTls(), options, ConnectionLimits.DEFAULT, application),
         QuicServer::close);
   }
 
   public QuicClient client(EndpointOptions options) {
-    return also(QuicClient.bind(transport, anyPort(), 1, clientTls(), options), QuicClient::close);
+    return register(
+        QuicClient.bind(transport, anyPort(), 1, clientTls(), options), QuicClient::close);
   }
 
   public QuicConnection connect(EndpointOptions options, QuicServer server, Application application)
@@ -77,13 +78,13 @@ public final class MasqueLab implements AutoCloseable {
   }
 
   /// Registers a resource to be closed with the lab.
-  public <T> T also(T resource, Consumer<T> close) {
+  public <T> T register(T resource, Consumer<T> close) {
     open.add(() -> close.accept(resource));
     return resource;
   }
 
   public static <T> T await(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   public static void await(String what, BooleanSupplier condition) {
@@ -91,7 +92,7 @@ public final class MasqueLab implements AutoCloseable {
   }
 
   public static void await(Supplier<String> what, BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
         throw new AssertionError("timed out waiting for " + what.get());

@@ -19,26 +19,26 @@ import java.util.Random;
 
 /// A UDP relay that emulates latency, packet loss, bandwidth limits, outages and a small MTU.
 public final class UdpRelay implements AutoCloseable {
-  private static final int LARGEST = 65_535;
-  private static final long LONGEST_WAIT_NS = 200_000_000;
+  private static final int MAX_DATAGRAM_BYTES = 65_535;
+  private static final long MAX_QUEUE_DELAY_NS = 200_000_000;
 
   private final Selector selector;
   private final DatagramChannel front;
   private final SocketAddress server;
-  private final Map<SocketAddress, DatagramChannel> backs = new HashMap<>();
-  private final Queue<Parcel> underWay =
-      new PriorityQueue<>(Comparator.comparingLong(Parcel::dueNs));
-  private final Line up = new Line();
-  private final Line down = new Line();
-  private final Random chance = new Random(7);
+  private final Map<SocketAddress, DatagramChannel> upstreams = new HashMap<>();
+  private final Queue<Delayed> inFlight =
+      new PriorityQueue<>(Comparator.comparingLong(Delayed::dueNs));
+  private final LinkShaper up = new LinkShaper();
+  private final LinkShaper down = new LinkShaper();
+  private final Random random = new Random(7);
   private final Thread thread;
   private volatile boolean cut;
-  private volatile boolean moved;
-  private volatile int widest = LARGEST;
+  private volatile boolean rebindPending;
+  private volatile int maxBytes = MAX_DATAGRAM_BYTES;
   private volatile long delayNs;
   private volatile double loss;
 
-  private record Parcel(DatagramChannel by, SocketAddress to, ByteBuffer bytes, long dueNs) {}
+  private record Delayed(DatagramChannel by, SocketAddress to, ByteBuffer bytes, long dueNs) {}
 
   private UdpRelay(int port, int serverPort) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
@@ -62,24 +62,24 @@ public final class UdpRelay implements AutoCloseable {
   }
 
   /// Emulates NAT rebinding: clients get new source ports, and the old ones are closed.
-  public void move() {
-    moved = true;
+  public void rebind() {
+    rebindPending = true;
   }
 
   /// Silently drops datagrams above this size.
-  public void narrow(int widestBytes) {
-    widest = widestBytes;
+  public void limitSize(int bytes) {
+    maxBytes = bytes;
   }
 
   /// Adds a one-way delay and random loss with a probability from 0 to 1.
-  public UdpRelay impair(Duration delay, double share) {
+  public UdpRelay impair(Duration delay, double lossProbability) {
     delayNs = delay.toNanos();
-    loss = share;
+    loss = lossProbability;
     return this;
   }
 
   /// Limits the bandwidth of each direction. Datagrams that would queue too long are dropped.
-  public UdpRelay slow(long bitsPerSecond) {
+  public UdpRelay limitBandwidth(long bitsPerSecond) {
     up.rate(bitsPerSecond);
     down.rate(bitsPerSecond);
     return this;
@@ -90,10 +90,10 @@ public final class UdpRelay implements AutoCloseable {
   }
 
   private void run() {
-    ByteBuffer buffer = ByteBuffer.allocateDirect(LARGEST);
+    ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_DATAGRAM_BYTES);
     try {
       while (front.isOpen()) {
-        Parcel next = underWay.peek();
+        Delayed next = inFlight.peek();
         if (next == null) {
           selector.select();
         } else {
@@ -103,7 +103,7 @@ public final class UdpRelay implements AutoCloseable {
         for (SelectionKey key : selector.selectedKeys()) {
           // A rebinding earlier in this iteration may have closed the channel.
           if (key.isValid()) {
-            take((DatagramChannel) key.channel(), (SocketAddress) key.attachment(), buffer);
+            receive((DatagramChannel) key.channel(), (SocketAddress) key.attachment(), buffer);
           }
         }
         selector.selectedKeys().clear();
@@ -116,23 +116,23 @@ public final class UdpRelay implements AutoCloseable {
     }
   }
 
-  private void take(DatagramChannel from, SocketAddress client, ByteBuffer buffer)
+  private void receive(DatagramChannel from, SocketAddress client, ByteBuffer buffer)
       throws IOException {
     for (SocketAddress source = from.receive(buffer.clear());
         source != null;
         source = from.receive(buffer.clear())) {
       buffer.flip();
-      if (cut || buffer.remaining() > widest || chance.nextDouble() < loss) {
+      if (cut || buffer.remaining() > maxBytes || random.nextDouble() < loss) {
         continue;
       }
-      long waitNs = (client == null ? up : down).take(buffer.remaining());
-      if (waitNs > LONGEST_WAIT_NS) {
+      long waitNs = (client == null ? up : down).transmit(buffer.remaining());
+      if (waitNs > MAX_QUEUE_DELAY_NS) {
         continue;
       }
       ByteBuffer bytes = ByteBuffer.allocate(buffer.remaining()).put(buffer).flip();
-      underWay.add(
-          new Parcel(
-              client == null ? back(source) : front,
+      inFlight.add(
+          new Delayed(
+              client == null ? upstream(source) : front,
               client == null ? server : client,
               bytes,
               System.nanoTime() + waitNs + delayNs));
@@ -141,30 +141,30 @@ public final class UdpRelay implements AutoCloseable {
 
   private void deliver() throws IOException {
     long nowNs = System.nanoTime();
-    for (Parcel next = underWay.peek();
+    for (Delayed next = inFlight.peek();
         next != null && next.dueNs - nowNs <= 0;
-        next = underWay.peek()) {
+        next = inFlight.peek()) {
       int _ = next.by.send(next.bytes, next.to);
-      underWay.remove();
+      inFlight.remove();
     }
   }
 
-  private DatagramChannel back(SocketAddress client) throws IOException {
-    if (moved) {
-      moved = false;
-      for (DatagramChannel each : backs.values()) {
+  private DatagramChannel upstream(SocketAddress client) throws IOException {
+    if (rebindPending) {
+      rebindPending = false;
+      for (DatagramChannel each : upstreams.values()) {
         each.close();
       }
-      backs.clear();
-      underWay.removeIf(parcel -> !parcel.by.isOpen());
+      upstreams.clear();
+      inFlight.removeIf(delayed -> !delayed.by.isOpen());
     }
-    DatagramChannel known = backs.get(client);
+    DatagramChannel known = upstreams.get(client);
     if (known == null) {
       known = DatagramChannel.open();
       known.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       known.configureBlocking(false);
       known.register(selector, SelectionKey.OP_READ, client);
-      backs.put(client, known);
+      upstreams.put(client, known);
     }
     return known;
   }
@@ -175,7 +175,7 @@ public final class UdpRelay implements AutoCloseable {
       front.close();
       selector.close();
       thread.join();
-      for (DatagramChannel each : backs.values()) {
+      for (DatagramChannel each : upstreams.values()) {
         each.close();
       }
     } catch (IOException | InterruptedException e) {

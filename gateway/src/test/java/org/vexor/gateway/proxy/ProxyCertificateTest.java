@@ -17,66 +17,67 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.runtime.status.ConfigException;
 
 final class ProxyCertificateTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path pki;
 
   @BeforeEach
-  void nameFolder() {
-    pki = folder.resolve("pki");
+  void setUp() {
+    pki = directory.resolve("pki");
   }
 
   private ProxyConfig config(String listen, String more) throws Exception {
     return ProxyConfig.read(
         Files.writeString(
-            folder.resolve("vexor.toml"), "[proxy]\nlisten = \"" + listen + "\"\n" + more));
+            directory.resolve("vexor.toml"), "[proxy]\nlisten = \"" + listen + "\"\n" + more));
   }
 
-  private ProxyCertificate own(String listen, String more) throws Exception {
+  private ProxyCertificate selfSigned(String listen, String more) throws Exception {
     return ProxyCertificate.open(config(listen, "self_signed = \"" + pki + "\"\n" + more));
   }
 
   @Test
-  void aFolderUsedElsewhereKeepsItsAuthority() throws Exception {
-    String first = own("127.0.0.1:1", "").toString();
+  void keepsTheCaWhenTheListenAddressChanges() throws Exception {
+    String first = selfSigned("127.0.0.1:1", "").toString();
     String authority = Files.readString(pki.resolve("ca.pem"));
-    ProxyCertificate second = own("192.0.2.7:1", "names = [\"198.51.100.7\", \"proxy.example\"]\n");
+    ProxyCertificate second =
+        selfSigned("192.0.2.7:1", "names = [\"198.51.100.7\", \"proxy.example\"]\n");
     assertTrue(first.startsWith("for localhost, 127.0.0.1 until"), first);
-    String told = second.toString();
+    String message = second.toString();
     for (String name :
         new String[] {"localhost", "proxy.example", "127.0.0.1", "192.0.2.7", "198.51.100.7"}) {
-      assertTrue(told.contains(name), told);
+      assertTrue(message.contains(name), message);
     }
     assertEquals(Optional.empty(), second.problem());
     assertEquals(authority, Files.readString(pki.resolve("ca.pem")));
-    assertEquals(told, own("127.0.0.1:1", "").toString(), "good for both");
+    assertEquals(message, selfSigned("127.0.0.1:1", "").toString(), "good for both");
   }
 
   @Test
   void anInterruptedRenewalIsCompletedWithTheSameAuthority() throws Exception {
-    ProxyCertificate _ = own("127.0.0.1:1", "");
+    ProxyCertificate _ = selfSigned("127.0.0.1:1", "");
     String authority = Files.readString(pki.resolve("ca.pem"));
     String oldCertificate = Files.readString(pki.resolve("cert.pem"));
-    ProxyCertificate _ = own("192.0.2.7:1", "");
+    ProxyCertificate _ = selfSigned("192.0.2.7:1", "");
     Files.writeString(pki.resolve("cert.pem"), oldCertificate);
-    assertEquals(Optional.empty(), own("192.0.2.7:1", "").problem());
+    assertEquals(Optional.empty(), selfSigned("192.0.2.7:1", "").problem());
     Files.delete(pki.resolve("cert.pem"));
-    assertEquals(Optional.empty(), own("192.0.2.7:1", "").problem());
+    assertEquals(Optional.empty(), selfSigned("192.0.2.7:1", "").problem());
     assertEquals(authority, Files.readString(pki.resolve("ca.pem")));
   }
 
   /// Directories written by older releases have no CA key.
   @Test
-  void aFolderWithoutItsAuthoritysKeySaysWhoIsLockedOut() throws Exception {
-    ProxyCertificate _ = own("127.0.0.1:1", "");
+  void reportsUncoveredAddressesWhenTheCaKeyIsMissing() throws Exception {
+    ProxyCertificate _ = selfSigned("127.0.0.1:1", "");
     Files.delete(pki.resolve("ca-key.pem"));
-    assertEquals(Optional.empty(), own("127.0.0.1:1", "").problem());
-    String told = own("192.0.2.7:1", "").problem().orElseThrow();
-    assertTrue(told.contains("192.0.2.7") && told.contains("--self-signed"), told);
+    assertEquals(Optional.empty(), selfSigned("127.0.0.1:1", "").problem());
+    String message = selfSigned("192.0.2.7:1", "").problem().orElseThrow();
+    assertTrue(message.contains("192.0.2.7") && message.contains("--self-signed"), message);
   }
 
   @Test
-  void renewedFilesAreShownWhenBothAreThere() throws Exception {
-    ProxyCertificate _ = own("127.0.0.1:1", "");
+  void reloadsOnceCertificateAndKeyAreBothReplaced() throws Exception {
+    ProxyCertificate _ = selfSigned("127.0.0.1:1", "");
     ProxyCertificate certificate =
         ProxyCertificate.open(
             config(
@@ -86,14 +87,14 @@ final class ProxyCertificateTest {
     assertEquals(Optional.empty(), certificate.poll());
 
     Path old = pki;
-    pki = folder.resolve("next");
-    ProxyCertificate _ = own("127.0.0.1:1", "");
+    pki = directory.resolve("next");
+    ProxyCertificate _ = selfSigned("127.0.0.1:1", "");
     replace(old, "cert.pem");
     assertEquals(Optional.empty(), certificate.poll(), "not settled yet");
     replace(old, "key.pem");
     assertEquals(Optional.empty(), certificate.poll(), "not settled yet");
-    String told = certificate.poll().orElseThrow();
-    assertTrue(told.startsWith("certificate reloaded"), told);
+    String message = certificate.poll().orElseThrow();
+    assertTrue(message.startsWith("certificate reloaded"), message);
     assertNotEquals(before, certificate.identity().certificates());
 
     Files.writeString(old.resolve("key.pem"), "nothing");
@@ -108,11 +109,11 @@ final class ProxyCertificateTest {
   }
 
   @Test
-  void withoutOneNothingStarts() throws Exception {
+  void requiresACertificate() throws Exception {
     ProxyConfig none = config("127.0.0.1:1", "");
-    String told =
+    String message =
         String.valueOf(
             assertThrows(ConfigException.class, () -> ProxyCertificate.open(none)).getMessage());
-    assertTrue(told.contains("--self-signed"), told);
+    assertTrue(message.contains("--self-signed"), message);
   }
 }

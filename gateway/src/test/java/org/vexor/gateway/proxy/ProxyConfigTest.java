@@ -21,14 +21,14 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.runtime.status.ConfigException;
 
 final class ProxyConfigTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path file(String text) throws IOException {
-    return Files.writeString(folder.resolve("vexor.toml"), text);
+    return Files.writeString(directory.resolve("vexor.toml"), text);
   }
 
   @Test
-  void everythingCanBeSaidInAFile() throws Exception {
+  void readsAllKeys() throws Exception {
     ProxyConfig config =
         ProxyConfig.read(
             file(
@@ -62,14 +62,14 @@ final class ProxyConfigTest {
 
   /// Relative paths do not depend on the working directory.
   @Test
-  void filesAreFoundBesideTheirFile() throws Exception {
+  void resolvesPathsAgainstTheConfigFile() throws Exception {
     ProxyConfig config = ProxyConfig.read(file("[proxy]\nself_signed = \"own\"\nauth = \"/a\"\n"));
-    assertEquals(Optional.of(folder.resolve("own")), config.selfSigned());
+    assertEquals(Optional.of(directory.resolve("own")), config.selfSigned());
     assertEquals(Optional.of(Path.of("/a")), config.auth());
   }
 
   @Test
-  void whatIsNotSaidIsTheDefault() throws Exception {
+  void usesDefaultsForMissingKeys() throws Exception {
     assertEquals(ProxyConfig.DEFAULT, ProxyConfig.read(file("[run]\nshred_version = 1\n")));
   }
 
@@ -98,10 +98,10 @@ final class ProxyConfigTest {
           lissten = "a"                         | key lissten is outside a table; add [proxy] above it
           [proxy                                | line 1
           """)
-  void whatIsWrongIsToldWithItsPlace(String text, String told) throws Exception {
+  void errorsNameTheFileAndKey(String text, String expected) throws Exception {
     Path file = file(text.replace("\\n", "\n"));
     var refused = assertThrows(ConfigException.class, () -> ProxyConfig.read(file));
     String message = String.valueOf(refused.getMessage());
-    assertTrue(message.contains(told) && message.contains("vexor.toml"), message);
+    assertTrue(message.contains(expected) && message.contains("vexor.toml"), message);
   }
 }

@@ -21,19 +21,19 @@ import org.vexor.masque.proxy.tunnel.AccessLog;
 
 @EnabledOnOs(OS.LINUX)
 final class ProxyReloadTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private long changes;
 
   private Path write(String more) throws Exception {
     Path file =
         Files.writeString(
-            folder.resolve("vexor.toml"),
-            "[proxy]\nlisten = \"127.0.0.1:0\"\nself_signed = \"" + folder + "\"\n" + more);
+            directory.resolve("vexor.toml"),
+            "[proxy]\nlisten = \"127.0.0.1:0\"\nself_signed = \"" + directory + "\"\n" + more);
     return Files.setLastModifiedTime(file, FileTime.from(Instant.ofEpochSecond(++changes)));
   }
 
   @Test
-  void whatCanChangeDoesAndTheRestIsNamed() throws Exception {
+  void appliesReloadableSettingsAndReportsTheRest() throws Exception {
     Path file = write("");
     ProxyConfig started = ProxyConfig.read(file);
     try (MasqueProxy proxy =
@@ -52,8 +52,8 @@ final class ProxyReloadTest {
       assertEquals(Optional.empty(), reload.poll());
 
       write("cores = 3\nname = \"other\"\n");
-      String told = reload.poll().orElseThrow();
-      assertTrue(told.endsWith("restart required for: cores, name"), told);
+      String message = reload.poll().orElseThrow();
+      assertTrue(message.endsWith("restart required for: cores, name"), message);
 
       write("alow = []\n");
       assertTrue(reload.poll().orElseThrow().contains("did you mean 'allow'?"));

@@ -13,17 +13,18 @@ final class DatagramSizesTest {
   private final DatagramSizes sizes = new DatagramSizes();
 
   @Test
-  void theLargestSizeIsSaidOnceItStays() {
+  void reportsTheMaximumSizeOnceItIsStable() {
     int[] found = {0, 0, 1_154, 1_406, 1_406, 1_406, 0, 0, 1_406, 1_406, 1_354, 1_354};
-    int[] said = {0, 0, 0, 0, 1_406, 0, 0, 0, 0, 0, 0, 1_354};
-    for (int look = 0; look < found.length; look++) {
-      OptionalInt expected = said[look] == 0 ? OptionalInt.empty() : OptionalInt.of(said[look]);
-      assertEquals(expected, sizes.sample(found[look]), "look " + look);
+    int[] reported = {0, 0, 0, 0, 1_406, 0, 0, 0, 0, 0, 0, 1_354};
+    for (int sample = 0; sample < found.length; sample++) {
+      OptionalInt expected =
+          reported[sample] == 0 ? OptionalInt.empty() : OptionalInt.of(reported[sample]);
+      assertEquals(expected, sizes.sample(found[sample]), "look " + sample);
     }
   }
 
   @Test
-  void aDatagramThatWasTooLargeIsSaidNowAndThen() {
+  void rateLimitsOversizeWarnings() {
     long firstNs = Long.MAX_VALUE - 5;
     assertTrue(sizes.isDue(firstNs));
     assertFalse(sizes.isDue(firstNs + TimeUnit.SECONDS.toNanos(9)));

@@ -88,7 +88,7 @@ final class CapsuleParserTest {
   }
 
   @Test
-  void takesVarintsThatAreLongerThanNeeded() {
+  void acceptsNonMinimalVarints() {
     assertTrue(parser.parse(hex("4000 4002 aabb  80000000 c000000000000001 cc")));
     assertEquals(List.of("0:aabb", "0:cc"), found);
   }
@@ -111,14 +111,14 @@ final class CapsuleParserTest {
   }
 
   @Test
-  void skipsWhatIsWantedButTooLong() {
+  void skipsOversizedCapsules() {
     assertTrue(parser.parse(capsule(WANTED, new byte[LIMIT + 1])));
     assertTrue(parser.parse(capsule(WANTED, new byte[] {1})));
     assertEquals(List.of("0 skipped 4097 too long", "0:01"), found);
   }
 
   @Test
-  void saysWhenTheStreamEndsWithinACapsule() {
+  void detectsATruncatedCapsule() {
     ByteBuf stream = capsule(WANTED, new byte[] {1, 2, 3});
     for (int length = 0; length <= stream.readableBytes(); length++) {
       try (CapsuleParser fresh = parser(LIMIT)) {
@@ -129,7 +129,7 @@ final class CapsuleParserTest {
   }
 
   @Test
-  void staysMalformedOnceAValueWas() {
+  void failsPermanentlyAfterAMalformedValue() {
     wellFormed = false;
     assertFalse(parser.parse(capsule(WANTED, new byte[] {1})));
     ByteBuf more = capsule(WANTED, new byte[] {2});
@@ -140,7 +140,7 @@ final class CapsuleParserTest {
   }
 
   @Test
-  void letsGoOfAnIncompleteValue() {
+  void releasesAPartialValueOnClose() {
     parser.parse(capsule(WANTED, new byte[100]).slice(0, 50));
     assertEquals(100, parser.heldBytes());
     parser.close();
@@ -149,7 +149,7 @@ final class CapsuleParserTest {
   }
 
   @Property(tries = 300)
-  void whatIsWrittenIsReadHoweverItIsCut(
+  void roundTripsWithAnyFragmentation(
       @ForAll @Size(max = 8) List<byte[]> values, @ForAll @Size(max = 8) List<Byte> cuts) {
     ByteBuf stream = Unpooled.buffer();
     var expected = new ArrayList<String>();

@@ -39,14 +39,14 @@ final class VarintTest {
 
   @ParameterizedTest
   @CsvSource({"4025, 37", "80000025, 37", "c000000000000025, 37", "c000000000000000, 0"})
-  void readsLongerFormsThanNeeded(String hex, long value) {
+  void readsNonMinimalEncodings(String hex, long value) {
     ByteBuf in = Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(hex));
     assertEquals(value, Varint.read(in));
     assertEquals(0, in.readableBytes());
   }
 
   @Property
-  void whatIsWrittenIsRead(@ForAll @LongRange(min = 0, max = Varint.MAX) long value) {
+  void roundTrips(@ForAll @LongRange(min = 0, max = Varint.MAX) long value) {
     ByteBuf out = Unpooled.buffer();
     Varint.write(out, value);
     for (int cut = 0; cut < out.readableBytes(); cut++) {
@@ -58,7 +58,7 @@ final class VarintTest {
   }
 
   @Test
-  void refusesWhatHasNoForm() {
+  void rejectsOutOfRangeValues() {
     assertThrows(IllegalArgumentException.class, () -> Varint.length(-1));
     assertThrows(IllegalArgumentException.class, () -> Varint.length(Varint.MAX + 1));
   }

@@ -21,7 +21,7 @@ import org.vexor.testkit.net.VirtualHosts;
 @RequiresRoot
 final class BlockedUdpTest {
   /// The fallback must not wait for the HTTP/3 handshake timeout.
-  private static final Duration SOON = ClientTimes.DEFAULT.handshake();
+  private static final Duration HANDSHAKE_TIMEOUT = ClientTimes.DEFAULT.handshake();
 
   private final TwoHosts hosts = TwoHosts.create("vxudp", VirtualHosts.Options.standard());
 
@@ -32,7 +32,7 @@ final class BlockedUdpTest {
         options ->
             options.withTimes(
                 ClientTimes.DEFAULT.withRace(
-                    SOON, Duration.ofMillis(250), Duration.ofMillis(500))));
+                    HANDSHAKE_TIMEOUT, Duration.ofMillis(250), Duration.ofMillis(500))));
   }
 
   /// Silently drops UDP to the proxy's port.
@@ -51,42 +51,42 @@ final class BlockedUdpTest {
     hosts.proxySide().run("nft", "delete table inet lab");
   }
 
-  private static long millis(MasqueClient client, Phase phase, HttpVersion version) {
-    long beganNs = System.nanoTime();
+  private static long awaitPhaseMillis(MasqueClient client, Phase phase, HttpVersion version) {
+    long startNs = System.nanoTime();
     MasqueLab.await(
         () -> phase + " over " + version + ", it is " + client.status(),
         () ->
             client.status().phase() == phase
                 && client.status().version().filter(version::equals).isPresent());
-    return Duration.ofNanos(System.nanoTime() - beganNs).toMillis();
+    return Duration.ofNanos(System.nanoTime() - startNs).toMillis();
   }
 
   @Test
-  void goesOverHttp2AtOnceWhileUdpIsBlockedAndBackWhenItReturns() {
-    String here = hosts.proxySide().ipv4();
+  void fallsBackToHttp2AndReturnsToHttp3() {
+    String address = hosts.proxySide().ipv4();
     try (hosts;
-        MasqueProxy proxy = hosts.proxy(here);
-        DatagramSocket echo = hosts.echo(here)) {
+        MasqueProxy proxy = hosts.proxy(address);
+        DatagramSocket echo = hosts.echo(address)) {
       int port = proxy.localAddress().getPort();
       UdpTarget target = TwoHosts.target(echo);
       try (MasqueClient first = client(port)) {
-        long _ = millis(first, Phase.READY, HttpVersion.HTTP_3);
+        long _ = awaitPhaseMillis(first, Phase.READY, HttpVersion.HTTP_3);
       }
       block(port);
       try (MasqueClient client = client(port)) {
-        long overHttp2 = millis(client, Phase.DEGRADED, HttpVersion.HTTP_2);
-        assertTrue(overHttp2 < SOON.toMillis(), "it took " + overHttp2 + " ms");
-        var box = new ClientLab.Box();
-        UdpTunnel tunnel = client.open(target, box);
-        ClientLab.echoes(tunnel, box, 1_000);
+        long overHttp2 = awaitPhaseMillis(client, Phase.DEGRADED, HttpVersion.HTTP_2);
+        assertTrue(overHttp2 < HANDSHAKE_TIMEOUT.toMillis(), "it took " + overHttp2 + " ms");
+        var recorder = new ClientLab.TunnelRecorder();
+        UdpTunnel tunnel = client.open(target, recorder);
+        ClientLab.assertEcho(tunnel, recorder, 1_000);
         unblock();
-        long _ = millis(client, Phase.READY, HttpVersion.HTTP_3);
+        long _ = awaitPhaseMillis(client, Phase.READY, HttpVersion.HTTP_3);
         MasqueLab.await(
             "the tunnel's move",
             () ->
                 tunnel.state() instanceof TunnelState.Open open
                     && open.version() == HttpVersion.HTTP_3);
-        ClientLab.echoes(tunnel, box, 1_000);
+        ClientLab.assertEcho(tunnel, recorder, 1_000);
         assertEquals(0, tunnel.counters().dropped());
       }
     }

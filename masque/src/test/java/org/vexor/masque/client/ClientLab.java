@@ -38,7 +38,7 @@ abstract class ClientLab {
   }
 
   EchoProxy proxy(RequestHandler handler, int port) {
-    return lab.also(new EchoProxy(lab, handler, port), EchoProxy::close);
+    return lab.register(new EchoProxy(lab, handler, port), EchoProxy::close);
   }
 
   static final ClientTimes TIMES =
@@ -48,7 +48,7 @@ abstract class ClientLab {
   MasqueClient client(EchoProxy proxy, UnaryOperator<ClientOptions> change) {
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.port());
     ClientOptions options = ClientOptions.of(template, MasqueLab.clientTls()).withTimes(TIMES);
-    return lab.also(
+    return lab.register(
         MasqueClient.start(
             change.apply(options),
             Optional.of(lab.transport),
@@ -57,7 +57,7 @@ abstract class ClientLab {
   }
 
   /// Records a tunnel's payloads and state changes.
-  static final class Box implements TunnelListener {
+  static final class TunnelRecorder implements TunnelListener {
     final Queue<byte[]> received = new ConcurrentLinkedQueue<>();
     final Queue<TunnelState> states = new ConcurrentLinkedQueue<>();
 
@@ -72,18 +72,18 @@ abstract class ClientLab {
     }
   }
 
-  static void open(UdpTunnel tunnel) {
+  static void awaitOpen(UdpTunnel tunnel) {
     MasqueLab.await(
         () -> tunnel + " to open, it is " + tunnel.state(),
         () -> tunnel.state() instanceof TunnelState.Open);
   }
 
-  static void echoes(UdpTunnel tunnel, Box box, int length) {
+  static void assertEcho(UdpTunnel tunnel, TunnelRecorder recorder, int length) {
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(length))));
     MasqueLab.await(
         () -> "the echo by " + tunnel + ": " + tunnel.state() + " " + tunnel.counters(),
-        () -> !box.received.isEmpty());
-    assertArrayEquals(RecordedTunnel.bytes(length), box.received.remove());
+        () -> !recorder.received.isEmpty());
+    assertArrayEquals(RecordedTunnel.bytes(length), recorder.received.remove());
   }
 
   static void phase(MasqueClient client, Phase phase) {

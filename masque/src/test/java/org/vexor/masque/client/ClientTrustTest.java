@@ -30,7 +30,7 @@ import org.vexor.quic.tls.TlsIdentity;
 /// Server verification and client authentication.
 final class ClientTrustTest extends ClientLab {
   @Test
-  void aRefusalIsToldWithItsReasonAndTriedAgain() {
+  void reportsARefusalAndRetries() {
     var granted = new CompletableFuture<Boolean>();
     RequestHandler handler =
         (stream, head) -> {
@@ -40,28 +40,28 @@ final class ClientTrustTest extends ClientLab {
           if (known && granted.isDone()) {
             return echo.request(stream, head);
           }
-          String said =
+          String proxyStatus =
               ProxyStatus.failure("p", ProxyError.HTTP_REQUEST_DENIED, "no such user").format();
           stream.respond(
-              new ResponseHead(407, FieldLines.EMPTY.with(ProxyStatus.NAME, said)), true);
+              new ResponseHead(407, FieldLines.EMPTY.with(ProxyStatus.NAME, proxyStatus)), true);
           return EchoServer.IGNORED;
         };
     EchoProxy proxy = proxy(handler, 0).http3(Http3Options.SERVER, 100);
     MasqueClient client =
         client(proxy, options -> options.withCredentials(new Credentials.Basic("u", "p")));
-    var box = new Box();
-    UdpTunnel tunnel = client.open(TARGET, box);
+    var recorder = new TunnelRecorder();
+    UdpTunnel tunnel = client.open(TARGET, recorder);
     MasqueLab.await("the refusal", () -> tunnel.state() instanceof TunnelState.Refused);
     var refused = assertInstanceOf(TunnelState.Refused.class, tunnel.state());
     assertEquals("the proxy answered 407, http_request_denied (no such user)", refused.reason());
     assertEquals(Phase.READY, client.status().phase());
     granted.complete(true);
-    open(tunnel);
+    awaitOpen(tunnel);
     assertEquals("Basic for u", client.options().credentials().toString());
   }
 
   @Test
-  void aProxyWithAnotherKeyIsNotTalkedTo() {
+  void rejectsAProxyWithTheWrongKey() {
     EchoProxy proxy =
         proxy(echo, 0).http3(Http3Options.SERVER, 100).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
     var other = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
@@ -82,7 +82,7 @@ final class ClientTrustTest extends ClientLab {
 
   @ParameterizedTest
   @EnumSource
-  void showsItsCertificateWhereTheProxyWantsOne(HttpVersion version) {
+  void presentsAClientCertificateWhenRequired(HttpVersion version) {
     var identity = TlsIdentity.solanaEphemeral(new SecureRandom());
     EchoProxy proxy = proxy(echo, 0);
     proxy.tls =
@@ -99,10 +99,10 @@ final class ClientTrustTest extends ClientLab {
                 ClientOptions.of(template, MasqueLab.clientTls().withIdentity(identity))
                     .withTimes(TIMES)
                     .withVersions(version));
-    var box = new Box();
-    echoes(known.open(TARGET, box), box, 100);
+    var recorder = new TunnelRecorder();
+    assertEcho(known.open(TARGET, recorder), recorder, 100);
     MasqueClient unknown = client(proxy, options -> options.withVersions(version));
-    UdpTunnel tunnel = unknown.open(TARGET, new Box());
+    UdpTunnel tunnel = unknown.open(TARGET, new TunnelRecorder());
     if (version == HttpVersion.HTTP_1_1) {
       // With TLS 1.3 over TCP, the client sees the rejection only on its first read.
       MasqueLab.await("the loss", () -> tunnel.state() instanceof TunnelState.Lost);

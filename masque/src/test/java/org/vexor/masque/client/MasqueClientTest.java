@@ -35,17 +35,17 @@ import org.vexor.masque.uri.UriTemplate;
 final class MasqueClientTest extends ClientLab {
   @ParameterizedTest
   @EnumSource
-  void payloadsGoThroughOverEachVersion(HttpVersion version) {
+  void carriesPayloadsOverEachVersion(HttpVersion version) {
     EchoProxy proxy =
         proxy(echo, 0)
             .http3(Http3Options.SERVER, 100)
             .tcp(Http2Options.SERVER, HttpVersion.HTTP_2, HttpVersion.HTTP_1_1);
     MasqueClient client = client(proxy, options -> options.withVersions(version));
-    var box = new Box();
-    UdpTunnel tunnel = client.open(TARGET, box);
-    echoes(tunnel, box, 1_000);
+    var recorder = new TunnelRecorder();
+    UdpTunnel tunnel = client.open(TARGET, recorder);
+    assertEcho(tunnel, recorder, 1_000);
     for (int length : new int[] {0, 1, 64, 1_100}) {
-      echoes(tunnel, box, length);
+      assertEcho(tunnel, recorder, length);
     }
     var open = assertInstanceOf(TunnelState.Open.class, tunnel.state());
     assertEquals(version, open.version());
@@ -60,12 +60,13 @@ final class MasqueClientTest extends ClientLab {
   }
 
   @Test
-  void saysThatCapsulesAreSentInVain() {
-    var box = new Box();
-    EchoProxy proxy = proxy(new Deaf(), 0).http3(Http3Options.SERVER.withDatagrams(false), 100);
+  void isDegradedWhileCapsulesGetNoResponse() {
+    var recorder = new TunnelRecorder();
+    EchoProxy proxy =
+        proxy(new DiscardingHandler(), 0).http3(Http3Options.SERVER.withDatagrams(false), 100);
     MasqueClient client = client(proxy, options -> options);
-    UdpTunnel tunnel = client.open(TARGET, box);
-    open(tunnel);
+    UdpTunnel tunnel = client.open(TARGET, recorder);
+    awaitOpen(tunnel);
     for (int i = 0; i < 3; i++) {
       assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[10])));
     }
@@ -77,7 +78,7 @@ final class MasqueClientTest extends ClientLab {
   }
 
   /// Accepts every tunnel and discards its data.
-  private static final class Deaf implements RequestHandler {
+  private static final class DiscardingHandler implements RequestHandler {
     @Override
     public StreamListener request(ServerStream stream, RequestHead head) {
       stream
@@ -100,16 +101,16 @@ final class MasqueClientTest extends ClientLab {
   }
 
   @Test
-  void saysTheLargestPayloadAndCountsWhatIsLarger() {
+  void reportsTheMaximumPayloadAndCountsOversizeDrops() {
     EchoProxy proxy = proxy(echo, 0).http3(Http3Options.SERVER, 100);
     MasqueClient client = client(proxy, options -> options);
-    var box = new Box();
-    UdpTunnel tunnel = client.open(TARGET, box);
+    var recorder = new TunnelRecorder();
+    UdpTunnel tunnel = client.open(TARGET, recorder);
     // A 1,452-byte packet less 34 bytes of overhead, the quarter stream ID and the context ID.
     MasqueLab.await("discovery", () -> tunnel.maxPayloadBytes() == 1_452 - 36);
     MasqueLab.await(
         "the server's", () -> echo.flows.getFirst().stream().maxDatagramBytes() == 1_452 - 35);
-    echoes(tunnel, box, 1_452 - 36);
+    assertEcho(tunnel, recorder, 1_452 - 36);
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[1_452 - 35])));
     MasqueLab.await(
         "the drop", () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
@@ -118,49 +119,49 @@ final class MasqueClientTest extends ClientLab {
   }
 
   @Test
-  void goesByTcpWhereUdpDoesNotGetThroughAndReturnsWhenItDoes() {
+  void usesTcpUntilUdpIsAvailable() {
     EchoProxy proxy = proxy(echo, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
     MasqueClient client = client(proxy, options -> options);
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     phase(client, Phase.DEGRADED);
     assertTrue(
-        System.nanoTime() - beganNs < Duration.ofSeconds(3).toNanos(), "before HTTP/3 gives up");
+        System.nanoTime() - startNs < Duration.ofSeconds(3).toNanos(), "before HTTP/3 gives up");
     assertEquals(Optional.of(HttpVersion.HTTP_2), client.status().version());
-    var box = new Box();
-    UdpTunnel tunnel = client.open(TARGET, box);
-    echoes(tunnel, box, 100);
+    var recorder = new TunnelRecorder();
+    UdpTunnel tunnel = client.open(TARGET, recorder);
+    assertEcho(tunnel, recorder, 100);
     assertTrue(client.status().reason().startsWith("HTTP/3: "), client.status().reason());
 
-    lab.also(new EchoProxy(lab, echo, proxy.port()), EchoProxy::close)
+    lab.register(new EchoProxy(lab, echo, proxy.port()), EchoProxy::close)
         .http3(Http3Options.SERVER, 100);
     phase(client, Phase.READY);
-    openOver(tunnel, HttpVersion.HTTP_3);
-    echoes(tunnel, box, 200);
+    awaitOpenOver(tunnel, HttpVersion.HTTP_3);
+    assertEcho(tunnel, recorder, 200);
     MasqueLab.await("the old link to go", () -> client.links() == 1);
-    assertFalse(box.states.stream().anyMatch(TunnelState.Lost.class::isInstance));
+    assertFalse(recorder.states.stream().anyMatch(TunnelState.Lost.class::isInstance));
   }
 
   @Test
-  void carriesOnByTcpWhenUdpIsCutAndReturnsWhenItIsNot() throws Exception {
+  void failsOverToTcpDuringAUdpOutage() throws Exception {
     EchoProxy tcp = proxy(echo, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
     EchoProxy udp = proxy(echo, 0).http3(Http3Options.SERVER, 100);
-    UdpRelay relay = lab.also(UdpRelay.start(tcp.port(), udp.port()), UdpRelay::close);
+    UdpRelay relay = lab.register(UdpRelay.start(tcp.port(), udp.port()), UdpRelay::close);
     MasqueClient client = client(tcp, options -> options);
-    var box = new Box();
-    UdpTunnel tunnel = client.open(TARGET, box);
-    openOver(tunnel, HttpVersion.HTTP_3);
-    echoes(tunnel, box, 100);
+    var recorder = new TunnelRecorder();
+    UdpTunnel tunnel = client.open(TARGET, recorder);
+    awaitOpenOver(tunnel, HttpVersion.HTTP_3);
+    assertEcho(tunnel, recorder, 100);
     relay.cut(true);
-    openOver(tunnel, HttpVersion.HTTP_2);
-    echoes(tunnel, box, 200);
+    awaitOpenOver(tunnel, HttpVersion.HTTP_2);
+    assertEcho(tunnel, recorder, 200);
     assertEquals(Phase.DEGRADED, client.status().phase());
     relay.cut(false);
-    openOver(tunnel, HttpVersion.HTTP_3);
-    echoes(tunnel, box, 300);
+    awaitOpenOver(tunnel, HttpVersion.HTTP_3);
+    assertEcho(tunnel, recorder, 300);
     assertEquals(Phase.READY, client.status().phase());
   }
 
-  private static void openOver(UdpTunnel tunnel, HttpVersion version) {
+  private static void awaitOpenOver(UdpTunnel tunnel, HttpVersion version) {
     MasqueLab.await(
         () -> tunnel + " over " + version + ", it is " + tunnel.state(),
         () -> tunnel.state() instanceof TunnelState.Open open && open.version() == version);
@@ -176,38 +177,38 @@ final class MasqueClientTest extends ClientLab {
                 HttpVersion.HTTP_1_1);
     MasqueClient client =
         client(proxy, options -> options.withVersions(HttpVersion.HTTP_2, HttpVersion.HTTP_1_1));
-    var box = new Box();
-    echoes(client.open(TARGET, box), box, 10);
-    var other = new Box();
-    echoes(client.open(TARGET, other), other, 10);
+    var recorder = new TunnelRecorder();
+    assertEcho(client.open(TARGET, recorder), recorder, 10);
+    var other = new TunnelRecorder();
+    assertEcho(client.open(TARGET, other), other, 10);
     assertEquals(Optional.of(HttpVersion.HTTP_1_1), client.status().version());
     assertEquals(Phase.DEGRADED, client.status().phase());
   }
 
   @ParameterizedTest
   @EnumSource
-  void tunnelsComeBackWithTheirProxy(HttpVersion version) {
+  void reopensTunnelsAfterAProxyRestart(HttpVersion version) {
     EchoProxy proxy = proxy(echo, 0);
     start(proxy, version);
     int port = proxy.port();
     MasqueClient client = client(proxy, options -> options.withVersions(version));
     var tunnels = new ArrayList<UdpTunnel>();
-    var boxes = new ArrayList<Box>();
+    var recorders = new ArrayList<TunnelRecorder>();
     for (int i = 0; i < 10; i++) {
-      boxes.add(new Box());
-      tunnels.add(client.open(TARGET, boxes.get(i)));
+      recorders.add(new TunnelRecorder());
+      tunnels.add(client.open(TARGET, recorders.get(i)));
     }
-    tunnels.forEach(MasqueClientTest::open);
+    tunnels.forEach(MasqueClientTest::awaitOpen);
     proxy.close();
     MasqueLab.await(
         () -> "all to be lost",
         () -> tunnels.stream().noneMatch(each -> each.state() instanceof TunnelState.Open));
     start(proxy(echo, port), version);
     long returnedNs = System.nanoTime();
-    tunnels.forEach(MasqueClientTest::open);
+    tunnels.forEach(MasqueClientTest::awaitOpen);
     assertTrue(System.nanoTime() - returnedNs < Duration.ofSeconds(3).toNanos());
     for (int i = 0; i < tunnels.size(); i++) {
-      echoes(tunnels.get(i), boxes.get(i), 100 + i);
+      assertEcho(tunnels.get(i), recorders.get(i), 100 + i);
     }
     assertEquals(2, tunnels.getFirst().counters().opened());
     phase(client, Phase.READY);
@@ -215,7 +216,7 @@ final class MasqueClientTest extends ClientLab {
 
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
-  void opensFurtherConnectionsWhereStreamsRunOut(HttpVersion version) {
+  void opensMoreConnectionsAtTheStreamLimit(HttpVersion version) {
     EchoProxy proxy =
         proxy(echo, 0)
             .http3(Http3Options.SERVER, 2)
@@ -223,9 +224,9 @@ final class MasqueClientTest extends ClientLab {
     MasqueClient client = client(proxy, options -> options.withVersions(version));
     var tunnels = new ArrayList<UdpTunnel>();
     for (int i = 0; i < 5; i++) {
-      tunnels.add(client.open(TARGET, new Box()));
+      tunnels.add(client.open(TARGET, new TunnelRecorder()));
     }
-    tunnels.forEach(MasqueClientTest::open);
+    tunnels.forEach(MasqueClientTest::awaitOpen);
     assertEquals(3, client.links());
     assertEquals(5, client.tunnels().size());
     tunnels.forEach(UdpTunnel::close);
@@ -233,21 +234,21 @@ final class MasqueClientTest extends ClientLab {
   }
 
   @Test
-  void aTunnelThatIsNotOpenKeepsAFewPayloadsAndCountsTheRest() {
+  void queuesPayloadsUntilOpenAndCountsOverflow() {
     EchoProxy proxy = proxy(echo, 0).http3(Http3Options.SERVER, 100);
     int port = proxy.port();
     proxy.close();
     MasqueClient client = client(proxy, options -> options.withQueues(16, 4));
-    var box = new Box();
-    UdpTunnel tunnel = client.open(TARGET, box);
+    var recorder = new TunnelRecorder();
+    UdpTunnel tunnel = client.open(TARGET, recorder);
     for (int i = 0; i < 6; i++) {
       assertEquals(i < 4, tunnel.send(Unpooled.wrappedBuffer(new byte[] {(byte) i})));
     }
     assertEquals(4, tunnel.counters().queued());
     assertEquals(2, tunnel.counters().notOpen());
     proxy(echo, port).http3(Http3Options.SERVER, 100);
-    MasqueLab.await("the queued payloads", () -> box.received.size() == 4);
-    assertArrayEquals(new byte[] {0}, box.received.peek());
+    MasqueLab.await("the queued payloads", () -> recorder.received.size() == 4);
+    assertArrayEquals(new byte[] {0}, recorder.received.peek());
     tunnel.close();
     tunnel.close();
     assertInstanceOf(TunnelState.Closed.class, tunnel.state());
@@ -255,25 +256,25 @@ final class MasqueClientTest extends ClientLab {
   }
 
   @Test
-  void tunnelsThatTheProxyEndsAreOpenedAgain() {
+  void reopensATunnelClosedByTheProxy() {
     EchoProxy proxy = proxy(echo, 0).http3(Http3Options.SERVER, 100);
     MasqueClient client = client(proxy, options -> options);
-    var box = new Box();
-    UdpTunnel tunnel = client.open(TARGET, box);
-    echoes(tunnel, box, 10);
+    var recorder = new TunnelRecorder();
+    UdpTunnel tunnel = client.open(TARGET, recorder);
+    assertEcho(tunnel, recorder, 10);
     var flow = echo.flows.getFirst();
     flow.stream().eventLoop().execute(flow::close);
     MasqueLab.await("the second opening", () -> tunnel.counters().opened() == 2);
-    echoes(tunnel, box, 20);
-    assertTrue(box.states.contains(new TunnelState.Lost("the proxy closed the tunnel")));
+    assertEcho(tunnel, recorder, 20);
+    assertTrue(recorder.states.contains(new TunnelState.Lost("the proxy closed the tunnel")));
   }
 
   @Test
   void closingAClientEndsItsTunnelsAtTheProxy() {
     EchoProxy proxy = proxy(echo, 0).http3(Http3Options.SERVER, 100);
     MasqueClient client = client(proxy, options -> options);
-    UdpTunnel tunnel = client.open(TARGET, new Box());
-    open(tunnel);
+    UdpTunnel tunnel = client.open(TARGET, new TunnelRecorder());
+    awaitOpen(tunnel);
     client.close();
     assertInstanceOf(TunnelState.Closed.class, tunnel.state());
     assertEquals(Phase.CLOSED, client.status().phase());
@@ -281,7 +282,7 @@ final class MasqueClientTest extends ClientLab {
   }
 
   @Test
-  void needsATransportForWhatIsAllowed() {
+  void requiresATransportForTheEnabledVersions() {
     var options =
         ClientOptions.of(UriTemplate.ofProxy("https://localhost:1"), MasqueLab.clientTls())
             .withVersions(HttpVersion.HTTP_2);

@@ -34,19 +34,19 @@ import org.vexor.quic.tls.TlsOptions;
 /// Interoperability of our client with masque-go's proxy.
 final class MasqueGoProxyTest {
   private final MasqueLab lab = new MasqueLab();
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private int port;
   private PeerProgram proxy;
 
   @BeforeEach
   void startProxy() throws Exception {
     port = PeerProgram.freePort();
-    proxy = start("-self-signed", folder.toString());
-    MasqueLab.await("its certificate", () -> Files.exists(folder.resolve("ca.pem")));
+    proxy = start("-self-signed", directory.toString());
+    MasqueLab.await("its certificate", () -> Files.exists(directory.resolve("ca.pem")));
   }
 
   private String file(String name) {
-    return folder.resolve(name).toString();
+    return directory.resolve(name).toString();
   }
 
   private UriTemplate template() {
@@ -56,7 +56,7 @@ final class MasqueGoProxyTest {
   private PeerProgram start(String... certificate) throws Exception {
     var arguments = new ArrayList<>(List.of(certificate));
     arguments.addAll(List.of("-b", "127.0.0.1:" + port, "-t", template().toString()));
-    return lab.also(
+    return lab.register(
         PeerProgram.start("masque-proxy", arguments.toArray(String[]::new)), PeerProgram::close);
   }
 
@@ -68,8 +68,8 @@ final class MasqueGoProxyTest {
   private MasqueClient client() {
     TlsOptions tls =
         TlsOptions.of(HttpVersion.HTTP_3.alpn())
-            .withTrust(PeerTrust.authorities(folder.resolve("ca.pem")));
-    return lab.also(
+            .withTrust(PeerTrust.authorities(directory.resolve("ca.pem")));
+    return lab.register(
         MasqueClient.start(
             ClientOptions.of(template(), tls), Optional.of(lab.transport), Optional.empty()),
         MasqueClient::close);
@@ -78,11 +78,11 @@ final class MasqueGoProxyTest {
   private String echo(String host) throws Exception {
     String target = host + ":" + PeerProgram.freePort();
     String bind = target.replace("localhost", "127.0.0.1");
-    lab.also(PeerProgram.start("udp-echo", "-b", bind), PeerProgram::close);
+    lab.register(PeerProgram.start("udp-echo", "-b", bind), PeerProgram::close);
     return target;
   }
 
-  private static final class Box implements TunnelListener {
+  private static final class Recorder implements TunnelListener {
     private final Queue<byte[]> received = new ConcurrentLinkedQueue<>();
 
     @Override
@@ -93,7 +93,7 @@ final class MasqueGoProxyTest {
 
   /// Retries until the echo arrives: datagrams can be lost, and the echo server may still be
   /// starting.
-  private static void echoes(UdpTunnel tunnel, Box box, int length) {
+  private static void assertEcho(UdpTunnel tunnel, Recorder recorder, int length) {
     byte[] payload = RecordedTunnel.bytes(length);
     long[] sentNs = {0};
     MasqueLab.await(
@@ -104,27 +104,27 @@ final class MasqueGoProxyTest {
             sentNs[0] = nowNs;
             boolean _ = tunnel.send(Unpooled.wrappedBuffer(payload));
           }
-          return box.received.stream().anyMatch(each -> each.length == length);
+          return recorder.received.stream().anyMatch(each -> each.length == length);
         });
     assertArrayEquals(
         payload,
-        box.received.stream().filter(each -> each.length == length).findFirst().orElseThrow());
+        recorder.received.stream().filter(each -> each.length == length).findFirst().orElseThrow());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "[::1]", "localhost"})
-  void payloadsOfAllSizesComeBack(String host) throws Exception {
-    var box = new Box();
-    UdpTunnel tunnel = client().open(UdpTarget.of(echo(host)), box);
+  void echoesPayloadsOfAllSizes(String host) throws Exception {
+    var recorder = new Recorder();
+    UdpTunnel tunnel = client().open(UdpTarget.of(echo(host)), recorder);
     for (int length : new int[] {1, 64, 1_100, 0}) {
-      echoes(tunnel, box, length);
+      assertEcho(tunnel, recorder, length);
     }
     var open = assertInstanceOf(TunnelState.Open.class, tunnel.state());
     assertTrue(open.datagrams());
     MasqueLab.await("discovery", () -> tunnel.maxPayloadBytes() > 1_400);
-    echoes(tunnel, box, 1_200);
-    int most = tunnel.maxPayloadBytes();
-    assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[most + 1])));
+    assertEcho(tunnel, recorder, 1_200);
+    int maxPayload = tunnel.maxPayloadBytes();
+    assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[maxPayload + 1])));
     MasqueLab.await(
         "the drop", () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
     assertEquals(0, tunnel.counters().capsulesSent());
@@ -132,23 +132,23 @@ final class MasqueGoProxyTest {
 
   @Test
   void aNameThatDoesNotResolveIsARefusal() {
-    UdpTunnel tunnel = client().open(UdpTarget.of("no-such-host.invalid:53"), new Box());
+    UdpTunnel tunnel = client().open(UdpTarget.of("no-such-host.invalid:53"), new Recorder());
     MasqueLab.await("the refusal", () -> tunnel.state() instanceof TunnelState.Refused);
     assertEquals(502, ((TunnelState.Refused) tunnel.state()).status());
   }
 
   @Test
-  void tunnelsComeBackWithin3SecondsOfAKilledProxysReturn() throws Exception {
+  void reopensTunnelsWithin3SecondsOfAProxyRestart() throws Exception {
     MasqueClient client = client();
     UdpTarget target = UdpTarget.of(echo("127.0.0.1"));
     List<UdpTunnel> tunnels = new ArrayList<>();
-    List<Box> boxes = new ArrayList<>();
+    List<Recorder> recorders = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      boxes.add(new Box());
-      tunnels.add(client.open(target, boxes.get(i)));
+      recorders.add(new Recorder());
+      tunnels.add(client.open(target, recorders.get(i)));
     }
     for (int i = 0; i < 100; i++) {
-      echoes(tunnels.get(i), boxes.get(i), 100 + i);
+      assertEcho(tunnels.get(i), recorders.get(i), 100 + i);
     }
     proxy.kill();
     MasqueLab.await(
@@ -163,8 +163,8 @@ final class MasqueGoProxyTest {
     Duration took = Duration.ofNanos(System.nanoTime() - returnedNs);
     assertTrue(took.compareTo(Duration.ofSeconds(3)) < 0, () -> "it took " + took);
     for (int i = 0; i < 100; i++) {
-      boxes.get(i).received.clear();
-      echoes(tunnels.get(i), boxes.get(i), 200 + i);
+      recorders.get(i).received.clear();
+      assertEcho(tunnels.get(i), recorders.get(i), 200 + i);
     }
   }
 }

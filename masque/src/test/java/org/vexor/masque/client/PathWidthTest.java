@@ -18,7 +18,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// Path MTU discovery with default settings, and IPv6 transport.
 @RequiresRoot
 final class PathWidthTest {
-  private static final long AGAIN_NS = 50_000_000;
+  private static final long RETRY_INTERVAL_NS = 50_000_000;
 
   private static TwoHosts hosts(int mtu) {
     return TwoHosts.create("vxmtu", new VirtualHosts.Options(1, mtu, true, true));
@@ -26,7 +26,7 @@ final class PathWidthTest {
 
   @ParameterizedTest
   @CsvSource({"1500, 1350", "1400, 1300", "1280, 1200"})
-  void isFoundOutByTheProxy(int mtu, int payload) {
+  void discoversThePathMtu(int mtu, int payload) {
     try (TwoHosts hosts = hosts(mtu);
         MasqueProxy proxy = hosts.proxy(hosts.proxySide().ipv4());
         DatagramSocket echo = hosts.echo(hosts.proxySide().ipv4());
@@ -35,21 +35,21 @@ final class PathWidthTest {
                 hosts.proxySide().ipv4(),
                 proxy.localAddress().getPort(),
                 options -> options.withVersions(HttpVersion.HTTP_3))) {
-      var box = new ClientLab.Box();
-      UdpTunnel tunnel = client.open(TwoHosts.target(echo), box);
-      ClientLab.open(tunnel);
+      var recorder = new ClientLab.TunnelRecorder();
+      UdpTunnel tunnel = client.open(TwoHosts.target(echo), recorder);
+      ClientLab.awaitOpen(tunnel);
       // Payloads are dropped until discovery has raised the limit.
-      var askedNs = new AtomicLong(System.nanoTime() - AGAIN_NS);
+      var sentNs = new AtomicLong(System.nanoTime() - RETRY_INTERVAL_NS);
       MasqueLab.await(
           () -> "an echo of " + payload + " bytes: " + tunnel.counters(),
           () -> {
-            if (System.nanoTime() - askedNs.get() >= AGAIN_NS) {
-              askedNs.set(System.nanoTime());
+            if (System.nanoTime() - sentNs.get() >= RETRY_INTERVAL_NS) {
+              sentNs.set(System.nanoTime());
               boolean _ = tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(payload)));
             }
-            return !box.received.isEmpty();
+            return !recorder.received.isEmpty();
           });
-      assertEquals(payload, box.received.remove().length);
+      assertEquals(payload, recorder.received.remove().length);
     }
   }
 
@@ -64,10 +64,10 @@ final class PathWidthTest {
                 hosts.proxySide().ipv6(),
                 proxy.localAddress().getPort(),
                 options -> options.withVersions(version))) {
-      var box = new ClientLab.Box();
-      UdpTunnel tunnel = client.open(TwoHosts.target(echo), box);
-      ClientLab.open(tunnel);
-      ClientLab.echoes(tunnel, box, 1_000);
+      var recorder = new ClientLab.TunnelRecorder();
+      UdpTunnel tunnel = client.open(TwoHosts.target(echo), recorder);
+      ClientLab.awaitOpen(tunnel);
+      ClientLab.assertEcho(tunnel, recorder, 1_000);
     }
   }
 }

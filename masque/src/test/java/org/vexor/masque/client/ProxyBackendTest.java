@@ -32,11 +32,11 @@ final class ProxyBackendTest {
                 options -> options.withVersions(HttpVersion.HTTP_3))) {
       PacketEngine engine = proxy.sockets().all().getFirst().engine();
       assertEquals(backend.backend(), Optional.of(engine.report().backend()));
-      var box = new ClientLab.Box();
-      UdpTunnel tunnel = client.open(TwoHosts.target(echo), box);
-      ClientLab.open(tunnel);
+      var recorder = new ClientLab.TunnelRecorder();
+      UdpTunnel tunnel = client.open(TwoHosts.target(echo), recorder);
+      ClientLab.awaitOpen(tunnel);
       for (int i = 0; i < DATAGRAMS; i++) {
-        ClientLab.echoes(tunnel, box, 1_000);
+        ClientLab.assertEcho(tunnel, recorder, 1_000);
       }
       assertTrue(engine.counters().received() >= DATAGRAMS, engine.counters()::toString);
       assertEquals(backend.backend(), Optional.of(engine.report().backend()));

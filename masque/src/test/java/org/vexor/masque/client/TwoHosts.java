@@ -43,7 +43,7 @@ import org.vexor.testkit.net.VirtualHosts;
 
 /// Two linked network namespaces: one for the proxy and its targets, one for the clients.
 final class TwoHosts implements AutoCloseable {
-  private static final int LONGEST = 2_048;
+  private static final int BUFFER_BYTES = 2_048;
 
   private final VirtualHosts hosts;
   private final EventLoopGroup loops =
@@ -134,10 +134,10 @@ final class TwoHosts implements AutoCloseable {
         .daemon()
         .start(
             () -> {
-              var packet = new DatagramPacket(new byte[LONGEST], LONGEST);
+              var packet = new DatagramPacket(new byte[BUFFER_BYTES], BUFFER_BYTES);
               try {
                 while (!socket.isClosed()) {
-                  packet.setLength(LONGEST);
+                  packet.setLength(BUFFER_BYTES);
                   socket.receive(packet);
                   socket.send(packet);
                 }

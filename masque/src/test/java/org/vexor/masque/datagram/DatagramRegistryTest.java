@@ -69,7 +69,7 @@ final class DatagramRegistryTest {
   }
 
   @Test
-  void anImpossibleOrMissingIdIsAnErrorOfTheConnection() {
+  void anInvalidOrMissingIdIsAConnectionError() {
     assertEquals(DatagramFate.MALFORMED, receive(datagram(DatagramHeader.MAX_QUARTER_ID + 1, 1)));
     assertEquals(DatagramFate.MALFORMED, receive(Unpooled.buffer()));
     assertEquals(DatagramFate.MALFORMED, receive(Unpooled.wrappedBuffer(new byte[] {0x40})));
@@ -77,7 +77,7 @@ final class DatagramRegistryTest {
   }
 
   @Test
-  void handsOverWhatCameBeforeItsRequest() {
+  void deliversEarlyDatagrams() {
     assertEquals(DatagramFate.HELD, receive(datagram(5, 1)));
     assertEquals(DatagramFate.HELD, receive(datagram(6, 2)));
     assertEquals(DatagramFate.HELD, receive(datagram(5, 3)));
@@ -88,7 +88,7 @@ final class DatagramRegistryTest {
   }
 
   @Test
-  void holdsNoMoreThanItMayAndCountsTheRest() {
+  void boundsEarlyDatagramsAndCountsDrops() {
     for (int i = 0; i < 4; i++) {
       assertEquals(DatagramFate.HELD, receive(datagram(i, 1)));
     }
@@ -101,7 +101,7 @@ final class DatagramRegistryTest {
   }
 
   @Test
-  void dropsWhatWaitedTooLong() {
+  void dropsExpiredEarlyDatagrams() {
     ByteBuf late = datagram(1, 1);
     registry.receive(late);
     assertEquals(1, registry.held());
@@ -114,7 +114,7 @@ final class DatagramRegistryTest {
   }
 
   @Test
-  void whatComesForAFinishedRequestIsDropped() {
+  void dropsDatagramsOfAFinishedRequest() {
     registry.open(1, receiver);
     registry.finish(1);
     assertEquals(DatagramFate.FINISHED, receive(datagram(1, 1)));
@@ -134,17 +134,17 @@ final class DatagramRegistryTest {
   }
 
   @Test
-  void whatIsHeldStaysAsItWasWhenItsMemoryIsWrittenOver() {
-    ByteBuf lent = datagram(1, 7);
-    registry.receive(lent);
-    lent.setByte(lent.writerIndex() - 1, 9);
-    lent.release();
+  void copiesEarlyDatagrams() {
+    ByteBuf borrowed = datagram(1, 7);
+    registry.receive(borrowed);
+    borrowed.setByte(borrowed.writerIndex() - 1, 9);
+    borrowed.release();
     registry.open(1, receiver);
     assertEquals(List.of("07"), received);
   }
 
   @Test
-  void closingLetsGoOfWhatIsHeld() {
+  void releasesEarlyDatagramsOnClose() {
     ByteBuf held = datagram(1, 1);
     registry.receive(held);
     registry.close();
@@ -154,7 +154,7 @@ final class DatagramRegistryTest {
   }
 
   @Property
-  void headersComeBackAsWritten(
+  void headersRoundTrip(
       @ForAll @LongRange(min = 0, max = DatagramHeader.MAX_QUARTER_ID) long quarterId,
       @ForAll @LongRange(min = 0, max = Varint.MAX) long contextId) {
     ByteBuf out = Unpooled.buffer();

@@ -24,7 +24,7 @@ final class AddressRaceTest {
   }
 
   @Test
-  void aSilentAddressDoesNotHoldUpTheNext() throws Exception {
+  void anUnresponsiveAddressDoesNotBlockTheNext() throws Exception {
     attempt("answers").complete("b");
     CompletableFuture<String> result = run("silent", "answers", "unused");
     assertEquals("b", MasqueLab.await(result));
@@ -34,7 +34,7 @@ final class AddressRaceTest {
   }
 
   @Test
-  void afterAFailureTheNextIsTriedAtOnceAndTheLastFailureIsTold() {
+  void triesTheNextAddressOnFailureAndReportsTheLastError() {
     CompletableFuture<String> result = run("first", "second");
     attempt("first").completeExceptionally(new IOException("refused"));
     assertEquals(2, attempts.size());
@@ -43,7 +43,7 @@ final class AddressRaceTest {
   }
 
   @Test
-  void familiesTakeTurns() {
+  void interleavesAddressFamilies() {
     assertEquals(
         List.of("6a", "4a", "6b", "4b", "6c"),
         AddressRace.alternating(

@@ -57,7 +57,7 @@ final class FieldsTest {
         "?0",
         "a;b;c=1;d=\"x\";e=?0"
       })
-  void itemsComeBackAsTheyWere(String text) {
+  void itemsRoundTrip(String text) {
     assertEquals(text, StructuredFields.item(text).orElseThrow().toString());
   }
 
@@ -82,7 +82,7 @@ final class FieldsTest {
         "@1659578233",
         "\""
       })
-  void refusesWhatIsNoItem(String text) {
+  void rejectsInvalidItems(String text) {
     assertEquals(Optional.empty(), StructuredFields.item(text));
   }
 
@@ -97,18 +97,18 @@ final class FieldsTest {
 
   @Test
   void readsProxyStatusOfSeveralProxies() {
-    List<ProxyStatus> said =
+    List<ProxyStatus> statuses =
         ProxyStatus.parse(
             List.of(
                 "origin.example; error=dns_error; rcode=\"NXDOMAIN\"; info-code=1",
                 "\"proxy b\"; next-hop=\"192.0.2.1:443\"; received-status=503; details=\"x, \\\"y\\\"\""));
-    assertEquals(2, said.size());
-    assertEquals("origin.example", said.getFirst().proxy());
-    assertEquals(Optional.of("dns_error"), said.getFirst().error());
-    assertEquals(Optional.of("NXDOMAIN"), said.getFirst().rcode());
-    assertEquals(Optional.of("192.0.2.1:443"), said.getLast().nextHop());
-    assertEquals(Optional.of(503), said.getLast().receivedStatus());
-    assertEquals(Optional.of("x, \"y\""), said.getLast().details());
+    assertEquals(2, statuses.size());
+    assertEquals("origin.example", statuses.getFirst().proxy());
+    assertEquals(Optional.of("dns_error"), statuses.getFirst().error());
+    assertEquals(Optional.of("NXDOMAIN"), statuses.getFirst().rcode());
+    assertEquals(Optional.of("192.0.2.1:443"), statuses.getLast().nextHop());
+    assertEquals(Optional.of(503), statuses.getLast().receivedStatus());
+    assertEquals(Optional.of("x, \"y\""), statuses.getLast().details());
     assertEquals(List.of(), ProxyStatus.parse(List.of("a; error=")));
   }
 
@@ -122,10 +122,10 @@ final class FieldsTest {
   }
 
   @Property(tries = 300)
-  void whatAProxySaysComesBack(
+  void proxyStatusRoundTrips(
       @ForAll @CharRange(from = ' ', to = '~') @StringLength(max = 40) String details,
       @ForAll @CharRange(from = ' ', to = '~') @StringLength(max = 40) String hop) {
-    ProxyStatus said =
+    ProxyStatus statuses =
         new ProxyStatus(
             "vexor",
             Optional.of(ProxyError.DNS_TIMEOUT.token()),
@@ -133,7 +133,7 @@ final class FieldsTest {
             Optional.of(504),
             Optional.of("SERVFAIL"),
             Optional.of(details));
-    assertEquals(List.of(said), ProxyStatus.parse(List.of(said.format())));
+    assertEquals(List.of(statuses), ProxyStatus.parse(List.of(statuses.format())));
   }
 
   @Test

@@ -34,7 +34,7 @@ import org.vexor.quic.PortLoops;
 
 /// A proxy that allows loopback targets, a client, and a UDP echo target.
 final class FrontLab implements AutoCloseable {
-  private static final int PATIENCE_MS = 20_000;
+  private static final int TIMEOUT_MS = 20_000;
 
   final MasqueLab lab = new MasqueLab();
 
@@ -56,22 +56,22 @@ final class FrontLab implements AutoCloseable {
   }
 
   /// Sets up the network path between the client and the proxy.
-  interface Way {
+  interface NetworkPath {
     /// Returns the port that the client connects to.
     int to(MasqueLab lab, int proxyPort) throws IOException;
   }
 
-  FrontLab(UnaryOperator<ClientOptions> change, Way way) throws IOException {
+  FrontLab(UnaryOperator<ClientOptions> change, NetworkPath path) throws IOException {
     proxy = proxy(lab, Optional.empty());
-    String url = "https://127.0.0.1:" + way.to(lab, proxy.localAddress().getPort());
+    String url = "https://127.0.0.1:" + path.to(lab, proxy.localAddress().getPort());
     client =
-        lab.also(
+        lab.register(
             MasqueClient.start(
                 change.apply(ClientOptions.of(UriTemplate.ofProxy(url), MasqueLab.clientTls())),
                 Optional.of(ports.transport()),
                 Optional.of(TcpTransport.nio(lab.loops()))),
             MasqueClient::close);
-    echo = lab.also(new DatagramSocket(MasqueLab.anyPort()), DatagramSocket::close);
+    echo = lab.register(new DatagramSocket(MasqueLab.anyPort()), DatagramSocket::close);
     Thread.ofVirtual().start(() -> echo(echo));
   }
 
@@ -80,7 +80,7 @@ final class FrontLab implements AutoCloseable {
   /// @param upstream the next proxy in the chain, if any
   static MasqueProxy proxy(MasqueLab lab, Optional<Upstream> upstream) {
     ProxyLimits limits = ProxyLimits.DEFAULT;
-    return lab.also(
+    return lab.register(
         MasqueProxy.start(
             new ProxyOptions(
                 "lab",
@@ -122,14 +122,14 @@ final class FrontLab implements AutoCloseable {
   }
 
   /// Opens the UDP socket of a local application.
-  DatagramSocket program() throws SocketException {
+  DatagramSocket newSocket() throws SocketException {
     var socket = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    socket.setSoTimeout(PATIENCE_MS);
-    return lab.also(socket, DatagramSocket::close);
+    socket.setSoTimeout(TIMEOUT_MS);
+    return lab.register(socket, DatagramSocket::close);
   }
 
   /// Sends a datagram and returns the next one received.
-  static byte[] ask(DatagramSocket socket, InetSocketAddress to, byte[] payload)
+  static byte[] exchange(DatagramSocket socket, InetSocketAddress to, byte[] payload)
       throws IOException {
     socket.send(new DatagramPacket(payload, payload.length, to));
     return receive(socket);

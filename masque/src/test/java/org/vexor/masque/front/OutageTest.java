@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.vexor.masque.LateTcp;
 import org.vexor.masque.MasqueLab;
+import org.vexor.masque.TcpRelay;
 import org.vexor.masque.UdpRelay;
 import org.vexor.masque.client.ClientStatus.Phase;
 import org.vexor.masque.client.ClientTimes;
@@ -43,7 +43,7 @@ final class OutageTest {
           Duration.ofMillis(200));
 
   private @Nullable UdpRelay relay;
-  private @Nullable LateTcp tcp;
+  private @Nullable TcpRelay tcp;
 
   private FrontLab lab(HttpVersion version) throws IOException {
     return lab(version, QUICK);
@@ -54,10 +54,10 @@ final class OutageTest {
         options -> options.withVersions(version).withTimes(times),
         (lab, port) -> {
           if (version == HttpVersion.HTTP_3) {
-            relay = lab.also(UdpRelay.start(0, port), UdpRelay::close);
+            relay = lab.register(UdpRelay.start(0, port), UdpRelay::close);
             return relay.port();
           }
-          tcp = lab.also(LateTcp.start(lab.loops(), 0, port, Duration.ZERO), LateTcp::close);
+          tcp = lab.register(TcpRelay.start(lab.loops(), 0, port, Duration.ZERO), TcpRelay::close);
           return tcp.port();
         });
   }
@@ -78,7 +78,7 @@ final class OutageTest {
 
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
-  void whatIsOpenGoesOnWhenTheNetworkIsBack(HttpVersion version) throws Exception {
+  void openTunnelsSurviveAnOutage(HttpVersion version) throws Exception {
     try (FrontLab lab = lab(version);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
@@ -90,18 +90,18 @@ final class OutageTest {
                 public void payload(UdpTunnel from, io.netty.buffer.ByteBuf payload) {}
               });
       MasqueLab.await("the tunnel", () -> tunnel.state() instanceof TunnelState.Open);
-      try (Socket program = TransferTest.connect(front, target);
+      try (Socket application = TransferTest.connect(front, target);
           Socket accepted = target.accept()) {
         for (int outage = 0; outage < 2; outage++) {
           cut(true);
           phase(lab, Phase.UNREACHABLE);
           assertEquals(TunnelState.Lost.class, tunnel.state().getClass());
-          program.getOutputStream().write(outage);
+          application.getOutputStream().write(outage);
           cut(false);
           phase(lab, Phase.READY);
           assertEquals(outage, accepted.getInputStream().read());
           accepted.getOutputStream().write(outage);
-          assertEquals(outage, program.getInputStream().read());
+          assertEquals(outage, application.getInputStream().read());
           MasqueLab.await("the tunnel", () -> tunnel.state() instanceof TunnelState.Open);
         }
       }
@@ -110,17 +110,17 @@ final class OutageTest {
 
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
-  void anUploadThatTheClientsEndCutsOffIsBrokenAtTheTarget(HttpVersion version) throws Exception {
+  void closingTheClientResetsAnUploadAtTheTarget(HttpVersion version) throws Exception {
     try (FrontLab lab = lab(version);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
-      try (Socket program = TransferTest.connect(front, target);
+      try (Socket application = TransferTest.connect(front, target);
           Socket accepted = target.accept()) {
         Thread sender =
             Thread.startVirtualThread(
                 () -> {
                   try {
-                    program.getOutputStream().write(new byte[50_000_000]);
+                    application.getOutputStream().write(new byte[50_000_000]);
                   } catch (IOException _) {
                     // Expected: the connection is reset.
                   }
@@ -136,12 +136,12 @@ final class OutageTest {
   }
 
   @Test
-  void aDownloadGoesOnWhenTheClientsPublicAddressChanges() throws Exception {
+  void aDownloadSurvivesNatRebinding() throws Exception {
     int bytes = 8_000_000;
     try (FrontLab lab = lab(HttpVersion.HTTP_3, ClientTimes.DEFAULT);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
-      try (Socket program = TransferTest.connect(front, target);
+      try (Socket application = TransferTest.connect(front, target);
           Socket accepted = target.accept()) {
         Thread sender =
             Thread.startVirtualThread(
@@ -153,10 +153,10 @@ final class OutageTest {
                     throw new UncheckedIOException(e);
                   }
                 });
-        InputStream in = program.getInputStream();
+        InputStream in = application.getInputStream();
         for (int moves = 0; moves < 3; moves++) {
           assertEquals(1_000_000, in.readNBytes(1_000_000).length);
-          Objects.requireNonNull(relay).move();
+          Objects.requireNonNull(relay).rebind();
         }
         assertEquals(bytes - 3_000_000, in.transferTo(OutputStream.nullOutputStream()));
         sender.join();
@@ -166,19 +166,19 @@ final class OutageTest {
 
   /// Black hole detection (RFC 8899 §4.3).
   @Test
-  void aWayThatGotNarrowerIsLeftForOneThatIsFoundOutAnew() throws Exception {
+  void recoversWhenThePathMtuShrinks() throws Exception {
     try (FrontLab lab = lab(HttpVersion.HTTP_3);
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
       assertEquals(
-          TransferTest.right(TransferTest.Talk.DOWN),
-          TransferTest.talk(front, target, TransferTest.Talk.DOWN));
-      Objects.requireNonNull(relay).narrow(1_300);
+          TransferTest.expected(TransferTest.Transfer.DOWN),
+          TransferTest.transfer(front, target, TransferTest.Transfer.DOWN));
+      Objects.requireNonNull(relay).limitSize(1_300);
       MasqueLab.await(
           "a whole transfer",
           () ->
-              TransferTest.talk(front, target, TransferTest.Talk.DOWN)
-                  .equals(TransferTest.right(TransferTest.Talk.DOWN)));
+              TransferTest.transfer(front, target, TransferTest.Transfer.DOWN)
+                  .equals(TransferTest.expected(TransferTest.Transfer.DOWN)));
     }
   }
 }

@@ -24,7 +24,7 @@ import org.vexor.masque.uri.UdpTarget;
 
 /// Revocation of credentials that have open tunnels.
 final class RevokedCredentialsTest {
-  private static void letIn(FrontLab lab, String... lines) {
+  private static void setCredentials(FrontLab lab, String... lines) {
     assertEquals(Map.of(), change(lab, lines));
   }
 
@@ -42,7 +42,7 @@ final class RevokedCredentialsTest {
 
   @ParameterizedTest
   @EnumSource
-  void theirTunnelsEndAndTheClientLearnsWhy(HttpVersion version) throws IOException {
+  void closesTheTunnelsAndReportsTheReason(HttpVersion version) throws IOException {
     try (var lab =
             new FrontLab(
                 options ->
@@ -50,21 +50,22 @@ final class RevokedCredentialsTest {
                         .withVersions(version)
                         .withCredentials(new Credentials.Basic("alice", "secret")));
         var target = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-      letIn(lab, "basic alice secret", "basic bob other");
+      setCredentials(lab, "basic alice secret", "basic bob other");
       SocksFront front = TransferTest.front(lab);
       UdpTunnel tunnel =
           lab.client.open(UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort()), (_, payload) -> {});
       MasqueLab.await("a tunnel", () -> tunnel.state() instanceof TunnelState.Open);
       assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[9])));
-      try (Socket program = TransferTest.connect(front, target);
-          Socket far = target.accept()) {
-        letIn(lab, "basic alice secret");
-        far.getOutputStream().write(7);
-        assertEquals(7, program.getInputStream().read());
+      try (Socket application = TransferTest.connect(front, target);
+          Socket accepted = target.accept()) {
+        setCredentials(lab, "basic alice secret");
+        accepted.getOutputStream().write(7);
+        assertEquals(7, application.getInputStream().read());
 
         assertEquals(Map.of("user alice", 2), change(lab, "basic alice changed"));
-        assertThrows(IOException.class, () -> program.getInputStream().read(), "no orderly end");
-        assertThrows(IOException.class, () -> far.getInputStream().read(), "no orderly end");
+        assertThrows(
+            IOException.class, () -> application.getInputStream().read(), "no orderly end");
+        assertThrows(IOException.class, () -> accepted.getInputStream().read(), "no orderly end");
       }
       MasqueLab.await(
           "the reason",

@@ -20,21 +20,21 @@ import org.junit.jupiter.api.Test;
 import org.vexor.masque.uri.UdpTarget;
 
 final class SocksDatagramTest {
-  private static void comesBack(UdpTarget target, byte[] payload) {
+  private static void assertRoundTrip(UdpTarget target, byte[] payload) {
     ByteBuf whole = Unpooled.wrappedBuffer(SocksDatagram.header(target), payload);
     assertEquals(Optional.of(target), SocksDatagram.read(whole));
     assertArrayEquals(payload, ByteBufUtil.getBytes(whole));
   }
 
   @Property(tries = 100)
-  void whatIsWrittenIsRead(
+  void roundTrips(
       @ForAll @Size(16) byte[] address,
       @ForAll @AlphaChars @StringLength(min = 1, max = 63) String name,
       @ForAll @IntRange(min = 1, max = 65_535) int port,
       @ForAll byte[] payload)
       throws Exception {
-    comesBack(UdpTarget.of(InetAddress.getByAddress(address), port), payload);
-    comesBack(new UdpTarget(name, Optional.empty(), port), payload);
+    assertRoundTrip(UdpTarget.of(InetAddress.getByAddress(address), port), payload);
+    assertRoundTrip(new UdpTarget(name, Optional.empty(), port), payload);
   }
 
   @FuzzTest(maxDuration = "5s")

@@ -28,13 +28,13 @@ import org.vexor.masque.uri.UdpTarget;
 
 /// Drives the SOCKS5 and HTTP listener with raw bytes.
 final class SocksFrontTest {
-  private static final int PATIENCE_MS = 20_000;
+  private static final int TIMEOUT_MS = 20_000;
   private static final byte[] NO_LOGIN = HexFormat.of().parseHex("050100");
   private static final byte[] WITH_LOGIN = HexFormat.of().parseHex("05020002");
 
   private static SocksFront front(FrontLab lab, Optional<SocksLogin> login) {
     MasqueLab.await("a connection", () -> lab.client.status().version().isPresent());
-    return lab.lab.also(
+    return lab.lab.register(
         SocksFront.start(
             lab.lab.loops(),
             lab.ports.transport(),
@@ -48,8 +48,8 @@ final class SocksFrontTest {
 
   private static Socket connect(FrontLab lab, SocksFront front) throws IOException {
     var socket = new Socket(front.address().getAddress(), front.address().getPort());
-    socket.setSoTimeout(PATIENCE_MS);
-    return lab.lab.also(
+    socket.setSoTimeout(TIMEOUT_MS);
+    return lab.lab.register(
         socket,
         open -> {
           try {
@@ -84,7 +84,7 @@ final class SocksFrontTest {
   }
 
   /// Starts a TCP echo server.
-  private static ServerSocket mirror(FrontLab lab) throws IOException {
+  private static ServerSocket echo(FrontLab lab) throws IOException {
     var server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     Thread.ofVirtual()
         .start(
@@ -92,13 +92,13 @@ final class SocksFrontTest {
               try {
                 while (true) {
                   Socket accepted = server.accept();
-                  Thread.ofVirtual().start(() -> mirror(accepted));
+                  Thread.ofVirtual().start(() -> echo(accepted));
                 }
               } catch (IOException _) {
                 // The server socket was closed.
               }
             });
-    return lab.lab.also(
+    return lab.lab.register(
         server,
         open -> {
           try {
@@ -109,7 +109,7 @@ final class SocksFrontTest {
         });
   }
 
-  private static void mirror(Socket socket) {
+  private static void echo(Socket socket) {
     try (socket) {
       long _ = socket.getInputStream().transferTo(socket.getOutputStream());
     } catch (IOException _) {
@@ -117,22 +117,23 @@ final class SocksFrontTest {
     }
   }
 
-  private static void answers(String expected, Socket socket, String request) throws IOException {
+  private static void assertResponse(String expected, Socket socket, String request)
+      throws IOException {
     send(socket, request.getBytes(StandardCharsets.ISO_8859_1));
-    byte[] answer = socket.getInputStream().readNBytes(expected.length());
-    assertEquals(expected, new String(answer, StandardCharsets.ISO_8859_1));
+    byte[] response = socket.getInputStream().readNBytes(expected.length());
+    assertEquals(expected, new String(response, StandardCharsets.ISO_8859_1));
   }
 
   @Test
-  void isAnHttpProxyToo() throws Exception {
+  void servesHttpConnect() throws Exception {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.empty());
-      String target = "localhost:" + mirror(lab).getLocalPort();
-      answers(
+      String target = "localhost:" + echo(lab).getLocalPort();
+      assertResponse(
           "HTTP/1.1 200 granted\r\n\r\nbytes",
           connect(lab, front),
           "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n\r\nbytes");
-      answers(
+      assertResponse(
           "HTTP/1.1 400 ", connect(lab, front), "GET / HTTP/1.1\r\nHost: " + target + "\r\n\r\n");
     }
   }
@@ -181,13 +182,14 @@ final class SocksFrontTest {
       SocksFront front = front(lab, Optional.of(new SocksLogin("me", "pw")));
       String get = "GET http://localhost:1/";
       String version = " HTTP/1.1\r\nHost: localhost:1\r\n";
-      answers("HTTP/1.1 407 ", connect(lab, front), get + version + "\r\n");
-      answers("HTTP/1.1 414 ", connect(lab, front), get + "a".repeat(17_000) + version + "\r\n");
-      answers(
+      assertResponse("HTTP/1.1 407 ", connect(lab, front), get + version + "\r\n");
+      assertResponse(
+          "HTTP/1.1 414 ", connect(lab, front), get + "a".repeat(17_000) + version + "\r\n");
+      assertResponse(
           "HTTP/1.1 431 ",
           connect(lab, front),
           get + version + "X: " + "a".repeat(33_000) + "\r\n\r\n");
-      answers(
+      assertResponse(
           "HTTP/1.1 502 ",
           connect(lab, front),
           get + version + "Proxy-Authorization: Basic bWU6cHc=\r\n\r\n");
@@ -195,17 +197,17 @@ final class SocksFrontTest {
   }
 
   @Test
-  void httpClientsLogInToo() throws Exception {
+  void authenticatesHttpClients() throws Exception {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.of(new SocksLogin("me", "pass:word")));
-      String connect = "CONNECT localhost:" + mirror(lab).getLocalPort() + " HTTP/1.1\r\n";
-      answers(
+      String connect = "CONNECT localhost:" + echo(lab).getLocalPort() + " HTTP/1.1\r\n";
+      assertResponse(
           "HTTP/1.1 407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=",
           connect(lab, front),
           connect + "\r\n");
       String login =
           Base64.getEncoder().encodeToString("me:pass:word".getBytes(StandardCharsets.UTF_8));
-      answers(
+      assertResponse(
           "HTTP/1.1 200 granted\r\n\r\nyes",
           connect(lab, front),
           connect + "Proxy-Authorization: basic " + login + "\r\n\r\nyes");
@@ -214,10 +216,10 @@ final class SocksFrontTest {
 
   @ParameterizedTest
   @EnumSource
-  void carriesTcpBothWaysUntilBothHaveEnded(HttpVersion version) throws Exception {
+  void relaysTcpUntilBothDirectionsClose(HttpVersion version) throws Exception {
     try (var lab = new FrontLab(options -> options.withVersions(version))) {
       SocksFront front = front(lab, Optional.empty());
-      UdpTarget target = UdpTarget.of("localhost:" + mirror(lab).getLocalPort());
+      UdpTarget target = UdpTarget.of("localhost:" + echo(lab).getLocalPort());
       Socket client = connect(lab, front);
       // Pipelines the greeting, request and data. The body exceeds every flow control window.
       byte[] body = RecordedTunnel.bytes(3_000_000);
@@ -254,7 +256,7 @@ final class SocksFrontTest {
           new InetSocketAddress(
               InetAddress.getLoopbackAddress(), Integer.parseInt(read(control, 2), 16));
       byte[] hello = SocksDatagram.header(UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort()));
-      assertArrayEquals(hello, FrontLab.ask(lab.program(), first, hello));
+      assertArrayEquals(hello, FrontLab.exchange(lab.newSocket(), first, hello));
       control.close();
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
 
@@ -265,18 +267,18 @@ final class SocksFrontTest {
       var relay =
           new InetSocketAddress(
               InetAddress.getLoopbackAddress(), Integer.parseInt(read(second, 2), 16));
-      DatagramSocket program = lab.program();
+      DatagramSocket application = lab.newSocket();
       for (String host : new String[] {"127.0.0.1", "localhost"}) {
         byte[] header = SocksDatagram.header(UdpTarget.of(host + ":" + lab.echo.getLocalPort()));
         for (int length : new int[] {0, 1, 1_100}) {
           byte[] whole = Arrays.copyOf(header, header.length + length);
-          assertArrayEquals(whole, FrontLab.ask(program, relay, whole));
+          assertArrayEquals(whole, FrontLab.exchange(application, relay, whole));
         }
       }
       // A fragment and two invalid headers.
       for (String wrong : new String[] {"000001017f0000010009", "0000", "00000007"}) {
         byte[] bytes = HexFormat.of().parseHex(wrong);
-        program.send(new DatagramPacket(bytes, bytes.length, relay));
+        application.send(new DatagramPacket(bytes, bytes.length, relay));
       }
       MasqueLab.await(
           "the count",
@@ -288,10 +290,10 @@ final class SocksFrontTest {
   }
 
   @Test
-  void wantsItsLogin() throws Exception {
+  void authenticatesSocksClients() throws Exception {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.of(new SocksLogin("bob", "right")));
-      UdpTarget target = UdpTarget.of("127.0.0.1:" + mirror(lab).getLocalPort());
+      UdpTarget target = UdpTarget.of("127.0.0.1:" + echo(lab).getLocalPort());
       Socket without = connect(lab, front);
       send(without, NO_LOGIN);
       assertEquals("05ff", read(without, 2));
@@ -313,16 +315,16 @@ final class SocksFrontTest {
   }
 
   @Test
-  void saysWhyAConnectionCannotBeHad() throws Exception {
+  void mapsFailuresToReplyCodes() throws Exception {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.empty());
-      int nobody;
+      int closedPort;
       try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        nobody = free.getLocalPort();
+        closedPort = free.getLocalPort();
       }
       Object[][] cases = {
         {1, "10.0.0.1:80", "0502"},
-        {1, "127.0.0.1:" + nobody, "0505"},
+        {1, "127.0.0.1:" + closedPort, "0505"},
         {1, "no-such-name.invalid:80", "0504"},
         {2, "127.0.0.1:80", "0507"},
       };
@@ -335,7 +337,7 @@ final class SocksFrontTest {
   }
 
   @Test
-  void whatIsNeitherSocksNorHttpIsClosed() throws Exception {
+  void closesUnknownProtocols() throws Exception {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.empty());
       Socket client = connect(lab, front);

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.vexor.masque.LateTcp;
 import org.vexor.masque.MasqueLab;
+import org.vexor.masque.TcpRelay;
 import org.vexor.masque.UdpRelay;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
@@ -38,65 +38,65 @@ final class TransferTest {
 
   /// With 2 % loss and 300 ms, congestion control limits a path to about 40 kB/s, shared by all its
   /// transfers.
-  private static final int PATIENCE_MS = ROUNDS == 0 ? 60_000 : 200_000 * ROUNDS;
+  private static final int TIMEOUT_MS = ROUNDS == 0 ? 60_000 : 200_000 * ROUNDS;
 
   /// The direction of a transfer, and which side closes first.
-  enum Talk {
+  enum Transfer {
     /// The client sends and closes first.
     UP,
     /// The target sends and closes first.
     DOWN,
     /// The target closes its direction, then the client sends.
-    UP_AFTER_THE_TARGETS_END,
+    UP_AFTER_TARGET_FIN,
     /// The client closes its direction, then the target sends.
-    DOWN_AFTER_THE_PROGRAMS_END
+    DOWN_AFTER_CLIENT_FIN
   }
 
   /// @param bitsPerSecond 0 for unlimited
-  record Way(HttpVersion version, int roundTripMs, double loss, long bitsPerSecond) {
+  record PathProfile(HttpVersion version, int roundTripMs, double loss, long bitsPerSecond) {
     /// Bandwidth-limited paths run fewer rounds.
     int rounds() {
       return Math.max(1, bitsPerSecond == 0 ? ROUNDS : ROUNDS / 8);
     }
   }
 
-  static Stream<Way> ways() {
-    List<Way> ways = new ArrayList<>();
+  static Stream<PathProfile> ways() {
+    List<PathProfile> ways = new ArrayList<>();
     for (HttpVersion version : HttpVersion.values()) {
       for (int roundTripMs : ROUNDS == 0 ? new int[] {0, 40} : new int[] {0, 40, 300}) {
-        ways.add(new Way(version, roundTripMs, 0, 0));
+        ways.add(new PathProfile(version, roundTripMs, 0, 0));
         if (version == HttpVersion.HTTP_3 && (ROUNDS > 0 || roundTripMs > 0)) {
-          ways.add(new Way(version, roundTripMs, 0.02, 0));
+          ways.add(new PathProfile(version, roundTripMs, 0.02, 0));
         }
       }
       if (ROUNDS > 0) {
-        ways.add(new Way(version, 40, 0, 1_000_000));
+        ways.add(new PathProfile(version, 40, 0, 1_000_000));
       }
     }
     return ways.stream();
   }
 
   /// Creates a lab whose client reaches the proxy over the given path.
-  private static FrontLab lab(Way way) throws IOException {
-    Duration delay = Duration.ofMillis(way.roundTripMs / 2);
+  private static FrontLab lab(PathProfile path) throws IOException {
+    Duration delay = Duration.ofMillis(path.roundTripMs / 2);
     return new FrontLab(
-        options -> options.withVersions(way.version),
+        options -> options.withVersions(path.version),
         (lab, proxyPort) -> {
-          if (way.version == HttpVersion.HTTP_3) {
-            return lab.also(UdpRelay.start(0, proxyPort), UdpRelay::close)
-                .impair(delay, way.loss)
-                .slow(way.bitsPerSecond)
+          if (path.version == HttpVersion.HTTP_3) {
+            return lab.register(UdpRelay.start(0, proxyPort), UdpRelay::close)
+                .impair(delay, path.loss)
+                .limitBandwidth(path.bitsPerSecond)
                 .port();
           }
-          return lab.also(LateTcp.start(lab.loops(), 0, proxyPort, delay), LateTcp::close)
-              .slow(way.bitsPerSecond)
+          return lab.register(TcpRelay.start(lab.loops(), 0, proxyPort, delay), TcpRelay::close)
+              .limitBandwidth(path.bitsPerSecond)
               .port();
         });
   }
 
   static SocksFront front(FrontLab lab) {
     MasqueLab.await("a connection", () -> lab.client.status().version().isPresent());
-    return lab.lab.also(
+    return lab.lab.register(
         SocksFront.start(
             lab.lab.loops(),
             lab.ports.transport(),
@@ -111,15 +111,15 @@ final class TransferTest {
   /// Opens a connection through the SOCKS5 listener.
   static Socket connect(SocksFront front, ServerSocket target) throws IOException {
     var socket = new Socket(front.address().getAddress(), front.address().getPort());
-    socket.setSoTimeout(PATIENCE_MS);
+    socket.setSoTimeout(TIMEOUT_MS);
     byte[] request = SocksDatagram.header(UdpTarget.of("127.0.0.1:" + target.getLocalPort()));
     request[0] = 5;
     request[1] = 1;
     socket.getOutputStream().write(new byte[] {5, 1, 0});
     socket.getOutputStream().write(request);
-    byte[] answer = new byte[12];
-    new DataInputStream(socket.getInputStream()).readFully(answer);
-    assertEquals(0, answer[3], "granted");
+    byte[] reply = new byte[12];
+    new DataInputStream(socket.getInputStream()).readFully(reply);
+    assertEquals(0, reply[3], "granted");
     return socket;
   }
 
@@ -128,7 +128,7 @@ final class TransferTest {
   }
 
   /// Runs one side of a transfer and returns the number of bytes it received.
-  private static int side(Socket socket, boolean sends, boolean endsFirst) throws IOException {
+  private static int runSide(Socket socket, boolean sends, boolean endsFirst) throws IOException {
     OutputStream out = socket.getOutputStream();
     if (endsFirst) {
       if (sends) {
@@ -149,52 +149,60 @@ final class TransferTest {
     return Math.toIntExact(in.transferTo(OutputStream.nullOutputStream()));
   }
 
-  static String talk(SocksFront front, ServerSocket target, Talk talk) {
-    boolean up = talk == Talk.UP || talk == Talk.UP_AFTER_THE_TARGETS_END;
-    boolean programFirst = talk == Talk.UP || talk == Talk.DOWN_AFTER_THE_PROGRAMS_END;
-    try (Socket program = connect(front, target);
+  static String transfer(SocksFront front, ServerSocket target, Transfer transfer) {
+    boolean up = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
+    boolean clientFirst = transfer == Transfer.UP || transfer == Transfer.DOWN_AFTER_CLIENT_FIN;
+    try (Socket client = connect(front, target);
         Socket accepted = target.accept()) {
-      accepted.setSoTimeout(PATIENCE_MS);
-      CompletableFuture<Integer> there =
+      accepted.setSoTimeout(TIMEOUT_MS);
+      CompletableFuture<Integer> uploaded =
           CompletableFuture.supplyAsync(
               () -> {
                 try {
-                  return side(accepted, !up, !programFirst);
+                  return runSide(accepted, !up, !clientFirst);
                 } catch (IOException e) {
                   throw new AssertionError("at the target", e);
                 }
               },
               task -> Thread.ofVirtual().start(task));
-      int here = side(program, up, programFirst);
-      return talk + ": " + here + " down, " + there.get(PATIENCE_MS, TimeUnit.MILLISECONDS) + " up";
+      int downloaded = runSide(client, up, clientFirst);
+      return transfer
+          + ": "
+          + downloaded
+          + " down, "
+          + uploaded.get(TIMEOUT_MS, TimeUnit.MILLISECONDS)
+          + " up";
     } catch (Exception e) {
-      return talk + ": " + e;
+      return transfer + ": " + e;
     }
   }
 
-  static String right(Talk talk) {
-    boolean up = talk == Talk.UP || talk == Talk.UP_AFTER_THE_TARGETS_END;
-    return talk + ": " + (up ? 0 : BYTES) + " down, " + (up ? BYTES : 0) + " up";
+  static String expected(Transfer transfer) {
+    boolean up = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
+    return transfer + ": " + (up ? 0 : BYTES) + " down, " + (up ? BYTES : 0) + " up";
   }
 
   @ParameterizedTest
   @MethodSource("ways")
-  void everyByteArrives(Way way) throws Exception {
-    try (FrontLab lab = lab(way)) {
+  void everyByteArrives(PathProfile path) throws Exception {
+    try (FrontLab lab = lab(path)) {
       SocksFront front = front(lab);
-      List<Talk> talks =
-          IntStream.range(0, way.rounds()).boxed().flatMap(_ -> Stream.of(Talk.values())).toList();
+      List<Transfer> transfers =
+          IntStream.range(0, path.rounds())
+              .boxed()
+              .flatMap(_ -> Stream.of(Transfer.values()))
+              .toList();
       var targets = new ArrayList<ServerSocket>();
       var results = new ArrayList<CompletableFuture<String>>();
-      for (Talk talk : talks) {
+      for (Transfer transfer : transfers) {
         ServerSocket target = listen();
         targets.add(target);
         results.add(
             CompletableFuture.supplyAsync(
-                () -> talk(front, target, talk), task -> Thread.ofVirtual().start(task)));
+                () -> transfer(front, target, transfer), task -> Thread.ofVirtual().start(task)));
       }
-      for (int i = 0; i < talks.size(); i++) {
-        assertEquals(right(talks.get(i)), results.get(i).join());
+      for (int i = 0; i < transfers.size(); i++) {
+        assertEquals(expected(transfers.get(i)), results.get(i).join());
         targets.get(i).close();
       }
     }
@@ -210,21 +218,21 @@ final class TransferTest {
 
   @ParameterizedTest
   @EnumSource
-  void aBreakIsSeenAsOneAtTheOtherEnd(HttpVersion version) throws Exception {
-    try (FrontLab lab = lab(new Way(version, 0, 0, 0));
+  void propagatesResets(HttpVersion version) throws Exception {
+    try (FrontLab lab = lab(new PathProfile(version, 0, 0, 0));
         ServerSocket target = listen()) {
       SocksFront front = front(lab);
-      for (boolean programBreaks : new boolean[] {true, false}) {
-        try (Socket program = connect(front, target);
+      for (boolean clientResets : new boolean[] {true, false}) {
+        try (Socket client = connect(front, target);
             Socket accepted = target.accept()) {
-          accepted.setSoTimeout(PATIENCE_MS);
-          Socket breaking = programBreaks ? program : accepted;
-          Socket other = programBreaks ? accepted : program;
-          breaking.getOutputStream().write(1);
+          accepted.setSoTimeout(TIMEOUT_MS);
+          Socket resetting = clientResets ? client : accepted;
+          Socket other = clientResets ? accepted : client;
+          resetting.getOutputStream().write(1);
           assertEquals(1, other.getInputStream().read());
-          breaking.setSoLinger(true, 0);
-          breaking.close();
-          assertEquals("broken", endAfter(other), programBreaks ? "the target" : "the program");
+          resetting.setSoLinger(true, 0);
+          resetting.close();
+          assertEquals("broken", endAfter(other), clientResets ? "the target" : "the program");
         }
       }
     }
@@ -232,15 +240,15 @@ final class TransferTest {
 
   /// A response is delivered even if the target closes without reading the whole request.
   @Test
-  void anAnswerBeforeTheEndOfTheUploadArrives() throws Exception {
-    try (FrontLab lab = lab(new Way(HttpVersion.HTTP_3, 0, 0, 0));
+  void deliversAnEarlyResponse() throws Exception {
+    try (FrontLab lab = lab(new PathProfile(HttpVersion.HTTP_3, 0, 0, 0));
         ServerSocket target = listen()) {
       SocksFront front = front(lab);
-      try (Socket program = connect(front, target)) {
+      try (Socket client = connect(front, target)) {
         try (Socket accepted = target.accept()) {
           accepted.getOutputStream().write(RecordedTunnel.bytes(1_000));
         }
-        assertEquals("an orderly end after 1000", endAfter(program));
+        assertEquals("an orderly end after 1000", endAfter(client));
       }
     }
   }

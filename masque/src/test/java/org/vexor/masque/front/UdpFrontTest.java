@@ -24,7 +24,7 @@ final class UdpFrontTest {
   private final Queue<TunnelState> states = new ConcurrentLinkedQueue<>();
 
   private UdpFront front(FrontLab lab, UdpTarget target, FrontLimits limits) {
-    return lab.lab.also(
+    return lab.lab.register(
         UdpFront.start(
             lab.ports.transport(),
             lab.client,
@@ -41,14 +41,14 @@ final class UdpFrontTest {
 
   @ParameterizedTest
   @EnumSource
-  void eachProgramGetsItsOwnAnswersOverEachVersion(HttpVersion version) throws Exception {
+  void routesRepliesToEachSource(HttpVersion version) throws Exception {
     try (var lab = new FrontLab(options -> options.withVersions(version))) {
       UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT);
-      DatagramSocket[] programs = {lab.program(), lab.program(), lab.program()};
+      DatagramSocket[] applications = {lab.newSocket(), lab.newSocket(), lab.newSocket()};
       for (int length : new int[] {0, 1, 64, 1_200}) {
-        for (DatagramSocket program : programs) {
+        for (DatagramSocket application : applications) {
           byte[] payload = RecordedTunnel.bytes(length);
-          assertArrayEquals(payload, FrontLab.ask(program, front.address(), payload));
+          assertArrayEquals(payload, FrontLab.exchange(application, front.address(), payload));
         }
       }
       assertEquals(3, front.counters().tunnels());
@@ -61,10 +61,10 @@ final class UdpFrontTest {
   void aFullTableEvictsTheLeastRecentlyUsedTunnel() throws Exception {
     try (var lab = new FrontLab()) {
       UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withTunnels(2));
-      DatagramSocket steady = lab.program();
+      DatagramSocket steady = lab.newSocket();
       for (int i = 0; i < 10; i++) {
-        assertEquals(3, FrontLab.ask(steady, front.address(), new byte[3]).length);
-        assertEquals(4, FrontLab.ask(lab.program(), front.address(), new byte[4]).length);
+        assertEquals(3, FrontLab.exchange(steady, front.address(), new byte[3]).length);
+        assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
       }
       assertEquals(
           11L, front.counters().figures().get("tunnels_opened"), "one for the steady flow");
@@ -74,21 +74,21 @@ final class UdpFrontTest {
   }
 
   @Test
-  void aTunnelThatNobodyUsesIsClosedAndComesAgain() throws Exception {
+  void closesAnIdleTunnelAndReopensItOnDemand() throws Exception {
     try (var lab = new FrontLab()) {
       UdpFront front =
           front(lab, target(lab), FrontLimits.DEFAULT.withIdle(Duration.ofMillis(200)));
-      DatagramSocket program = lab.program();
-      assertEquals(3, FrontLab.ask(program, front.address(), new byte[3]).length);
+      DatagramSocket application = lab.newSocket();
+      assertEquals(3, FrontLab.exchange(application, front.address(), new byte[3]).length);
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
       MasqueLab.await("the proxy to see it", () -> lab.proxy.gate().ledger().tunnels() == 0);
-      assertEquals(4, FrontLab.ask(program, front.address(), new byte[4]).length);
+      assertEquals(4, FrontLab.exchange(application, front.address(), new byte[4]).length);
       assertEquals(2L, front.counters().figures().get("tunnels_opened"), "opened again");
     }
   }
 
   @Test
-  void tellsOfADatagramThatIsTooLargeForTheTunnel() throws Exception {
+  void reportsOversizedDatagrams() throws Exception {
     record Dropped(int bytes, int largest) {}
     var dropped = new ConcurrentLinkedQueue<Dropped>();
     var listener =
@@ -103,7 +103,7 @@ final class UdpFrontTest {
         };
     try (var lab = new FrontLab(options -> options.withVersions(HttpVersion.HTTP_3))) {
       UdpFront front =
-          lab.lab.also(
+          lab.lab.register(
               UdpFront.start(
                   lab.ports.transport(),
                   lab.client,
@@ -112,9 +112,9 @@ final class UdpFrontTest {
                   FrontLimits.DEFAULT,
                   listener),
               UdpFront::close);
-      DatagramSocket program = lab.program();
-      assertEquals(3, FrontLab.ask(program, front.address(), new byte[3]).length);
-      program.send(new DatagramPacket(new byte[2_000], 2_000, front.address()));
+      DatagramSocket application = lab.newSocket();
+      assertEquals(3, FrontLab.exchange(application, front.address(), new byte[3]).length);
+      application.send(new DatagramPacket(new byte[2_000], 2_000, front.address()));
       MasqueLab.await("the drop report", () -> !dropped.isEmpty());
       Dropped first = dropped.remove();
       assertEquals(2_000, first.bytes());
@@ -122,15 +122,15 @@ final class UdpFrontTest {
       // Path MTU discovery may have raised the limit since.
       assertTrue(first.largest() >= 1_000 && first.largest() <= lab.client.maxPayloadBytes());
       byte[] largest = RecordedTunnel.bytes(first.largest());
-      assertArrayEquals(largest, FrontLab.ask(program, front.address(), largest));
+      assertArrayEquals(largest, FrontLab.exchange(application, front.address(), largest));
     }
   }
 
   @Test
-  void tellsOfATargetThatTheProxyDoesNotServe() throws Exception {
+  void reportsARefusedTarget() throws Exception {
     try (var lab = new FrontLab()) {
       UdpFront front = front(lab, UdpTarget.of("10.0.0.1:53"), FrontLimits.DEFAULT);
-      lab.program().send(new DatagramPacket(new byte[1], 1, front.address()));
+      lab.newSocket().send(new DatagramPacket(new byte[1], 1, front.address()));
       MasqueLab.await(
           "the refusal",
           () -> states.stream().anyMatch(state -> state instanceof TunnelState.Refused));
@@ -139,7 +139,7 @@ final class UdpFrontTest {
   }
 
   @Test
-  void aPortThatIsTakenIsSaid() throws Exception {
+  void reportsAPortInUse() throws Exception {
     try (var lab = new FrontLab()) {
       var taken = (InetSocketAddress) lab.echo.getLocalSocketAddress();
       var refused =

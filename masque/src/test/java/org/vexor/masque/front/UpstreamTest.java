@@ -41,7 +41,7 @@ final class UpstreamTest {
         options -> options,
         (lab, port) -> {
           MasqueClient next =
-              lab.also(
+              lab.register(
                   MasqueClient.start(
                       ClientOptions.of(
                               UriTemplate.ofProxy("https://127.0.0.1:" + port),
@@ -57,12 +57,13 @@ final class UpstreamTest {
 
   @ParameterizedTest
   @EnumSource
-  void bytesAndEndsGoThroughBoth(HttpVersion between) throws Exception {
+  void relaysDataAndHalfCloses(HttpVersion between) throws Exception {
     try (FrontLab lab = lab(between);
         ServerSocket target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
-      for (TransferTest.Talk talk : TransferTest.Talk.values()) {
-        assertEquals(TransferTest.right(talk), TransferTest.talk(front, target, talk));
+      for (TransferTest.Transfer transfer : TransferTest.Transfer.values()) {
+        assertEquals(
+            TransferTest.expected(transfer), TransferTest.transfer(front, target, transfer));
       }
       assertEquals(4, lab.proxy.counters().granted(Transport.TCP));
     }
@@ -70,7 +71,7 @@ final class UpstreamTest {
 
   @ParameterizedTest
   @EnumSource
-  void pagesGoThroughBoth(HttpVersion between) throws Exception {
+  void forwardsHttpRequests(HttpVersion between) throws Exception {
     try (FrontLab lab = lab(between);
         ServerSocket target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       var page = new RecordedPage();
@@ -92,7 +93,7 @@ final class UpstreamTest {
 
   @ParameterizedTest
   @EnumSource
-  void datagramsGoThroughBothAndRefusalsComeBack(HttpVersion between) throws Exception {
+  void relaysDatagramsAndRefusals(HttpVersion between) throws Exception {
     try (FrontLab lab = lab(between)) {
       List<String> received = new CopyOnWriteArrayList<>();
       UdpTunnel tunnel =

@@ -11,8 +11,8 @@ public final class RecordedPage implements ResponseHandler, StreamListener {
   private final StringBuilder text = new StringBuilder();
 
   @Override
-  public StreamListener response(RequestStream stream, ResponseHead answer) {
-    head.complete(answer);
+  public StreamListener response(RequestStream stream, ResponseHead response) {
+    head.complete(response);
     return this;
   }
 

@@ -22,11 +22,11 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
   public final Queue<byte[]> received = new ConcurrentLinkedQueue<>();
 
   @Override
-  public StreamListener response(RequestStream stream, ResponseHead answer) {
-    head.complete(answer);
+  public StreamListener response(RequestStream stream, ResponseHead response) {
+    head.complete(response);
     var opened = new UdpFlow(stream, this, new FlowCounters());
-    if (answer.isSuccess()) {
-      assertTrue(answer.capsuleObstacle().isEmpty());
+    if (response.isSuccess()) {
+      assertTrue(response.capsuleObstacle().isEmpty());
       opened.open();
       flow.complete(opened);
     }
@@ -34,8 +34,8 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
   }
 
   @Override
-  public void failed(RequestFailure why) {
-    failure.complete(why);
+  public void failed(RequestFailure cause) {
+    failure.complete(cause);
   }
 
   @Override
@@ -44,8 +44,8 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
   }
 
   @Override
-  public void ended(FlowEnd how) {
-    end.complete(how);
+  public void ended(FlowEnd reason) {
+    end.complete(reason);
   }
 
   public UdpFlow.Sent send(byte[] payload) throws Exception {
@@ -66,7 +66,7 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
         CompletableFuture.supplyAsync(open::maxPayloadBytes, open.stream().eventLoop()));
   }
 
-  public void echoes(int... lengths) throws Exception {
+  public void assertEchoes(int... lengths) throws Exception {
     for (int length : lengths) {
       assertEquals(UdpFlow.Sent.QUEUED, send(bytes(length)), length + " bytes");
       MasqueLab.await("the echo of " + length, () -> !received.isEmpty());

@@ -53,7 +53,7 @@ final class TcpVersionsTest {
     TcpTlsContext tls =
         TcpTlsContext.server(
             MasqueLab.serverTls().withApplicationProtocols(List.of(version.alpn())));
-    return lab.also(
+    return lab.register(
         new ServerBootstrap()
             .group(lab.loops())
             .channel(NioServerSocketChannel.class)
@@ -92,7 +92,7 @@ final class TcpVersionsTest {
                   protected void initChannel(Channel channel) {
                     SslHandler handler = tls.connect(channel.alloc(), "localhost", 1);
                     channel.pipeline().addLast(handler);
-                    var _ = lab.also(channel, TcpVersionsTest::close);
+                    var _ = lab.register(channel, TcpVersionsTest::close);
                     handler
                         .handshakeFuture()
                         .addListener(
@@ -136,10 +136,10 @@ final class TcpVersionsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
-  void payloadsGoByCapsule(HttpVersion version) throws Exception {
+  void carriesPayloadsInCapsules(HttpVersion version) throws Exception {
     var tunnel = new RecordedTunnel();
     requests(version).send(head(), tunnel);
-    tunnel.echoes(0, 1, 64, 1_200, UdpFlow.MAX_UDP_PAYLOAD_BYTES);
+    tunnel.assertEchoes(0, 1, 64, 1_200, UdpFlow.MAX_UDP_PAYLOAD_BYTES);
     assertEquals(
         UdpFlow.Sent.TOO_LARGE,
         tunnel.send(RecordedTunnel.bytes(UdpFlow.MAX_UDP_PAYLOAD_BYTES + 1)));
@@ -154,10 +154,10 @@ final class TcpVersionsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
-  void endsInGoodOrderFromEitherSide(HttpVersion version) throws Exception {
+  void closesCleanlyFromEitherSide(HttpVersion version) throws Exception {
     var first = new RecordedTunnel();
     requests(version).send(head(), first);
-    first.echoes(10);
+    first.assertEchoes(10);
     UdpFlow flow = first.flow.join();
     flow.stream().eventLoop().execute(flow::close);
     assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(first.end).kind());
@@ -166,9 +166,9 @@ final class TcpVersionsTest {
 
     var second = new RecordedTunnel();
     requests(version).send(head(), second);
-    second.echoes(10);
-    UdpFlow far = echo.flows.get(1);
-    far.stream().eventLoop().execute(far::close);
+    second.assertEchoes(10);
+    UdpFlow serverFlow = echo.flows.get(1);
+    serverFlow.stream().eventLoop().execute(serverFlow::close);
     assertEquals(FlowEnd.Kind.FINISHED, MasqueLab.await(second.end).kind());
   }
 
@@ -177,15 +177,15 @@ final class TcpVersionsTest {
   void malformedCapsulesEndTheTunnel(HttpVersion version) throws Exception {
     var tunnel = new RecordedTunnel();
     requests(version).send(head(), tunnel);
-    tunnel.echoes(10);
+    tunnel.assertEchoes(10);
     RequestStream stream = tunnel.flow.join().stream();
-    ByteBuf cut = Unpooled.buffer();
-    CapsuleWriter.writeHeader(cut, CapsuleType.DATAGRAM, 100);
+    ByteBuf truncated = Unpooled.buffer();
+    CapsuleWriter.writeHeader(truncated, CapsuleType.DATAGRAM, 100);
     stream
         .eventLoop()
         .execute(
             () -> {
-              stream.write(cut);
+              stream.write(truncated);
               stream.finish();
             });
     MasqueLab.await("the server's end", () -> echo.ends.size() == 1);
@@ -204,7 +204,7 @@ final class TcpVersionsTest {
   }
 
   @Test
-  void refusesLocallyWhereAServerOffersNoExtendedConnect() throws Exception {
+  void failsLocallyWithoutExtendedConnect() throws Exception {
     serverOptions = serverOptions.withExtendedConnect(false);
     var tunnel = new RecordedTunnel();
     requests(HttpVersion.HTTP_2).send(head(), tunnel);
@@ -219,7 +219,7 @@ final class TcpVersionsTest {
     for (int i = 0; i < 2; i++) {
       var tunnel = new RecordedTunnel();
       requests.send(head(), tunnel);
-      tunnel.echoes(1);
+      tunnel.assertEchoes(1);
     }
     var third = new RecordedTunnel();
     requests.send(head(), third);
@@ -227,22 +227,22 @@ final class TcpVersionsTest {
   }
 
   @Test
-  void aServerThatTakesNoMoreSaysSoAndKeepsWhatItHas() throws Exception {
+  void goAwayRefusesNewRequestsAndKeepsOpenTunnels() throws Exception {
     Http2Connection connection = http2(listen(HttpVersion.HTTP_2));
     var tunnel = new RecordedTunnel();
     connection.request(head(), tunnel);
-    tunnel.echoes(10);
+    tunnel.assertEchoes(10);
     MasqueLab.await(accepted).refuseFurtherRequests();
     MasqueLab.await(connection.goAway());
     var late = new RecordedTunnel();
     connection.request(head(), late);
     assertEquals(RequestFailure.Kind.CONNECTION, MasqueLab.await(late.failure).kind());
-    tunnel.echoes(20);
+    tunnel.assertEchoes(20);
   }
 
   private String raw(HttpVersion version, String request) throws Exception {
     Channel channel = connect(listen(version), version, Function.identity());
-    var answer = new CompletableFuture<String>();
+    var response = new CompletableFuture<String>();
     var text = new StringBuilder();
     channel
         .pipeline()
@@ -254,17 +254,17 @@ final class TcpVersionsTest {
                 text.append(bytes.toString(StandardCharsets.ISO_8859_1));
                 bytes.release();
                 if (text.indexOf(" 101 ") >= 0) {
-                  answer.complete(text.toString());
+                  response.complete(text.toString());
                 }
               }
 
               @Override
               public void channelInactive(ChannelHandlerContext context) {
-                answer.complete(text.toString());
+                response.complete(text.toString());
               }
             });
     var _ = channel.writeAndFlush(Unpooled.copiedBuffer(request, StandardCharsets.ISO_8859_1));
-    return MasqueLab.await(answer);
+    return MasqueLab.await(response);
   }
 
   @ParameterizedTest
@@ -279,14 +279,14 @@ final class TcpVersionsTest {
     "GET /udp/ HTTP/1.1|Host: p|Connection: Upgrade|Upgrade: connect-udp|Upgrade: x, 101",
     "GET / HTTP/1.1|Host: p, 404"
   })
-  void upgradesOnlyWhatAsksForItInGoodForm(String request, int status) throws Exception {
-    String answer = raw(HttpVersion.HTTP_1_1, request.replace("|", "\r\n") + "\r\n\r\n");
-    assertTrue(answer.startsWith("HTTP/1.1 " + status), answer);
+  void upgradesOnlyWellFormedRequests(String request, int status) throws Exception {
+    String response = raw(HttpVersion.HTTP_1_1, request.replace("|", "\r\n") + "\r\n\r\n");
+    assertTrue(response.startsWith("HTTP/1.1 " + status), response);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"GET / HTTP/1.1\r\nHost: p\r\n\r\n", "\u0000\u0003abc"})
-  void nothingBehindARequestIsTakenForAnotherOne(String smuggled) throws Exception {
+  void ignoresPipelinedRequests(String smuggled) throws Exception {
     raw(HttpVersion.HTTP_1_1, "POST / HTTP/1.1\r\nHost: p\r\nContent-Length: 0\r\n\r\n" + smuggled);
     assertEquals(1, echo.heads.size());
   }

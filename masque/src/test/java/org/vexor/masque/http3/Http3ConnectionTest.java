@@ -74,18 +74,18 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void payloadsGoByDatagram() throws Exception {
+  void carriesPayloadsInDatagrams() throws Exception {
     RecordedTunnel tunnel = tunnel(connect(server(Http3Options.SERVER), Http3Options.CLIENT));
-    tunnel.echoes(0, 1, 64, 1_100);
+    tunnel.assertEchoes(0, 1, 64, 1_100);
     MasqueLab.await(
         "discovery of the path",
         () ->
             tunnel.flow.join().stream().maxDatagramBytes() == OPTIONS.maxUdpPayloadBytes() - 35
                 && echo.flows.getFirst().stream().maxDatagramBytes()
                     == OPTIONS.maxUdpPayloadBytes() - 35);
-    int most = tunnel.maxPayloadBytes();
-    tunnel.echoes(most);
-    assertEquals(UdpFlow.Sent.TOO_LARGE, tunnel.send(RecordedTunnel.bytes(most + 1)));
+    int maxPayload = tunnel.maxPayloadBytes();
+    tunnel.assertEchoes(maxPayload);
+    assertEquals(UdpFlow.Sent.TOO_LARGE, tunnel.send(RecordedTunnel.bytes(maxPayload + 1)));
     FlowCounters counters = tunnel.flow.join().counters();
     assertEquals(1, counters.total(FlowDrop.SEND_TOO_LARGE));
     assertEquals(0, counters.capsulesSent());
@@ -94,10 +94,10 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void payloadsGoByCapsuleWhereAServerOffersNoDatagrams() throws Exception {
+  void usesCapsulesIfTheServerLacksDatagrams() throws Exception {
     RecordedTunnel tunnel =
         tunnel(connect(server(Http3Options.SERVER.withDatagrams(false)), Http3Options.CLIENT));
-    tunnel.echoes(0, 1, 64, 1_200, UdpFlow.MAX_UDP_PAYLOAD_BYTES);
+    tunnel.assertEchoes(0, 1, 64, 1_200, UdpFlow.MAX_UDP_PAYLOAD_BYTES);
     assertEquals(
         UdpFlow.Sent.TOO_LARGE,
         tunnel.send(RecordedTunnel.bytes(UdpFlow.MAX_UDP_PAYLOAD_BYTES + 1)));
@@ -106,15 +106,15 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void payloadsGoByCapsuleWhereAClientOffersNoDatagrams() throws Exception {
+  void usesCapsulesIfTheClientLacksDatagrams() throws Exception {
     RecordedTunnel tunnel =
         tunnel(connect(server(Http3Options.SERVER), Http3Options.CLIENT.withDatagrams(false)));
-    tunnel.echoes(0, 1, 1_200);
+    tunnel.assertEchoes(0, 1, 1_200);
     assertEquals(3, echo.flows.getFirst().counters().capsulesSent());
   }
 
   @Test
-  void refusesLocallyWhereAServerOffersNoExtendedConnect() throws Exception {
+  void failsLocallyWithoutExtendedConnect() throws Exception {
     RecordedTunnel tunnel =
         tunnel(
             connect(server(Http3Options.SERVER.withExtendedConnect(false)), Http3Options.CLIENT));
@@ -124,7 +124,7 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void endsInGoodOrderFromEitherSide() throws Exception {
+  void closesCleanlyFromEitherSide() throws Exception {
     Http3Connection connection = connect(server(Http3Options.SERVER), Http3Options.CLIENT);
     RecordedTunnel first = tunnel(connection);
     UdpFlow flow = MasqueLab.await(first.flow);
@@ -135,13 +135,13 @@ final class Http3ConnectionTest {
 
     RecordedTunnel second = tunnel(connection);
     MasqueLab.await(second.flow);
-    UdpFlow far = echo.flows.get(1);
-    far.stream().eventLoop().execute(far::close);
+    UdpFlow serverFlow = echo.flows.get(1);
+    serverFlow.stream().eventLoop().execute(serverFlow::close);
     assertEquals(FlowEnd.Kind.FINISHED, MasqueLab.await(second.end).kind());
   }
 
   @Test
-  void tellsTunnelsThatTheirConnectionIsLost() throws Exception {
+  void notifiesTunnelsOfConnectionLoss() throws Exception {
     Http3Connection connection = connect(server(Http3Options.SERVER), Http3Options.CLIENT);
     RecordedTunnel tunnel = tunnel(connection);
     MasqueLab.await(tunnel.flow);
@@ -152,15 +152,15 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void aServerThatTakesNoMoreSaysSoAndKeepsWhatItHas() throws Exception {
+  void goAwayRefusesNewRequestsAndKeepsOpenTunnels() throws Exception {
     Http3Connection connection = connect(server(Http3Options.SERVER), Http3Options.CLIENT);
     RecordedTunnel tunnel = tunnel(connection);
-    tunnel.echoes(10);
+    tunnel.assertEchoes(10);
     accepted.element().refuseFurtherRequests();
     assertEquals(4, MasqueLab.await(connection.goAway()));
     assertEquals(
         RequestFailure.Kind.CONNECTION, MasqueLab.await(tunnel(connection).failure).kind());
-    tunnel.echoes(20);
+    tunnel.assertEchoes(20);
   }
 
   private RawPeer raw(QuicServer server, Map<Long, Long> settings) throws Exception {
@@ -189,7 +189,7 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void aSettingThatIsNeitherYesNorNoEndsTheConnection() throws Exception {
+  void aNonBooleanSettingClosesTheConnection() throws Exception {
     for (long setting : new long[] {RawPeer.H3_DATAGRAM, RawPeer.EXTENDED_CONNECT}) {
       RawPeer peer = raw(server(Http3Options.SERVER), Map.of(setting, 2L));
       CloseReason reason = MasqueLab.await(peer.closed);
@@ -199,14 +199,14 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void anImpossibleQuarterStreamIdEndsTheConnection() throws Exception {
+  void anInvalidQuarterStreamIdClosesTheConnection() throws Exception {
     QuicServer server = server(Http3Options.SERVER);
     RawPeer peer = raw(server, DATAGRAMS);
     datagram(peer, DatagramHeader.MAX_QUARTER_ID + 1, 1);
     assertEquals(0x33, MasqueLab.await(peer.closed).code());
-    RawPeer cut = raw(server, DATAGRAMS);
-    assertTrue(cut.opened.join().sendDatagram(ByteBuffer.wrap(new byte[] {0x40})));
-    assertEquals(0x33, MasqueLab.await(cut.closed).code());
+    RawPeer truncated = raw(server, DATAGRAMS);
+    assertTrue(truncated.opened.join().sendDatagram(ByteBuffer.wrap(new byte[] {0x40})));
+    assertEquals(0x33, MasqueLab.await(truncated.closed).code());
   }
 
   @Test
@@ -224,7 +224,7 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void datagramsBeforeTheirRequestAreHandedOver() throws Exception {
+  void deliversEarlyDatagrams() throws Exception {
     RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
     datagram(peer, 0, 0, 0xaa);
     MasqueLab.await(
@@ -249,7 +249,7 @@ final class Http3ConnectionTest {
 
   /// masque-go closes tunnels this way, and QUIC then discards the stream before our FIN is sent.
   @Test
-  void streamsThatThePeerEndsAndStopsAreGone() throws Exception {
+  void releasesStreamsAfterFinAndStopSending() throws Exception {
     RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
     for (int i = 0; i < 20; i++) {
       var received = new RawPeer.Received();
@@ -294,9 +294,9 @@ final class Http3ConnectionTest {
     RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
     var received = new RawPeer.Received();
     QuicStream stream = request(peer, received, RawPeer.connectUdp("/udp/"));
-    ByteBuf cut = Unpooled.buffer();
-    CapsuleWriter.writeHeader(cut, CapsuleType.DATAGRAM, 100);
-    stream.write(RawPeer.frame(RawPeer.DATA, cut).nioBuffer());
+    ByteBuf truncated = Unpooled.buffer();
+    CapsuleWriter.writeHeader(truncated, CapsuleType.DATAGRAM, 100);
+    stream.write(RawPeer.frame(RawPeer.DATA, truncated).nioBuffer());
     stream.finish();
     assertEquals(0x10e, MasqueLab.await(received.reset));
     MasqueLab.await("the server's own end", () -> !echo.ends.isEmpty());
@@ -321,7 +321,7 @@ final class Http3ConnectionTest {
   }
 
   @Test
-  void aServersConnectionHoldsNothingOnceItIsOver() throws Exception {
+  void releasesEarlyDatagramsWhenTheConnectionCloses() throws Exception {
     RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
     datagram(peer, 7, 1);
     MasqueLab.await(

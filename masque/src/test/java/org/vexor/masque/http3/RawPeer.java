@@ -122,13 +122,13 @@ final class RawPeer implements ConnectionHandler {
   }
 
   private static void string(ByteBuf out, int bits, int prefix, String text) {
-    int most = (1 << prefix) - 1;
+    int prefixMax = (1 << prefix) - 1;
     int length = text.length();
-    if (length < most) {
+    if (length < prefixMax) {
       out.writeByte(bits | length);
     } else {
-      out.writeByte(bits | most);
-      int rest = length - most;
+      out.writeByte(bits | prefixMax);
+      int rest = length - prefixMax;
       while (rest >= 0x80) {
         out.writeByte((rest & 0x7f) | 0x80);
         rest >>>= 7;

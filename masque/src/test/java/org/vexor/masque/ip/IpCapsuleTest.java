@@ -35,7 +35,7 @@ final class IpCapsuleTest {
 
   /// The layout of RFC 9484 §4.7.1.
   @Test
-  void addressesAreLaidOutAsTheRfcHasThem() {
+  void decodesTheRfcAddressLayout() {
     assertEquals(
         Optional.of(new AddressAssign(List.of(address(0, "192.0.2.11/32")))),
         read(1, "00 04 c000020b 20"));
@@ -47,7 +47,7 @@ final class IpCapsuleTest {
   }
 
   @Test
-  void everyCapsuleComesBack() {
+  void capsulesRoundTrip() {
     for (IpCapsule each :
         new IpCapsule[] {
           new AddressAssign(List.of(address(0, "10.0.0.1"), address(70, "fd00::/64"))),
@@ -84,8 +84,8 @@ final class IpCapsuleTest {
           3 | 04 0a000000 0affffff 00 04 0a000000 0affffff 06 | all protocols, and one of them
           3 | 06 0a000000 0affffff 00              | IPv4 said to be IPv6
           """)
-  void whatIsMalformedIsRefused(long type, String value, String why) {
-    assertEquals(Optional.empty(), read(type, value), why);
+  void rejectsMalformedCapsules(long type, String value, String description) {
+    assertEquals(Optional.empty(), read(type, value), description);
   }
 
   @FuzzTest
@@ -103,7 +103,7 @@ final class IpCapsuleTest {
 
   /// A configuration may contain overlapping routes.
   @Test
-  void routesThatOverlapAreToldAsOne() {
+  void mergesOverlappingRoutes() {
     assertEquals(
         new RouteAdvertisement(
             List.of(range("9.0.0.0/8", 0), range("11.0.0.0/8", 0), range("12.0.0.0/8", 17))),

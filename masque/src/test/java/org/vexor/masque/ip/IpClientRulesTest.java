@@ -16,12 +16,13 @@ import org.vexor.masque.proxy.policy.Network;
 /// Our CONNECT-IP client against a proxy that reconfigures the tunnel or violates the protocol.
 final class IpClientRulesTest {
   private static final int UDP = 17;
-  private static final IpCapsule EVERYWHERE =
+  private static final IpCapsule DEFAULT_ROUTES =
       IpCapsule.RouteAdvertisement.of(
           List.of(IpRange.of(Network.parse("0.0.0.0/0"), 0), IpRange.of(Network.parse("::/0"), 0)));
 
   private final MasqueLab lab = new MasqueLab();
-  private final ForeignIpProxy proxy = lab.also(new ForeignIpProxy(lab), ForeignIpProxy::close);
+  private final ScriptedIpProxy proxy =
+      lab.register(new ScriptedIpProxy(lab), ScriptedIpProxy::close);
   private final IpHost host = new IpHost(lab, proxy.port(), HttpVersion.HTTP_2, IpScope.ALL);
 
   @AfterEach
@@ -41,15 +42,15 @@ final class IpClientRulesTest {
   }
 
   @Test
-  void aWithdrawnAddressIsUsedNoMore() throws Exception {
+  void stopsUsingAWithdrawnAddress() throws Exception {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.2", "10.9.0.3"));
-    tunnel.send(EVERYWHERE);
+    tunnel.send(DEFAULT_ROUTES);
     assertEquals(2, host.next().addresses().size());
     tunnel.send(assign("10.9.0.3"));
     assertEquals(1, host.next().addresses().size());
-    host.port.arrives(udp("10.9.0.2", "9.9.9.9"));
-    host.port.arrives(udp("10.9.0.3", "9.9.9.9"));
+    host.port.inject(udp("10.9.0.2", "9.9.9.9"));
+    host.port.inject(udp("10.9.0.3", "9.9.9.9"));
     assertEquals(udp("10.9.0.3", "9.9.9.9"), tunnel.packet());
     assertEquals(0x030d, host.port.next().getUnsignedShort(20), "ICMP: prohibited");
     tunnel.send(udp("9.9.9.9", "10.9.0.2"));
@@ -58,15 +59,15 @@ final class IpClientRulesTest {
   }
 
   @Test
-  void aWithdrawnRouteIsUsedNoMore() throws Exception {
+  void stopsUsingAWithdrawnRoute() throws Exception {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.2"));
-    tunnel.send(EVERYWHERE);
+    tunnel.send(DEFAULT_ROUTES);
     assertEquals(2, host.next().routes().size());
     tunnel.send(
         IpCapsule.RouteAdvertisement.of(List.of(IpRange.of(Network.parse("9.9.9.0/24"), UDP))));
     assertEquals(1, host.next().routes().size());
-    host.port.arrives(udp("10.9.0.2", "8.8.8.8"));
+    host.port.inject(udp("10.9.0.2", "8.8.8.8"));
     assertEquals(0x0300, host.port.next().getUnsignedShort(20));
     tunnel.send(udp("8.8.8.8", "10.9.0.2"));
     tunnel.send(udp("9.9.9.9", "10.9.0.2"));
@@ -74,48 +75,50 @@ final class IpClientRulesTest {
   }
 
   @Test
-  void whoGivesNoAddressIsAskedForOne() throws Exception {
+  void requestsAnAddressIfNoneIsAssigned() throws Exception {
     var tunnel = proxy.next();
-    var wishes = (IpCapsule.AddressRequest) tunnel.capsule();
-    assertTrue(wishes.addresses().stream().allMatch(AssignedAddress::isNone));
-    assertEquals(2, wishes.addresses().stream().map(AssignedAddress::requestId).distinct().count());
+    var request = (IpCapsule.AddressRequest) tunnel.capsule();
+    assertTrue(request.addresses().stream().allMatch(AssignedAddress::isNone));
+    assertEquals(
+        2, request.addresses().stream().map(AssignedAddress::requestId).distinct().count());
   }
 
   /// Open connections depend on their source address.
   @Test
-  void aProxyThatBeganAnewIsAskedForTheAddressBefore() throws Exception {
+  void requestsItsPreviousAddressAfterReconnecting() throws Exception {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.7"));
-    tunnel.send(EVERYWHERE);
+    tunnel.send(DEFAULT_ROUTES);
     assertEquals("10.9.0.7", host.address());
     tunnel.run(flow -> flow.packets().close());
     var second = proxy.next();
     second.send(assign("10.9.0.2"));
-    second.send(EVERYWHERE);
-    AssignedAddress wish = ((IpCapsule.AddressRequest) second.capsule()).addresses().getFirst();
-    assertEquals(Network.parse("10.9.0.7"), wish.network());
-    second.send(new IpCapsule.AddressAssign(List.of(wish)));
+    second.send(DEFAULT_ROUTES);
+    AssignedAddress requested =
+        ((IpCapsule.AddressRequest) second.capsule()).addresses().getFirst();
+    assertEquals(Network.parse("10.9.0.7"), requested.network());
+    second.send(new IpCapsule.AddressAssign(List.of(requested)));
     assertEquals("10.9.0.7", host.address());
   }
 
   /// connect-ip-go 0.1.0 closes the stream when it receives ADDRESS_REQUEST.
   @Test
-  void aProxyThatCannotBeAskedIsAskedOnce() throws Exception {
+  void stopsRequestingIfTheProxyRejectsRequests() throws Exception {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.7"));
-    tunnel.send(EVERYWHERE);
+    tunnel.send(DEFAULT_ROUTES);
     assertEquals("10.9.0.7", host.address());
     for (int i = 0; i < 2; i++) {
       tunnel.run(flow -> flow.packets().close());
       tunnel = proxy.next();
       tunnel.send(assign("10.9.0.2"));
-      tunnel.send(EVERYWHERE);
+      tunnel.send(DEFAULT_ROUTES);
     }
     assertEquals("10.9.0.2", host.address());
   }
 
   @Test
-  void routesThatOverlapEndTheStream() throws Exception {
+  void overlappingRoutesAbortTheStream() throws Exception {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.2"));
     tunnel.send(
@@ -132,13 +135,13 @@ final class IpClientRulesTest {
   void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
     var tunnel = proxy.next();
     tunnel.send(assign("fd09::2"));
-    tunnel.send(EVERYWHERE);
+    tunnel.send(DEFAULT_ROUTES);
     assertEquals(1, host.next().addresses().size());
     byte[] echo = new byte[1_240];
     echo[0] = (byte) 128;
     tunnel.send(IpPackets.ipv6("fd09::1", "ff02::1", 1, 58, echo));
-    ByteBuf answer = tunnel.packet();
-    assertEquals(129, answer.getUnsignedByte(40));
-    assertEquals(1_280, answer.readableBytes());
+    ByteBuf reply = tunnel.packet();
+    assertEquals(129, reply.getUnsignedByte(40));
+    assertEquals(1_280, reply.readableBytes());
   }
 }

@@ -22,19 +22,21 @@ final class IpHost implements IpTunnelListener {
   final BlockingQueue<String> losses = new LinkedBlockingQueue<>();
   final IpTunnel tunnel;
 
-  /// @param at the port of the proxy, or of a relay in front of it
-  IpHost(MasqueLab lab, int at, HttpVersion version, IpScope scope) {
+  /// @param proxyPort the port of the proxy, or of a relay in front of it
+  IpHost(MasqueLab lab, int proxyPort, HttpVersion version, IpScope scope) {
     var client =
-        lab.also(
+        lab.register(
             MasqueClient.start(
                 ClientOptions.of(
-                        UriTemplate.ofProxy("https://127.0.0.1:" + at), MasqueLab.clientTls())
+                        UriTemplate.ofProxy("https://127.0.0.1:" + proxyPort),
+                        MasqueLab.clientTls())
                     .withQuic(ProxyOptions.quic(100))
                     .withVersions(version),
                 Optional.of(lab.transport),
                 Optional.of(TcpTransport.nio(lab.loops()))),
             MasqueClient::close);
-    tunnel = lab.also(IpTunnel.open(client, IpLab.TEMPLATE, scope, port, this), IpTunnel::close);
+    tunnel =
+        lab.register(IpTunnel.open(client, IpLab.TEMPLATE, scope, port, this), IpTunnel::close);
   }
 
   @Override
@@ -43,8 +45,8 @@ final class IpHost implements IpTunnelListener {
   }
 
   @Override
-  public void lost(String why) {
-    losses.add(why);
+  public void lost(String reason) {
+    losses.add(reason);
   }
 
   IpConfiguration next() throws InterruptedException {

@@ -34,7 +34,7 @@ final class IpLab implements AutoCloseable {
   static final String HOST = "host.test";
 
   final MasqueLab lab = new MasqueLab();
-  final MemoryPort world = new MemoryPort();
+  final MemoryPort egress = new MemoryPort();
   final MasqueProxy proxy;
 
   /// @param pool the address pool's networks in CIDR notation
@@ -49,10 +49,10 @@ final class IpLab implements AutoCloseable {
             new IpPool(Arrays.stream(pool).map(Network::parse).toList(), perClient),
             List.of(
                 IpRange.of(Network.parse("0.0.0.0/0"), 0), IpRange.of(Network.parse("::/0"), 0)),
-            world,
+            egress,
             Duration.ofSeconds(1));
     proxy =
-        lab.also(
+        lab.register(
             MasqueProxy.start(
                 new ProxyOptions(
                     "lab",

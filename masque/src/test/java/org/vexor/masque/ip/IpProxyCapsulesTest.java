@@ -41,7 +41,7 @@ final class IpProxyCapsulesTest {
 
   /// Opens a tunnel and checks its assigned addresses.
   private RawIpClient.Tunnel open(String... addresses) throws Exception {
-    var raw = client.ask("*", "*");
+    var raw = client.request("*", "*");
     assertEquals(assign(addresses), raw.capsule());
     assertTrue(raw.capsule() instanceof IpCapsule.RouteAdvertisement);
     return raw;
@@ -52,49 +52,50 @@ final class IpProxyCapsulesTest {
         List.of(addresses).stream().map(each -> address(0, each)).toList());
   }
 
-  private static IpCapsule wish(AssignedAddress... wishes) {
-    return new IpCapsule.AddressRequest(List.of(wishes));
+  private static IpCapsule request(AssignedAddress... requested) {
+    return new IpCapsule.AddressRequest(List.of(requested));
   }
 
-  private static IpCapsule answer(AssignedAddress... answers) {
-    return new IpCapsule.AddressAssign(List.of(answers));
+  private static IpCapsule response(AssignedAddress... assigned) {
+    return new IpCapsule.AddressAssign(List.of(assigned));
   }
 
   @Test
-  void wishesAreAnsweredByTheirNumbers() throws Exception {
+  void respondsByRequestId() throws Exception {
     var raw = open("10.9.0.2", "fd09::2");
-    raw.send(wish(address(7, "0.0.0.0/32"), address(9, "0.0.0.0/24")));
+    raw.send(request(address(7, "0.0.0.0/32"), address(9, "0.0.0.0/24")));
     assertEquals(
-        answer(address(7, "10.9.0.2"), address(9, "0.0.0.0/32"), address(0, "fd09::2")),
+        response(address(7, "10.9.0.2"), address(9, "0.0.0.0/32"), address(0, "fd09::2")),
         raw.capsule(),
         "one of each version, and a refusal");
   }
 
   @Test
-  void anAddressThatWasGivenUpIsOfNoUse() throws Exception {
+  void dropsPacketsOfAReleasedAddress() throws Exception {
     var raw = open("10.9.0.2", "fd09::2");
-    raw.send(wish(address(1, "10.9.0.77"), address(2, "fd09::4d")));
-    assertEquals(answer(address(1, "10.9.0.77"), address(2, "fd09::4d")), raw.capsule());
+    raw.send(request(address(1, "10.9.0.77"), address(2, "fd09::4d")));
+    assertEquals(response(address(1, "10.9.0.77"), address(2, "fd09::4d")), raw.capsule());
     raw.send(udp("10.9.0.2"));
     assertEquals(0x030d, raw.packet().getUnsignedShort(20));
     raw.send(udp("10.9.0.77"));
-    assertEquals(udp("10.9.0.77"), lab.world.next());
-    lab.world.arrives(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, UDP, new byte[8]));
-    lab.world.arrives(IpPackets.ipv4("9.9.9.9", "10.9.0.77", 64, UDP, new byte[8]));
+    assertEquals(udp("10.9.0.77"), lab.egress.next());
+    lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, UDP, new byte[8]));
+    lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.77", 64, UDP, new byte[8]));
     assertEquals(0x0a09004d, raw.packet().getInt(16));
   }
 
   @Test
-  void ofTwoThatAskForOneAddressTheFirstHasIt() throws Exception {
+  void assignsAContestedAddressToTheFirstClient() throws Exception {
     var one = open("10.9.0.2", "fd09::2");
-    one.send(wish(address(1, "10.9.0.77")));
-    assertEquals(answer(address(1, "10.9.0.77"), address(0, "fd09::4d")), one.capsule());
+    one.send(request(address(1, "10.9.0.77")));
+    assertEquals(response(address(1, "10.9.0.77"), address(0, "fd09::4d")), one.capsule());
     var other = open("10.9.0.2", "fd09::2");
-    other.send(wish(address(1, "10.9.0.77")));
-    assertEquals(answer(address(1, "10.9.0.2"), address(0, "fd09::2")), other.capsule());
-    for (String none : new String[] {"10.9.0.0", "10.9.0.1", "10.9.0.255", "10.8.0.9"}) {
-      other.send(wish(address(2, none)));
-      assertEquals(answer(address(2, "10.9.0.2"), address(0, "fd09::2")), other.capsule(), none);
+    other.send(request(address(1, "10.9.0.77")));
+    assertEquals(response(address(1, "10.9.0.2"), address(0, "fd09::2")), other.capsule());
+    for (String unassignable : new String[] {"10.9.0.0", "10.9.0.1", "10.9.0.255", "10.8.0.9"}) {
+      other.send(request(address(2, unassignable)));
+      assertEquals(
+          response(address(2, "10.9.0.2"), address(0, "fd09::2")), other.capsule(), unassignable);
     }
   }
 
@@ -113,18 +114,18 @@ final class IpProxyCapsulesTest {
           03 14 04 0a000000 0affffff 00 04 0a000000 0affffff 11   | the same for all and for UDP
           03 0a 04 0b000000 0a000000 00                           | a route that ends before it begins
           """)
-  void whatIsMalformedEndsTheStreamAndOnlyThat(String capsule, String why) throws Exception {
+  void aMalformedCapsuleAbortsOnlyItsStream(String capsule, String description) throws Exception {
     var other = open("10.9.0.2", "fd09::2");
-    var raw = client.ask("*", "*");
+    var raw = client.request("*", "*");
     byte[] bytes = HexFormat.of().parseHex(capsule.replace(" ", ""));
     raw.run(
         flow -> {
           flow.packets().stream().write(Unpooled.wrappedBuffer(bytes));
           flow.packets().stream().flush();
         });
-    assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(raw.end).kind(), why);
+    assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(raw.end).kind(), description);
     other.send(udp("10.9.0.2"));
-    assertEquals(udp("10.9.0.2"), lab.world.next());
+    assertEquals(udp("10.9.0.2"), lab.egress.next());
   }
 
   @Test
@@ -132,10 +133,10 @@ final class IpProxyCapsulesTest {
     var old = open("10.9.0.2", "fd09::2");
     var next = open("10.9.0.3", "fd09::3");
     Thread.sleep(1_100);
-    next.send(wish(address(1, "10.9.0.2")));
-    assertEquals(answer(address(1, "10.9.0.2"), address(0, "fd09::2")), next.capsule());
+    next.send(request(address(1, "10.9.0.2")));
+    assertEquals(response(address(1, "10.9.0.2"), address(0, "fd09::2")), next.capsule());
     var _ = MasqueLab.await(old.end);
-    lab.world.arrives(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, UDP, new byte[8]));
+    lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, UDP, new byte[8]));
     assertEquals(0x0a090002, next.packet().getInt(16));
   }
 
@@ -144,7 +145,7 @@ final class IpProxyCapsulesTest {
     try (var small = new IpLab(0, "10.9.0.0/29")) {
       var greedy = new RawIpClient(small);
       for (int status : new int[] {200, 200, 503}) {
-        assertEquals(status, MasqueLab.await(greedy.ask("*", "*").head).status());
+        assertEquals(status, MasqueLab.await(greedy.request("*", "*").head).status());
       }
     }
   }
@@ -155,6 +156,6 @@ final class IpProxyCapsulesTest {
     raw.send(IpPackets.ipv4("10.9.0.2", "10.7.0.1", 64, UDP, new byte[8]).setShort(6, 1));
     raw.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, UDP, new byte[2]).setShort(6, 0x2000));
     raw.send(IpPackets.ipv4("10.9.0.2", "10.8.0.1", 64, UDP, new byte[8]).setShort(6, 1));
-    assertEquals(0x0a080001, lab.world.next().getInt(16));
+    assertEquals(0x0a080001, lab.egress.next().getInt(16));
   }
 }

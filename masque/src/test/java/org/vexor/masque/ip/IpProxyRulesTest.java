@@ -42,8 +42,8 @@ final class IpProxyRulesTest {
   }
 
   @Test
-  void packetsThatAreNotItsOwnGoNowhere() throws Exception {
-    var raw = client.ask("9.9.9.0/24", "17");
+  void dropsSpoofedOutOfScopeAndMalformedPackets() throws Exception {
+    var raw = client.request("9.9.9.0/24", "17");
     raw.send(udp("10.9.0.3", "9.9.9.9"));
     assertEquals(BAD_SOURCE, raw.packet().getUnsignedShort(20), "spoofed source");
     raw.send(udp("10.9.0.2", "8.8.8.8"));
@@ -55,8 +55,8 @@ final class IpProxyRulesTest {
     raw.send(udp("10.9.0.2", "9.9.9.9").setShort(2, 200));
     raw.send(udp("10.9.0.2", "9.9.9.9").setByte(0, 0x4f));
     raw.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, 1, new byte[] {8, 0, 0, 0, 0, 0, 0, 0}));
-    assertEquals(1, lab.world.next().getUnsignedByte(9), "ICMP goes with every protocol");
-    assertTrue(lab.world.isQuiet());
+    assertEquals(1, lab.egress.next().getUnsignedByte(9), "ICMP goes with every protocol");
+    assertTrue(lab.egress.isEmpty());
     assertEquals(2, dropped(IpDrop.BAD_SOURCE));
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
     assertEquals(3, dropped(IpDrop.MALFORMED));
@@ -64,8 +64,8 @@ final class IpProxyRulesTest {
 
   /// Link-local unicast and multicast are dropped regardless of the policy.
   @Test
-  void nothingLeavesTheLinkThatIsForItAlone() throws Exception {
-    var raw = client.ask("*", "*");
+  void doesNotForwardLinkLocalPackets() throws Exception {
+    var raw = client.request("*", "*");
     for (String target : new String[] {"169.254.1.1", "224.0.0.251"}) {
       raw.send(udp("10.9.0.2", target));
     }
@@ -73,14 +73,14 @@ final class IpProxyRulesTest {
       raw.send(IpPackets.ipv6("fd09::2", target, 64, UDP, new byte[8]));
     }
     raw.send(udp("10.9.0.2", "9.9.9.9"));
-    assertEquals(0x09090909, lab.world.next().getInt(16));
-    assertTrue(lab.world.isQuiet());
+    assertEquals(0x09090909, lab.egress.next().getInt(16));
+    assertTrue(lab.egress.isEmpty());
     assertEquals(5, dropped(IpDrop.NO_ROUTE));
   }
 
   @Test
   void errorsAreNotAnsweredByErrors() throws Exception {
-    var raw = client.ask("9.9.9.0/24", "*");
+    var raw = client.request("9.9.9.0/24", "*");
     raw.send(IpPackets.ipv4("10.9.0.2", "8.8.8.8", 64, 1, new byte[] {3, 1, 0, 0, 0, 0, 0, 0}));
     raw.send(IpPackets.ipv4("10.9.0.2", "8.8.4.4", 64, 1, new byte[] {8, 0, 0, 0, 0, 0, 0, 0}));
     assertEquals(0x08080404, raw.packet().getInt(44), "what the only answer is about");
@@ -89,14 +89,14 @@ final class IpProxyRulesTest {
 
   /// A scoped tunnel receives only matching packets and ICMP errors.
   @Test
-  void nothingComesFromOffTheRoutes() throws Exception {
-    var raw = client.ask("9.9.9.0/24", "17");
+  void dropsInboundPacketsOutsideTheScope() throws Exception {
+    var raw = client.request("9.9.9.0/24", "17");
     assertTrue(MasqueLab.await(raw.head).isSuccess());
-    lab.world.arrives(udp("8.8.8.8", "10.9.0.2"));
-    lab.world.arrives(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, 6, new byte[8]));
-    lab.world.arrives(IpPackets.ipv4("8.8.8.8", "10.9.0.2", 64, 1, new byte[] {11, 0, 0, 0}));
+    lab.egress.inject(udp("8.8.8.8", "10.9.0.2"));
+    lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, 6, new byte[8]));
+    lab.egress.inject(IpPackets.ipv4("8.8.8.8", "10.9.0.2", 64, 1, new byte[] {11, 0, 0, 0}));
     assertEquals(1, raw.packet().getUnsignedByte(9));
-    lab.world.arrives(udp("9.9.9.9", "10.9.0.2"));
+    lab.egress.inject(udp("9.9.9.9", "10.9.0.2"));
     assertEquals(UDP, raw.packet().getUnsignedByte(9));
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
@@ -104,22 +104,22 @@ final class IpProxyRulesTest {
   /// A client uses this to verify an MTU of 1,280 bytes (RFC 9484 §7.2).
   @Test
   void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
-    var raw = client.ask("*", "*");
+    var raw = client.request("*", "*");
     byte[] echo = new byte[1_240];
     echo[0] = (byte) 128;
     echo[5] = 7;
     raw.send(IpPackets.ipv6("fe80::1", "ff02::1", 1, 58, echo));
-    ByteBuf answer = raw.packet();
+    ByteBuf reply = raw.packet();
     assertEquals(
-        IpPackets.ipv6("fd09::1", "fe80::1", 64, 58, echo).slice(0, 40), answer.slice(0, 40));
-    assertEquals(129, answer.getUnsignedByte(40));
-    assertEquals(7, answer.getUnsignedByte(45));
-    assertEquals(1_280, answer.readableBytes());
+        IpPackets.ipv6("fd09::1", "fe80::1", 64, 58, echo).slice(0, 40), reply.slice(0, 40));
+    assertEquals(129, reply.getUnsignedByte(40));
+    assertEquals(7, reply.getUnsignedByte(45));
+    assertEquals(1_280, reply.readableBytes());
   }
 
   @Test
-  void aHostIsLookedUpBeforeTheAnswer() throws Exception {
-    var raw = client.ask(IpLab.HOST, "17");
+  void resolvesTheTargetBeforeResponding() throws Exception {
+    var raw = client.request(IpLab.HOST, "17");
     assertTrue(raw.capsule() instanceof IpCapsule.AddressAssign);
     assertEquals(
         IpCapsule.RouteAdvertisement.of(
@@ -127,7 +127,7 @@ final class IpProxyRulesTest {
                 IpRange.of(Network.parse("9.9.9.9"), UDP),
                 IpRange.of(Network.parse("2620:fe::fe"), UDP))),
         raw.capsule());
-    ResponseHead unknown = MasqueLab.await(client.ask("unknown.test", "*").head);
+    ResponseHead unknown = MasqueLab.await(client.request("unknown.test", "*").head);
     assertEquals(502, unknown.status());
     assertEquals(
         Optional.of("dns_error"),
@@ -135,7 +135,7 @@ final class IpProxyRulesTest {
   }
 
   @Test
-  void nonsenseInThePathIsRefused() throws Exception {
+  void rejectsAnInvalidScope() throws Exception {
     for (String[] each :
         new String[][] {
           {"10.0.0.1/8", "*"},
@@ -148,7 +148,7 @@ final class IpProxyRulesTest {
           {"::/129", "*"}
         }) {
       assertEquals(
-          400, MasqueLab.await(client.ask(each[0], each[1]).head).status(), each[0] + each[1]);
+          400, MasqueLab.await(client.request(each[0], each[1]).head).status(), each[0] + each[1]);
     }
   }
 }

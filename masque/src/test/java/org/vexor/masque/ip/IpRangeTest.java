@@ -16,7 +16,7 @@ final class IpRangeTest {
   }
 
   @Test
-  void aNetworkIsItselfAgain() {
+  void aNetworkRoundTrips() {
     for (String each :
         new String[] {"0.0.0.0/0", "10.0.0.0/8", "192.0.2.1/32", "0:0:0:0:0:0:0:0/0"}) {
       assertEquals(List.of(each), networks(IpRange.of(Network.parse(each), 0)));
@@ -32,7 +32,7 @@ final class IpRangeTest {
 
   /// A client excludes its proxy's address from the tunnel this way.
   @Test
-  void anAddressCanBeLeftOut() {
+  void excludesAnAddress() {
     IpRange all = IpRange.of(Network.parse("0.0.0.0/0"), 0);
     List<IpRange> rest = all.without(0, Endpoint.ipv4Low(0xc0000207));
     assertEquals(2, rest.size());

@@ -39,7 +39,7 @@ final class IpTunnelTest {
 
   @ParameterizedTest
   @EnumSource
-  void packetsGoBothWaysAsTheyAre(HttpVersion version) throws Exception {
+  void carriesPacketsUnchangedInBothDirections(HttpVersion version) throws Exception {
     try (var lab = new IpLab("10.9.0.0/24", "fd09::/64")) {
       var host = lab.host(version, IpScope.ALL);
       IpConfiguration now = host.next();
@@ -49,71 +49,71 @@ final class IpTunnelTest {
       for (int length : new int[] {8, 1_100}) {
         // The inner packet's DSCP and ECN bits are preserved.
         ByteBuf out = udp("10.9.0.2", "9.9.9.9", 53, length).setByte(1, 0xbb);
-        host.port.arrives(out.copy());
-        assertEquals(out, lab.world.next());
+        host.port.inject(out.copy());
+        assertEquals(out, lab.egress.next());
         ByteBuf back = IpPackets.ipv6("2620:fe::fe", "fd09::2", 9, UDP, new byte[length]);
-        lab.world.arrives(back.copy());
+        lab.egress.inject(back.copy());
         assertEquals(back, host.port.next());
       }
     }
   }
 
   @Test
-  void whatMayNotGoIsDroppedAndTold() throws Exception {
+  void rejectsProhibitedPacketsWithIcmp() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var host = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       assertEquals("10.9.0.2", host.address());
       // Port 25 is denied by this proxy's policy, and private addresses by default.
-      host.port.arrives(udp("10.9.0.2", "9.9.9.9", 25, 8));
+      host.port.inject(udp("10.9.0.2", "9.9.9.9", 25, 8));
       assertEquals(0x030d, host.port.next().getUnsignedShort(20));
-      host.port.arrives(udp("10.9.0.2", "192.168.1.1", 53, 8));
+      host.port.inject(udp("10.9.0.2", "192.168.1.1", 53, 8));
       assertEquals(0x030d, host.port.next().getUnsignedShort(20));
       assertEquals(2, counters(lab).dropped(IpDrop.PROHIBITED));
       // The client drops packets from a source address that it was not assigned.
-      host.port.arrives(udp("10.9.0.7", "9.9.9.9", 53, 8));
-      ByteBuf right = udp("10.9.0.2", "9.9.9.9", 53, 8);
-      host.port.arrives(right.copy());
-      assertEquals(right, lab.world.next());
-      assertTrue(lab.world.isQuiet());
-      lab.world.arrives(udp("9.9.9.9", "10.9.0.3", 53, 8));
+      host.port.inject(udp("10.9.0.7", "9.9.9.9", 53, 8));
+      ByteBuf valid = udp("10.9.0.2", "9.9.9.9", 53, 8);
+      host.port.inject(valid.copy());
+      assertEquals(valid, lab.egress.next());
+      assertTrue(lab.egress.isEmpty());
+      lab.egress.inject(udp("9.9.9.9", "10.9.0.3", 53, 8));
       assertEquals(1, counters(lab).dropped(IpDrop.NOBODY));
     }
   }
 
   @Test
-  void whoSendsTooMuchLearnsWhatFits() throws Exception {
+  void sendsPacketTooBigWithTheMtu() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var host = lab.host(HttpVersion.HTTP_3, IpScope.ALL);
       assertEquals("10.9.0.2", host.address());
-      lab.world.arrives(udp("9.9.9.9", "10.9.0.2", 53, 1_472));
-      ByteBuf told = lab.world.next();
-      assertEquals(0x0304, told.getUnsignedShort(20));
-      int fits = told.getInt(24);
-      assertTrue(fits >= 1_100 && fits < 1_500, "fits: " + fits);
+      lab.egress.inject(udp("9.9.9.9", "10.9.0.2", 53, 1_472));
+      ByteBuf icmp = lab.egress.next();
+      assertEquals(0x0304, icmp.getUnsignedShort(20));
+      int mtu = icmp.getInt(24);
+      assertTrue(mtu >= 1_100 && mtu < 1_500, "fits: " + mtu);
       // The kernel drops inbound packets whose source is a local address, such as 10.9.0.1.
-      assertEquals(0x0a090002, told.getInt(12));
+      assertEquals(0x0a090002, icmp.getInt(12));
     }
   }
 
   @Test
-  void clientsReachEachOtherWithAHopLess() throws Exception {
+  void decrementsTheHopLimitBetweenClients() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var one = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       String first = one.address();
       var other = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       String second = other.address();
       assertNotEquals(first, second);
-      one.port.arrives(udp(first, second, 53, 8));
+      one.port.inject(udp(first, second, 53, 8));
       assertEquals(63, other.port.next().getUnsignedByte(8));
       ByteBuf last = IpPackets.ipv4(first, second, 1, UDP, new byte[8]);
-      one.port.arrives(last);
+      one.port.inject(last);
       assertEquals(0x0b00, one.port.next().getUnsignedShort(20));
       assertEquals(1, counters(lab).dropped(IpDrop.HOP_LIMIT));
     }
   }
 
   @Test
-  void aClientComesBackToItsAddress() throws Exception {
+  void reassignsTheAddressAfterReconnecting() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var one = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       assertEquals("10.9.0.2", one.address());
@@ -124,14 +124,14 @@ final class IpTunnelTest {
   }
 
   @Test
-  void aPoolThatIsUsedUpIsToldAndWaitedFor() throws Exception {
+  void reportsAnExhaustedPoolAndRetries() throws Exception {
     try (var lab = new IpLab("10.9.0.0/30")) {
       var one = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       assertEquals("10.9.0.2", one.address());
       var other = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       MasqueLab.await(
           () -> "the refusal, not " + other.losses,
-          () -> other.losses.stream().anyMatch(why -> why.contains("pool is exhausted")));
+          () -> other.losses.stream().anyMatch(reason -> reason.contains("pool is exhausted")));
       one.tunnel.close();
       assertEquals("10.9.0.2", other.address());
     }
@@ -148,11 +148,11 @@ final class IpTunnelTest {
 
   /// IPv6 requires an MTU of at least 1,280 bytes (RFC 9484 §7.2).
   @Test
-  void aNarrowWayCarriesNoIpv6() throws Exception {
+  void disablesIpv6BelowTheMinimumMtu() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24", "fd09::/64");
-        var way = UdpRelay.start(0, lab.proxy.localAddress().getPort())) {
-      way.narrow(1_300);
-      var host = new IpHost(lab.lab, way.port(), HttpVersion.HTTP_3, IpScope.ALL);
+        var relay = UdpRelay.start(0, lab.proxy.localAddress().getPort())) {
+      relay.limitSize(1_300);
+      var host = new IpHost(lab.lab, relay.port(), HttpVersion.HTTP_3, IpScope.ALL);
       assertEquals(2, host.next().addresses().size());
       MasqueLab.await(
           () -> "IPv4 alone, not " + host.configurations,
@@ -163,8 +163,8 @@ final class IpTunnelTest {
                           now.addresses().equals(List.of(Network.parse("10.9.0.2")))
                               && now.mtu() < 1_300));
       ByteBuf out = udp("10.9.0.2", "9.9.9.9", 53, 1_100);
-      host.port.arrives(out.copy());
-      assertEquals(out, lab.world.next());
+      host.port.inject(out.copy());
+      assertEquals(out, lab.egress.next());
     }
   }
 }

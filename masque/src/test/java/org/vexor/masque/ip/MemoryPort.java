@@ -25,7 +25,7 @@ final class MemoryPort implements IpPort {
   }
 
   /// Injects a packet as if the host had sent it.
-  void arrives(ByteBuf packet) {
+  void inject(ByteBuf packet) {
     receiver.join().packet(packet);
   }
 
@@ -38,7 +38,7 @@ final class MemoryPort implements IpPort {
     return next;
   }
 
-  boolean isQuiet() {
+  boolean isEmpty() {
     return sent.isEmpty();
   }
 

@@ -23,7 +23,7 @@ final class RawIpClient {
 
   RawIpClient(IpLab lab) {
     client =
-        lab.lab.also(
+        lab.lab.register(
             MasqueClient.start(
                 ClientOptions.of(
                         UriTemplate.ofProxy(
@@ -35,7 +35,7 @@ final class RawIpClient {
             MasqueClient::close);
   }
 
-  Tunnel ask(String target, String protocol) {
+  Tunnel request(String target, String protocol) {
     MasqueLab.await("a connection", () -> client.status().version().isPresent());
     var tunnel = new Tunnel();
     String path = IpLab.TEMPLATE.expand(Map.of("target", target, "ipproto", protocol));
@@ -48,9 +48,9 @@ final class RawIpClient {
     final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
 
     @Override
-    public StreamListener response(RequestStream stream, ResponseHead answer) {
+    public StreamListener response(RequestStream stream, ResponseHead response) {
       IpFlow opened = open(stream);
-      head.complete(answer);
+      head.complete(response);
       return opened;
     }
 

@@ -12,7 +12,7 @@ import org.vexor.masque.http.RequestStream;
 
 /// One end of an IP tunnel that sends arbitrary capsules and packets, and records what it receives.
 class RawIpEnd implements IpFlowHandler {
-  private static final int PATIENCE_SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 20;
 
   final CompletableFuture<IpFlow> flow = new CompletableFuture<>();
   private final BlockingQueue<IpCapsule> capsules = new LinkedBlockingQueue<>();
@@ -27,7 +27,7 @@ class RawIpEnd implements IpFlowHandler {
   }
 
   final void run(Consumer<IpFlow> task) {
-    IpFlow opened = flow.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    IpFlow opened = flow.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     opened.packets().stream().eventLoop().execute(() -> task.accept(opened));
   }
 
@@ -54,7 +54,7 @@ class RawIpEnd implements IpFlowHandler {
   }
 
   static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-    T next = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    T next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (next == null) {
       throw new AssertionError("nothing was received");
     }
@@ -72,7 +72,7 @@ class RawIpEnd implements IpFlowHandler {
   }
 
   @Override
-  public final void ended(FlowEnd how) {
-    end.complete(how);
+  public final void ended(FlowEnd reason) {
+    end.complete(reason);
   }
 }

@@ -36,7 +36,7 @@ final class Http1LinkTest {
       };
 
   @Test
-  void aCrowdOfTunnelsIsDialledAFewAtATime() {
+  void limitsConcurrentDials() {
     var used = new EmbeddedChannel();
     var _ = used.close();
     var link =
@@ -47,8 +47,8 @@ final class Http1LinkTest {
               dials.add(dial);
               return dial;
             });
-    int crowd = Http1Link.MAX_CONCURRENT_DIALS + 8;
-    for (int i = 0; i < crowd; i++) {
+    int requests = Http1Link.MAX_CONCURRENT_DIALS + 8;
+    for (int i = 0; i < requests; i++) {
       link.request(RequestHead.connectTcp("192.0.2.1:80", FieldLines.EMPTY), handler);
     }
     used.runPendingTasks();
@@ -56,8 +56,8 @@ final class Http1LinkTest {
     for (int ended = 1; !dials.isEmpty(); ended++) {
       dials.remove().completeExceptionally(new IllegalStateException("refused"));
       used.runPendingTasks();
-      assertEquals(Math.min(Http1Link.MAX_CONCURRENT_DIALS, crowd - ended), dials.size());
+      assertEquals(Math.min(Http1Link.MAX_CONCURRENT_DIALS, requests - ended), dials.size());
     }
-    assertEquals(crowd, failures.size());
+    assertEquals(requests, failures.size());
   }
 }

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 final class LastingEpollTest {
   /// Larger than the socket's send buffer.
-  private static final int ANSWER = 20_000_000;
+  private static final int RESPONSE_BYTES = 20_000_000;
 
   private static final int PARTS = 10;
 
   /// Responds after the client's half-close, in parts that each wait for writability.
-  private static final class Late extends ChannelInboundHandlerAdapter {
+  private static final class RespondAfterFin extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
@@ -37,7 +37,7 @@ final class LastingEpollTest {
     }
 
     private void part(ChannelHandlerContext context, int left) {
-      var sent = context.writeAndFlush(Unpooled.wrappedBuffer(new byte[ANSWER / PARTS]));
+      var sent = context.writeAndFlush(Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES / PARTS]));
       var _ =
           left == 1
               ? sent.addListener(ChannelFutureListener.CLOSE)
@@ -46,7 +46,7 @@ final class LastingEpollTest {
   }
 
   @Test
-  void anAnswerComesWholeAfterTheProgramEndedItsDirection() throws Exception {
+  void sendsTheWholeResponseAfterAHalfClose() throws Exception {
     try (var loops = new MultiThreadIoEventLoopGroup(1, LastingEpoll.newFactory())) {
       Channel server =
           new ServerBootstrap()
@@ -58,7 +58,7 @@ final class LastingEpollTest {
                   new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                      channel.pipeline().addLast(new Late());
+                      channel.pipeline().addLast(new RespondAfterFin());
                     }
                   })
               .bind(InetAddress.getLoopbackAddress(), 0)
@@ -68,7 +68,7 @@ final class LastingEpollTest {
       for (int i = 0; i < 3; i++) {
         try (var client = new Socket(InetAddress.getLoopbackAddress(), port)) {
           client.shutdownOutput();
-          assertEquals(ANSWER, client.getInputStream().readAllBytes().length);
+          assertEquals(RESPONSE_BYTES, client.getInputStream().readAllBytes().length);
         }
       }
     }

@@ -18,7 +18,7 @@ import org.vexor.masque.uri.UriTemplate;
 final class TcpDialerTest {
   /// A pending handshake would log errors when the event loops shut down.
   @Test
-  void aClosedClientLeavesNoHandshakeUnderWay() throws IOException {
+  void closeCancelsPendingHandshakes() throws IOException {
     try (var proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory())) {
       var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.getLocalPort());
@@ -30,7 +30,9 @@ final class TcpDialerTest {
       try (Socket accepted = proxy.accept()) {
         assertTrue(accepted.getInputStream().read() >= 0, "a handshake begins");
         client.close();
-        accepted.setSoTimeout(5_000); // Shorter than the handshake timeout, so only `close` can end the connection in time.
+        accepted.setSoTimeout(
+            5_000); // Shorter than the handshake timeout, so only `close` can end the connection in
+        // time.
         while (accepted.getInputStream().read() >= 0) {}
       }
     }

@@ -67,7 +67,7 @@ final class OriginRequestTest {
 
   /// HTTP/2 and HTTP/3 requests can have a body without Content-Length.
   @Test
-  void aBodyThatWasNotAnnouncedGoesInChunks() {
+  void chunksABodyOfUnknownLength() {
     OriginRequest request = begun("POST", FieldLines.EMPTY);
     assertEquals("", wire.text());
     assertTrue(request.data(bytes("abc")) && request.data(bytes("")) && request.data(bytes("d")));
@@ -82,14 +82,14 @@ final class OriginRequestTest {
   }
 
   @Test
-  void noBodyIsNone() {
+  void omitsFramingWithoutABody() {
     assertTrue(begun("GET", FieldLines.EMPTY).finish());
     assertEquals(
         "GET / HTTP/1.1\r\nHost: a.test\r\n" + VIA + "Connection: close\r\n\r\n", wire.text());
   }
 
   @Test
-  void aBodyOfAnotherLengthThanAnnouncedIsTold() {
+  void detectsAContentLengthMismatch() {
     FieldLines three = FieldLines.EMPTY.with("content-length", "3");
     OriginRequest shorter = begun("POST", three);
     assertTrue(shorter.data(bytes("ab")));
@@ -102,7 +102,7 @@ final class OriginRequestTest {
 
   /// No method, path or field from an HTTP/2 client can smuggle a second request to the origin.
   @Property(tries = 500)
-  void whatMayPassIsOneRequest(
+  void emitsAtMostOneRequest(
       @ForAll @Size(max = 12) List<Byte> letters,
       @ForAll @Size(max = 3) List<Byte> body,
       @ForAll boolean announced) {

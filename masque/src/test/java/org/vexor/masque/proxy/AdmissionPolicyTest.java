@@ -167,7 +167,7 @@ final class AdmissionPolicyTest {
                 .toList(),
         record.assigned());
     assertEquals(0, proxy.counters().open(kind));
-    MasqueLab.await("the end of the tunnel", () -> tunnel.over);
+    MasqueLab.await("the end of the tunnel", () -> tunnel.ended);
   }
 
   @Test

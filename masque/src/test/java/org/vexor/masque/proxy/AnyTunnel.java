@@ -41,7 +41,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
 
   final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
   final AtomicLong received = new AtomicLong();
-  volatile boolean over;
+  volatile boolean ended;
   private volatile Optional<Channel> raw = Optional.empty();
   private final Type type;
   private final int port;
@@ -74,18 +74,18 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
   }
 
   @Override
-  public StreamListener response(RequestStream opened, ResponseHead answer) {
-    if (answer.isSuccess() && !type.isStream()) {
+  public StreamListener response(RequestStream opened, ResponseHead response) {
+    if (response.isSuccess() && !type.isStream()) {
       flow = Optional.of(new UdpFlow(opened, this, new FlowCounters()));
       flow.get().open();
       if (type == Type.BIND) {
         BoundRequest.begin(flow.get());
       }
     }
-    if (answer.isSuccess()) {
+    if (response.isSuccess()) {
       stream.complete(opened);
     }
-    head.complete(answer);
+    head.complete(response);
     return flow.isPresent() ? flow.get() : this;
   }
 
@@ -98,7 +98,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
   }
 
   private void write(RequestStream open) {
-    if (over) {
+    if (ended) {
       return;
     }
     ByteBuf payload = Unpooled.buffer();
@@ -185,6 +185,6 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
 
   @Override
   public void closed() {
-    over = true;
+    ended = true;
   }
 }

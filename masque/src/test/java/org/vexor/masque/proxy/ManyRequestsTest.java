@@ -68,7 +68,7 @@ final class ManyRequestsTest {
   /// A skipped stream ID would implicitly open a stream that never closes (RFC 9000 §2.1).
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
-  void aBurstAboveTheStreamLimitTakesNothingAway(HttpVersion version) throws Exception {
+  void aBurstAboveTheStreamLimitLeaksNoStreams(HttpVersion version) throws Exception {
     ProxyLab.Requests client = lab.client(version, proxy);
     UdpTarget target = lab.echo();
     for (int burst = 0; burst < 3; burst++) {
@@ -108,10 +108,10 @@ final class ManyRequestsTest {
   /// Browsers cancel refused requests this way.
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
-  void hundredsOfRequestsThatAreGivenUpDoNotEndTheConnection(HttpVersion version) throws Exception {
+  void manyCancelledRequestsDoNotCloseTheConnection(HttpVersion version) throws Exception {
     ProxyLab.Requests client = lab.client(version, proxy);
-    RecordedTunnel beside = client.udp(lab.echo());
-    beside.echoes(10);
+    RecordedTunnel other = client.udp(lab.echo());
+    other.assertEchoes(10);
     UdpTarget target = lab.echo();
     for (int i = 0; i < 300; i++) {
       RecordedTunnel tunnel = client.udp(target);
@@ -121,6 +121,6 @@ final class ManyRequestsTest {
         flow.stream().eventLoop().execute(() -> flow.abort(StreamError.CANCELLED, "no longer"));
       }
     }
-    beside.echoes(20);
+    other.assertEchoes(20);
   }
 }

@@ -33,9 +33,9 @@ import org.vexor.testkit.AgavePeer;
 /// Interoperability of masque-go's client with our proxy. Skipped unless `-Dvexor.peers=DIR` names
 /// the programs built from `peers/masque-go`.
 final class MasqueGoTest {
-  private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
+  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final ProxyLab lab = new ProxyLab();
   private MasqueProxy proxy;
   private String template = "";
@@ -44,13 +44,13 @@ final class MasqueGoTest {
   void startProxy() throws Exception {
     LocalAuthority authority =
         LocalAuthority.create(
-            List.of("localhost"), List.of(HERE), Instant.now(), new SecureRandom());
-    authority.save(folder);
+            List.of("localhost"), List.of(LOOPBACK), Instant.now(), new SecureRandom());
+    authority.save(directory);
     ProxyLimits limits = ProxyLimits.DEFAULT;
     var options =
         new ProxyOptions(
             "lab",
-            new InetSocketAddress(HERE, 0),
+            new InetSocketAddress(LOOPBACK, 0),
             TlsOptions.of(HttpVersion.HTTP_3.alpn()).withIdentity(authority.server()),
             1,
             true,
@@ -72,15 +72,16 @@ final class MasqueGoTest {
   }
 
   private String[] arguments(String... more) {
-    var all = new ArrayList<>(List.of("-t", template, "-ca", folder.resolve("ca.pem").toString()));
+    var all =
+        new ArrayList<>(List.of("-t", template, "-ca", directory.resolve("ca.pem").toString()));
     all.addAll(List.of(more));
     return all.toArray(String[]::new);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {64, 1_200, 1_306})
-  void itsDatagramsComeBack(int size) throws Exception {
-    String target = lab.echo(HERE, 0).toString();
+  void echoesDatagrams(int size) throws Exception {
+    String target = lab.echo(LOOPBACK, 0).toString();
     String[] arguments =
         arguments(
             "-target",
@@ -103,8 +104,8 @@ final class MasqueGoTest {
   }
 
   @Test
-  void itsUnusualRequestsGetTheRightAnswers() throws Exception {
-    String target = lab.echo(HERE, 0).toString();
+  void respondsCorrectlyToUnusualRequests() throws Exception {
+    String target = lab.echo(LOOPBACK, 0).toString();
     try (AgavePeer client = AgavePeer.start("masque-probe", arguments("-target", target))) {
       for (String expected :
           List.of(
@@ -131,9 +132,9 @@ final class MasqueGoTest {
   }
 
   @Test
-  void itFetchesAPageByQuicInQuic() throws Exception {
-    Path pki = folder.resolve("origin");
-    int port = lab.echo(HERE, 0).port() ^ 1;
+  void carriesQuicInQuic() throws Exception {
+    Path pki = directory.resolve("origin");
+    int port = lab.echo(LOOPBACK, 0).port() ^ 1;
     String origin = "127.0.0.1:" + port;
     try (AgavePeer _ = AgavePeer.start("h3-origin", "-b", origin, "-self-signed", pki.toString())) {
       MasqueLab.await("the origin's key", () -> Files.exists(pki.resolve("key.pem")));

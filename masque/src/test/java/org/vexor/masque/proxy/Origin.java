@@ -16,12 +16,12 @@ final class Origin implements AutoCloseable {
   private final ServerSocket socket = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
   private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
   private final String until;
-  private final String answer;
+  private final String response;
 
   /// @param until the response is sent once the request ends with this text
-  Origin(String until, String answer) throws IOException {
+  Origin(String until, String response) throws IOException {
     this.until = until;
-    this.answer = answer;
+    this.response = response;
     Thread.ofVirtual().start(this::serve);
   }
 
@@ -46,7 +46,7 @@ final class Origin implements AutoCloseable {
         received.write(next);
         next = text(received).endsWith(until) ? -1 : in.read();
       }
-      connection.getOutputStream().write(answer.getBytes(StandardCharsets.ISO_8859_1));
+      connection.getOutputStream().write(response.getBytes(StandardCharsets.ISO_8859_1));
       connection.shutdownOutput();
       in.transferTo(received);
     } catch (IOException _) {

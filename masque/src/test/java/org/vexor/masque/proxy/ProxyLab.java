@@ -69,7 +69,7 @@ final class ProxyLab implements AutoCloseable {
             true,
             true,
             ProxyOptions.quic(settings.limits().streamsPerConnection()));
-    return lab.also(
+    return lab.register(
         MasqueProxy.start(options, settings, resolver, records::add), MasqueProxy::close);
   }
 
@@ -78,7 +78,7 @@ final class ProxyLab implements AutoCloseable {
       ProxySettings settings, TlsOptions tls, Optional<IpService> ip, String bindAddress) {
     var options =
         new ProxyOptions("lab", MasqueLab.anyPort(), tls, 1, true, true, ProxyOptions.quic(100));
-    return lab.also(
+    return lab.register(
         MasqueProxy.start(
             options,
             settings,
@@ -171,8 +171,8 @@ final class ProxyLab implements AutoCloseable {
     };
   }
 
-  /// @param agreed sets up the channel after the handshake, before the first read
-  <T> T tcp(HttpVersion version, InetSocketAddress to, Function<Channel, T> agreed)
+  /// @param onHandshake sets up the channel after the handshake, before the first read
+  <T> T tcp(HttpVersion version, InetSocketAddress to, Function<Channel, T> onHandshake)
       throws Exception {
     TcpTlsContext tls =
         TcpTlsContext.client(
@@ -193,7 +193,7 @@ final class ProxyLab implements AutoCloseable {
                         .addListener(
                             done -> {
                               if (done.isSuccess()) {
-                                ready.complete(agreed.apply(channel));
+                                ready.complete(onHandshake.apply(channel));
                               } else {
                                 ready.completeExceptionally(done.cause());
                               }
@@ -201,13 +201,13 @@ final class ProxyLab implements AutoCloseable {
                   }
                 })
             .connect(to);
-    lab.also(dialled.channel(), channel -> channel.close().syncUninterruptibly());
+    lab.register(dialled.channel(), channel -> channel.close().syncUninterruptibly());
     return MasqueLab.await(ready);
   }
 
   /// Starts a UDP echo target. If `extra` is positive, a datagram of that size precedes each echo.
   UdpTarget echo(InetAddress address, int extra) throws IOException {
-    var socket = lab.also(new DatagramSocket(0, address), DatagramSocket::close);
+    var socket = lab.register(new DatagramSocket(0, address), DatagramSocket::close);
     Thread _ =
         Thread.ofVirtual()
             .start(

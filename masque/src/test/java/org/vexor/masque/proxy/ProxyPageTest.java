@@ -50,37 +50,37 @@ final class ProxyPageTest {
     lab.close();
   }
 
-  private RawAnswer answer(String request) throws Exception {
-    return answer(proxy, request);
+  private RawResponse response(String request) throws Exception {
+    return response(proxy, request);
   }
 
   /// Sends a request and reads until the connection closes.
-  private RawAnswer answer(MasqueProxy from, String request) throws Exception {
-    return RawAnswer.to(request, lab, from, HttpVersion.HTTP_1_1, "");
+  private RawResponse response(MasqueProxy from, String request) throws Exception {
+    return RawResponse.to(request, lab, from, HttpVersion.HTTP_1_1, "");
   }
 
-  private static void begins(String start, RawAnswer answer) {
-    assertTrue(answer.text().startsWith(start) && answer.inOrder(), answer::toString);
+  private static void assertStartsWith(String start, RawResponse response) {
+    assertTrue(response.text().startsWith(start) && response.closedCleanly(), response::toString);
   }
 
   @Test
-  void anOriginGetsWhatIsMeantForIt() throws Exception {
+  void stripsHopByHopFields() throws Exception {
     try (var origin =
         new Origin(END, OK + "Keep-Alive: 5\r\nContent-Length: 4\r\nETag: x\r\n\r\npage")) {
       String url = "http://" + origin.authority();
-      RawAnswer answer =
-          answer(
+      RawResponse response =
+          response(
               "GET "
                   + url
                   + "/a?b=c HTTP/1.1\r\nHost: other\r\nProxy-Connection: keep-alive\r\n"
                   + "Proxy-Authorization: Basic x\r\nConnection: keep-alive, x-hop\r\nX-Hop: 1\r\n"
                   + "Accept: */*\r\n\r\nGET http://elsewhere/ HTTP/1.1\r\nHost: elsewhere\r\n\r\n");
-      begins(OK, answer);
-      assertTrue(answer.text().endsWith("\r\n\r\npage"), answer::text);
-      assertTrue(answer.text().contains("\r\netag: x\r\n"), answer::text);
-      assertTrue(answer.text().contains("\r\nvia: 1.1 lab-"), answer::text);
-      assertTrue(answer.text().contains("\r\nconnection: close\r\n"), answer::text);
-      assertFalse(answer.text().contains("keep-alive"), answer::text);
+      assertStartsWith(OK, response);
+      assertTrue(response.text().endsWith("\r\n\r\npage"), response::text);
+      assertTrue(response.text().contains("\r\netag: x\r\n"), response::text);
+      assertTrue(response.text().contains("\r\nvia: 1.1 lab-"), response::text);
+      assertTrue(response.text().contains("\r\nconnection: close\r\n"), response::text);
+      assertFalse(response.text().contains("keep-alive"), response::text);
       String request = origin.request();
       String expected =
           "GET /a?b=c HTTP/1.1\r\nHost: "
@@ -97,15 +97,15 @@ final class ProxyPageTest {
   }
 
   @Test
-  void bodiesGoBothWaysWholeInEitherForm() throws Exception {
+  void relaysFixedLengthAndChunkedBodies() throws Exception {
     String chunks = "5\r\nhello\r\n1;x=y\r\n!\r\n0\r\n\r\n";
     String chunked = "Transfer-Encoding: chunked\r\n\r\n" + chunks;
     try (var origin = new Origin("!", "HTTP/1.1 404 No\r\nContent-Length: 2\r\n\r\nno")) {
       String post = "POST http://" + origin.authority() + " HTTP/1.1\r\nHost: a\r\n";
-      begins("HTTP/1.1 404 ", answer(post + "Content-Length: 6\r\n\r\nhello!"));
+      assertStartsWith("HTTP/1.1 404 ", response(post + "Content-Length: 6\r\n\r\nhello!"));
       String plain = origin.request();
       assertTrue(plain.startsWith("POST / HTTP/1.1\r\n") && plain.endsWith(END + "hello!"), plain);
-      assertTrue(answer(post + chunked).text().endsWith("no"));
+      assertTrue(response(post + chunked).text().endsWith("no"));
       String inChunks = origin.request();
       assertTrue(
           inChunks.contains("\r\nTransfer-Encoding: chunked\r\n")
@@ -117,10 +117,10 @@ final class ProxyPageTest {
     for (String form : new String[] {"\r\nhello!", chunked}) {
       try (var origin = new Origin(END, OK + form)) {
         String get = "GET http://" + origin.authority() + "/ HTTP/1.";
-        String answer = answer(get + "1\r\nHost: a\r\n\r\n").text();
-        assertTrue(answer.contains("\r\ntransfer-encoding: chunked\r\n"), answer);
-        assertTrue(answer.endsWith("\r\n0\r\n\r\n"), answer);
-        String older = answer(get + "0\r\n\r\n").text();
+        String response = response(get + "1\r\nHost: a\r\n\r\n").text();
+        assertTrue(response.contains("\r\ntransfer-encoding: chunked\r\n"), response);
+        assertTrue(response.endsWith("\r\n0\r\n\r\n"), response);
+        String older = response(get + "0\r\n\r\n").text();
         assertTrue(older.endsWith("\r\n\r\nhello!"), older);
       }
     }
@@ -128,7 +128,7 @@ final class ProxyPageTest {
 
   /// Closing with unread data makes the origin's kernel reset the connection.
   @Test
-  void anOriginMayRefuseALargeBodyAndLeave() throws Exception {
+  void relaysAnEarlyErrorResponse() throws Exception {
     try (var origin = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual()
           .start(
@@ -145,46 +145,46 @@ final class ProxyPageTest {
       String post =
           "POST http://127.0.0.1:%d/ HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n"
               .formatted(origin.getLocalPort(), length);
-      RawAnswer answer = answer(post + "x".repeat(length));
-      begins("HTTP/1.1 413 ", answer);
-      assertTrue(answer.text().endsWith("less"), answer::text);
+      RawResponse response = response(post + "x".repeat(length));
+      assertStartsWith("HTTP/1.1 413 ", response);
+      assertTrue(response.text().endsWith("less"), response::text);
     }
   }
 
   @Test
-  void answersWithoutABodyAndBeforeTheAnswerAreUnderstood() throws Exception {
+  void relaysBodilessAndInterimResponses() throws Exception {
     try (var origin = new Origin(END, OK + "Content-Length: 1000\r\n\r\n")) {
-      RawAnswer head =
-          answer("HEAD http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n");
-      begins(OK, head);
+      RawResponse head =
+          response("HEAD http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n");
+      assertStartsWith(OK, head);
       assertTrue(head.text().contains("content-length: 1000") && head.text().endsWith(END));
     }
     String early = "HTTP/1.1 100 Continue\r\n\r\n";
     try (var origin = new Origin(END, early + "HTTP/1.1 304 Not Modified\r\n\r\n")) {
-      RawAnswer answer =
-          answer(
+      RawResponse response =
+          response(
               "PUT http://"
                   + origin.authority()
                   + "/ HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 0\r\n\r\n");
-      begins(early + "HTTP/1.1 304 ", answer);
-      assertFalse(answer.text().contains("transfer-encoding"), answer::text);
+      assertStartsWith(early + "HTTP/1.1 304 ", response);
+      assertFalse(response.text().contains("transfer-encoding"), response::text);
     }
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"Content-Length: 9\r\n\r\nhalf", "Transfer-Encoding: chunked\r\n\r\n9\r\nhalf"})
-  void anAnswerThatIsCutShortStaysSo(String half) throws Exception {
+  void propagatesTruncation(String half) throws Exception {
     try (var origin = new Origin(END, OK + half)) {
-      RawAnswer answer =
-          answer("GET http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n");
-      assertFalse(answer.inOrder(), answer::toString);
-      assertFalse(answer.text().endsWith("0\r\n\r\n"), answer::toString);
+      RawResponse response =
+          response("GET http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n");
+      assertFalse(response.closedCleanly(), response::toString);
+      assertFalse(response.text().endsWith("0\r\n\r\n"), response::toString);
     }
     try (var origin = new Origin(END, "")) {
-      begins(
+      assertStartsWith(
           "HTTP/1.1 502 ",
-          answer("GET http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n"));
+          response("GET http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n"));
     }
   }
 
@@ -210,40 +210,40 @@ final class ProxyPageTest {
         "Transfer-Encoding: chunked\r\n\r\n1\r\nabc\r\n0\r\n\r\n",
         "Transfer-Encoding: chunked\r\n\r\n1\na\n0\n\n",
       })
-  void aRequestWhoseEndIsInDoubtIsNone(String rest) throws Exception {
+  void rejectsAmbiguousFraming(String rest) throws Exception {
     try (var origin = new Origin("\0", "")) {
       String post = "POST http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n";
-      begins("HTTP/1.1 400 ", answer(post + rest));
+      assertStartsWith("HTTP/1.1 400 ", response(post + rest));
     }
   }
 
   @Test
-  void theGateIsThatOfTunnels() throws Exception {
+  void appliesTheSameAdmissionAsTunnels() throws Exception {
     String end = " HTTP/1.1\r\nHost: a\r\n\r\n";
-    begins("HTTP/1.1 403 ", answer("GET http://10.0.0.1/" + end));
-    begins("HTTP/1.1 403 ", answer("GET http://169.254.169.254/latest/" + end));
-    begins("HTTP/1.1 504 ", answer("GET http://silent.test/" + end));
-    begins(
+    assertStartsWith("HTTP/1.1 403 ", response("GET http://10.0.0.1/" + end));
+    assertStartsWith("HTTP/1.1 403 ", response("GET http://169.254.169.254/latest/" + end));
+    assertStartsWith("HTTP/1.1 504 ", response("GET http://silent.test/" + end));
+    assertStartsWith(
         "HTTP/1.1 508 ",
-        answer("GET http://127.0.0.1:" + proxy.localAddress().getPort() + "/" + end));
-    begins(
+        response("GET http://127.0.0.1:" + proxy.localAddress().getPort() + "/" + end));
+    assertStartsWith(
         "HTTP/1.1 508 ",
-        answer("GET http://127.0.0.1/ HTTP/1.1\r\nHost: a\r\nVia: 1.1 lab\r\n\r\n"));
-    begins("HTTP/1.1 405 ", answer("GET https://127.0.0.1/" + end));
-    begins("HTTP/1.1 405 ", answer("GET /" + end));
+        response("GET http://127.0.0.1/ HTTP/1.1\r\nHost: a\r\nVia: 1.1 lab\r\n\r\n"));
+    assertStartsWith("HTTP/1.1 405 ", response("GET https://127.0.0.1/" + end));
+    assertStartsWith("HTTP/1.1 405 ", response("GET /" + end));
     for (String url :
         new String[] {"http://", "http:///a", "http://a b/", "http://127.1/", "http://a:b/"}) {
-      begins("HTTP/1.1 400 ", answer("GET " + url + end));
+      assertStartsWith("HTTP/1.1 400 ", response("GET " + url + end));
     }
     MasqueProxy guarded = start(AccessList.parse(List.of("basic me secret"), false));
     String login = "uthorization: Basic bWU6c2VjcmV0\r\n";
     String get = "GET http://127.0.0.1/ HTTP/1.1\r\nHost: a\r\n";
-    begins("HTTP/1.1 407 ", answer(guarded, get + "\r\n"));
-    begins("HTTP/1.1 407 ", answer(guarded, get + "A" + login + "\r\n"));
+    assertStartsWith("HTTP/1.1 407 ", response(guarded, get + "\r\n"));
+    assertStartsWith("HTTP/1.1 407 ", response(guarded, get + "A" + login + "\r\n"));
     try (var origin = new Origin(END, OK + "Content-Length: 0\r\n\r\n")) {
-      begins(
+      assertStartsWith(
           OK,
-          answer(
+          response(
               guarded,
               "GET http://"
                   + origin.authority()
@@ -258,24 +258,24 @@ final class ProxyPageTest {
 
   @ParameterizedTest
   @EnumSource(names = {"HTTP_2", "HTTP_3"})
-  void newerVersionsHaveThemToo(HttpVersion version) throws Exception {
+  void forwardsOverHttp2AndHttp3(HttpVersion version) throws Exception {
     FieldLines fields = FieldLines.EMPTY.with("content-length", "0");
     try (var origin =
             new Origin(END, OK + "Transfer-Encoding: chunked\r\n\r\n4\r\npage\r\n0\r\n\r\n");
         ProxyLab.Requests client = lab.client(version, proxy)) {
-      var heard = new RecordedPage();
+      var recorded = new RecordedPage();
       client.send(
           new RequestHead("GET", Optional.empty(), "http", origin.authority(), "/a", fields),
-          heard);
-      ResponseHead head = MasqueLab.await(heard.head);
+          recorded);
+      ResponseHead head = MasqueLab.await(recorded.head);
       assertEquals(200, head.status());
       assertFalse(head.fields().contains("transfer-encoding"));
-      assertEquals("page", MasqueLab.await(heard.body));
+      assertEquals("page", MasqueLab.await(recorded.body));
       assertTrue(origin.request().startsWith("GET /a HTTP/1.1\r\n"));
-      var cut = new RecordedPage();
+      var invalid = new RecordedPage();
       client.send(
-          new RequestHead("GET", Optional.empty(), "http", "127.0.0.1", "/a b", fields), cut);
-      assertEquals(400, MasqueLab.await(cut.head).status());
+          new RequestHead("GET", Optional.empty(), "http", "127.0.0.1", "/a b", fields), invalid);
+      assertEquals(400, MasqueLab.await(invalid.head).status());
     }
   }
 }

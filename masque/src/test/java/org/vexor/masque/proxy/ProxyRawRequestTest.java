@@ -31,17 +31,17 @@ final class ProxyRawRequestTest {
   }
 
   /// Sends a request and reads until the header section ends or the connection closes.
-  private String answer(String request) throws Exception {
-    return answer(HttpVersion.HTTP_1_1, request);
+  private String response(String request) throws Exception {
+    return response(HttpVersion.HTTP_1_1, request);
   }
 
-  private String answer(HttpVersion agreed, String request) throws Exception {
-    return RawAnswer.to(request, lab, proxy, agreed, "\r\n\r\n").text();
+  private String response(HttpVersion negotiated, String request) throws Exception {
+    return RawResponse.to(request, lab, proxy, negotiated, "\r\n\r\n").text();
   }
 
-  private void answers(String start, String request) throws Exception {
-    String answer = answer(request);
-    assertTrue(answer.startsWith(start), request + "\n-> " + answer);
+  private void assertResponse(String start, String request) throws Exception {
+    String response = response(request);
+    assertTrue(response.startsWith(start), request + "\n-> " + response);
   }
 
   private static String get(String host, String port) {
@@ -52,25 +52,26 @@ final class ProxyRawRequestTest {
   void wellFormedUpgradesAreGranted() throws Exception {
     String port = Integer.toString(lab.echo().port());
     String granted = "HTTP/1.1 101 ";
-    answers(granted, get("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
-    answers(
+    assertResponse(granted, get("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
+    assertResponse(
         granted,
         get("127.0.0.1", port).replace("GET /", "GET https://a/")
             + "Host: a\r\n"
             + UPGRADE
             + "\r\n");
-    answers(
+    assertResponse(
         granted,
         get("127%2E0.0.1", port)
             + "Host: a\r\nconnection: keep-alive, UPGRADE\r\nupgrade: connect-udp\r\n\r\n");
   }
 
   @Test
-  void protocolsAreAListInAnyCase() throws Exception {
+  void upgradeIsACaseInsensitiveList() throws Exception {
     String request = get("127.0.0.1", Integer.toString(lab.echo().port())) + "Host: a\r\n";
     for (String offer :
         new String[] {"Connect-UDP", "websocket, connect-udp", "h2c\r\nUpgrade: CONNECT-UDP"}) {
-      answers("HTTP/1.1 101 ", request + "Connection: Upgrade\r\nUpgrade: " + offer + "\r\n\r\n");
+      assertResponse(
+          "HTTP/1.1 101 ", request + "Connection: Upgrade\r\nUpgrade: " + offer + "\r\n\r\n");
     }
   }
 
@@ -78,21 +79,23 @@ final class ProxyRawRequestTest {
   void connectOfOlderLibrariesIsGranted() throws Exception {
     try (var target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String connect = "CONNECT 127.0.0.1:" + target.getLocalPort();
-      answers("HTTP/1.1 200 ", connect + " HTTP/1.0\r\n\r\n");
-      answers("HTTP/1.1 200 ", connect + " HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
-      answers("HTTP/1.1 400 ", connect + " HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc");
-      answers("HTTP/1.1 400 ", connect + " HTTP/1.1\r\n\r\n");
+      assertResponse("HTTP/1.1 200 ", connect + " HTTP/1.0\r\n\r\n");
+      assertResponse(
+          "HTTP/1.1 200 ", connect + " HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
+      assertResponse(
+          "HTTP/1.1 400 ", connect + " HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc");
+      assertResponse("HTTP/1.1 400 ", connect + " HTTP/1.1\r\n\r\n");
     }
   }
 
   /// Go programs do this when they use `HTTPS_PROXY`.
   @Test
-  void http11IsServedWhereHttp2WasAgreedOn() throws Exception {
+  void servesHttp11AfterNegotiatingHttp2() throws Exception {
     try (var target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String connect =
           "CONNECT 127.0.0.1:" + target.getLocalPort() + " HTTP/1.1\r\nHost: a\r\n\r\n";
-      String answer = answer(HttpVersion.HTTP_2, connect);
-      assertTrue(answer.startsWith("HTTP/1.1 200 "), answer);
+      String response = response(HttpVersion.HTTP_2, connect);
+      assertTrue(response.startsWith("HTTP/1.1 200 "), response);
     }
   }
 
@@ -100,16 +103,16 @@ final class ProxyRawRequestTest {
   void malformedRequestsAreRefused() throws Exception {
     String path = get("127.0.0.1", "53");
     String refused = "HTTP/1.1 400 ";
-    answers(refused, path + UPGRADE + "\r\n");
-    answers(refused, path + "Host: a\r\nHost: b\r\n" + UPGRADE + "\r\n");
-    answers(refused, path + "Host: a\r\nContent-Length: 3\r\n" + UPGRADE + "\r\nabc");
-    answers(
+    assertResponse(refused, path + UPGRADE + "\r\n");
+    assertResponse(refused, path + "Host: a\r\nHost: b\r\n" + UPGRADE + "\r\n");
+    assertResponse(refused, path + "Host: a\r\nContent-Length: 3\r\n" + UPGRADE + "\r\nabc");
+    assertResponse(
         refused, path + "Host: a\r\nTransfer-Encoding: chunked\r\n" + UPGRADE + "\r\n0\r\n\r\n");
-    answers(refused, path.replace("1.1\r", "1.0\r") + "Host: a\r\n" + UPGRADE + "\r\n");
-    answers(refused, "\0\1\2\r\n\r\n");
-    answers("HTTP/1.1 414 ", "GET /" + "a".repeat(20_000) + " HTTP/1.1\r\n\r\n");
+    assertResponse(refused, path.replace("1.1\r", "1.0\r") + "Host: a\r\n" + UPGRADE + "\r\n");
+    assertResponse(refused, "\0\1\2\r\n\r\n");
+    assertResponse("HTTP/1.1 414 ", "GET /" + "a".repeat(20_000) + " HTTP/1.1\r\n\r\n");
     for (String port : new String[] {"0", "65536", "abc", "", "+53", "053", "5 3"}) {
-      answers(refused, get("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
+      assertResponse(refused, get("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
     }
     for (String host :
         new String[] {
@@ -127,26 +130,27 @@ final class ProxyRawRequestTest {
           "-a",
           "127.0.0.1%2F"
         }) {
-      answers(refused, get(host, "53") + "Host: a\r\n" + UPGRADE + "\r\n");
+      assertResponse(refused, get(host, "53") + "Host: a\r\n" + UPGRADE + "\r\n");
     }
     for (String target : new String[] {"host", "host:0", "host:65536", ":53", "[::1]", "::1:53"}) {
-      answers(refused, "CONNECT " + target + " HTTP/1.1\r\nHost: a\r\n\r\n");
+      assertResponse(refused, "CONNECT " + target + " HTTP/1.1\r\nHost: a\r\n\r\n");
     }
   }
 
   @Test
-  void otherMethodsAndProtocolsAreTold() throws Exception {
+  void rejectsOtherMethodsAndProtocols() throws Exception {
     String path = get("127.0.0.1", "53");
-    answers("HTTP/1.1 405 ", path + "Host: a\r\n\r\n");
-    answers("HTTP/1.1 405 ", path.replace("GET", "POST") + "Host: a\r\n" + UPGRADE + "\r\n");
-    answers("HTTP/1.1 501 ", path + "Host: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
+    assertResponse("HTTP/1.1 405 ", path + "Host: a\r\n\r\n");
+    assertResponse("HTTP/1.1 405 ", path.replace("GET", "POST") + "Host: a\r\n" + UPGRADE + "\r\n");
+    assertResponse(
+        "HTTP/1.1 501 ", path + "Host: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
   }
 
   @Test
-  void nothingIsTakenThatCameBeforeTheAnswer() throws Exception {
+  void rejectsDataSentBeforeTheResponse() throws Exception {
     String request =
         get("127.0.0.1", Integer.toString(lab.echo().port())) + "Host: a\r\n" + UPGRADE + "\r\n";
-    String answer = answer(request + "GET /smuggled HTTP/1.1\r\nHost: a\r\n\r\n");
-    assertTrue(!answer.contains(" 101 "), answer);
+    String response = response(request + "GET /smuggled HTTP/1.1\r\nHost: a\r\n\r\n");
+    assertTrue(!response.contains(" 101 "), response);
   }
 }

@@ -42,8 +42,8 @@ final class ProxyRefusalTest {
     lab.close();
   }
 
-  private static HostResolver always(Resolution answer) {
-    return _ -> CompletableFuture.completedFuture(answer);
+  private static HostResolver always(Resolution resolution) {
+    return _ -> CompletableFuture.completedFuture(resolution);
   }
 
   private static Resolution addresses(String... literals) {
@@ -63,9 +63,9 @@ final class ProxyRefusalTest {
   private static void refused(RecordedTunnel tunnel, int status, String error) throws Exception {
     ResponseHead head = MasqueLab.await(tunnel.head);
     assertEquals(status, head.status());
-    ProxyStatus told = head.proxyStatus().getFirst();
-    assertEquals(error, told.error().orElseThrow());
-    assertEquals("lab", told.proxy());
+    ProxyStatus proxyStatus = head.proxyStatus().getFirst();
+    assertEquals(error, proxyStatus.error().orElseThrow());
+    assertEquals("lab", proxyStatus.proxy());
   }
 
   @Test
@@ -112,18 +112,20 @@ final class ProxyRefusalTest {
   }
 
   @Test
-  void aNameIsAskedForOnceAndWhatWasJudgedIsGoneTo() throws Exception {
+  void resolvesOnceAndConnectsToTheCheckedAddress() throws Exception {
     UdpTarget echo = lab.echo();
-    var asked = new AtomicInteger();
+    var lookups = new AtomicInteger();
     MasqueProxy proxy =
         open(
             _ ->
                 CompletableFuture.completedFuture(
-                    asked.getAndIncrement() == 0 ? addresses("127.0.0.1") : addresses("10.0.0.1")));
+                    lookups.getAndIncrement() == 0
+                        ? addresses("127.0.0.1")
+                        : addresses("10.0.0.1")));
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
     UdpTarget changing = UdpTarget.of("changing.test:" + echo.port());
-    client.udp(changing).echoes(5);
-    assertEquals(1, asked.get());
+    client.udp(changing).assertEchoes(5);
+    assertEquals(1, lookups.get());
     refused(client.udp(changing), 403, "destination_ip_prohibited");
   }
 
@@ -131,12 +133,14 @@ final class ProxyRefusalTest {
   void anAllowedAddressAmongDeniedOnesIsTaken() throws Exception {
     UdpTarget echo = lab.echo();
     MasqueProxy proxy = open(always(addresses("10.0.0.1", "127.0.0.1", "::1")));
-    lab.client(HttpVersion.HTTP_3, proxy).udp(UdpTarget.of("mixed.test:" + echo.port())).echoes(5);
+    lab.client(HttpVersion.HTTP_3, proxy)
+        .udp(UdpTarget.of("mixed.test:" + echo.port()))
+        .assertEchoes(5);
   }
 
   @Test
-  void dnsFailuresAreTold() throws Exception {
-    record Case(Resolution answer, int status, String error) {}
+  void reportsDnsFailures() throws Exception {
+    record Case(Resolution resolution, int status, String error) {}
     var cases =
         List.of(
             new Case(new Resolution.NotFound("NXDOMAIN"), 502, "dns_error"),
@@ -145,20 +149,21 @@ final class ProxyRefusalTest {
             new Case(new Resolution.Busy(), 503, "connection_limit_reached"));
     var next = new AtomicInteger();
     MasqueProxy proxy =
-        open(_ -> CompletableFuture.completedFuture(cases.get(next.getAndIncrement()).answer()));
+        open(
+            _ -> CompletableFuture.completedFuture(cases.get(next.getAndIncrement()).resolution()));
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
     for (Case each : cases) {
       RecordedTunnel tunnel = client.udp(UdpTarget.of("name.test:53"));
       refused(tunnel, each.status(), each.error());
       Optional<String> rcode = tunnel.head.join().proxyStatus().getFirst().rcode();
-      assertEquals(each.answer() instanceof Resolution.NotFound, rcode.isPresent());
+      assertEquals(each.resolution() instanceof Resolution.NotFound, rcode.isPresent());
     }
     assertEquals(0, proxy.gate().ledger().tunnels());
   }
 
   @ParameterizedTest
   @EnumSource
-  void strangersGetNothing(HttpVersion version) throws Exception {
+  void requiresAuthentication(HttpVersion version) throws Exception {
     MasqueProxy proxy =
         lab.start(
             ProxyLab.settings(
@@ -177,13 +182,13 @@ final class ProxyRefusalTest {
         "http_request_denied");
     lab.client(version, proxy)
         .udp(target, FieldLines.EMPTY.with("proxy-authorization", "Bearer s3cr3t"))
-        .echoes(5);
+        .assertEchoes(5);
     assertEquals(1, proxy.counters().refused(RefusalReason.CREDENTIALS_MISSING));
     assertEquals(1, proxy.counters().refused(RefusalReason.CREDENTIALS_WRONG));
   }
 
   @Test
-  void limitsHoldAndAreTold() throws Exception {
+  void enforcesTheTunnelLimit() throws Exception {
     MasqueProxy proxy =
         lab.start(
             ProxyLab.settings(
@@ -191,44 +196,44 @@ final class ProxyRefusalTest {
             always(new Resolution.TimedOut()));
     UdpTarget target = lab.echo();
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
-    client.udp(target).echoes(1);
+    client.udp(target).assertEchoes(1);
     RecordedTunnel second = client.udp(target);
-    second.echoes(1);
+    second.assertEchoes(1);
     refused(client.udp(target), 503, "connection_limit_reached");
     second.flow.join().stream().eventLoop().execute(second.flow.join()::close);
     MasqueLab.await("a free slot", () -> proxy.gate().ledger().tunnels() == 1);
-    client.udp(target).echoes(1);
+    client.udp(target).assertEchoes(1);
   }
 
   @Test
-  void settingsChangeWithoutHarmToTunnels() throws Exception {
+  void reloadKeepsPermittedTunnels() throws Exception {
     MasqueProxy proxy = open(always(new Resolution.TimedOut()));
     UdpTarget target = lab.echo();
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
     RecordedTunnel tunnel = client.udp(target);
-    tunnel.echoes(1);
+    tunnel.assertEchoes(1);
     proxy.settings(
         ProxyLab.settings(
             AccessList.everybody(), ProxyLimits.DEFAULT, Rule.parse(target.toString())));
     refused(client.udp(lab.echo()), 403, "destination_ip_prohibited");
-    tunnel.echoes(2);
+    tunnel.assertEchoes(2);
   }
 
   @Test
-  void whoDrainsTakesNoMoreAndKeepsWhatItHas() throws Exception {
+  void drainingRefusesNewTunnelsAndKeepsOpenOnes() throws Exception {
     MasqueProxy proxy = open(always(new Resolution.TimedOut()));
     UdpTarget target = lab.echo();
     RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).udp(target);
-    tunnel.echoes(1);
+    tunnel.assertEchoes(1);
     assertTrue(!proxy.drain(Duration.ofMillis(1)), "a tunnel is still there");
-    tunnel.echoes(2);
+    tunnel.assertEchoes(2);
     refused(lab.client(HttpVersion.HTTP_2, proxy).udp(target), 503, "destination_unavailable");
     tunnel.flow.join().stream().eventLoop().execute(tunnel.flow.join()::close);
     assertTrue(proxy.drain(Duration.ofSeconds(10)));
   }
 
   @Test
-  void loopsAndWhatIsNotServedAreTold() throws Exception {
+  void rejectsLoopsAndUnsupportedRequests() throws Exception {
     MasqueProxy proxy = open(always(new Resolution.TimedOut()));
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
     UdpTarget own = UdpTarget.of(proxy.localAddress().getAddress(), proxy.localAddress().getPort());

@@ -46,7 +46,7 @@ import org.vexor.masque.uri.UdpTarget;
 
 @EnabledOnOs(OS.LINUX)
 final class ProxyTunnelTest {
-  private static final InetAddress HERE = InetAddress.ofLiteral("127.0.0.1");
+  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
   private final ProxyLab lab = new ProxyLab();
   private final MasqueProxy proxy =
@@ -56,7 +56,7 @@ final class ProxyTunnelTest {
           host ->
               CompletableFuture.completedFuture(
                   host.equals("target.test")
-                      ? new Resolution.Addresses(List.of(HERE))
+                      ? new Resolution.Addresses(List.of(LOOPBACK))
                       : new Resolution.NotFound("NXDOMAIN")));
 
   @AfterEach
@@ -68,11 +68,11 @@ final class ProxyTunnelTest {
   @EnumSource
   void carriesDatagramsOfEveryLength(HttpVersion version) throws Exception {
     RecordedTunnel tunnel = lab.client(version, proxy).udp(lab.echo());
-    tunnel.echoes(0, 1, 64, 1_200);
+    tunnel.assertEchoes(0, 1, 64, 1_200);
     if (version != HttpVersion.HTTP_3) {
-      tunnel.echoes(9_000, 65_507);
+      tunnel.assertEchoes(9_000, 65_507);
     } else {
-      tunnel.echoes(tunnel.maxPayloadBytes());
+      tunnel.assertEchoes(tunnel.maxPayloadBytes());
     }
     ResponseHead head = tunnel.head.join();
     assertEquals("?1", head.fields().single("capsule-protocol").orElseThrow());
@@ -81,7 +81,7 @@ final class ProxyTunnelTest {
 
   @ParameterizedTest
   @EnumSource
-  void aSlotsShredsFindRoomAtOnce(HttpVersion version) throws Exception {
+  void queuesABurstOfOneSlotsShreds(HttpVersion version) throws Exception {
     RecordedTunnel tunnel = lab.client(version, proxy).udp(lab.echo());
     UdpFlow flow = MasqueLab.await(tunnel.flow);
     var sent =
@@ -99,22 +99,22 @@ final class ProxyTunnelTest {
   void answersCapsulesWithCapsulesOnHttp3() throws Exception {
     RecordedTunnel tunnel =
         lab.http3(proxy, Http3Options.CLIENT.withDatagrams(false)).udp(lab.echo());
-    tunnel.echoes(0, 1, 1_200, 9_000);
+    tunnel.assertEchoes(0, 1, 1_200, 9_000);
     assertFalse(tunnel.flow.join().usesDatagrams());
   }
 
   @Test
   void reachesIpv6AndNames() throws Exception {
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
-    client.udp(lab.echo(InetAddress.ofLiteral("::1"), 0)).echoes(1, 1_200);
-    UdpTarget named = UdpTarget.of("target.test:" + lab.echo(HERE, 0).port());
-    client.udp(named).echoes(1, 1_200);
+    client.udp(lab.echo(InetAddress.ofLiteral("::1"), 0)).assertEchoes(1, 1_200);
+    UdpTarget named = UdpTarget.of("target.test:" + lab.echo(LOOPBACK, 0).port());
+    client.udp(named).assertEchoes(1, 1_200);
   }
 
   @Test
-  void whatDoesNotFitADatagramIsDroppedAndCountedAndTheTunnelGoesOn() throws Exception {
-    RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).udp(lab.echo(HERE, 3_000));
-    tunnel.echoes(10, 20, 30);
+  void dropsAndCountsOversizedPayloads() throws Exception {
+    RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).udp(lab.echo(LOOPBACK, 3_000));
+    tunnel.assertEchoes(10, 20, 30);
     FlowCounters flows = proxy.sockets().flows().getFirst();
     assertEquals(3, flows.total(FlowDrop.SEND_TOO_LARGE));
     assertEquals(0, flows.capsulesSent());
@@ -122,12 +122,12 @@ final class ProxyTunnelTest {
 
   @ParameterizedTest
   @EnumSource
-  void aTargetThatIsNotThereEndsTheTunnel(HttpVersion version) throws Exception {
-    UdpTarget nobody;
-    try (var socket = new DatagramSocket(0, HERE)) {
-      nobody = UdpTarget.of(HERE, socket.getLocalPort());
+  void portUnreachableClosesTheTunnel(HttpVersion version) throws Exception {
+    UdpTarget closedPort;
+    try (var socket = new DatagramSocket(0, LOOPBACK)) {
+      closedPort = UdpTarget.of(LOOPBACK, socket.getLocalPort());
     }
-    RecordedTunnel tunnel = lab.client(version, proxy).udp(nobody);
+    RecordedTunnel tunnel = lab.client(version, proxy).udp(closedPort);
     var _ = tunnel.send(new byte[10]);
     FlowEnd end = MasqueLab.await(tunnel.end);
     assertTrue(end.kind() != FlowEnd.Kind.LOCAL, end.toString());
@@ -137,11 +137,11 @@ final class ProxyTunnelTest {
 
   @ParameterizedTest
   @EnumSource
-  void aClientThatIsGoneFreesItsSocketsWithinASecond(HttpVersion version) throws Exception {
+  void freesSocketsWithinASecondOfADisconnect(HttpVersion version) throws Exception {
     ProxyLab.Requests client = lab.client(version, proxy);
     int tunnels = version == HttpVersion.HTTP_1_1 ? 1 : 50;
     for (int i = 0; i < tunnels; i++) {
-      client.udp(lab.echo()).echoes(1);
+      client.udp(lab.echo()).assertEchoes(1);
     }
     assertEquals(tunnels, proxy.sockets().openSockets());
     long killedNs = System.nanoTime();
@@ -154,16 +154,16 @@ final class ProxyTunnelTest {
   }
 
   /// Sends one line and records the reply.
-  private static final class Talk implements ResponseHandler, StreamListener {
+  private static final class LineClient implements ResponseHandler, StreamListener {
     private final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
-    private final CompletableFuture<String> heard = new CompletableFuture<>();
+    private final CompletableFuture<String> reply = new CompletableFuture<>();
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
     private final StringBuilder text = new StringBuilder();
 
     @Override
-    public StreamListener response(RequestStream stream, ResponseHead answer) {
-      head.complete(answer);
-      if (answer.isSuccess()) {
+    public StreamListener response(RequestStream stream, ResponseHead response) {
+      head.complete(response);
+      if (response.isSuccess()) {
         stream
             .eventLoop()
             .execute(
@@ -184,7 +184,7 @@ final class ProxyTunnelTest {
     public void data(ByteBuf bytes) {
       text.append(bytes.toString(StandardCharsets.US_ASCII));
       if (text.toString().endsWith("\n")) {
-        heard.complete(text.toString());
+        reply.complete(text.toString());
       }
     }
 
@@ -207,7 +207,7 @@ final class ProxyTunnelTest {
   @ParameterizedTest
   @EnumSource
   void carriesTcp(HttpVersion version) throws Exception {
-    try (var server = new ServerSocket(0, 5, HERE)) {
+    try (var server = new ServerSocket(0, 5, LOOPBACK)) {
       Thread _ =
           Thread.ofVirtual()
               .start(
@@ -219,28 +219,29 @@ final class ProxyTunnelTest {
                       throw new AssertionError(e);
                     }
                   });
-      var talk = new Talk();
+      var lineClient = new LineClient();
       lab.client(version, proxy)
           .send(
-              RequestHead.connectTcp("127.0.0.1:" + server.getLocalPort(), FieldLines.EMPTY), talk);
-      assertEquals(200, MasqueLab.await(talk.head).status());
-      assertFalse(talk.head.join().fields().contains("capsule-protocol"));
-      assertEquals("hello\n", MasqueLab.await(talk.heard));
-      assertTrue(MasqueLab.await(talk.finished), "the target's end comes through");
+              RequestHead.connectTcp("127.0.0.1:" + server.getLocalPort(), FieldLines.EMPTY),
+              lineClient);
+      assertEquals(200, MasqueLab.await(lineClient.head).status());
+      assertFalse(lineClient.head.join().fields().contains("capsule-protocol"));
+      assertEquals("hello\n", MasqueLab.await(lineClient.reply));
+      assertTrue(MasqueLab.await(lineClient.finished), "the target's end comes through");
       assertEquals(1, proxy.counters().granted(Transport.TCP));
     }
   }
 
   @Test
-  void aTcpTargetThatRefusesIsTold() throws Exception {
+  void reportsConnectionRefused() throws Exception {
     int port;
-    try (var server = new ServerSocket(0, 5, HERE)) {
+    try (var server = new ServerSocket(0, 5, LOOPBACK)) {
       port = server.getLocalPort();
     }
-    var talk = new Talk();
+    var lineClient = new LineClient();
     lab.client(HttpVersion.HTTP_3, proxy)
-        .send(RequestHead.connectTcp("127.0.0.1:" + port, FieldLines.EMPTY), talk);
-    ResponseHead head = MasqueLab.await(talk.head);
+        .send(RequestHead.connectTcp("127.0.0.1:" + port, FieldLines.EMPTY), lineClient);
+    ResponseHead head = MasqueLab.await(lineClient.head);
     assertEquals(502, head.status());
     assertEquals("connection_refused", head.proxyStatus().getFirst().error().orElseThrow());
   }

@@ -81,7 +81,7 @@ final class BoundEngineTest {
             true,
             true,
             ProxyOptions.quic(100));
-    return lab.also(
+    return lab.register(
         MasqueProxy.start(
             options,
             settings,
@@ -103,7 +103,7 @@ final class BoundEngineTest {
 
   private MasqueClient client(MasqueProxy proxy, HttpVersion version) {
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.localAddress().getPort());
-    return lab.also(
+    return lab.register(
         MasqueClient.start(
             ClientOptions.of(template, MasqueLab.clientTls()).withVersions(version),
             Optional.of(lab.transport),

@@ -82,7 +82,8 @@ final class QuicInQuicTest {
             PacketIoHandler.newFactory(
                 () -> new TunnelEngine(client, EngineOptions.DEFAULT, TunnelOptions.DEFAULT)));
     lab.base()
-        .also(loops, each -> each.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
+        .register(
+            loops, each -> each.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
     return DatagramTransport.ports("tunnel", loops);
   }
 
@@ -148,7 +149,7 @@ final class QuicInQuicTest {
 
   private QuicClient inner(DatagramTransport transport, int packetBytes) {
     return lab.base()
-        .also(
+        .register(
             QuicClient.bind(
                 transport,
                 new InetSocketAddress("0.0.0.0", 0),

@@ -55,14 +55,14 @@ final class TunnelLab implements AutoCloseable {
             true,
             true,
             quic);
-    return lab.also(
+    return lab.register(
         MasqueProxy.start(options, settings, new SystemResolver(Duration.ofSeconds(5), 4), _ -> {}),
         MasqueProxy::close);
   }
 
   MasqueClient client(MasqueProxy proxy, DatagramTransport udp, EndpointOptions quic) {
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.localAddress().getPort());
-    return lab.also(
+    return lab.register(
         MasqueClient.start(
             ClientOptions.of(template, MasqueLab.clientTls()).withQuic(quic),
             Optional.of(udp),

@@ -87,7 +87,7 @@ final class UdpTargetTest {
   }
 
   @Test
-  void readsWhatUsersWrite() throws Exception {
+  void parsesHostAndPort() throws Exception {
     assertEquals("[::1]:53", UdpTarget.of("[::1]:53").toString());
     assertEquals("example.com:53", UdpTarget.of("example.com:53").toString());
     assertEquals("192.0.2.1:53", UdpTarget.of(InetAddress.getByName("192.0.2.1"), 53).toString());

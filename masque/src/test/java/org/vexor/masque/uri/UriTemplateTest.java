@@ -35,7 +35,7 @@ final class UriTemplateTest {
   }
 
   @Test
-  void variablesOfOthersHaveNoValue() {
+  void unknownVariablesExpandToNothing() {
     UriTemplate template =
         UriTemplate.parse("https://p/{tenant}/{target_host}/{target_port}{?via,token}");
     assertEquals("//a/53", template.path(UdpTarget.of("a:53")));
@@ -49,7 +49,7 @@ final class UriTemplateTest {
 
   /// Clients send the wildcard with or without percent-encoding.
   @Test
-  void everythingIsAStarOfIpTunnels() {
+  void expandsAndMatchesTheIpWildcard() {
     UriTemplate template = UriTemplate.parseIp("https://p" + UriTemplate.DEFAULT_IP_PATH);
     var all = Map.of("target", "*", "ipproto", "*");
     assertEquals("/.well-known/masque/ip/%2A/%2A/", template.expand(all));
@@ -57,7 +57,7 @@ final class UriTemplateTest {
   }
 
   @Test
-  void aPasswordIsNotRepeated() {
+  void errorsOmitThePassword() {
     for (String url : new String[] {"https://u:s3/c@ret@p:1", "https://u:s3cret@p/{target_host}"}) {
       String message =
           String.valueOf(
@@ -150,7 +150,7 @@ final class UriTemplateTest {
   }
 
   @Property
-  void everyTextComesBackFromItsEncoding(@ForAll String text) {
+  void percentEncodingRoundTrips(@ForAll String text) {
     String valid = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     assertEquals(Optional.of(valid), PercentCoding.decode(PercentCoding.encode(valid)));
   }

@@ -20,7 +20,7 @@ final class HostNatTest {
   private static final String WORLD = "192.0.2.9";
   private static final int PORT = 22_543;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeEach
   void needsNft() {
@@ -47,9 +47,9 @@ final class HostNatTest {
             "--listen",
             host.ipv4() + ":" + PORT,
             "--self-signed",
-            folder.toString(),
+            directory.toString(),
             "--auth",
-            Files.writeString(folder.resolve("auth"), "basic alice secret\n").toString(),
+            Files.writeString(directory.resolve("auth"), "basic alice secret\n").toString(),
             "--allow",
             "192.0.2.0/24",
             "--ip-pool",
@@ -68,13 +68,13 @@ final class HostNatTest {
         "--proxy",
         "https://alice:secret@" + proxy.ipv4() + ":" + PORT,
         "--ca",
-        folder.resolve("ca.pem").toString(),
+        directory.resolve("ca.pem").toString(),
         "--target",
         WORLD);
   }
 
   @Test
-  void clientsReachTheWorldAndNothingStaysBehind() throws Exception {
+  void masqueradesClientsAndRemovesItsRules() throws Exception {
     try (VirtualHosts hosts = VirtualHosts.create("vxnat");
         VirtualHosts world = VirtualHosts.create("vxout")) {
       connect(hosts.right(), world.left());

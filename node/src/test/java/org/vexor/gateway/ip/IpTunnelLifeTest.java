@@ -23,12 +23,12 @@ final class IpTunnelLifeTest {
   private static final String PORT = ":22544";
   private static final Pattern MTU = Pattern.compile("mtu (\\d+)");
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final VirtualHosts hosts = VirtualHosts.create("vxlife");
   private String before = "";
 
   @BeforeEach
-  void lookAround() {
+  void recordState() {
     before = state();
   }
 
@@ -60,9 +60,9 @@ final class IpTunnelLifeTest {
             "--listen",
             hosts.right().ipv4() + PORT,
             "--self-signed",
-            folder.toString(),
+            directory.toString(),
             "--auth",
-            Files.writeString(folder.resolve("auth"), "basic alice secret\nbasic bob secret\n")
+            Files.writeString(directory.resolve("auth"), "basic alice secret\nbasic bob secret\n")
                 .toString(),
             "--ip-pool",
             "198.18.0.0/30",
@@ -82,13 +82,13 @@ final class IpTunnelLifeTest {
         "--proxy",
         "https://" + name + ":secret@" + hosts.right().ipv4() + PORT,
         "--ca",
-        folder.resolve("ca.pem").toString(),
+        directory.resolve("ca.pem").toString(),
         "--status-socket",
         "none");
   }
 
-  private static void awaitLine(VexorProcess process, String words) {
-    process.await(() -> process.out().stream().anyMatch(line -> line.contains(words)));
+  private static void awaitLine(VexorProcess process, String text) {
+    process.await(() -> process.out().stream().anyMatch(line -> line.contains(text)));
   }
 
   private static boolean kill(VexorProcess process) {
@@ -116,7 +116,7 @@ final class IpTunnelLifeTest {
   }
 
   @Test
-  void aTunnelOutlivesItsProxyItsCableAndItsWidth() throws Exception {
+  void survivesAProxyRestartALinkFlapAndAnMtuChange() throws Exception {
     try (VexorProcess first = proxy();
         VexorProcess client = client("alice")) {
       client.await(() -> has("alice") && pings(1_400));

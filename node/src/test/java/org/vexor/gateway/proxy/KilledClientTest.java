@@ -26,14 +26,14 @@ import org.vexor.quic.CloseReason;
 final class KilledClientTest {
   /// Well below the keep-alive and idle timeouts, so only an ICMP port unreachable can end the
   /// connection in time.
-  private static final Duration SOON = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final int ROUNDS = 100;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
-  private static void await(Duration patience, BooleanSupplier condition) {
-    long endNs = System.nanoTime() + patience.toNanos();
+  private static void await(Duration timeout, BooleanSupplier condition) {
+    long endNs = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() < endNs, "timed out");
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
@@ -51,16 +51,16 @@ final class KilledClientTest {
   /// Retries until an echo returns, which shows that the tunnel is open.
   private static void echo(int port, DatagramSocket target) throws IOException {
     target.setSoTimeout(200);
-    try (var own = new DatagramSocket()) {
-      own.setSoTimeout(200);
-      own.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    try (var socket = new DatagramSocket()) {
+      socket.setSoTimeout(200);
+      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       var packet = new DatagramPacket(new byte[32], 32);
       for (int i = 0; i < ROUNDS; i++) {
         try {
-          own.send(new DatagramPacket(new byte[32], 32));
+          socket.send(new DatagramPacket(new byte[32], 32));
           target.receive(packet);
           target.send(packet);
-          own.receive(packet);
+          socket.receive(packet);
           return;
         } catch (SocketTimeoutException _) {
           // The tunnel is not open yet.
@@ -71,8 +71,8 @@ final class KilledClientTest {
   }
 
   @Test
-  void theSocketsOfAKilledClientAreSoonFree() throws Exception {
-    try (MasqueProxy proxy = LocalProxy.start(folder, 0, "");
+  void freesTheSocketsOfAKilledClientQuickly() throws Exception {
+    try (MasqueProxy proxy = LocalProxy.start(directory, 0, "");
         var target = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         VexorProcess client =
             VexorProcess.start(
@@ -81,7 +81,7 @@ final class KilledClientTest {
                 "--proxy",
                 "127.0.0.1:" + proxy.localAddress().getPort(),
                 "--ca",
-                LocalProxy.authority(folder).toString(),
+                LocalProxy.authority(directory).toString(),
                 "--http",
                 "3",
                 "--target",
@@ -94,9 +94,10 @@ final class KilledClientTest {
       assertEquals(1, proxy.gate().ledger().tunnels());
       // After SIGKILL the client sends no CONNECTION_CLOSE.
       assertTrue(ProcessHandle.of(client.pid()).orElseThrow().destroyForcibly());
-      await(SOON, () -> proxy.gate().ledger().tunnels() == 0);
+      await(TIMEOUT, () -> proxy.gate().ledger().tunnels() == 0);
       await(
-          SOON, () -> proxy.quic().orElseThrow().counters().ended(CloseReason.Kind.PEER_GONE) == 1);
+          TIMEOUT,
+          () -> proxy.quic().orElseThrow().counters().ended(CloseReason.Kind.PEER_GONE) == 1);
       assertEquals(0, proxy.connections());
       assertEquals(1L, ProxyFigures.of(proxy).get("clients_http3_lost"));
     }

@@ -13,24 +13,25 @@ public final class LocalProxy {
 
   /// Starts a proxy on 127.0.0.1 that allows loopback targets.
   ///
-  /// @param folder receives the configuration and certificates; see [#authority]
+  /// @param directory receives the configuration and certificates; see [#authority]
   /// @param port 0 for an ephemeral port
   /// @param more additional configuration lines
-  public static MasqueProxy start(Path folder, int port, String more) throws Exception {
-    return start(folder, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", more);
+  public static MasqueProxy start(Path directory, int port, String more) throws Exception {
+    return start(directory, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", more);
   }
 
   /// Starts a proxy on `address` with the credentials `tester:secret`.
   ///
   /// @param allow the allowed targets, as a TOML array
-  public static MasqueProxy startOpen(Path folder, String address, String allow) throws Exception {
-    Path clients = Files.writeString(folder.resolve("clients"), "basic tester secret\n");
-    return start(folder, address + ":0", allow, "auth = \"" + clients + "\"");
+  public static MasqueProxy startOpen(Path directory, String address, String allow)
+      throws Exception {
+    Path clients = Files.writeString(directory.resolve("clients"), "basic tester secret\n");
+    return start(directory, address + ":0", allow, "auth = \"" + clients + "\"");
   }
 
-  private static MasqueProxy start(Path folder, String listen, String allow, String more)
+  private static MasqueProxy start(Path directory, String listen, String allow, String more)
       throws Exception {
-    Path file = folder.resolve("vexor.toml");
+    Path file = directory.resolve("vexor.toml");
     Files.writeString(
         file,
         """
@@ -40,7 +41,7 @@ public final class LocalProxy {
         allow = %s
         %s
         """
-            .formatted(listen, folder.resolve("own"), allow, more));
+            .formatted(listen, directory.resolve("own"), allow, more));
     ProxyConfig config = ProxyConfig.read(file);
     return MasqueProxy.start(
         ProxySetup.options(config),
@@ -50,7 +51,7 @@ public final class LocalProxy {
   }
 
   /// Returns the path of the proxy's CA certificate.
-  public static Path authority(Path folder) {
-    return folder.resolve("own/ca.pem");
+  public static Path authority(Path directory) {
+    return directory.resolve("own/ca.pem");
   }
 }

@@ -34,12 +34,12 @@ import org.vexor.testkit.net.VirtualHosts;
 @EnabledOnOs(OS.LINUX)
 @RequiresRoot
 final class TunnelTransparentTest {
-  private static final List<String> FAR = List.of("192.0.2.10", "2001:db8:1::10");
+  private static final List<String> SERVERS = List.of("192.0.2.10", "2001:db8:1::10");
   private static final int PORT = 77;
-  private static final int LONG_ANSWER = 3_000_000;
-  private static final int TRIES = 100;
+  private static final int RESPONSE_BYTES = 3_000_000;
+  private static final int ATTEMPTS = 100;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static <T> T on(VirtualHosts.Host host, Callable<T> work) throws Exception {
     var task =
@@ -82,9 +82,9 @@ final class TunnelTransparentTest {
             () -> {
               while (!server.isClosed()) {
                 try (Socket socket = server.accept()) {
-                  int asked = socket.getInputStream().readAllBytes().length;
+                  int received = socket.getInputStream().readAllBytes().length;
                   socket.getOutputStream().write(socket.getInetAddress().getAddress());
-                  socket.getOutputStream().write(new byte[LONG_ANSWER + asked]);
+                  socket.getOutputStream().write(new byte[RESPONSE_BYTES + received]);
                 } catch (IOException _) {
                   // The connection was reset, or the server socket was closed.
                 }
@@ -93,12 +93,12 @@ final class TunnelTransparentTest {
     return server;
   }
 
-  private static InetAddress askUdp(String address) throws IOException {
+  private static InetAddress sourceSeenOverUdp(String address) throws IOException {
     try (var socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(address, PORT));
       socket.setSoTimeout(300);
       var packet = new DatagramPacket(new byte[16], 16);
-      for (int i = 0; i < TRIES; i++) {
+      for (int i = 0; i < ATTEMPTS; i++) {
         try {
           socket.send(new DatagramPacket(new byte[9], 9));
           socket.receive(packet);
@@ -111,12 +111,12 @@ final class TunnelTransparentTest {
     throw new AssertionError("no answer from " + address);
   }
 
-  private static InetAddress askTcp(String address) throws IOException {
+  private static InetAddress sourceSeenOverTcp(String address) throws IOException {
     try (var socket = new Socket(address, PORT)) {
       socket.getOutputStream().write(new byte[100_000]);
       socket.shutdownOutput();
       byte[] seen = socket.getInputStream().readNBytes(address.contains(":") ? 16 : 4);
-      assertEquals(LONG_ANSWER + 100_000, socket.getInputStream().readAllBytes().length);
+      assertEquals(RESPONSE_BYTES + 100_000, socket.getInputStream().readAllBytes().length);
       return InetAddress.getByAddress(seen);
     }
   }
@@ -130,7 +130,7 @@ final class TunnelTransparentTest {
             "--proxy",
             hosts.left().ipv4() + ":" + proxyPort,
             "--ca",
-            LocalProxy.authority(folder).toString(),
+            LocalProxy.authority(directory).toString(),
             "--auth",
             "tester:secret",
             "--status-socket",
@@ -138,7 +138,7 @@ final class TunnelTransparentTest {
     tunnel.await(
         () ->
             ProcessHandle.of(tunnel.pid()).filter(ProcessHandle::isAlive).isEmpty()
-                || (says(tunnel, "proxy ready") && says(tunnel, " goes through ")));
+                || (logged(tunnel, "proxy ready") && logged(tunnel, " goes through ")));
     tunnel.err().stream()
         .filter(line -> line.contains("this kernel has neither") || line.contains("cannot run nft"))
         .findFirst()
@@ -146,52 +146,52 @@ final class TunnelTransparentTest {
     return tunnel;
   }
 
-  private static boolean says(VexorProcess process, String text) {
+  private static boolean logged(VexorProcess process, String text) {
     return process.out().stream().anyMatch(line -> line.contains(text));
   }
 
   @Test
-  void programsGoThroughTheProxyUntilItEndsHoweverItDoes() throws Exception {
+  void interceptsTrafficUntilStoppedOrKilled() throws Exception {
     try (VirtualHosts hosts = VirtualHosts.create("transparent")) {
       VirtualHosts.Host world = hosts.left();
-      VirtualHosts.Host programs = hosts.right();
-      world.ip("addr", "add", FAR.get(0) + "/32", "dev", "lo");
-      world.ip("addr", "add", FAR.get(1) + "/128", "dev", "lo");
-      programs.ip("route", "add", "default", "via", world.ipv4());
-      programs.ip("-6", "route", "add", "default", "via", world.ipv6());
+      VirtualHosts.Host clients = hosts.right();
+      world.ip("addr", "add", SERVERS.get(0) + "/32", "dev", "lo");
+      world.ip("addr", "add", SERVERS.get(1) + "/128", "dev", "lo");
+      clients.ip("route", "add", "default", "via", world.ipv4());
+      clients.ip("-6", "route", "add", "default", "via", world.ipv6());
       try (MasqueProxy proxy =
           on(
               world,
               () ->
                   LocalProxy.startOpen(
-                      folder, world.ipv4(), "[\"192.0.2.0/24\", \"2001:db8::/32\"]"))) {
-        for (String address : FAR) {
+                      directory, world.ipv4(), "[\"192.0.2.0/24\", \"2001:db8::/32\"]"))) {
+        for (String address : SERVERS) {
           var _ = on(world, () -> udpServer(address));
           var _ = on(world, () -> tcpServer(address));
         }
-        InetAddress own = InetAddress.getByName(programs.ipv4());
-        assertEquals(own, on(programs, () -> askUdp(FAR.getFirst())));
+        InetAddress direct = InetAddress.getByName(clients.ipv4());
+        assertEquals(direct, on(clients, () -> sourceSeenOverUdp(SERVERS.getFirst())));
         int port = proxy.localAddress().getPort();
 
         try (VexorProcess tunnel = tunnel(hosts, port)) {
-          for (String address : FAR) {
+          for (String address : SERVERS) {
             // The source is the server's own address, because the proxy runs on its host.
-            InetAddress far = InetAddress.getByName(address);
-            assertEquals(far, on(programs, () -> askTcp(address)));
-            assertEquals(far, on(programs, () -> askUdp(address)));
+            InetAddress server = InetAddress.getByName(address);
+            assertEquals(server, on(clients, () -> sourceSeenOverTcp(address)));
+            assertEquals(server, on(clients, () -> sourceSeenOverUdp(address)));
           }
           assertTrue(ProcessHandle.of(tunnel.pid()).orElseThrow().destroyForcibly());
           int _ = tunnel.awaitEnd();
         }
-        assertEquals(own, on(programs, () -> askUdp(FAR.getFirst())));
+        assertEquals(direct, on(clients, () -> sourceSeenOverUdp(SERVERS.getFirst())));
 
         try (VexorProcess tunnel = tunnel(hosts, port)) {
-          assertFalse(own.equals(on(programs, () -> askTcp(FAR.getFirst()))));
+          assertFalse(direct.equals(on(clients, () -> sourceSeenOverTcp(SERVERS.getFirst()))));
           assertEquals(0, tunnel.terminate(), () -> tunnel.err().toString());
         }
-        assertEquals("", programs.run("nft", "list", "ruleset"));
-        assertFalse(programs.ip("rule").contains("fwmark"));
-        assertEquals(own, on(programs, () -> askTcp(FAR.getFirst())));
+        assertEquals("", clients.run("nft", "list", "ruleset"));
+        assertFalse(clients.ip("rule").contains("fwmark"));
+        assertEquals(direct, on(clients, () -> sourceSeenOverTcp(SERVERS.getFirst())));
       }
     }
   }

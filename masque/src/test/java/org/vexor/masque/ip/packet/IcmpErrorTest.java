@@ -18,10 +18,10 @@ final class IcmpErrorTest {
   }
 
   @Test
-  void tooBigSaysWhatFits() {
+  void tooBigCarriesTheMtu() {
     ByteBuf packet = IpPackets.ipv4("10.0.0.2", "192.0.2.7", 64, 17, new byte[1_400]);
     assertTrue(isAllowed(packet));
-    ByteBuf told =
+    ByteBuf icmp =
         IcmpError.TOO_BIG.about(
             UnpooledByteBufAllocator.DEFAULT,
             packet,
@@ -29,30 +29,30 @@ final class IcmpErrorTest {
             0,
             Endpoint.ipv4Low(0x0a000001),
             1_280);
-    assertTrue(header.read(told));
-    assertEquals(576, told.readableBytes());
+    assertTrue(header.read(icmp));
+    assertEquals(576, icmp.readableBytes());
     assertEquals(Endpoint.ipv4Low(0x0a000001), header.sourceLow());
     assertEquals(Endpoint.ipv4Low(0x0a000002), header.targetLow());
-    assertEquals(0x0304, told.getUnsignedShort(20));
-    assertEquals(1_280, told.getInt(24));
-    assertEquals(0xffff, Checksum.sum(told, 0, 20));
-    assertEquals(0xffff, Checksum.sum(told, 20, 556));
-    assertEquals(packet.slice(0, 548), told.slice(28, 548));
-    assertTrue(told.release());
+    assertEquals(0x0304, icmp.getUnsignedShort(20));
+    assertEquals(1_280, icmp.getInt(24));
+    assertEquals(0xffff, Checksum.sum(icmp, 0, 20));
+    assertEquals(0xffff, Checksum.sum(icmp, 20, 556));
+    assertEquals(packet.slice(0, 548), icmp.slice(28, 548));
+    assertTrue(icmp.release());
   }
 
   @Test
-  void ofIpv6ThePseudoHeaderCounts() {
+  void ipv6ChecksumCoversThePseudoHeader() {
     ByteBuf packet = IpPackets.ipv6("2001:db8::2", "2001:db8::7", 1, 17, new byte[1_401]);
     assertTrue(isAllowed(packet));
-    ByteBuf told =
+    ByteBuf icmp =
         IcmpError.HOP_LIMIT.about(
             UnpooledByteBufAllocator.DEFAULT, packet, header, 0x20010db8L << 32, 1, 0);
-    assertEquals(1_280, told.readableBytes());
-    assertEquals(0x0300, told.getUnsignedShort(40));
-    int pseudo = Checksum.sum(told, 8, 32) + IpHeader.ICMPV6 + 1_240;
-    assertEquals(0, Checksum.of(pseudo + Checksum.sum(told, 40, 1_240)));
-    assertTrue(told.release());
+    assertEquals(1_280, icmp.readableBytes());
+    assertEquals(0x0300, icmp.getUnsignedShort(40));
+    int pseudo = Checksum.sum(icmp, 8, 32) + IpHeader.ICMPV6 + 1_240;
+    assertEquals(0, Checksum.of(pseudo + Checksum.sum(icmp, 40, 1_240)));
+    assertTrue(icmp.release());
   }
 
   /// No ICMP error is sent for an ICMP error, a multicast packet or an unspecified source.
@@ -68,7 +68,7 @@ final class IcmpErrorTest {
     "fd00::2, ff02::1, 58, 128, false",
     "::, fd00::7, 17, 0, false"
   })
-  void someAreNeverAnswered(
+  void suppressesForbiddenErrors(
       String source, String target, int protocol, int type, boolean answered) {
     byte[] payload = {(byte) type, 0, 0, 0, 0, 0, 0, 0};
     ByteBuf packet =

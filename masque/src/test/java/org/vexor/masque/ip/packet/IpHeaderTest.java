@@ -20,7 +20,7 @@ final class IpHeaderTest {
   private final IpHeader header = new IpHeader();
 
   @Property
-  void aHopLessKeepsTheChecksumRight(
+  void decrementingTheTtlUpdatesTheChecksum(
       @ForAll @IntRange(min = 1, max = 255) int hops, @ForAll int id) {
     ByteBuf packet = IpPackets.ipv4("10.0.0.1", "192.0.2.7", hops, 17, new byte[9]);
     packet.setInt(4, id).setShort(10, 0);
@@ -57,7 +57,7 @@ final class IpHeaderTest {
   }
 
   @Test
-  void lengthsHaveToAgree() {
+  void rejectsInconsistentLengths() {
     ByteBuf packet = IpPackets.ipv4("10.0.0.1", "192.0.2.7", 1, 17, new byte[9]);
     assertFalse(header.read(packet.copy().writeByte(0)));
     assertFalse(header.read(packet.copy(0, 28)));
@@ -80,11 +80,11 @@ final class IpHeaderTest {
               fragment ->
                   assertTrue(fragment.readableBytes() <= 68 && new IpHeader().read(fragment)));
       if (IcmpError.isAllowed(packet, header)) {
-        ByteBuf told =
+        ByteBuf icmp =
             IcmpError.PROHIBITED.about(
                 packet.alloc(), packet, header, header.targetHigh(), header.targetLow(), 0);
-        assertTrue(new IpHeader().read(told));
-        assertTrue(told.release());
+        assertTrue(new IpHeader().read(icmp));
+        assertTrue(icmp.release());
       }
     }
   }

@@ -31,7 +31,7 @@ import org.vexor.quic.PortLoops;
 /// Uses real TUN devices. Skipped without permission to create one.
 @EnabledOnOs(OS.LINUX)
 final class TunPortTest {
-  private static final Network OWN = Network.parse("198.18.11.1");
+  private static final Network LOCAL = Network.parse("198.18.11.1");
 
   /// An IPv4 /24 in IPv4-mapped form.
   private static final int NETWORK_BITS = 120;
@@ -41,17 +41,17 @@ final class TunPortTest {
   private record Arrival(String thread, ByteBuf packet) {}
 
   @Test
-  void packetsComeOnAThreadOfItsOwn() throws Exception {
+  void receivesOnADedicatedThread() throws Exception {
     exchange((port, receiver) -> port.start(receiver, Optional.empty()), "tun-");
   }
 
   @Test
-  void packetsComeOnTheEnginesThread() throws Exception {
+  void receivesOnTheEngineThread() throws Exception {
     on(new BatchEngine(EngineOptions.DEFAULT), "tunnels");
   }
 
   @Test
-  void anEngineThatCannotWaitForItLeavesItItsThread() throws Exception {
+  void usesADedicatedThreadIfTheEngineCannotPollIt() throws Exception {
     on(new ChannelEngine(EngineOptions.DEFAULT), "tun-");
   }
 
@@ -76,22 +76,22 @@ final class TunPortTest {
         InterfaceSetup setup = InterfaceSetup.of(device.name());
         var socket = new DatagramSocket()) {
       setup.up(1_500);
-      setup.addAddress(OWN.high(), OWN.low(), NETWORK_BITS);
+      setup.addAddress(LOCAL.high(), LOCAL.low(), NETWORK_BITS);
       start.start(port, packet -> arrivals.add(arrival(packet)));
       socket.setSoTimeout(10_000);
       for (int i = 0; i < 200; i++) {
         byte[] payload = {(byte) i, 7, 7};
         socket.send(new DatagramPacket(payload, 3, InetAddress.ofLiteral("198.18.11.9"), 4_000));
-        Arrival question = ofIpv4(arrivals);
-        assertTrue(question.thread().startsWith(thread), question.thread());
-        ByteBuf packet = question.packet();
+        Arrival request = nextIpv4(arrivals);
+        assertTrue(request.thread().startsWith(thread), request.thread());
+        ByteBuf packet = request.packet();
         assertEquals(UDP_HEADERS + 3, packet.readableBytes());
         assertEquals((byte) i, packet.getByte(UDP_HEADERS));
-        port.send(turned(packet));
-        var answer = new DatagramPacket(new byte[10], 10);
-        socket.receive(answer);
-        assertEquals(3, answer.getLength());
-        assertEquals((byte) i, answer.getData()[0]);
+        port.send(reversed(packet));
+        var reply = new DatagramPacket(new byte[10], 10);
+        socket.receive(reply);
+        assertEquals(3, reply.getLength());
+        assertEquals((byte) i, reply.getData()[0]);
       }
       assertEquals(0, port.refused());
     }
@@ -110,7 +110,7 @@ final class TunPortTest {
   }
 
   /// Skips the kernel's IPv6 neighbour discovery packets.
-  private static Arrival ofIpv4(BlockingQueue<Arrival> arrivals) throws InterruptedException {
+  private static Arrival nextIpv4(BlockingQueue<Arrival> arrivals) throws InterruptedException {
     Arrival next;
     do {
       next = arrivals.poll(10, TimeUnit.SECONDS);
@@ -120,7 +120,7 @@ final class TunPortTest {
   }
 
   /// Swaps the addresses and ports, which leaves both checksums valid.
-  private static ByteBuf turned(ByteBuf packet) {
+  private static ByteBuf reversed(ByteBuf packet) {
     return packet
         .copy()
         .setInt(12, packet.getInt(16))

@@ -18,7 +18,7 @@ import org.vexor.masque.http.FieldLines;
 import org.vexor.quic.tls.PeerIdentity;
 
 final class AccessListTest {
-  private static final PeerIdentity NOBODY = new PeerIdentity(List.of());
+  private static final PeerIdentity ANONYMOUS = new PeerIdentity(List.of());
 
   /// `sha256sum` of `password`.
   private static final String PASSWORD_DIGEST =
@@ -44,24 +44,24 @@ final class AccessListTest {
   }
 
   @Test
-  void knowsUsersByEachKindOfSecret() {
+  void authenticatesEachKindOfSecret() {
     assertEquals(
         new AccessDecision.Granted("alice"),
         LIST.judge(
             authorization("Proxy-Authorization", basic("alice", "correct horse battery staple")),
-            NOBODY));
+            ANONYMOUS));
     assertEquals(
         new AccessDecision.Granted("bob"),
-        LIST.judge(authorization("authorization", basic("bob", "password")), NOBODY));
+        LIST.judge(authorization("authorization", basic("bob", "password")), ANONYMOUS));
     assertEquals(
         new AccessDecision.Granted("carol"),
-        LIST.judge(authorization("proxy-authorization", "bearer s3cr3t"), NOBODY));
+        LIST.judge(authorization("proxy-authorization", "bearer s3cr3t"), ANONYMOUS));
   }
 
   /// Older files may have passwords that contain ` #`, so a password matches with and without its
   /// comment.
   @Test
-  void aRemarkIsNoPartOfASecret() {
+  void stripsCommentsFromSecrets() {
     AccessList list =
         AccessList.parse(
             List.of(
@@ -79,12 +79,12 @@ final class AccessListTest {
             new Case("Bearer s3cr3t#1", "carol"))) {
       assertEquals(
           new AccessDecision.Granted(each.name()),
-          list.judge(authorization("authorization", each.field()), NOBODY));
+          list.judge(authorization("authorization", each.field()), ANONYMOUS));
     }
   }
 
   @Test
-  void hashesThatNobodyChecksHereAreNoPasswords() {
+  void rejectsUnsupportedHashFormats() {
     String bcrypt = "$2a$14$sCphDYXs2vrBRO2hKk7tXeuPqCbHDeRVoPgoCE6lhYEfCnhcBFTe2";
     String message =
         String.valueOf(
@@ -108,20 +108,20 @@ final class AccessListTest {
         " ",
         "Bearer 5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8"
       })
-  void othersAreWrong(String value) {
+  void rejectsWrongCredentials(String value) {
     assertEquals(
         new AccessDecision.Wrong(),
-        LIST.judge(authorization("proxy-authorization", value), NOBODY));
+        LIST.judge(authorization("proxy-authorization", value), ANONYMOUS));
   }
 
   @Test
   void aSecretOfOneUserIsNotAnothers() {
     assertInstanceOf(
         AccessDecision.Wrong.class,
-        LIST.judge(authorization("proxy-authorization", basic("alice", "password")), NOBODY));
+        LIST.judge(authorization("proxy-authorization", basic("alice", "password")), ANONYMOUS));
     assertInstanceOf(
         AccessDecision.Wrong.class,
-        LIST.judge(authorization("proxy-authorization", basic("carol", "s3cr3t")), NOBODY));
+        LIST.judge(authorization("proxy-authorization", basic("carol", "s3cr3t")), ANONYMOUS));
   }
 
   @Test
@@ -129,17 +129,17 @@ final class AccessListTest {
     FieldLines two =
         authorization("proxy-authorization", "Bearer s3cr3t")
             .with("proxy-authorization", "Bearer s3cr3t");
-    assertInstanceOf(AccessDecision.Wrong.class, LIST.judge(two, NOBODY));
-    assertInstanceOf(AccessDecision.Missing.class, LIST.judge(FieldLines.EMPTY, NOBODY));
+    assertInstanceOf(AccessDecision.Wrong.class, LIST.judge(two, ANONYMOUS));
+    assertInstanceOf(AccessDecision.Missing.class, LIST.judge(FieldLines.EMPTY, ANONYMOUS));
   }
 
   @Test
-  void everybodyIsLetInOnlyWhenSaidSo() {
+  void allowsAnonymousAccessOnlyExplicitly() {
     assertEquals(
-        new AccessDecision.Granted(""), AccessList.everybody().judge(FieldLines.EMPTY, NOBODY));
+        new AccessDecision.Granted(""), AccessList.everybody().judge(FieldLines.EMPTY, ANONYMOUS));
     assertInstanceOf(
         AccessDecision.Missing.class,
-        AccessList.parse(List.of(), false).judge(FieldLines.EMPTY, NOBODY));
+        AccessList.parse(List.of(), false).judge(FieldLines.EMPTY, ANONYMOUS));
   }
 
   @ParameterizedTest
@@ -153,7 +153,7 @@ final class AccessListTest {
         "key n 12",
         "key n zz34567890123456789012345678901234567890123456789012345678901234"
       })
-  void aLineThatIsNoneIsNamedByItsNumber(String line) {
+  void reportsTheNumberOfAnInvalidLine(String line) {
     var refused =
         assertThrows(
             IllegalArgumentException.class,
@@ -180,7 +180,7 @@ final class AccessListTest {
       return;
     }
     String value = new String(bytes, StandardCharsets.UTF_8);
-    AccessDecision decision = LIST.judge(authorization("proxy-authorization", value), NOBODY);
+    AccessDecision decision = LIST.judge(authorization("proxy-authorization", value), ANONYMOUS);
     assertFalse(decision instanceof AccessDecision.Missing);
   }
 

@@ -34,7 +34,7 @@ final class TunnelLedgerTest {
   }
 
   @Test
-  void newLimitsHoldForThoseThatCome() {
+  void newLimitsApplyToNewTunnels() {
     var ledger = new TunnelLedger(FEW);
     TunnelLedger.Place first = place(ledger.open("a"));
     ledger.limits(FEW.withTunnels(1, 1));
@@ -58,7 +58,7 @@ final class TunnelLedgerTest {
   }
 
   @Test
-  void withoutRatesNothingIsHeldBack() {
+  void isUnlimitedByDefault() {
     Allowance free = place(new TunnelLedger(FEW).open("a")).allowance();
     assertFalse(free.isLimited());
     assertTrue(free.take(1 << 30, 0));
@@ -77,7 +77,7 @@ final class TunnelLedgerTest {
   }
 
   @Test
-  void limitsThatMakeNoSenseAreRefused() {
+  void rejectsInvalidLimits() {
     assertThrows(IllegalArgumentException.class, () -> FEW.withTunnels(0, 1));
     assertThrows(IllegalArgumentException.class, () -> FEW.withRates(-1, 0));
     assertTrue(FEW.idleTime().compareTo(Duration.ofMinutes(2)) >= 0);

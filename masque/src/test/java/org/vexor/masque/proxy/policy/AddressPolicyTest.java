@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class AddressPolicyTest {
-  private static final AddressPolicy BARE = new AddressPolicy(List.of(), List.of(), Set.of());
+  private static final AddressPolicy DEFAULTS = new AddressPolicy(List.of(), List.of(), Set.of());
 
   private static InetAddress address(String literal) {
     return InetAddress.ofLiteral(literal);
@@ -81,11 +81,11 @@ final class AddressPolicyTest {
 
   @Test
   void deniesSpecialIpv4RangesAndNothingBesideThem() {
-    DENIED.forEach(each -> assertTrue(!allowed(BARE, each, 53), each));
-    ALLOWED.forEach(each -> assertTrue(allowed(BARE, each, 53), each));
+    DENIED.forEach(each -> assertTrue(!allowed(DEFAULTS, each, 53), each));
+    ALLOWED.forEach(each -> assertTrue(allowed(DEFAULTS, each, 53), each));
   }
 
-  private static InetAddress inside(String prefix, int at, String ipv4, boolean inverted) {
+  private static InetAddress embed(String prefix, int at, String ipv4, boolean inverted) {
     byte[] bytes = address(prefix).getAddress();
     byte[] inner = address(ipv4).getAddress();
     for (int i = 0; i < inner.length; i++) {
@@ -103,22 +103,22 @@ final class AddressPolicyTest {
     for (String each : DENIED) {
       List<InetAddress> forms =
           List.of(
-              inside("2002::1", 2, each, false),
-              inside("64:ff9b::", 12, each, false),
-              inside("64:ff9b:1::", 12, each, false),
-              inside("2001:0:808:808::", 12, each, true),
-              inside("2001::f7f7:f7f7", 4, each, false),
-              inside("::ffff:0:0:0", 12, each, false),
-              inside("2600::5efe:0:0", 12, each, false),
-              inside("2600::200:5efe:0:0", 12, each, false));
+              embed("2002::1", 2, each, false),
+              embed("64:ff9b::", 12, each, false),
+              embed("64:ff9b:1::", 12, each, false),
+              embed("2001:0:808:808::", 12, each, true),
+              embed("2001::f7f7:f7f7", 4, each, false),
+              embed("::ffff:0:0:0", 12, each, false),
+              embed("2600::5efe:0:0", 12, each, false),
+              embed("2600::200:5efe:0:0", 12, each, false));
       for (InetAddress form : forms) {
-        assertInstanceOf(Verdict.Denied.class, BARE.judge(form, 53), each + " as " + form);
+        assertInstanceOf(Verdict.Denied.class, DEFAULTS.judge(form, 53), each + " as " + form);
       }
       ByteBuffer compatible = ByteBuffer.allocate(16).put(12, address(each).getAddress());
       try {
         assertInstanceOf(
             Verdict.Denied.class,
-            BARE.judge(InetAddress.getByAddress(compatible.array()), 53),
+            DEFAULTS.judge(InetAddress.getByAddress(compatible.array()), 53),
             each);
       } catch (UnknownHostException e) {
         throw new AssertionError(e);
@@ -127,15 +127,16 @@ final class AddressPolicyTest {
   }
 
   @Test
-  void mappedAddressesAreTheIpv4OnesTheyMean() {
-    DENIED.forEach(each -> assertTrue(!allowed(BARE, "::ffff:" + each, 53), each));
-    ALLOWED.forEach(each -> assertTrue(allowed(BARE, "::ffff:" + each, 53), each));
+  void treatsMappedAddressesAsIpv4() {
+    DENIED.forEach(each -> assertTrue(!allowed(DEFAULTS, "::ffff:" + each, 53), each));
+    ALLOWED.forEach(each -> assertTrue(allowed(DEFAULTS, "::ffff:" + each, 53), each));
   }
 
   @Test
   void translatorsOfPublicAddressesAreAllowed() {
-    assertEquals(new Verdict.Allowed(), BARE.judge(inside("64:ff9b::", 12, "8.8.8.8", false), 53));
-    assertEquals(new Verdict.Allowed(), BARE.judge(inside("2002::1", 2, "8.8.8.8", false), 53));
+    assertEquals(
+        new Verdict.Allowed(), DEFAULTS.judge(embed("64:ff9b::", 12, "8.8.8.8", false), 53));
+    assertEquals(new Verdict.Allowed(), DEFAULTS.judge(embed("2002::1", 2, "8.8.8.8", false), 53));
   }
 
   @ParameterizedTest
@@ -162,13 +163,13 @@ final class AddressPolicyTest {
         "64:ff9b:1::808:808"
       })
   void deniesSpecialIpv6Ranges(String literal) {
-    assertInstanceOf(Verdict.Denied.class, BARE.judge(address(literal), 53));
+    assertInstanceOf(Verdict.Denied.class, DEFAULTS.judge(address(literal), 53));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"2606:4700:4700::1111", "2a00:1450::1", "2001:4860:4860::8888"})
   void allowsGlobalUnicast(String literal) {
-    assertEquals(new Verdict.Allowed(), BARE.judge(address(literal), 53));
+    assertEquals(new Verdict.Allowed(), DEFAULTS.judge(address(literal), 53));
   }
 
   @Property
@@ -178,7 +179,7 @@ final class AddressPolicyTest {
     boolean global = (bytes[0] & 0xe0) == 0x20;
     if (any.getAddress().length == 16 && !global) {
       boolean translation = (bytes[0] == 0 && bytes[1] == 0x64);
-      assertTrue(translation || BARE.judge(any, 1) instanceof Verdict.Denied);
+      assertTrue(translation || DEFAULTS.judge(any, 1) instanceof Verdict.Denied);
     }
   }
 
@@ -192,7 +193,7 @@ final class AddressPolicyTest {
   }
 
   @Test
-  void addressesThatTheHostGetsLaterAreItsOwnToo() {
+  void tracksChangesOfTheHostsAddresses() {
     var host = new HashSet<>(Set.of(address("9.9.9.9")));
     var nowNs = new AtomicLong();
     var policy = new AddressPolicy(List.of(), List.of(), new OwnAddresses(() -> host, nowNs::get));
@@ -222,7 +223,7 @@ final class AddressPolicyTest {
     assertTrue(!allowed(policy, "8.8.8.8", 53));
     assertInstanceOf(
         Verdict.Denied.class,
-        policy.judge(inside("64:ff9b::", 12, "8.8.8.8", false), 53),
+        policy.judge(embed("64:ff9b::", 12, "8.8.8.8", false), 53),
         "an IPv4 rule holds in IPv6 forms");
   }
 
@@ -268,7 +269,7 @@ final class AddressPolicyTest {
         ":53",
         "*:"
       })
-  void whatIsNoRuleIsRefused(String text) {
+  void rejectsInvalidRules(String text) {
     assertThrows(IllegalArgumentException.class, () -> Rule.parse(text));
   }
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /// Classification of the `getaddrinfo` messages that the JDK passes on.
 final class SystemResolverTest {
   @Test
-  void aNameWithoutAnAddressIsThere() {
+  void distinguishesNoDataFromNxdomain() {
     assertEquals(
         new Resolution.NotFound("NOERROR"),
         SystemResolver.classify("text.test: No address associated with hostname"));

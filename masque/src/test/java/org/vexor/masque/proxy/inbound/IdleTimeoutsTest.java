@@ -14,42 +14,42 @@ import org.vexor.masque.http1.Http1Connection;
 import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
 
-final class IdleWatchTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+final class IdleTimeoutsTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /// No request in these tests may reach the handler.
-  private static final RequestHandler SLOW =
+  private static final RequestHandler UNREACHED =
       (_, _) -> {
         throw new IllegalStateException("reached");
       };
 
   private static EmbeddedChannel http1(String sent) {
     var channel = new EmbeddedChannel();
-    Http1Connection.server(channel, IdleTimeouts.firstRequest(channel, PATIENCE, SLOW));
+    Http1Connection.server(channel, IdleTimeouts.firstRequest(channel, TIMEOUT, UNREACHED));
     boolean _ = channel.writeInbound(Unpooled.copiedBuffer(sent, StandardCharsets.US_ASCII));
     return channel;
   }
 
-  private static void pass(EmbeddedChannel channel, Duration time) {
+  private static void advance(EmbeddedChannel channel, Duration time) {
     channel.advanceTimeBy(time.toMillis(), TimeUnit.MILLISECONDS);
     long _ = channel.runScheduledPendingTasks();
   }
 
   @Test
-  void halfARequestIsGivenUp() {
+  void anIncompleteRequestTimesOut() {
     EmbeddedChannel channel = http1("CONNECT 127.0.0.1:21");
-    pass(channel, PATIENCE.minusSeconds(1));
+    advance(channel, TIMEOUT.minusSeconds(1));
     assertTrue(channel.isOpen());
-    pass(channel, Duration.ofSeconds(1));
+    advance(channel, Duration.ofSeconds(1));
     assertFalse(channel.isOpen());
   }
 
   @Test
   void anHttp2ConnectionWithoutStreamsEnds() {
     var channel = new EmbeddedChannel();
-    Http2Connection connection = Http2Connection.server(channel, Http2Options.SERVER, SLOW);
+    Http2Connection connection = Http2Connection.server(channel, Http2Options.SERVER, UNREACHED);
     IdleTimeouts.streams(connection, Duration.ZERO.plusNanos(2));
-    pass(channel, Duration.ofMillis(1));
+    advance(channel, Duration.ofMillis(1));
     assertFalse(channel.isOpen());
   }
 }

@@ -13,9 +13,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.vexor.masque.http.ResponseHead;
 
-final class OriginAnswerTest {
+final class OriginResponseTest {
   /// Records all callbacks as one line of text.
-  private static final class Told implements OriginResponse.Reader {
+  private static final class Recorder implements OriginResponse.Reader {
     private final StringBuilder text = new StringBuilder();
     private int ends;
 
@@ -49,23 +49,23 @@ final class OriginAnswerTest {
   }
 
   /// @param cuts the sizes of the successive reads
-  private static Told read(byte[] bytes, List<Byte> cuts) {
-    var told = new Told();
-    try (var answer = new OriginResponse(false, told)) {
+  private static Recorder read(byte[] bytes, List<Byte> cuts) {
+    var recorder = new Recorder();
+    try (var response = new OriginResponse(false, recorder)) {
       ByteBuf all = Unpooled.wrappedBuffer(bytes);
       for (int i = 0; all.isReadable() && i < cuts.size(); i++) {
-        answer.read(all.readRetainedSlice(Math.min(all.readableBytes(), cuts.get(i) & 0x1f)));
+        response.read(all.readRetainedSlice(Math.min(all.readableBytes(), cuts.get(i) & 0x1f)));
       }
-      answer.read(all.readRetainedSlice(all.readableBytes()));
-      answer.end();
+      response.read(all.readRetainedSlice(all.readableBytes()));
+      response.end();
       all.release();
     }
-    return told;
+    return recorder;
   }
 
   @Property(tries = 300)
-  void anAnswerIsTheSameHoweverItIsCut(@ForAll @Size(max = 12) List<Byte> cuts) {
-    String[][] answers = {
+  void parsesWithAnyFragmentation(@ForAll @Size(max = 12) List<Byte> cuts) {
+    String[][] responses = {
       {"HTTP/1.1 200 OK\r\nA: b\r\n\r\nall", "200 [a=b] all whole"},
       {
         "HTTP/1.1 103 Early\r\n\r\nHTTP/1.1 404 No\r\nContent-Length: 1\r\n\r\nxy",
@@ -80,7 +80,7 @@ final class OriginAnswerTest {
       {"HTTP/1.1 200 OK\r\nA: ", " broken"},
       {"SSH-2.0-x\r\n", " broken"},
     };
-    for (String[] each : answers) {
+    for (String[] each : responses) {
       byte[] bytes = each[0].getBytes(StandardCharsets.ISO_8859_1);
       assertEquals(each[1], read(bytes, cuts).text.toString());
     }

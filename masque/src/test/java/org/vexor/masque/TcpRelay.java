@@ -24,24 +24,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /// A TCP relay that adds latency and can limit or pause traffic. Preserves half-closes and resets.
-public final class LateTcp implements AutoCloseable {
+public final class TcpRelay implements AutoCloseable {
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final Channel server;
 
-  private final Line up = new Line();
-  private final Line down = new Line();
+  private final LinkShaper up = new LinkShaper();
+  private final LinkShaper down = new LinkShaper();
 
-  private LateTcp(EventLoopGroup loops, int port, int serverPort, Duration delay) {
+  private TcpRelay(EventLoopGroup loops, int port, int serverPort, Duration delay) {
     server = listen(loops, port, serverPort, delay);
   }
 
   /// Listens on loopback and relays to `serverPort`.
-  public static LateTcp start(EventLoopGroup loops, int port, int serverPort, Duration delay) {
-    return new LateTcp(loops, port, serverPort, delay);
+  public static TcpRelay start(EventLoopGroup loops, int port, int serverPort, Duration delay) {
+    return new TcpRelay(loops, port, serverPort, delay);
   }
 
   /// Limits the bandwidth of each direction, shared by all connections.
-  public LateTcp slow(long bitsPerSecond) {
+  public TcpRelay limitBandwidth(long bitsPerSecond) {
     up.rate(bitsPerSecond);
     down.rate(bitsPerSecond);
     return this;
@@ -71,13 +71,15 @@ public final class LateTcp implements AutoCloseable {
                 .group(client.eventLoop())
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .handler(new Late(client, delay, down))
+                .handler(new DelayingHandler(client, delay, down))
                 .connect(new InetSocketAddress(MasqueLab.anyPort().getAddress(), serverPort))
                 .addListener(
                     (ChannelFuture connected) -> {
                       if (connected.isSuccess()) {
                         connections.add(connected.channel());
-                        client.pipeline().addLast(new Late(connected.channel(), delay, up));
+                        client
+                            .pipeline()
+                            .addLast(new DelayingHandler(connected.channel(), delay, up));
                         client.config().setAutoRead(true);
                       } else {
                         var _ = client.close();
@@ -96,22 +98,22 @@ public final class LateTcp implements AutoCloseable {
         .channel();
   }
 
-  private static final class Late extends ChannelInboundHandlerAdapter {
+  private static final class DelayingHandler extends ChannelInboundHandlerAdapter {
     private final Channel other;
     private final long delayNs;
-    private final Line line;
+    private final LinkShaper line;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private long lastNs;
     private boolean ended;
 
-    private Late(Channel other, Duration delay, Line line) {
+    private DelayingHandler(Channel other, Duration delay, LinkShaper line) {
       this.line = line;
       this.other = other;
       this.delayNs = delay.toNanos();
     }
 
     /// Schedules a task after the delay. Each timer runs the oldest task, which preserves order.
-    private void later(Runnable task) {
+    private void schedule(Runnable task) {
       tasks.add(task);
       long inNs = Math.max(delayNs, lastNs - System.nanoTime());
       var _ = other.eventLoop().schedule(() -> tasks.remove().run(), inNs, TimeUnit.NANOSECONDS);
@@ -119,7 +121,7 @@ public final class LateTcp implements AutoCloseable {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-      long waitNs = line.take(((ByteBuf) message).readableBytes());
+      long waitNs = line.transmit(((ByteBuf) message).readableBytes());
       if (waitNs > 0) {
         lastNs = System.nanoTime() + waitNs + delayNs;
         // Applies backpressure through the TCP window.
@@ -132,7 +134,7 @@ public final class LateTcp implements AutoCloseable {
                     waitNs,
                     TimeUnit.NANOSECONDS);
       }
-      later(
+      schedule(
           () -> {
             var _ = other.writeAndFlush((ByteBuf) message);
           });
@@ -142,7 +144,7 @@ public final class LateTcp implements AutoCloseable {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
         ended = true;
-        later(
+        schedule(
             () -> {
               var _ = ((DuplexChannel) other).shutdownOutput();
             });
@@ -151,7 +153,7 @@ public final class LateTcp implements AutoCloseable {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      later(
+      schedule(
           () -> {
             if (!ended) {
               boolean _ = other.config().setOption(ChannelOption.SO_LINGER, 0);

@@ -3,7 +3,7 @@ package org.vexor.masque;
 import java.util.concurrent.TimeUnit;
 
 /// Models the serialization delay of one direction of a link. Thread-safe.
-final class Line {
+final class LinkShaper {
   private long bitsPerSecond;
   private long freeNs = System.nanoTime();
 
@@ -15,7 +15,7 @@ final class Line {
   /// Queues bytes for transmission.
   ///
   /// @return nanoseconds until they have been transmitted
-  synchronized long take(int bytes) {
+  synchronized long transmit(int bytes) {
     long nowNs = System.nanoTime();
     if (bitsPerSecond == 0) {
       return 0;

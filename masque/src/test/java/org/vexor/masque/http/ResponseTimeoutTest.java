@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.vexor.masque.http1.Http1Connection;
 
-final class AnswerInTimeTest {
+final class ResponseTimeoutTest {
   @Test
-  void aRequestWithoutAnswerEnds() {
+  void failsARequestWithoutAResponse() {
     var channel = new EmbeddedChannel();
     channel.freezeTime();
     var tunnel = new RecordedTunnel();

@@ -13,11 +13,11 @@ import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http2.Http2Options;
 
 /// A CONNECT-IP proxy that accepts every request and sends what the test scripts.
-final class ForeignIpProxy implements AutoCloseable {
+final class ScriptedIpProxy implements AutoCloseable {
   private final BlockingQueue<RawIpEnd> tunnels = new LinkedBlockingQueue<>();
   private final EchoProxy server;
 
-  ForeignIpProxy(MasqueLab lab) {
+  ScriptedIpProxy(MasqueLab lab) {
     server = new EchoProxy(lab, this::grant, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
   }
 

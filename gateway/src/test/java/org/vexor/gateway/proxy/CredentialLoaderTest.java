@@ -21,42 +21,43 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 
-final class ClientListTest {
-  @TempDir private Path folder;
+final class CredentialLoaderTest {
+  @TempDir private Path directory;
 
-  private static AccessDecision judge(AccessList access, Keypair node) {
+  private static AccessDecision authenticate(AccessList access, Keypair node) {
     Ed25519Key key = Ed25519Key.of(node.publicKey().bytes());
-    TlsIdentity shown = TlsIdentity.solana(node.privateKey(), key);
-    return access.judge(FieldLines.EMPTY, new PeerIdentity(shown.certificates()));
+    TlsIdentity identity = TlsIdentity.solana(node.privateKey(), key);
+    return access.judge(FieldLines.EMPTY, new PeerIdentity(identity.certificates()));
   }
 
   @Test
-  void nodesComeByTheirIdentityOrTheirStake() throws Exception {
+  void admitsNodesByIdentityOrStake() throws Exception {
     Keypair listed = Keypair.generate();
     Keypair rich = Keypair.generate();
     Keypair poor = Keypair.generate();
-    Path auth = folder.resolve("clients");
+    Path auth = directory.resolve("clients");
     Files.writeString(auth, "key  friend\t" + listed.publicKey() + "  # a comment\nbasic a b\n");
-    Path stakes = folder.resolve("stakes");
+    Path stakes = directory.resolve("stakes");
     Files.writeString(
         stakes, rich.publicKey() + " 5000000000\n" + poor.publicKey() + " 4999999999\n");
-    Path toml = folder.resolve("vexor.toml");
+    Path toml = directory.resolve("vexor.toml");
     Files.writeString(toml, "[proxy]\nauth = \"clients\"\n");
     StakedNodes staked = StakedNodes.of(stakes.toString(), 5_000_000_000L);
     AccessList access = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.read(toml));
-    assertEquals(new AccessDecision.Granted("friend"), judge(access, listed));
-    assertEquals(new AccessDecision.Granted(rich.publicKey().toString()), judge(access, rich));
-    assertEquals(new AccessDecision.Missing(), judge(access, poor));
-    AccessList alone = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.DEFAULT);
-    assertEquals(new AccessDecision.Missing(), judge(alone, listed));
+    assertEquals(new AccessDecision.Granted("friend"), authenticate(access, listed));
+    assertEquals(
+        new AccessDecision.Granted(rich.publicKey().toString()), authenticate(access, rich));
+    assertEquals(new AccessDecision.Missing(), authenticate(access, poor));
+    AccessList stakeOnly = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.DEFAULT);
+    assertEquals(new AccessDecision.Missing(), authenticate(stakeOnly, listed));
   }
 
   @Test
   void anEmptyFileIsAnErrorOnlyAtStartUp() throws Exception {
-    Path auth = Files.writeString(folder.resolve("clients"), "basic a b");
+    Path auth = Files.writeString(directory.resolve("clients"), "basic a b");
     ProxyConfig config =
         ProxyConfig.read(
-            Files.writeString(folder.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"));
+            Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"));
     var clients = new CredentialLoader();
     assertEquals(1, clients.read(config).size());
     Files.writeString(auth, "");

@@ -12,41 +12,41 @@ import org.vexor.masque.http.HttpVersion;
 
 /// The proxy's raw response to a raw request.
 ///
-/// @param inOrder whether the connection ended with a TLS close_notify
-record RawAnswer(String text, boolean inOrder) {
-  /// @param agreed the version to negotiate with ALPN, regardless of the request's
-  /// @param enough reading stops at this text; if empty, at the end of the connection
-  static RawAnswer to(
-      String request, ProxyLab lab, MasqueProxy proxy, HttpVersion agreed, String enough)
+/// @param closedCleanly whether the connection ended with a TLS close_notify
+record RawResponse(String text, boolean closedCleanly) {
+  /// @param negotiated the version to negotiate with ALPN, regardless of the request's
+  /// @param terminator reading stops at this text; if empty, at the end of the connection
+  static RawResponse to(
+      String request, ProxyLab lab, MasqueProxy proxy, HttpVersion negotiated, String terminator)
       throws Exception {
-    var reader = new Reader(enough);
+    var reader = new Reader(terminator);
     lab.tcp(
-        agreed,
+        negotiated,
         proxy.localAddress(),
         channel -> {
           channel.pipeline().addLast(reader);
           return channel.writeAndFlush(Unpooled.copiedBuffer(request, StandardCharsets.ISO_8859_1));
         });
-    return MasqueLab.await(reader.over);
+    return MasqueLab.await(reader.result);
   }
 
   private static final class Reader extends SimpleChannelInboundHandler<ByteBuf> {
-    private final CompletableFuture<RawAnswer> over = new CompletableFuture<>();
+    private final CompletableFuture<RawResponse> result = new CompletableFuture<>();
     private final StringBuilder text = new StringBuilder();
-    private final String enough;
+    private final String terminator;
 
-    private Reader(String enough) {
-      this.enough = enough;
+    private Reader(String terminator) {
+      this.terminator = terminator;
     }
 
-    private void end(boolean inOrder) {
-      over.complete(new RawAnswer(text.toString(), inOrder));
+    private void end(boolean closedCleanly) {
+      result.complete(new RawResponse(text.toString(), closedCleanly));
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
       text.append(bytes.toString(StandardCharsets.ISO_8859_1));
-      if (!enough.isEmpty() && text.indexOf(enough) >= 0) {
+      if (!terminator.isEmpty() && text.indexOf(terminator) >= 0) {
         end(false);
       }
     }
