@@ -16,13 +16,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/// `vexor` as a process of its own, with the classes of this build; what it prints is kept by line.
-/// Closing it ends it in every case.
+/// Runs `vexor` in a child JVM with this build's classes, and collects its output by line. Closing
+/// it kills the process.
 public final class VexorProcess implements AutoCloseable {
-  /// A JVM on a busy machine of two cores takes some seconds to start.
+  /// Generous, since a JVM takes several seconds to start on a busy two-core machine.
   private static final long PATIENCE_NS = 120_000_000_000L;
 
-  /// Between two looks: the machine has better to do.
   private static final long LOOK_NS = 20_000_000L;
 
   private final Process process;
@@ -35,12 +34,11 @@ public final class VexorProcess implements AutoCloseable {
     readers = List.of(read(process.getInputStream(), out), read(process.getErrorStream(), err));
   }
 
-  /// Starts it.
   public static VexorProcess start(String... arguments) throws IOException {
     return startBehind(List.of(), arguments);
   }
 
-  /// Starts it by a program that becomes it, as `ip netns exec NAME`.
+  /// Starts it through a wrapper that executes it, such as `ip netns exec NAME`.
   public static VexorProcess startBehind(List<String> prefix, String... arguments)
       throws IOException {
     return start(prefix, Main.class, Map.of(), arguments);
@@ -52,13 +50,13 @@ public final class VexorProcess implements AutoCloseable {
     return start(prefix, main, Map.of(), arguments.toArray(String[]::new));
   }
 
-  /// Starts it with more in its environment.
+  /// Starts it with additional environment variables.
   public static VexorProcess startWith(Map<String, String> environment, String... arguments)
       throws IOException {
     return startClass(Main.class, environment, arguments);
   }
 
-  /// Starts another class of this build, where only a process of its own will do.
+  /// Starts another main class of this build.
   public static VexorProcess startClass(
       Class<?> main, Map<String, String> environment, String... arguments) throws IOException {
     return start(List.of(), main, environment, arguments);
@@ -95,12 +93,12 @@ public final class VexorProcess implements AutoCloseable {
             });
   }
 
-  /// Lines on standard output so far.
+  /// The lines on standard output so far.
   public List<String> out() {
     return out;
   }
 
-  /// Lines on standard error so far.
+  /// The lines on standard error so far.
   public List<String> err() {
     return err;
   }
@@ -109,40 +107,40 @@ public final class VexorProcess implements AutoCloseable {
     return process.pid();
   }
 
-  /// Waits for a line on standard error, and gives it.
+  /// Waits for a matching line on standard error, and returns it.
   public String awaitErr(Predicate<String> line) {
     await(() -> err.stream().anyMatch(line) || readers.stream().noneMatch(Thread::isAlive));
     return err.stream()
         .filter(line)
         .findFirst()
-        .orElseThrow(() -> new AssertionError("it ended without that line: " + err));
+        .orElseThrow(() -> new AssertionError("the process exited without that line: " + err));
   }
 
-  /// Waits for anything.
+  /// Polls until the condition holds.
   public void await(BooleanSupplier condition) {
     long deadline = System.nanoTime() + PATIENCE_NS;
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("waited too long; it said " + out + err);
+        throw new AssertionError("timeout; output: " + out + err);
       }
       LockSupport.parkNanos(LOOK_NS);
     }
   }
 
-  /// Asks it to end by SIGTERM and waits until all it says was read.
+  /// Sends SIGTERM, and waits until the process has exited and its output is read.
   ///
   /// @return its exit code
   public int terminate() throws InterruptedException {
-    process.toHandle().destroy(); // unlike Process.destroy it leaves the output open
+    process.toHandle().destroy(); // Process.destroy would close the output streams
     return awaitEnd();
   }
 
-  /// Waits for its end.
+  /// Waits until the process has exited and its output is read.
   ///
   /// @return its exit code
   public int awaitEnd() throws InterruptedException {
     if (!process.waitFor(PATIENCE_NS, TimeUnit.NANOSECONDS)) {
-      throw new AssertionError("it does not end; it said " + out + err);
+      throw new AssertionError("the process did not exit; output: " + out + err);
     }
     for (Thread reader : readers) {
       reader.join();

@@ -26,7 +26,7 @@ import org.vexor.tpu.server.ServerEvent;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.TpuServer;
 
-/// Into Agave's streamer, and its client into our server.
+/// Interoperability with Agave's TPU server and client.
 @Tag("peer")
 final class AgaveTest {
   private static final SenderOptions ONCE =
@@ -103,7 +103,8 @@ final class AgaveTest {
     }
   }
 
-  /// Without stake Agave reads 200 a second of them; the rest waits for streams.
+  /// Agave reads 200 transactions per second from an unstaked client; the rest wait for stream
+  /// credit.
   @Test
   void everyTransactionOfAnUnstakedClientArrivesInTheEnd() throws Exception {
     Server server = Server.start(freePort(), 5);
@@ -136,7 +137,7 @@ final class AgaveTest {
     }
   }
 
-  /// A second connection of a key that may have one is closed with code 4.
+  /// The server allows one connection per key, and closes the second with code 4.
   @Test
   void keepsAwayWhereItsConnectionsAreTooMany() throws Exception {
     Server server =

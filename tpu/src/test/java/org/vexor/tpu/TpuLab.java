@@ -41,7 +41,7 @@ import org.vexor.tpu.server.TpuServer;
 import org.vexor.tpu.server.TransactionOrigin;
 import org.vexor.tpu.server.TransactionReceiver;
 
-/// Senders and servers on loopback that go with the test.
+/// Creates senders and servers on loopback, and closes them with the test.
 public final class TpuLab implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 30;
 
@@ -54,7 +54,7 @@ public final class TpuLab implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
   private long made;
 
-  /// What a sender was told.
+  /// Records a sender's events.
   public static final class Told implements SendListener {
     public final AtomicInteger queued = new AtomicInteger();
     public final AtomicInteger sent = new AtomicInteger();
@@ -100,7 +100,7 @@ public final class TpuLab implements AutoCloseable {
     }
   }
 
-  /// What servers received, by first signature.
+  /// The transactions that servers received, by first signature.
   public static final class Received implements TransactionReceiver {
     public final Map<Signature, byte[]> transactions = new ConcurrentHashMap<>();
     public final AtomicInteger count = new AtomicInteger();
@@ -128,7 +128,7 @@ public final class TpuLab implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
 
-  /// With all stake for the client of this lab, or none.
+  /// Starts a server that gives this lab's client all the stake, or none.
   public TpuServer server(InetSocketAddress at, ServerLimits limits, boolean staked) {
     TpuServer server =
         TpuServer.start(
@@ -141,7 +141,7 @@ public final class TpuLab implements AutoCloseable {
     return server(anyPort(), ServerLimits.DEFAULT, true);
   }
 
-  /// A leader's port that shows a key by TLS, which need not be its identity's.
+  /// Starts a server whose TLS key need not be the leader's identity.
   public TpuServer server(Keypair shown, Received to) {
     TpuServer server =
         TpuServer.start(loops(), anyPort(), 1, shown, ServerLimits.DEFAULT, allFor(clientKey), to);
@@ -187,7 +187,7 @@ public final class TpuLab implements AutoCloseable {
     return sender;
   }
 
-  /// A signed transfer; no two alike.
+  /// Creates a unique signed transfer.
   public SendRequest transfer(TpuTarget... to) {
     made++;
     var signer =
@@ -217,7 +217,7 @@ public final class TpuLab implements AutoCloseable {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("waited in vain: " + what);
+        throw new AssertionError("timeout waiting for " + what);
       }
       Thread.onSpinWait();
     }

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 
-/// One command run in this process: what the shell would have seen of it.
+/// The exit code and output of a command that was run in this process.
 record CliRun(int exitCode, String out, String err) {
   static CliRun of(String... arguments) {
     var out = new StringWriter();

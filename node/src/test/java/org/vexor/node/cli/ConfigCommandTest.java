@@ -30,7 +30,7 @@ final class ConfigCommandTest {
     return Files.writeString(folder.resolve("vexor.toml"), text.replace("\\n", "\n"));
   }
 
-  /// A command as the shell would start it, in this process.
+  /// Runs a command in this process, with the given environment variables.
   private static CliRun run(Map<String, String> environment, String... arguments) {
     var out = new StringWriter();
     var err = new StringWriter();

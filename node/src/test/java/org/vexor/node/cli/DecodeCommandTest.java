@@ -40,7 +40,8 @@ final class DecodeCommandTest {
     return JSON.readTree(run.out());
   }
 
-  /// Every value of the expectation, at its place in what was decoded; more may be there.
+  /// Asserts that `actual` has every value of `expected` at the same path. It may have further
+  /// fields.
   private static void assertHolds(JsonNode expected, JsonNode actual, String where) {
     if (expected.isObject()) {
       expected

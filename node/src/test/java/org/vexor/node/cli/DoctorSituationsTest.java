@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.vexor.node.Main;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// `vexor doctor --json` in processes that lack something, each named.
+/// `vexor doctor --json` in processes with missing capabilities or a seccomp filter.
 @RequiresRoot
 final class DoctorSituationsTest {
-  /// @param before programs that take something away from the one that they start
+  /// @param wrappers commands that restrict the process that they start
   private static JsonNode doctor(List<String> before, String main, String... first)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(before);
@@ -73,7 +73,7 @@ final class DoctorSituationsTest {
 
   @Test
   void aProcessWithoutAnyCapabilityGetsACommandToPaste() throws Exception {
-    // Root without its privileges: what it may read is still root's, as the test's class path is.
+    // Root without capabilities, which can still read the test's class path.
     JsonNode found =
         doctor(List.of("setpriv", "--securebits=+noroot", "--inh-caps=-all"), Main.class.getName());
     JsonNode finding = DoctorCommandTest.find(found, "capabilities").orElseThrow();

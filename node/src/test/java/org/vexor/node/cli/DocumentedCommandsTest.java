@@ -19,19 +19,19 @@ import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// What README and docs tell one to type is what the program takes.
+/// Checks that the program accepts the command lines in the README and the manual.
 final class DocumentedCommandsTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern BLOCK = Pattern.compile("(?s)```.*?\n(.*?)```");
 
-  /// With what it stands behind, and without the remark behind it.
+  /// A command line, after an optional prompt or `sudo` and up to its trailing comment.
   private static final Pattern TYPED =
       Pattern.compile("(?m)^(?:\\$ )?(?:sudo (?:-u \\w+ )?)?(?:\\./)?vexor +(\\S+(?: \\S+)*)");
 
   private static final Pattern IN_TEXT = Pattern.compile("`(?:\\./)?vexor ([^`]+)`");
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
 
-  /// A line of a page.
+  /// A command line and the page that has it.
   private record Typed(String page, List<String> words) {
     static Typed of(Path page, MatchResult found) {
       return new Typed(page.getFileName().toString(), List.of(found.group(1).split("\\s+", -1)));
@@ -55,13 +55,13 @@ final class DocumentedCommandsTest {
           .results()
           .flatMap(block -> TYPED.matcher(block.group(1)).results())
           .map(line -> Typed.of(page, line))
-          .filter(line -> !line.page().equals("architecture.md")) // a drawing
+          .filter(line -> !line.page().equals("architecture.md")) // a diagram
           .forEach(all::add);
     }
     return all;
   }
 
-  /// Values are often words that stand for one: those are not looked at.
+  /// Values are not checked, since many are placeholders.
   @Test
   void everyLineInABlockIsTaken() throws IOException {
     List<Typed> lines = typed();

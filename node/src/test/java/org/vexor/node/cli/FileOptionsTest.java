@@ -34,12 +34,12 @@ import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine;
 
-/// Feeds every option that names a text file the ways in which people save one.
+/// Tests every option that names a text file with common encodings and line endings.
 final class FileOptionsTest {
   private static final String MARK = "\uFEFF";
 
-  /// Options that name an output, a directory, a socket, an executable or a file of ours. The
-  /// transaction of `--like` is covered by [TransactionFilesTest].
+  /// Options that name an output, a directory, a socket, an executable or a file that Vexor writes.
+  /// The transaction of `--like` is covered by [TransactionFilesTest].
   private static final Set<String> OTHER_PATHS =
       Set.of(
           "access_log",

@@ -42,7 +42,7 @@ import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
-/// What `vexor run` does for other nodes.
+/// The services of `vexor run` for other nodes: serving repair and retransmitting.
 final class ForOthersTest {
   private static final int VERSION = 77;
   private static final long SLOT = 500;
@@ -62,7 +62,7 @@ final class ForOthersTest {
           false,
           (bytes, at, length) -> {
             if (length == shred.length) {
-              System.arraycopy(bytes, at, shred, 0, length); // the last one stays
+              System.arraycopy(bytes, at, shred, 0, length); // keeps the last one
               shreds.add(shred.clone());
             }
           });
@@ -105,7 +105,8 @@ final class ForOthersTest {
     }
   }
 
-  /// It has nearly all of the stake, so the leader sends to it, and it to the other.
+  /// The node has nearly all the stake, so it is the root of the tree, with the entrypoint as its
+  /// child.
   @Test
   void passesOnWhatItIsSent(@TempDir Path folder) throws Exception {
     Keypair leader = Keypair.generate();

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import org.vexor.linux.Syscall;
 import org.vexor.node.Main;
 
-/// The program behind a seccomp filter that refuses system calls, as containers have it:
-/// `RefusedCalls CALL=ERRNO|kill[,...] ARGUMENTS...`. A process of its own, since a filter stays.
+/// Runs `vexor` under a seccomp filter that denies system calls, as containers do: `RefusedCalls
+/// CALL=ERRNO|kill[,...] ARGUMENTS...`. Needs its own process, since a filter cannot be removed.
 final class RefusedCalls {
   private static final int SECCOMP_SET_MODE_FILTER = 1;
   private static final int SECCOMP_FILTER_FLAG_TSYNC = 1;

@@ -27,7 +27,7 @@ final class ReplayCommandTest {
 
   @TempDir private Path folder;
 
-  /// A list with u32 lengths of random datagrams.
+  /// Writes a capture of random datagrams with u32 length prefixes.
   private Path capture() throws IOException {
     var random = new Random(4);
     var content = ByteBuffer.allocate(COUNT * 1300).order(ByteOrder.LITTLE_ENDIAN);
@@ -53,7 +53,7 @@ final class ReplayCommandTest {
     return "127.0.0.1:" + ((InetSocketAddress) channel.getLocalAddress()).getPort();
   }
 
-  /// On loopback what was sent is in the receive buffer already.
+  /// Does not wait: on loopback, sent datagrams are already in the receive buffer.
   private static List<byte[]> drain(DatagramChannel channel) throws IOException {
     var received = new ArrayList<byte[]>();
     ByteBuffer buffer = ByteBuffer.allocate(2000);

@@ -22,7 +22,7 @@ import org.vexor.node.VexorProcess;
 final class RunCommandTest {
   @TempDir private Path temporary;
 
-  /// The whole program as its user sees it: start, shreds by a second command, status, end.
+  /// End to end: start, shreds from a second command, status, shutdown.
   @Test
   void receivesBlocksSaysHowItIsAndClosesItsAccounts() throws Exception {
     Path folder =

@@ -46,7 +46,7 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// `vexor run` as a JSON-RPC node, in a cluster of one leader that its gossip knows.
+/// `vexor run` as a JSON-RPC proxy, in a cluster with one leader.
 final class RunFrontTest {
   private static final int VERSION = 78;
 

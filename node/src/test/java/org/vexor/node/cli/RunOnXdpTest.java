@@ -54,7 +54,7 @@ final class RunOnXdpTest {
     }
   }
 
-  /// As fast as the sender can, into a JVM that has just started: what is not kept is named.
+  /// Sends at full speed to a JVM that has just started. Every lost datagram must be counted.
   @Test
   void everyDatagramSentAtFullSpeedIsAccountedFor() throws Exception {
     GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 2 * SLOTS);
@@ -70,7 +70,7 @@ final class RunOnXdpTest {
     }
   }
 
-  /// Delivered and lost together, as the node counts them so far.
+  /// The node's count of received plus dropped datagrams.
   private long offered() {
     try {
       JsonNode engine = status().path("engine");
@@ -168,7 +168,7 @@ final class RunOnXdpTest {
     return temporary.resolve("private").resolve("status.sock");
   }
 
-  /// From the other host, on this thread.
+  /// Replays the capture from the other host, on this thread.
   private static void replay(VirtualHosts hosts, GeneratedCapture made, String rate) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
       String to = hosts.right().ipv4() + ":9004";

@@ -63,7 +63,7 @@ final class SendCommandTest {
     }
   }
 
-  /// Of a user who has nothing set for Solana's own tools, whoever runs this.
+  /// Uses an empty home directory, so that the user's Solana CLI configuration does not apply.
   @Test
   void saysWhatItNeeds(@TempDir Path home) {
     String before = System.setProperty("user.home", home.toString());

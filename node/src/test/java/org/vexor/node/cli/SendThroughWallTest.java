@@ -13,8 +13,8 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A sender on one host; a leader, a proxy, and a wall between the sender and the leader on
-/// another.
+/// A sender on one host, and a leader and a proxy on another. A firewall blocks the direct path to
+/// the leader.
 @RequiresRoot
 final class SendThroughWallTest {
   private static final int LEADER = 22_009;
@@ -50,7 +50,7 @@ final class SendThroughWallTest {
                 "tpu",
                 "serve",
                 "--backend",
-                "udp", // a wall in the kernel is passed by AF_XDP
+                "udp", // AF_XDP would bypass the firewall
                 "--bind",
                 hosts.right().ipv4() + ":" + LEADER);
         VexorProcess proxy =

@@ -26,7 +26,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// What people hold in their hands.
+/// The input formats of transactions, keys and the Solana CLI configuration.
 final class TransactionFilesTest {
   private static final InputStream NOTHING = InputStream.nullInputStream();
 

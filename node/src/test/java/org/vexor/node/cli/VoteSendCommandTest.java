@@ -29,7 +29,7 @@ import org.vexor.solana.vote.TowerSync;
 import org.vexor.solana.vote.VoteInstruction;
 import org.vexor.solana.vote.VoteTransactions;
 
-/// What the command says before anything is sent.
+/// The checks of `vexor vote send` before it sends anything.
 final class VoteSendCommandTest {
   @TempDir private Path folder;
   private final Keypair identity = Keypair.generate();

@@ -29,7 +29,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// What SDKs and `vexor run --rpc` ask of a localnet.
+/// The RPC methods that SDKs and `vexor run --rpc` call on a localnet.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LocalnetRpcTest {
   private static final long SOL = 1_000_000_000;

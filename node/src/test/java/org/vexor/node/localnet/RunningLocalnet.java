@@ -16,8 +16,8 @@ import org.vexor.localnet.SlotReport;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Signature;
 
-/// A localnet of three nodes with QUIC ports, its JSON-RPC and WebSocket on one port; runs until it
-/// is closed.
+/// A localnet, by default of three nodes, with QUIC TPU ports and JSON-RPC and WebSocket on one
+/// port. Runs until it is closed.
 public final class RunningLocalnet implements AutoCloseable {
   private static final long PATIENCE_NS = 20_000_000_000L;
 
@@ -37,17 +37,17 @@ public final class RunningLocalnet implements AutoCloseable {
   private final Thread running;
   private final RpcServer server;
 
-  /// Begins to run, without accounts.
+  /// Starts three nodes with the default rules, which keep no accounts.
   public RunningLocalnet() {
     this(LocalnetRules.DEFAULT);
   }
 
-  /// Begins to run.
+  /// Starts three nodes.
   public RunningLocalnet(LocalnetRules rules) {
     this(LocalnetOptions.DEFAULT.withNodes(3).withRules(rules));
   }
 
-  /// Begins to run, without transfers of its own.
+  /// Starts a localnet that generates no transactions itself.
   public RunningLocalnet(LocalnetOptions options) {
     localnet =
         new Localnet(
@@ -61,7 +61,7 @@ public final class RunningLocalnet implements AutoCloseable {
     server = serve();
   }
 
-  /// One more JSON-RPC of it, the caller's.
+  /// Starts another RPC server, which the caller must close.
   public RpcServer serve() {
     try {
       return RpcServer.start(
@@ -73,17 +73,16 @@ public final class RunningLocalnet implements AutoCloseable {
     }
   }
 
-  /// What runs.
   public Localnet localnet() {
     return localnet;
   }
 
-  /// Waits until there is a block.
+  /// Waits for the first block.
   public void awaitBlock() {
     await("a block", () -> localnet.view().blocks().latest().slot() > 0);
   }
 
-  /// Waits until a block holds a transaction.
+  /// Waits until a block contains the transaction.
   public void awaitBlockWith(Signature signature) {
     await("a block with it", () -> localnet.view().slotOf(signature).isPresent());
   }
@@ -98,12 +97,12 @@ public final class RunningLocalnet implements AutoCloseable {
     }
   }
 
-  /// Its JSON-RPC.
+  /// The JSON-RPC URL.
   public URI url() {
     return URI.create("http://127.0.0.1:" + server.address().getPort());
   }
 
-  /// Its WebSocket.
+  /// The WebSocket URL.
   public URI webSocket() {
     return URI.create("ws://127.0.0.1:" + server.address().getPort());
   }

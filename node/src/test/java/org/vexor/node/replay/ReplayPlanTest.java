@@ -17,7 +17,7 @@ final class ReplayPlanTest {
   private static final List<byte[]> ALL =
       IntStream.range(0, 1000).mapToObj(i -> new byte[] {(byte) i, (byte) (i >> 8)}).toList();
 
-  /// Which datagrams, by the number each carries.
+  /// The number that each datagram carries.
   private static List<Integer> numbers(List<byte[]> datagrams) {
     return datagrams.stream().map(d -> (d[0] & 0xff) | (d[1] & 0xff) << 8).toList();
   }

@@ -45,7 +45,7 @@ final class StatusServerTest {
     assertThrows(StatusException.class, () -> StatusClient.ask(socket));
   }
 
-  /// Who connects and does not read is hung up on, and the next one is served.
+  /// A client that does not read is disconnected, and the next one is served.
   @Test
   void nobodyHoldsItUp() throws Exception {
     Path socket = folder.resolve("1.sock");
@@ -92,12 +92,12 @@ final class StatusServerTest {
     var places = new StatusFolder(folder);
     String none = message(() -> StatusClient.find(places));
     assertTrue(none.contains("no node of this user is running"), none);
-    Path dead = places.socket(999_999_999L); // above the kernel's largest process number
+    Path dead = places.socket(999_999_999L); // above the kernel's largest process id
     leave(dead);
     Path alive = places.socket(ProcessHandle.current().pid());
     try (var server = StatusServer.start(alive, () -> "{}")) {
       assertEquals(server.socket(), StatusClient.find(places));
-      // Of a process that lives and does not listen.
+      // The stale socket of a process that is alive but does not listen.
       leave(places.socket(1));
       assertEquals(server.socket(), StatusClient.find(places));
     }
@@ -116,7 +116,7 @@ final class StatusServerTest {
     assertTrue(Files.exists(folder.resolve("status.sock")), "not ours to delete");
   }
 
-  /// A node that died without its last words, and whose number another process has now.
+  /// Left by a node that was killed, and whose process id has been reused.
   @Test
   void replacesASocketThatNobodyListensOn() throws Exception {
     Path socket = folder.resolve("1.sock");

@@ -24,7 +24,7 @@ final class TransferLoadTest {
     assertEquals(TransactionRefusal.NONE, first.sanitize());
     assertNotEquals(first.signatures(), load.next().signatures());
     if (bytes > 0) {
-      // A memo whose length takes one byte more leaves a gap of one.
+      // One size is unreachable, where the memo's length prefix grows by a byte.
       assertTrue(first.lengthBytes() == bytes || first.lengthBytes() == bytes - 1);
     }
   }

@@ -57,7 +57,7 @@ final class MonitoringFilesTest {
     Arrays.stream(Transport.values())
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
         .forEach(queried::remove);
-    queried.remove("vexor_component_finality_behind_slots"); // a figure of FinalityRow
+    queried.remove("vexor_component_finality_behind_slots"); // a metric of FinalityRow
     for (String figure : names(FIGURE, sources())) {
       Stream.of("streams", "nats")
           .forEach(row -> queried.remove("vexor_component_" + row + "_" + figure));

@@ -23,7 +23,7 @@ import org.vexor.proto.ShredstreamProto;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Verifier;
 
-/// A block engine that has approved one key.
+/// A fake block engine that has approved one key.
 final class MadeEngine
     implements AutoCloseable,
         AuthServiceGrpc.AsyncService,

@@ -83,7 +83,7 @@ final class AggregatorTest {
         as);
   }
 
-  /// Reads events until one is as wanted.
+  /// Returns the first line of the event stream that matches.
   private String event(String path, Predicate<String> wanted) throws Exception {
     try (Stream<String> events = get(path, "Bearer " + TOKEN, BodyHandlers.ofLines()).body()) {
       return events.filter(wanted).findFirst().orElse("");

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// An HTTP proxy as companies have one, for one connection: it allows CONNECT (RFC 9110 §9.3.6).
+/// An HTTP CONNECT proxy (RFC 9110 §9.3.6) for one connection.
 final class ConnectProxy implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
   private final CompletableFuture<String> request = new CompletableFuture<>();
@@ -23,7 +23,7 @@ final class ConnectProxy implements AutoCloseable {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }
 
-  /// The first line of what it was asked.
+  /// The request line that it received.
   String request() throws Exception {
     return request.get(60, TimeUnit.SECONDS);
   }
@@ -50,7 +50,7 @@ final class ConnectProxy implements AutoCloseable {
     try (InputStream in = from.getInputStream()) {
       in.transferTo(to.getOutputStream());
     } catch (IOException e) {
-      // The end of either is the end of both.
+      // Either side closing ends the relay.
     }
   }
 

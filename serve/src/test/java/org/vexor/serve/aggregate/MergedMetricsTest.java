@@ -20,7 +20,7 @@ final class MergedMetricsTest {
         new MergedMetrics().add("n", one).add("m \"q\"", one).text());
   }
 
-  /// One bad line would cost Prometheus the metrics of all nodes.
+  /// Prometheus rejects the whole scrape, of all nodes, for one invalid line.
   @Test
   void leavesOutWhatPrometheusWouldRefuse() {
     String odd =
