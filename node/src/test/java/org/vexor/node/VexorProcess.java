@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 /// it kills the process.
 public final class VexorProcess implements AutoCloseable {
   /// Generous, since a JVM takes several seconds to start on a busy two-core machine.
-  private static final long PATIENCE_NS = 120_000_000_000L;
+  private static final long TIMEOUT_NS = 120_000_000_000L;
 
-  private static final long LOOK_NS = 20_000_000L;
+  private static final long POLL_INTERVAL_NS = 20_000_000L;
 
   private final Process process;
   private final List<String> out = new CopyOnWriteArrayList<>();
@@ -118,12 +118,12 @@ public final class VexorProcess implements AutoCloseable {
 
   /// Polls until the condition holds.
   public void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE_NS;
+    long deadline = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("timeout; output: " + out + err);
       }
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
   }
 
@@ -139,7 +139,7 @@ public final class VexorProcess implements AutoCloseable {
   ///
   /// @return its exit code
   public int awaitEnd() throws InterruptedException {
-    if (!process.waitFor(PATIENCE_NS, TimeUnit.NANOSECONDS)) {
+    if (!process.waitFor(TIMEOUT_NS, TimeUnit.NANOSECONDS)) {
       throw new AssertionError("the process did not exit; output: " + out + err);
     }
     for (Thread reader : readers) {

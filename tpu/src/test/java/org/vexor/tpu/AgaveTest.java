@@ -52,7 +52,7 @@ final class AgaveTest {
       return new Server(peer, new TpuTarget(identity, address));
     }
 
-    private void assertHasAll(int transactions, long bytes) throws Exception {
+    private void assertReceived(int transactions, long bytes) throws Exception {
       String all = peer.await("\"final\"");
       assertEquals("" + transactions, AgavePeer.field(all, "unique"), all);
       assertEquals("" + bytes, AgavePeer.field(all, "bytes"), all);
@@ -78,10 +78,10 @@ final class AgaveTest {
   }
 
   private static void send(QuicSender sender, List<SendRequest> transfers, int perSecond) {
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     for (int i = 0; i < transfers.size(); i++) {
       assertEquals(Submission.ACCEPTED, sender.submit(transfers.get(i)));
-      long dueNs = beganNs + i * (1_000_000_000L / perSecond);
+      long dueNs = startNs + i * (1_000_000_000L / perSecond);
       while (System.nanoTime() < dueNs) {
         LockSupport.parkNanos(dueNs - System.nanoTime());
       }
@@ -99,25 +99,25 @@ final class AgaveTest {
       List<SendRequest> transfers = transfers(4_000, server.target());
       send(lab.sender(ONCE, LeaderSource.NONE), transfers, PER_SECOND);
       TpuLab.await("all", () -> lab.told.endings(Ending.DELIVERED) == transfers.size());
-      server.assertHasAll(transfers.size(), bytes(transfers));
+      server.assertReceived(transfers.size(), bytes(transfers));
     }
   }
 
   /// Agave reads 200 transactions per second from an unstaked client; the rest wait for stream
   /// credit.
   @Test
-  void everyTransactionOfAnUnstakedClientArrivesInTheEnd() throws Exception {
+  void everyTransactionOfAnUnstakedClientArrivesEventually() throws Exception {
     Server server = Server.start(freePort(), 5);
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(500, server.target());
       send(lab.sender(ONCE, LeaderSource.NONE), transfers, PER_SECOND);
       TpuLab.await("all", () -> lab.told.endings(Ending.DELIVERED) == transfers.size());
-      server.assertHasAll(transfers.size(), bytes(transfers));
+      server.assertReceived(transfers.size(), bytes(transfers));
     }
   }
 
   @Test
-  void goesOnAfterItsRestart() throws Exception {
+  void reconnectsAfterAServerRestart() throws Exception {
     int port = freePort();
     QuicSender sender = lab.sender(ONCE.withSilence(Duration.ofSeconds(1)), LeaderSource.NONE);
     Server first = Server.start(port, 20, "--stake", allStake());
@@ -133,13 +133,13 @@ final class AgaveTest {
     try (var _ = second.peer()) {
       TpuLab.await(
           "after", () -> lab.told.endings(Ending.DELIVERED) == before.size() + after.size());
-      second.assertHasAll(after.size(), bytes(after));
+      second.assertReceived(after.size(), bytes(after));
     }
   }
 
   /// The server allows one connection per key, and closes the second with code 4.
   @Test
-  void keepsAwayWhereItsConnectionsAreTooMany() throws Exception {
+  void backsOffAtTheConnectionLimit() throws Exception {
     Server server =
         Server.start(freePort(), 3, "--stake", allStake(), "--max-connections-per-peer", "1");
     try (var _ = server.peer()) {
@@ -153,12 +153,12 @@ final class AgaveTest {
       assertTrue(
           lab.told.details.stream().anyMatch(each -> each.contains("too_many")),
           lab.told.details::toString);
-      server.assertHasAll(1, transfers.getFirst().transaction().length);
+      server.assertReceived(1, transfers.getFirst().transaction().length);
     }
   }
 
   @Test
-  void itsClientDeliversAllToOurServer() throws Exception {
+  void agavesClientDeliversEverythingToOurServer() throws Exception {
     TpuServer server =
         lab.server(TpuLab.anyPort(), ServerLimits.DEFAULT.withRates(500_000, 10_000), false);
     try (AgavePeer client =

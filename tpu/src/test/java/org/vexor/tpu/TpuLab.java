@@ -43,19 +43,19 @@ import org.vexor.tpu.server.TransactionReceiver;
 
 /// Creates senders and servers on loopback, and closes them with the test.
 public final class TpuLab implements AutoCloseable {
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
   public final Keypair clientKey = Keypair.generate();
   public final Keypair serverKey = Keypair.generate();
-  public final Told told = new Told();
+  public final Events told = new Events();
   public final Received received = new Received();
 
   private final Ed25519Signer payer = new Ed25519Signer(Keypair.generate());
   private final List<Runnable> closers = new ArrayList<>();
-  private long made;
+  private long transfers;
 
   /// Records a sender's events.
-  public static final class Told implements SendListener {
+  public static final class Events implements SendListener {
     public final AtomicInteger queued = new AtomicInteger();
     public final AtomicInteger sent = new AtomicInteger();
     public final AtomicInteger acknowledged = new AtomicInteger();
@@ -142,9 +142,9 @@ public final class TpuLab implements AutoCloseable {
   }
 
   /// Starts a server whose TLS key need not be the leader's identity.
-  public TpuServer server(Keypair shown, Received to) {
+  public TpuServer server(Keypair tlsKey, Received to) {
     TpuServer server =
-        TpuServer.start(loops(), anyPort(), 1, shown, ServerLimits.DEFAULT, allFor(clientKey), to);
+        TpuServer.start(loops(), anyPort(), 1, tlsKey, ServerLimits.DEFAULT, allFor(clientKey), to);
     closers.add(server::close);
     return server;
   }
@@ -189,7 +189,7 @@ public final class TpuLab implements AutoCloseable {
 
   /// Creates a unique signed transfer.
   public SendRequest transfer(TpuTarget... to) {
-    made++;
+    transfers++;
     var signer =
         new TransactionSigner() {
           @Override
@@ -205,7 +205,7 @@ public final class TpuLab implements AutoCloseable {
     Transaction transaction =
         Transaction.sign(
             new MessageBuilder(payer.publicKey())
-                .add(SystemProgram.transfer(payer.publicKey(), clientKey.publicKey(), made))
+                .add(SystemProgram.transfer(payer.publicKey(), clientKey.publicKey(), transfers))
                 .buildLegacy(Hash.ZERO),
             List.of(signer));
     return SendRequest.of(
@@ -214,7 +214,7 @@ public final class TpuLab implements AutoCloseable {
   }
 
   public static void await(String what, BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
         throw new AssertionError("timeout waiting for " + what);

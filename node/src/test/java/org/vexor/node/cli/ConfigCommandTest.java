@@ -24,10 +24,10 @@ import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.StartupKeys;
 
 final class ConfigCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path file(String text) throws Exception {
-    return Files.writeString(folder.resolve("vexor.toml"), text.replace("\\n", "\n"));
+    return Files.writeString(directory.resolve("vexor.toml"), text.replace("\\n", "\n"));
   }
 
   /// Runs a command in this process, with the given environment variables.
@@ -43,8 +43,8 @@ final class ConfigCommandTest {
   }
 
   @Test
-  void theFileThatInitWritesIsGoodAsItIsAndWithEveryTableInForce() {
-    Path file = folder.resolve("new.toml");
+  void initWritesAValidFileAndNeverOverwrites() {
+    Path file = directory.resolve("new.toml");
     assertEquals(0, CliRun.of("config", "init", file.toString()).exitCode());
     assertEquals("", CliRun.of("config", "check", file.toString()).err());
     CliRun again = CliRun.of("config", "init", file.toString());
@@ -79,7 +79,7 @@ final class ConfigCommandTest {
   }
 
   @Test
-  void theCommandLineComesBeforeTheEnvironmentAndThatBeforeTheFile() throws Exception {
+  void commandLineOverridesEnvironmentOverridesFile() throws Exception {
     Path file =
         file(
             """
@@ -95,10 +95,10 @@ final class ConfigCommandTest {
   }
 
   @Test
-  void theEnvironmentSaysTheProxyOfWhatSendsToo() {
+  void environmentVariablesAreValidated() {
     var policy = Map.of("VEXOR_MASQUE_ENABLED", "true", "VEXOR_MASQUE_POLICY", "never");
-    String told = run(policy, "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0").err();
-    assertTrue(told.contains("'never' is not one of"), told);
+    String message = run(policy, "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0").err();
+    assertTrue(message.contains("'never' is not one of"), message);
     var misspelt = Map.of("VEXOR_RUN_TVU_BND", "x");
     assertTrue(run(misspelt, "run").err().contains("did you mean 'VEXOR_RUN_TVU_BIND'?"));
   }
@@ -136,15 +136,15 @@ final class ConfigCommandTest {
           [proxy.limits]\\nidle_seconds = 5 | idle_seconds
           [masque]\\npolicy = "never"      | masque policy 'never' is not one of
           """)
-  void whatIsWrongIsToldByCheckWithItsPlace(String text, String told) throws Exception {
+  void checkReportsEachErrorWithItsLocation(String text, String message) throws Exception {
     CliRun check = CliRun.of("config", "check", file(text).toString());
     assertEquals(2, check.exitCode());
     assertEquals(1, check.errLines().size());
-    assertTrue(check.err().contains(told), check.err());
+    assertTrue(check.err().contains(message), check.err());
   }
 
   @Test
-  void everyKeyOfTheProxyIsExplained() {
+  void theTemplateHasEveryProxyKey() {
     String file = CliRun.of("config", "init", "-").out();
     String table = file.substring(file.indexOf("[proxy]"), file.indexOf("[proxy.limits]"));
     for (String key : ProxyConfig.KEYS) {
@@ -153,7 +153,7 @@ final class ConfigCommandTest {
   }
 
   @Test
-  void showTellsWhereEachValueComesFrom() throws Exception {
+  void showPrintsTheOriginOfEachValue() throws Exception {
     Path file = file("[tpu.serve]\nbind = \"127.0.0.1:1\"\n");
     CliRun show = CliRun.of("config", "show", "--file", file.toString(), "tpu", "serve");
     assertTrue(show.out().contains("listen = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));

@@ -25,7 +25,7 @@ final class DecodeCommandTest {
   private static final String DEMO = "firedancer/demo-shreds.pcap";
   private static final String DEMO_LEADER = "4rBaC4tZ4bd7fDGQpWpesBSmgqYmMzkASuZsZkbHCrBK";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static CliRun decode(String... arguments) {
     return CliRun.of(
@@ -42,7 +42,7 @@ final class DecodeCommandTest {
 
   /// Asserts that `actual` has every value of `expected` at the same path. It may have further
   /// fields.
-  private static void assertHolds(JsonNode expected, JsonNode actual, String where) {
+  private static void assertContains(JsonNode expected, JsonNode actual, String where) {
     if (expected.isObject()) {
       expected
           .properties()
@@ -50,12 +50,12 @@ final class DecodeCommandTest {
               field -> {
                 String path = where + "." + field.getKey();
                 assertTrue(actual.has(field.getKey()), path + " is absent");
-                assertHolds(field.getValue(), actual.get(field.getKey()), path);
+                assertContains(field.getValue(), actual.get(field.getKey()), path);
               });
     } else if (expected.isArray()) {
       assertEquals(expected.size(), actual.size(), where);
       for (int i = 0; i < expected.size(); i++) {
-        assertHolds(expected.get(i), actual.get(i), where + "[" + i + "]");
+        assertContains(expected.get(i), actual.get(i), where + "[" + i + "]");
       }
     } else {
       assertEquals(expected, actual, where);
@@ -74,14 +74,14 @@ final class DecodeCommandTest {
     "validator/agave-4.2.2-slots-47-48-lossy.bin,"
         + " validator/agave-4.2.2-slots-47-48-lossy.expected.json, true",
   })
-  void saysWhatOthersFoundInTheSameShreds(String capture, String expectation, boolean withLeader)
+  void agreesWithOtherImplementations(String capture, String expectation, boolean withLeader)
       throws IOException {
     JsonNode expected = JSON.readTree(Fixtures.solanaBytes(expectation));
     JsonNode slots = expected.isArray() ? expected : JSON.createArrayNode().add(expected);
     String file = Fixtures.solana(capture).toString();
     String leader = slots.get(0).path("leader").asText();
     JsonNode actual = withLeader ? decodeJson("--leader", leader, file) : decodeJson(file);
-    assertHolds(slots, actual, "");
+    assertContains(slots, actual, "");
   }
 
   @ParameterizedTest
@@ -90,7 +90,7 @@ final class DecodeCommandTest {
     "alpenglow/update-parent.shreds.gz, alpenglow/update-parent.json",
     "validator/agave-4.5.0-slots-157-159.bin.gz, validator/agave-4.5.0-slots-157-159.expected.json",
   })
-  void saysOfAlpenglowBlocksWhatAgaveSays(String capture, String expectation) throws IOException {
+  void agreesWithAgaveOnAlpenglowBlocks(String capture, String expectation) throws IOException {
     JsonNode actual = decodeJson(Fixtures.solana(capture).toString());
     int at = 0;
     for (JsonNode expected : JSON.readTree(Fixtures.solanaBytes(expectation))) {
@@ -116,7 +116,7 @@ final class DecodeCommandTest {
   }
 
   @Test
-  void aBlockFollowsFromTheBlockBefore() throws IOException {
+  void pohIsVerifiedFromTheParentBlock() throws IOException {
     JsonNode slots =
         decodeJson(Fixtures.solana("validator/agave-4.2.2-slots-45-46.bin").toString());
     assertEquals("unknown", slots.get(0).get("poh").asText(), "the parent is not in the file");
@@ -154,7 +154,7 @@ final class DecodeCommandTest {
   }
 
   @Test
-  void theSetWithTwoRootsIsNamed() throws IOException {
+  void reportsAMerkleRootConflict() throws IOException {
     JsonNode slots =
         decodeJson(
             Fixtures.solana("sig/merkle_root_metas_coding_test_shreds_3_1228.bin").toString());
@@ -166,7 +166,7 @@ final class DecodeCommandTest {
   }
 
   @Test
-  void textSaysTheSameToPeople() {
+  void printsATextSummary() {
     CliRun run = decode("--leader", DEMO_LEADER, Fixtures.solana(DEMO).toString());
     assertEquals(0, run.exitCode(), run.err());
     assertTrue(run.out().startsWith("slot 0  complete"), run.out());
@@ -175,27 +175,27 @@ final class DecodeCommandTest {
   }
 
   @Test
-  void aTruncatedCaptureIsOneLineOrItsRest() throws IOException {
+  void aTruncatedCaptureGivesAtMostOneErrorLine() throws IOException {
     for (String name :
         List.of(
             DEMO,
             "sig/slot-410010000-fecset-000000.shreds.bin",
             "sig/testnet-417955322.shreds.json.gz",
             "firedancer/localnet-v14-slot0-shreds.ar")) {
-      byte[] whole = Fixtures.solanaBytes(name);
-      for (int length : new int[] {0, 1, 7, 83, 1000, whole.length / 2, whole.length - 1}) {
-        assertOneLineOfReason(Arrays.copyOf(whole, length), name + " cut to " + length);
+      byte[] capture = Fixtures.solanaBytes(name);
+      for (int length : new int[] {0, 1, 7, 83, 1000, capture.length / 2, capture.length - 1}) {
+        assertAtMostOneErrorLine(Arrays.copyOf(capture, length), name + " cut to " + length);
       }
     }
   }
 
   @Test
-  void noiseIsOneLine() throws IOException {
+  void randomBytesGiveAtMostOneErrorLine() throws IOException {
     var random = new Random(11);
     for (int length : new int[] {0, 1, 2, 8, 83, 1228, 1232, 100_000}) {
       byte[] noise = new byte[length];
       random.nextBytes(noise);
-      assertOneLineOfReason(noise, length + " random bytes");
+      assertAtMostOneErrorLine(noise, length + " random bytes");
     }
   }
 
@@ -207,13 +207,13 @@ final class DecodeCommandTest {
         byte[] packet = new byte[length];
         packet[0] = 4;
         packet[64] = (byte) variant;
-        assertOneLineOfReason(packet, length + " bytes, variant " + variant);
+        assertAtMostOneErrorLine(packet, length + " bytes, variant " + variant);
       }
     }
   }
 
-  private void assertOneLineOfReason(byte[] content, String what) throws IOException {
-    Path file = Files.write(folder.resolve("capture"), content);
+  private void assertAtMostOneErrorLine(byte[] content, String what) throws IOException {
+    Path file = Files.write(directory.resolve("capture"), content);
     CliRun run = decode(file.toString());
     assertTrue(run.exitCode() == 0 || run.exitCode() == 2, what + ": " + run.exitCode());
     assertTrue(run.errLines().size() <= 1, what + ": " + run.err());
@@ -224,8 +224,8 @@ final class DecodeCommandTest {
   }
 
   @Test
-  void whatIsWrongIsOneLine() {
-    String file = folder.resolve("absent").toString();
+  void invalidArgumentsGiveOneErrorLine() {
+    String file = directory.resolve("absent").toString();
     for (String[] wrong :
         new String[][] {
           {}, {file}, {"--leader", "0OIl", file}, {"--leader", "abc", file}, {"--nope"}
@@ -239,7 +239,8 @@ final class DecodeCommandTest {
   @Test
   void oneUnreadableFileDoesNotHideTheOthers() throws IOException {
     String good = Fixtures.solana(DEMO).toString();
-    var arguments = new ArrayList<>(List.of("--json", folder.resolve("absent").toString(), good));
+    var arguments =
+        new ArrayList<>(List.of("--json", directory.resolve("absent").toString(), good));
     CliRun run = decode(arguments.toArray(String[]::new));
     assertEquals(2, run.exitCode());
     assertEquals(1, JSON.readTree(run.out()).size());

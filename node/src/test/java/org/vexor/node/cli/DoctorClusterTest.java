@@ -94,8 +94,8 @@ final class DoctorClusterTest {
   void checksThatCannotBeMadeAreNotReportedAsPassed() throws IOException {
     try (var closed = new Socket()) {
       closed.bind(Endpoint.loopback(0).toSocketAddress());
-      Endpoint nobody = Endpoint.loopback(closed.getLocalPort());
-      CliRun run = doctor(nobody, "http://" + nobody, 1);
+      Endpoint closedPort = Endpoint.loopback(closed.getLocalPort());
+      CliRun run = doctor(closedPort, "http://" + closedPort, 1);
       assertState(run, "problem", "entrypoint", "rpc");
       assertState(run, "unknown", "tvu_port", "clock", "shreds", "certificate");
     }

@@ -67,18 +67,18 @@ final class DoctorCommandTest {
   }
 
   @Test
-  void fixScriptIsShAndNothingElse(@TempDir Path folder) throws Exception {
+  void fixScriptIsValidShell(@TempDir Path directory) throws Exception {
     CliRun run = CliRun.of("doctor", "--fix-script");
     assertTrue(run.out().startsWith("#!/bin/sh\n"), run.out());
     assertTrue(run.out().endsWith("\nexit $failed\n"), run.out());
     assertEquals("", run.err());
-    Path script = Files.writeString(folder.resolve("fix.sh"), run.out());
+    Path script = Files.writeString(directory.resolve("fix.sh"), run.out());
     Process check = new ProcessBuilder("sh", "-n", script.toString()).inheritIO().start();
     assertEquals(0, check.waitFor());
   }
 
   @Test
-  void anInterfaceThatIsGoneIsNamed() throws Exception {
+  void reportsAMissingInterface() throws Exception {
     CliRun run = CliRun.of("doctor", "--json", "--interface", "gone7");
     assertEquals(1, run.exitCode());
     JsonNode finding = find(new ObjectMapper().readTree(run.out()), "interface").orElseThrow();
@@ -86,7 +86,7 @@ final class DoctorCommandTest {
   }
 
   @Test
-  void aProxyIsExaminedInsteadOfThisHost() throws Exception {
+  void diagnosesAProxyInsteadOfThisHost() throws Exception {
     CliRun text = CliRun.of("doctor", "--proxy", "nobody.invalid", "--http", "3,2");
     assertEquals(1, text.exitCode(), text.err());
     assertTrue(text.out().startsWith("proxy nobody.invalid\n  problem  dns "), text.out());
@@ -99,7 +99,7 @@ final class DoctorCommandTest {
   }
 
   @Test
-  void aWrongCommandLineIsOneLine() {
+  void invalidArgumentsGiveOneErrorLine() {
     for (String[] wrong :
         List.of(
             new String[] {"doctor", "--echo", "127.0.0.1:7"},

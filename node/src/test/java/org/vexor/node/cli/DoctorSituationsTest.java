@@ -19,9 +19,9 @@ import org.vexor.testkit.net.RequiresRoot;
 @RequiresRoot
 final class DoctorSituationsTest {
   /// @param wrappers commands that restrict the process that they start
-  private static JsonNode doctor(List<String> before, String main, String... first)
+  private static JsonNode doctor(List<String> wrappers, String main, String... mainArguments)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(before);
+    List<String> command = new ArrayList<>(wrappers);
     command.addAll(
         List.of(
             System.getProperty("java.home") + "/bin/java",
@@ -31,7 +31,7 @@ final class DoctorSituationsTest {
             "-cp",
             System.getProperty("java.class.path", ""),
             main));
-    command.addAll(Arrays.asList(first));
+    command.addAll(Arrays.asList(mainArguments));
     command.addAll(List.of("doctor", "--json", "--interface", "lo"));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -54,29 +54,29 @@ final class DoctorSituationsTest {
   }
 
   @Test
-  void eachMissingCapabilityIsNamedAndDecides() throws Exception {
+  void eachMissingCapabilityIsReportedAndDisablesAfXdp() throws Exception {
     for (String name : List.of("net_raw", "ipc_lock")) {
-      JsonNode found =
+      JsonNode diagnosis =
           doctor(
               List.of("prlimit", "--memlock=65536", "setpriv", "--bounding-set=-" + name),
               Main.class.getName());
       boolean memory = name.equals("ipc_lock");
-      assertEquals(memory ? "ok" : "problem", state(found, "capabilities"));
-      assertEquals(memory ? "problem" : "ok", state(found, "memlock"));
-      assertEquals("AF_XDP", attempt(found).path("backend").asText());
-      assertFalse(attempt(found).path("open").asBoolean(), found::toString);
-      String outcome = attempt(found).path("outcome").asText();
+      assertEquals(memory ? "ok" : "problem", state(diagnosis, "capabilities"));
+      assertEquals(memory ? "problem" : "ok", state(diagnosis, "memlock"));
+      assertEquals("AF_XDP", attempt(diagnosis).path("backend").asText());
+      assertFalse(attempt(diagnosis).path("open").asBoolean(), diagnosis::toString);
+      String outcome = attempt(diagnosis).path("outcome").asText();
       assertTrue(outcome.contains(memory ? "CAP_IPC_LOCK" : "lacks CAP_NET_RAW"), outcome);
-      assertFalse(attempt(found).path("remedy").asText().isEmpty());
+      assertFalse(attempt(diagnosis).path("remedy").asText().isEmpty());
     }
   }
 
   @Test
   void aProcessWithoutAnyCapabilityGetsACommandToPaste() throws Exception {
     // Root without capabilities, which can still read the test's class path.
-    JsonNode found =
+    JsonNode diagnosis =
         doctor(List.of("setpriv", "--securebits=+noroot", "--inh-caps=-all"), Main.class.getName());
-    JsonNode finding = DoctorCommandTest.find(found, "capabilities").orElseThrow();
+    JsonNode finding = DoctorCommandTest.find(diagnosis, "capabilities").orElseThrow();
     assertEquals(
         "AF_XDP cannot be used: missing CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF",
         finding.path("meaning").asText());
@@ -89,25 +89,25 @@ final class DoctorSituationsTest {
   }
 
   @Test
-  void aFilterThatRefusesIsToldFromAMissingCapability() throws Exception {
-    JsonNode found = doctor(List.of(), RefusedCalls.class.getName(), "BPF=1,IO_URING_SETUP=38");
-    assertEquals("ok", state(found, "capabilities"));
-    assertEquals("problem", state(found, "seccomp"));
-    String fact = fact(found, "seccomp");
+  void aSeccompErrnoIsDistinguishedFromAMissingCapability() throws Exception {
+    JsonNode diagnosis = doctor(List.of(), RefusedCalls.class.getName(), "BPF=1,IO_URING_SETUP=38");
+    assertEquals("ok", state(diagnosis, "capabilities"));
+    assertEquals("problem", state(diagnosis, "seccomp"));
+    String fact = fact(diagnosis, "seccomp");
     assertTrue(fact.contains("bpf() failed: EPERM although"), fact);
     assertTrue(fact.contains("io_uring_setup() failed: ENOSYS"), fact);
-    assertEquals("problem", state(found, "bpf_program"));
-    assertEquals("problem", state(found, "io_uring"));
-    assertEquals("UDP", found.path("backend").asText());
+    assertEquals("problem", state(diagnosis, "bpf_program"));
+    assertEquals("problem", state(diagnosis, "io_uring"));
+    assertEquals("UDP", diagnosis.path("backend").asText());
   }
 
   @Test
-  void aFilterThatKillsIsFoundOutByAChildAndNotTried() throws Exception {
-    JsonNode found =
+  void aFatalSeccompFilterIsDetectedInAChildProcess() throws Exception {
+    JsonNode diagnosis =
         doctor(List.of(), RefusedCalls.class.getName(), "BPF=kill,IO_URING_ENTER=kill");
-    String fact = fact(found, "seccomp");
+    String fact = fact(diagnosis, "seccomp");
     assertTrue(fact.contains("kills the process for bpf() (SIGSYS)"), fact);
     assertTrue(fact.contains("kills the process for io_uring_enter() (SIGSYS)"), fact);
-    assertEquals("UDP", found.path("backend").asText());
+    assertEquals("UDP", diagnosis.path("backend").asText());
   }
 }

@@ -25,16 +25,16 @@ final class DocumentedCommandsTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```.*?\n(.*?)```");
 
   /// A command line, after an optional prompt or `sudo` and up to its trailing comment.
-  private static final Pattern TYPED =
+  private static final Pattern COMMAND_LINE =
       Pattern.compile("(?m)^(?:\\$ )?(?:sudo (?:-u \\w+ )?)?(?:\\./)?vexor +(\\S+(?: \\S+)*)");
 
   private static final Pattern IN_TEXT = Pattern.compile("`(?:\\./)?vexor ([^`]+)`");
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
 
   /// A command line and the page that has it.
-  private record Typed(String page, List<String> words) {
-    static Typed of(Path page, MatchResult found) {
-      return new Typed(page.getFileName().toString(), List.of(found.group(1).split("\\s+", -1)));
+  private record Example(String page, List<String> words) {
+    static Example of(Path page, MatchResult found) {
+      return new Example(page.getFileName().toString(), List.of(found.group(1).split("\\s+", -1)));
     }
   }
 
@@ -47,14 +47,14 @@ final class DocumentedCommandsTest {
     }
   }
 
-  private static List<Typed> typed() throws IOException {
-    var all = new ArrayList<Typed>();
+  private static List<Example> examples() throws IOException {
+    var all = new ArrayList<Example>();
     for (Path page : pages()) {
       BLOCK
           .matcher(Files.readString(page))
           .results()
-          .flatMap(block -> TYPED.matcher(block.group(1)).results())
-          .map(line -> Typed.of(page, line))
+          .flatMap(block -> COMMAND_LINE.matcher(block.group(1)).results())
+          .map(line -> Example.of(page, line))
           .filter(line -> !line.page().equals("architecture.md")) // a diagram
           .forEach(all::add);
     }
@@ -63,22 +63,22 @@ final class DocumentedCommandsTest {
 
   /// Values are not checked, since many are placeholders.
   @Test
-  void everyLineInABlockIsTaken() throws IOException {
-    List<Typed> lines = typed();
+  void everyCommandLineInACodeBlockParses() throws IOException {
+    List<Example> lines = examples();
     assertTrue(lines.size() > 10, lines.toString());
-    for (Typed line : lines) {
+    for (Example line : lines) {
       CommandLine program = VexorCommand.commandLine();
       CommandTree.all(program.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
       var result = program.parseArgs(line.words().toArray(String[]::new));
       while (result.hasSubcommand()) {
-        assertEquals(List.of(), wrong(result.errors()), line.toString());
+        assertEquals(List.of(), syntaxErrors(result.errors()), line.toString());
         result = result.subcommand();
       }
-      assertEquals(List.of(), wrong(result.errors()), line.toString());
+      assertEquals(List.of(), syntaxErrors(result.errors()), line.toString());
     }
   }
 
-  private static List<Exception> wrong(List<Exception> errors) {
+  private static List<Exception> syntaxErrors(List<Exception> errors) {
     return errors.stream()
         .filter(
             each ->
@@ -88,7 +88,7 @@ final class DocumentedCommandsTest {
   }
 
   @Test
-  void everyOptionInTheTextIsOneOfItsCommand() throws IOException {
+  void everyInlineOptionBelongsToItsCommand() throws IOException {
     var unknown = new ArrayList<String>();
     for (Path page : pages()) {
       for (MatchResult found : IN_TEXT.matcher(Files.readString(page)).results().toList()) {
@@ -107,16 +107,16 @@ final class DocumentedCommandsTest {
   }
 
   @Test
-  void thoseThatNeedNothingWork(@TempDir Path folder) throws Exception {
-    List<Typed> quick =
-        typed().stream()
+  void theConfigExamplesRun(@TempDir Path directory) throws Exception {
+    List<Example> quick =
+        examples().stream()
             .filter(line -> line.page().equals("configuration.md"))
             .filter(line -> line.words().getFirst().equals("config"))
             .toList();
     assertTrue(quick.size() > 2, quick.toString());
-    for (Typed line : quick) {
-      List<String> there = List.of("env", "-C", folder.toString());
-      try (var run = VexorProcess.startBehind(there, line.words().toArray(String[]::new))) {
+    for (Example line : quick) {
+      List<String> inDirectory = List.of("env", "-C", directory.toString());
+      try (var run = VexorProcess.startBehind(inDirectory, line.words().toArray(String[]::new))) {
         assertEquals(0, run.awaitEnd(), () -> line + ": " + run.err());
       }
     }

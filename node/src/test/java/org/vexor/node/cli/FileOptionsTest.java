@@ -36,7 +36,7 @@ import picocli.CommandLine;
 
 /// Tests every option that names a text file with common encodings and line endings.
 final class FileOptionsTest {
-  private static final String MARK = "\uFEFF";
+  private static final String BOM = "\uFEFF";
 
   /// Options that name an output, a directory, a socket, an executable or a file that Vexor writes.
   /// The transaction of `--like` is covered by [TransactionFilesTest].
@@ -142,8 +142,8 @@ final class FileOptionsTest {
     Path file = directory.resolve("variant");
     for (byte[] variant :
         List.of(
-            (MARK + clean).getBytes(StandardCharsets.UTF_8),
-            (MARK + clean).getBytes(StandardCharsets.UTF_16LE),
+            (BOM + clean).getBytes(StandardCharsets.UTF_8),
+            (BOM + clean).getBytes(StandardCharsets.UTF_16LE),
             clean.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
             ("\n \n" + clean.replace("\n", "\n\n")).getBytes(StandardCharsets.UTF_8))) {
       Files.write(file, variant);

@@ -29,18 +29,18 @@ import org.vexor.testkit.rpc.StubRpc;
 
 /// `vexor run` as a member of a cluster of three.
 final class JoinTest {
-  private static final int VERSION = 77;
+  private static final int SHRED_VERSION = 77;
 
   @TempDir private Path temporary;
 
   @Test
-  void joinsIsKnownAndHasItsPeersBackAfterItWasKilled() throws Exception {
+  void joinsAndRestoresItsPeersAfterAKill() throws Exception {
     Path contacts = temporary.resolve("contacts.bin");
-    Path folder =
+    Path directory =
         Files.createDirectory(
             temporary.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    String socket = folder.resolve("status.sock").toString();
+    String socket = directory.resolve("status.sock").toString();
     Keypair leader = Keypair.generate();
     GossipService entrypoint = member(leader, List.of());
     try (var rpc = new StubRpc(leader.publicKey().toString());
@@ -49,7 +49,7 @@ final class JoinTest {
       arguments.addAll(List.of("--tvu-bind", "127.0.0.1:0", "--contacts", contacts.toString()));
       arguments.addAll(List.of("--entrypoint", at(entrypoint).toString()));
       arguments.addAll(List.of("--rpc", rpc.url().toString(), "--status-socket", socket));
-      try (var _ = IpEchoServer.start(at(entrypoint), VERSION);
+      try (var _ = IpEchoServer.start(at(entrypoint), SHRED_VERSION);
           VexorProcess node = VexorProcess.start(arguments.toArray(String[]::new))) {
         node.awaitErr("gossip: 2 peers"::equals);
         node.await(() -> entrypoint.node().contacts().size() == 2);
@@ -79,17 +79,17 @@ final class JoinTest {
       } finally { // by SIGKILL
         entrypoint.close();
       }
-      arguments.addAll(List.of("--shred-version", Integer.toString(VERSION)));
-      try (VexorProcess again = VexorProcess.start(arguments.toArray(String[]::new))) {
-        again.awaitErr(line -> line.endsWith("continuing with the configured values"));
-        again.awaitErr("gossip: 1 peers"::equals);
-        assertEquals(0, again.terminate());
+      arguments.addAll(List.of("--shred-version", Integer.toString(SHRED_VERSION)));
+      try (VexorProcess restarted = VexorProcess.start(arguments.toArray(String[]::new))) {
+        restarted.awaitErr(line -> line.endsWith("continuing with the configured values"));
+        restarted.awaitErr("gossip: 1 peers"::equals);
+        assertEquals(0, restarted.terminate());
       }
     }
   }
 
   @Test
-  void withoutAClusterToJoinItSaysWhatToGive() {
+  void invalidClusterOptionsGiveOneErrorLine() {
     for (String[] wrong :
         new String[][] {
           {"run"},
@@ -112,7 +112,7 @@ final class JoinTest {
         PortOptions.bind(Endpoint.loopback(0)),
         identity,
         GossipOptions.of(
-            VERSION,
+            SHRED_VERSION,
             Map.of(SocketKey.GOSSIP, Endpoint.loopback(0)),
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
             entrypoints),

@@ -15,16 +15,16 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.KeypairFile;
 
 final class KeygenCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void makesAKeyFileForItsOwnerAlone() throws Exception {
-    Path file = folder.resolve("id.json");
-    CliRun made = CliRun.of("keygen", file.toString());
-    assertEquals(0, made.exitCode(), made.err());
+  void createsAKeypairFileThatOnlyItsOwnerCanRead() throws Exception {
+    Path file = directory.resolve("id.json");
+    CliRun created = CliRun.of("keygen", file.toString());
+    assertEquals(0, created.exitCode(), created.err());
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     Pubkey key = KeypairFile.read(file).publicKey();
-    assertTrue(made.out().contains(key.toString()), made.out());
+    assertTrue(created.out().contains(key.toString()), created.out());
 
     CliRun shown = CliRun.of("keygen", "--show", file.toString());
     assertEquals(key + System.lineSeparator(), shown.out());
@@ -33,7 +33,7 @@ final class KeygenCommandTest {
 
   @Test
   void replacesAKeyOnlyWhenForced() throws Exception {
-    Path file = folder.resolve("id.json");
+    Path file = directory.resolve("id.json");
     CliRun.of("keygen", file.toString());
     String first = Files.readString(file);
     CliRun refused = CliRun.of("keygen", file.toString());
@@ -45,17 +45,17 @@ final class KeygenCommandTest {
   }
 
   @Test
-  void whatIsWrongIsOneLine() throws Exception {
-    Path empty = Files.createFile(folder.resolve("empty.json"));
-    Path words = Files.writeString(folder.resolve("words.json"), "[\"secret\", 1]");
+  void invalidArgumentsGiveOneErrorLine() throws Exception {
+    Path empty = Files.createFile(directory.resolve("empty.json"));
+    Path words = Files.writeString(directory.resolve("words.json"), "[\"secret\", 1]");
     String[][] wrong = {
       {},
-      {"--show", folder.resolve("absent.json").toString()},
+      {"--show", directory.resolve("absent.json").toString()},
       {"--show", empty.toString()},
       {"--show", words.toString()},
-      {"--show", folder.toString()},
+      {"--show", directory.toString()},
       {"--show", "--force", words.toString()},
-      {folder.resolve("no/such/folder.json").toString()},
+      {directory.resolve("no/such/folder.json").toString()},
       {"one.json", "two.json"},
     };
     for (String[] arguments : wrong) {

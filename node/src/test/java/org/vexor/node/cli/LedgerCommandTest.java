@@ -15,41 +15,44 @@ import org.vexor.testkit.Fixtures;
 import org.vexor.testkit.net.RequiresRoot;
 
 final class LedgerCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
-  private static CliRun done(String... arguments) {
+  private static CliRun succeed(String... arguments) {
     CliRun run = CliRun.of(arguments);
     assertEquals(0, run.exitCode(), run.err());
     return run;
   }
 
   @Test
-  void whatWasImportedIsToldCheckedAndExported() {
+  void importsInspectsVerifiesAndExports() {
     String capture = Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz").toString();
-    String ledger = folder.resolve("ledger").toString();
-    String out = done("ledger", "import", ledger, capture).out();
+    String ledger = directory.resolve("ledger").toString();
+    String out = succeed("ledger", "import", ledger, capture).out();
     assertEquals("1,088 shreds added, 0 duplicates, 0 invalid datagrams\n", out);
-    out = done("ledger", "import", ledger, capture).out();
+    out = succeed("ledger", "import", ledger, capture).out();
     assertEquals("0 shreds added, 1,088 duplicates, 0 invalid datagrams\n", out);
-    out = done("ledger", "info", ledger).out();
+    out = succeed("ledger", "info", ledger).out();
     assertTrue(out.startsWith("3 slots from 157 to 159, 1,088 shreds in 1 file"), out);
-    assertEquals("1,088 shreds intact, 0 bytes damaged\n", done("ledger", "verify", ledger).out());
+    assertEquals(
+        "1,088 shreds intact, 0 bytes damaged\n", succeed("ledger", "verify", ledger).out());
 
     for (String name : new String[] {"all.pcap", "all.bin.gz"}) {
-      String file = folder.resolve(name).toString();
-      done("ledger", "export", ledger, file);
+      String file = directory.resolve(name).toString();
+      succeed("ledger", "export", ledger, file);
       assertEquals(
-          done("shreds", "decode", capture).out(), done("shreds", "decode", file).out(), name);
+          succeed("shreds", "decode", capture).out(),
+          succeed("shreds", "decode", file).out(),
+          name);
       assertEquals(2, CliRun.of("ledger", "export", ledger, file).exitCode(), "is there already");
     }
     assertEquals(
-        done("shreds", "decode", "--json", capture).out(),
-        done("ledger", "slot", "--json", ledger, "157-159").out());
+        succeed("shreds", "decode", "--json", capture).out(),
+        succeed("ledger", "slot", "--json", ledger, "157-159").out());
   }
 
   @Test
-  void aFolderThatCannotBeWrittenIsNamed() throws IOException {
-    Path file = Files.createFile(folder.resolve("file"));
+  void reportsALedgerPathThatIsNotADirectory() throws IOException {
+    Path file = Files.createFile(directory.resolve("file"));
     CliRun run =
         CliRun.of("run", "--shred-version=5", "--tvu-bind=127.0.0.1:0", "--ledger=" + file);
     assertEquals("vexor: --ledger " + file + ": not a directory\n", run.err());
@@ -58,7 +61,7 @@ final class LedgerCommandTest {
 
   @Test
   @RequiresRoot
-  void aDiskThatIsReadOnlyIsNamed() throws Exception {
+  void reportsAReadOnlyFileSystem() throws Exception {
     List<String> onReadOnlyDisk =
         List.of(
             "unshare",
@@ -66,30 +69,30 @@ final class LedgerCommandTest {
             "sh",
             "-c",
             "mount -t tmpfs -o ro none \"$0\" && exec \"$@\"",
-            folder.toString());
+            directory.toString());
     try (VexorProcess node =
         VexorProcess.startBehind(
             onReadOnlyDisk,
             "run",
             "--shred-version=5",
             "--tvu-bind=127.0.0.1:0",
-            "--ledger=" + folder)) {
+            "--ledger=" + directory)) {
       assertEquals(2, node.awaitEnd());
       assertEquals(
           "vexor: --ledger "
-              + folder
+              + directory
               + ": Read-only file system; under systemd, add the directory to ReadWritePaths= with 'systemctl edit'",
           node.err().getLast());
     }
   }
 
   @Test
-  void namesWhatIsNotThereOrDamaged() throws IOException {
-    String ledger = folder.resolve("ledger").toString();
+  void reportsMissingAndCorruptData() throws IOException {
+    String ledger = directory.resolve("ledger").toString();
     assertEquals(
         "vexor: " + ledger + ": no such directory\n", CliRun.of("ledger", "info", ledger).err());
     String capture = Fixtures.solana("alpenglow/tower.shreds.gz").toString();
-    done("ledger", "import", ledger, capture);
+    succeed("ledger", "import", ledger, capture);
     assertEquals(2, CliRun.of("ledger", "slot", ledger, "5").exitCode());
     assertEquals(2, CliRun.of("ledger", "slot", ledger, "9-5").exitCode());
     Path file;

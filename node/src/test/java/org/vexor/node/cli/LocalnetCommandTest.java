@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class LocalnetCommandTest {
   @Test
-  void jsonHasALineForEachSlotAndASummaryWhoseAccountsClose() throws Exception {
+  void jsonHasALinePerSlotAndCountersThatReconcile() throws Exception {
     CliRun run =
         CliRun.of("localnet", "--seconds=4", "--slot-ms=800", "--tps=50", "--loss=0.1", "--json");
     assertEquals(0, run.exitCode(), run.out() + run.err());
@@ -39,7 +39,7 @@ final class LocalnetCommandTest {
   }
 
   @Test
-  void linesSayWhatHappenedToEachSlot() {
+  void textReportsDiscoveryAndASummary() {
     CliRun run = CliRun.of("localnet", "--seconds=2", "--slot-ms=500", "--nodes=2", "--tps=10");
     assertEquals(0, run.exitCode(), run.out() + run.err());
     assertTrue(run.out().contains("slots skipped, shred counters reconcile"), run.out());
@@ -48,7 +48,7 @@ final class LocalnetCommandTest {
   }
 
   @Test
-  void valuesOutOfRangeAreOneLine() {
+  void valuesOutOfRangeGiveOneErrorLine() {
     for (String[] wrong :
         new String[][] {
           {"--nodes", "1"},

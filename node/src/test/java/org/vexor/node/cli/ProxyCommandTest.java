@@ -11,18 +11,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ProxyCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void printsItsTemplateAndItsCaAndEnds() {
-    Path own = folder.resolve("own");
+  void printsItsTemplateAndCaAndExits() {
+    Path pki = directory.resolve("own");
     CliRun run =
         CliRun.of(
             "proxy",
             "--listen",
             "127.0.0.1:0",
             "--self-signed",
-            own.toString(),
+            pki.toString(),
             "--seconds",
             "1",
             "--status-socket",
@@ -30,30 +30,30 @@ final class ProxyCommandTest {
     assertEquals(0, run.exitCode(), run.err());
     assertTrue(
         run.out().contains("/.well-known/masque/udp/{target_host}/{target_port}/"), run.out());
-    assertTrue(run.out().contains(own.resolve("ca.pem").toString()), run.out());
+    assertTrue(run.out().contains(pki.resolve("ca.pem").toString()), run.out());
     assertTrue(run.out().contains("tunnels_udp"), run.out());
-    assertTrue(Files.exists(own.resolve("key.pem")));
+    assertTrue(Files.exists(pki.resolve("key.pem")));
   }
 
   @Test
-  void whatIsWrongIsOneLine() throws Exception {
-    Path config = Files.writeString(folder.resolve("vexor.toml"), "[proxy]\nlissten = \"x\"\n");
-    Path auth = Files.writeString(folder.resolve("auth"), "basic bob\n");
-    Path nobody = Files.writeString(folder.resolve("nobody"), "# none\n");
-    String own = folder.resolve("own").toString();
-    String here = "127.0.0.1:0";
+  void invalidArgumentsGiveOneErrorLine() throws Exception {
+    Path config = Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nlissten = \"x\"\n");
+    Path auth = Files.writeString(directory.resolve("auth"), "basic bob\n");
+    Path emptyAuth = Files.writeString(directory.resolve("nobody"), "# none\n");
+    String pki = directory.resolve("own").toString();
+    String loopback = "127.0.0.1:0";
     String[][] wrong = {
       {},
-      {"--listen", "nowhere", "--self-signed", own},
-      {"--listen", here},
-      {"--listen", "0.0.0.0:0", "--self-signed", own},
-      {"--listen", here, "--self-signed", own, "--allow", "10.0.0.1/8"},
-      {"--listen", here, "--self-signed", own, "--auth", auth.toString()},
-      {"--listen", here, "--self-signed", own, "--auth", nobody.toString()},
-      {"--listen", here, "--cert", "/absent.pem", "--key", "/absent.pem"},
-      {"--listen", here, "--self-signed", own, "--cores", "0"},
+      {"--listen", "nowhere", "--self-signed", pki},
+      {"--listen", loopback},
+      {"--listen", "0.0.0.0:0", "--self-signed", pki},
+      {"--listen", loopback, "--self-signed", pki, "--allow", "10.0.0.1/8"},
+      {"--listen", loopback, "--self-signed", pki, "--auth", auth.toString()},
+      {"--listen", loopback, "--self-signed", pki, "--auth", emptyAuth.toString()},
+      {"--listen", loopback, "--cert", "/absent.pem", "--key", "/absent.pem"},
+      {"--listen", loopback, "--self-signed", pki, "--cores", "0"},
       {"--config", config.toString()},
-      {"--config", folder.resolve("absent.toml").toString()},
+      {"--config", directory.resolve("absent.toml").toString()},
     };
     for (String[] arguments : wrong) {
       var command = new ArrayList<>(List.of("proxy", "--seconds", "1"));

@@ -21,7 +21,7 @@ final class RefusedCalls {
   private static final int SECCOMP_RET_ERRNO = 0x0005_0000;
 
   // struct sock_filter: code 0:2, jt 2:1, jf 3:1, k 4:4.
-  private static final int BYTES = 8;
+  private static final int INSTRUCTION_BYTES = 8;
   private static final int LOAD_WORD = 0x20;
   private static final int JUMP_IF_EQUAL = 0x15;
   private static final int RETURN = 0x06;
@@ -36,16 +36,16 @@ final class RefusedCalls {
   private static void install(String[] refusals) {
     try (Arena arena = Arena.ofConfined()) {
       int length = 2 + 2 * refusals.length;
-      MemorySegment filter = arena.allocate((long) length * BYTES, 4);
+      MemorySegment filter = arena.allocate((long) length * INSTRUCTION_BYTES, 4);
       put(filter, 0, LOAD_WORD, 0, 0); // the call's number is first in struct seccomp_data
       for (int i = 0; i < refusals.length; i++) {
         String[] refusal = refusals[i].split("=", -1);
         put(filter, 1 + 2 * i, JUMP_IF_EQUAL, 1, Syscall.valueOf(refusal[0]).number());
-        int answer =
+        int action =
             refusal[1].equals("kill")
                 ? SECCOMP_RET_KILL_PROCESS
                 : SECCOMP_RET_ERRNO | Integer.parseInt(refusal[1]);
-        put(filter, 2 + 2 * i, RETURN, 0, answer);
+        put(filter, 2 + 2 * i, RETURN, 0, action);
       }
       put(filter, length - 1, RETURN, 0, SECCOMP_RET_ALLOW);
       MemorySegment program = arena.allocate(16, 8);
@@ -60,7 +60,7 @@ final class RefusedCalls {
 
   /// @param elseSkip instructions to skip when a comparison fails
   private static void put(MemorySegment filter, int index, int code, int elseSkip, int value) {
-    long at = (long) index * BYTES;
+    long at = (long) index * INSTRUCTION_BYTES;
     filter.set(JAVA_SHORT, at, (short) code);
     filter.set(JAVA_BYTE, at + 3, (byte) elseSkip);
     filter.set(JAVA_INT, at + 4, value);

@@ -25,7 +25,7 @@ import org.vexor.turbine.capture.CaptureReader;
 final class ReplayCommandTest {
   private static final int COUNT = 40;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   /// Writes a capture of random datagrams with u32 length prefixes.
   private Path capture() throws IOException {
@@ -36,7 +36,7 @@ final class ReplayCommandTest {
       random.nextBytes(datagram);
       content.putInt(datagram.length).put(datagram);
     }
-    Path file = folder.resolve("shreds.bin");
+    Path file = directory.resolve("shreds.bin");
     return Files.write(file, Arrays.copyOf(content.array(), content.position()));
   }
 
@@ -102,9 +102,9 @@ final class ReplayCommandTest {
   }
 
   @Test
-  void whatIsWrongIsOneLine() throws Exception {
+  void invalidArgumentsGiveOneErrorLine() throws Exception {
     String file = capture().toString();
-    Path noise = folder.resolve("noise");
+    Path noise = directory.resolve("noise");
     byte[] bytes = new byte[5000];
     new Random(5).nextBytes(bytes);
     Files.write(noise, bytes);
@@ -115,8 +115,8 @@ final class ReplayCommandTest {
       {file, "--to", "127.0.0.1:99999"},
       {file, "--to", "127.0.0.1:9", "--loss", "2"},
       {file, "--to", "127.0.0.1:9", "--rate", "-1"},
-      {folder.resolve("absent").toString(), "--to", "127.0.0.1:9"},
-      {folder.toString(), "--to", "127.0.0.1:9"},
+      {directory.resolve("absent").toString(), "--to", "127.0.0.1:9"},
+      {directory.toString(), "--to", "127.0.0.1:9"},
       {noise.toString(), "--to", "127.0.0.1:9"},
     };
     for (String[] arguments : wrong) {

@@ -24,20 +24,20 @@ final class RunCommandTest {
 
   /// End to end: start, shreds from a second command, status, shutdown.
   @Test
-  void receivesBlocksSaysHowItIsAndClosesItsAccounts() throws Exception {
-    Path folder =
+  void receivesBlocksReportsStatusAndReconcilesCounters() throws Exception {
+    Path directory =
         Files.createDirectory(
             temporary.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    String socket = folder.resolve("status.sock").toString();
-    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
+    String socket = directory.resolve("status.sock").toString();
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
     try (VexorProcess node =
         VexorProcess.start(
             "run",
             "--shred-version",
             Integer.toString(GeneratedCapture.VERSION),
             "--leader",
-            made.leader(),
+            capture.leader(),
             "--tvu-bind",
             "127.0.0.1:0",
             "--backend",
@@ -50,7 +50,7 @@ final class RunCommandTest {
             socket)) {
       String port = node.awaitErr(line -> line.startsWith("  port ")).strip().split(" +", -1)[1];
       CliRun replay =
-          CliRun.of("shreds", "replay", made.file().toString(), "--to", port, "--rate", "20000");
+          CliRun.of("shreds", "replay", capture.file().toString(), "--to", port, "--rate", "20000");
       assertEquals(0, replay.exitCode(), replay.err());
       node.await(() -> node.out().size() == 5);
       JsonNode status = status(socket);
@@ -76,10 +76,10 @@ final class RunCommandTest {
               "output stdout ready"),
           status.path("components").valueStream().map(RunCommandTest::state).toList());
       assertEquals(
-          made.shreds(), status.path("engine").path("totals").path("received_packets").asLong());
-      String accounts = node.awaitErr(line -> line.startsWith("datagrams "));
-      assertTrue(accounts.startsWith("datagrams " + made.shreds() + " = kept "), accounts);
-      assertTrue(accounts.endsWith("+ dropped 0"), accounts);
+          capture.shreds(), status.path("engine").path("totals").path("received_packets").asLong());
+      String summary = node.awaitErr(line -> line.startsWith("datagrams "));
+      assertTrue(summary.startsWith("datagrams " + capture.shreds() + " = kept "), summary);
+      assertTrue(summary.endsWith("+ dropped 0"), summary);
       assertTrue(Files.notExists(Path.of(socket)));
     }
   }
@@ -108,7 +108,7 @@ final class RunCommandTest {
   }
 
   @Test
-  void whatCannotBeDoneIsOneLine() {
+  void invalidArgumentsGiveOneErrorLine() {
     String[][] wrong = {
       {"--backend", "af_xdp", "--tvu-bind", "127.0.0.1:0"},
       {"--backend", "af_xdp", "--interface", "no-such-interface"},
@@ -134,12 +134,12 @@ final class RunCommandTest {
   }
 
   @Test
-  void messagesHaveTheFormThatWasAskedFor() throws Exception {
-    Path folder =
+  void honoursQuietAndLogFormat() throws Exception {
+    Path directory =
         Files.createDirectory(
             temporary.resolve("quiet"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    Path socket = folder.resolve("status.sock");
+    Path socket = directory.resolve("status.sock");
     String[] node = {
       "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0", "--backend", "udp"
     };
@@ -164,7 +164,7 @@ final class RunCommandTest {
   }
 
   @Test
-  void aNodeThatDoesNotRunIsOneLine() {
+  void statusWithoutANodeGivesOneErrorLine() {
     CliRun run = CliRun.of("status", "--socket", temporary.resolve("none.sock").toString());
     assertEquals(2, run.exitCode());
     assertEquals(1, run.errLines().size(), run.err());

@@ -30,14 +30,14 @@ final class RunOnXdpTest {
   @TempDir private Path temporary;
 
   @Test
-  void blocksAreCompleteAccountsCloseAndStatusNamesAfXdp() throws Exception {
-    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
+  void completesBlocksAndReportsAfXdp() throws Exception {
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
-        VexorProcess node = node(hosts, made)) {
+        VexorProcess node = node(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
       assertEquals("TVU started with AF_XDP acceleration", node.err().getFirst());
       assertTrue(node.err().contains("  interface     v0, queue 0"), node.err().toString());
-      replay(hosts, made, "20000");
+      replay(hosts, capture, "20000");
       node.await(() -> node.out().size() == SLOTS);
       JsonNode status = status();
       assertEquals("ready", component(status, "AF_XDP").path("state").asText());
@@ -45,11 +45,11 @@ final class RunOnXdpTest {
       JsonNode engine = status.path("engine");
       assertEquals("AF_XDP", engine.path("backend").asText());
       assertEquals("v0", engine.path("device").path("interface").asText());
-      assertEquals(made.shreds(), engine.path("totals").path("received_packets").asLong());
+      assertEquals(capture.shreds(), engine.path("totals").path("received_packets").asLong());
       node.terminate();
-      String accounts = node.awaitErr(line -> line.startsWith("datagrams "));
-      assertTrue(accounts.startsWith("datagrams " + made.shreds() + " = "), accounts);
-      assertTrue(accounts.endsWith("+ dropped 0"), accounts);
+      String summary = node.awaitErr(line -> line.startsWith("datagrams "));
+      assertTrue(summary.startsWith("datagrams " + capture.shreds() + " = "), summary);
+      assertTrue(summary.endsWith("+ dropped 0"), summary);
       node.awaitErr(("blocks complete " + SLOTS + ", slots abandoned 0")::equals);
     }
   }
@@ -57,16 +57,16 @@ final class RunOnXdpTest {
   /// Sends at full speed to a JVM that has just started. Every lost datagram must be counted.
   @Test
   void everyDatagramSentAtFullSpeedIsAccountedFor() throws Exception {
-    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 2 * SLOTS);
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 2 * SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
-        VexorProcess node = node(hosts, made)) {
+        VexorProcess node = node(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
-      replay(hosts, made, "0");
-      node.await(() -> offered() == made.shreds());
+      replay(hosts, capture, "0");
+      node.await(() -> offered() == capture.shreds());
       node.terminate();
       long reached = first("datagrams (\\d+) = .*", node).orElseThrow();
       long lost = first("lost before that: (\\d+) .*", node).orElse(0);
-      assertEquals(made.shreds(), reached + lost, node.err().toString());
+      assertEquals(capture.shreds(), reached + lost, node.err().toString());
     }
   }
 
@@ -90,10 +90,10 @@ final class RunOnXdpTest {
   }
 
   @Test
-  void aLostInterfaceIsSaidAndSoIsItsReturn() throws Exception {
-    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
+  void reportsTheLossAndRecoveryOfTheInterface() throws Exception {
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
     try (VirtualHosts hosts = VirtualHosts.create("vxrun");
-        VexorProcess node = node(hosts, made)) {
+        VexorProcess node = node(hosts, capture)) {
       node.awaitErr(line -> line.startsWith("  driver "));
       hosts.right().ip("link", "set", "v0", "down");
       String lost = node.awaitErr(line -> line.startsWith("TVU now on "));
@@ -105,7 +105,7 @@ final class RunOnXdpTest {
       hosts.right().ip("link", "set", "v0", "up");
       node.awaitErr(line -> line.startsWith("TVU now on AF_XDP"));
       assertEquals("ready", component(status(), "TVU").path("state").asText());
-      replay(hosts, made, "20000");
+      replay(hosts, capture, "20000");
       node.await(() -> node.out().size() == SLOTS);
     }
   }
@@ -114,7 +114,7 @@ final class RunOnXdpTest {
   @ValueSource(strings = {"af_xdp", "udp"})
   void parallelThreadsCompleteBlocksAndForwardThroughTheActiveBackend(String backend)
       throws Exception {
-    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 4);
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 4);
     try (var hosts = VirtualHosts.create("vxrun", VirtualHosts.Options.standard().withQueues(2))) {
       hosts.right().ip("neigh", "add", "10.77.0.9", "lladdr", "02:00:00:00:00:09", "dev", "v0");
       try (var node =
@@ -122,20 +122,20 @@ final class RunOnXdpTest {
               List.of("ip", "netns", "exec", hosts.right().namespace()),
               "run",
               "--shred-version=" + GeneratedCapture.VERSION,
-              "--leader=" + made.leader(),
+              "--leader=" + capture.leader(),
               "--backend=" + backend,
               "--receive-threads=2",
               "--verify-threads=2",
               "--forward=10.77.0.9:9",
               "--status-socket=none")) {
         node.awaitErr(line -> line.startsWith("  driver "));
-        replay(hosts, made, "2000");
+        replay(hosts, capture, "2000");
         node.await(() -> node.out().size() == 4);
         node.await(
             () ->
                 Long.parseLong(
                         hosts.right().run("cat", "/sys/class/net/v0/statistics/tx_packets").strip())
-                    >= made.shreds() / 2);
+                    >= capture.shreds() / 2);
         boolean kernelSentOnlyProbes =
             Pattern.compile("(?m)^Udp: \\d+ \\d+ \\d+ \\d ")
                 .matcher(hosts.right().run("cat", "/proc/net/snmp"))
@@ -145,7 +145,7 @@ final class RunOnXdpTest {
     }
   }
 
-  private VexorProcess node(VirtualHosts hosts, GeneratedCapture made) throws Exception {
+  private VexorProcess node(VirtualHosts hosts, GeneratedCapture capture) throws Exception {
     Files.createDirectory(
         socket().getParent(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -155,7 +155,7 @@ final class RunOnXdpTest {
         "--shred-version",
         Integer.toString(GeneratedCapture.VERSION),
         "--leader",
-        made.leader(),
+        capture.leader(),
         "--tvu-bind",
         hosts.right().ipv4() + ":9004",
         "--threads",
@@ -169,10 +169,10 @@ final class RunOnXdpTest {
   }
 
   /// Replays the capture from the other host, on this thread.
-  private static void replay(VirtualHosts hosts, GeneratedCapture made, String rate) {
+  private static void replay(VirtualHosts hosts, GeneratedCapture capture, String rate) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
       String to = hosts.right().ipv4() + ":9004";
-      String file = made.file().toString();
+      String file = capture.file().toString();
       CliRun run = CliRun.of("shreds", "replay", file, "--to", to, "--rate", rate);
       assertEquals(0, run.exitCode(), run.err());
     }

@@ -28,44 +28,44 @@ final class RunSourcesTest {
   @TempDir private Path temporary;
 
   @Test
-  void blocksComeByAnySourceAndTheReportSaysWhoWasFirst() throws Exception {
-    Path folder =
+  void receivesFromEverySourceAndReportsWhichWasFirst() throws Exception {
+    Path directory =
         Files.createDirectory(
             temporary.resolve("private"),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    String socket = folder.resolve("status.sock").toString();
-    GeneratedCapture made = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
+    String socket = directory.resolve("status.sock").toString();
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
     try (VexorProcess node =
         VexorProcess.start(
             "run",
             "--shred-version=" + GeneratedCapture.VERSION,
-            "--leader=" + made.leader(),
+            "--leader=" + capture.leader(),
             "--tvu-bind=127.0.0.1:0",
             "--backend=udp",
-            "--source=file:" + made.file(),
+            "--source=file:" + capture.file(),
             "--source=private+udp://127.0.0.1:0",
             "--status-socket=" + socket)) {
       node.await(() -> node.out().size() == 5);
       JsonNode udp = row(socket, "source private+udp://127.0.0.1:0");
       String port = udp.path("why").asText().replace("at ", "");
       CliRun replay =
-          CliRun.of("shreds", "replay", made.file().toString(), "--to", port, "--rate", "5000");
+          CliRun.of("shreds", "replay", capture.file().toString(), "--to", port, "--rate", "5000");
       assertEquals(0, replay.exitCode(), replay.err());
       node.await(
           () ->
               row(socket, udp.path("component").asText()).path("figures").path("shreds").asLong()
-                  == made.shreds());
-      JsonNode file = row(socket, "source file:" + made.file()).path("figures");
-      assertEquals(made.shreds(), file.path("first").asLong());
+                  == capture.shreds());
+      JsonNode file = row(socket, "source file:" + capture.file()).path("figures");
+      assertEquals(capture.shreds(), file.path("first").asLong());
       assertTrue(file.path("ahead_median_us").asDouble() > 0, file.toString());
       assertEquals(0, node.terminate());
-      String said =
+      String summary =
           node.awaitErr(line -> line.startsWith("source file:"))
               .replaceAll("lead .* ms", "lead T ms");
       assertEquals(
           "source file:%s: %d shreds, first %d times, median lead T ms"
-              .formatted(made.file(), made.shreds(), made.shreds()),
-          said.replace(",0", "0"));
+              .formatted(capture.file(), capture.shreds(), capture.shreds()),
+          summary.replace(",0", "0"));
     }
   }
 
@@ -85,7 +85,7 @@ final class RunSourcesTest {
   }
 
   @Test
-  void whatMustStayIsNotKeptWhereOthersMayAskForIt(@TempDir Path ledger) throws Exception {
+  void aPrivateSourceCannotBeCombinedWithServingRepair(@TempDir Path ledger) throws Exception {
     try (var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 7)) {
       NodeConfig.Builder config =
           NodeConfig.builder()
@@ -103,7 +103,7 @@ final class RunSourcesTest {
   }
 
   @Test
-  void whatIsNoSourceIsOneLine() {
+  void anInvalidSourceGivesOneErrorLine() {
     String[] wrong = {
       "9004",
       "udp:127.0.0.1:9",

@@ -24,7 +24,7 @@ import org.vexor.solana.crypto.KeypairFile;
 
 @EnabledOnOs(OS.LINUX)
 final class RunWithMasqueTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static VexorProcess run(String... more) throws IOException {
     var arguments =
@@ -66,7 +66,7 @@ final class RunWithMasqueTest {
   }
 
   @Test
-  void withoutTheFlagsNothingIsOpenedAndWithThemTheProxyIsTriedFor() throws Exception {
+  void connectsToTheProxyOnlyWhenEnabled() throws Exception {
     try (VexorProcess without = run();
         VexorProcess with =
             run(
@@ -93,7 +93,7 @@ final class RunWithMasqueTest {
   void waitsForARequiredProxy() throws Exception {
     Path file =
         Files.writeString(
-            folder.resolve("vexor.toml"),
+            directory.resolve("vexor.toml"),
             """
             [masque]
             enabled = true
@@ -135,7 +135,7 @@ final class RunWithMasqueTest {
 
   @Test
   void aRequiredProxyHidesTheBindAddress() throws Exception {
-    try (MasqueProxy proxy = LocalProxy.start(folder, 0, "");
+    try (MasqueProxy proxy = LocalProxy.start(directory, 0, "");
         var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
         VexorProcess node =
             VexorProcess.start(
@@ -147,7 +147,7 @@ final class RunWithMasqueTest {
                 "--status-socket=none",
                 "--enable-masque",
                 "--masque-proxy-host=https://127.0.0.1:" + proxy.localAddress().getPort(),
-                "--masque-ca=" + LocalProxy.authority(folder),
+                "--masque-ca=" + LocalProxy.authority(directory),
                 "--masque-policy=require")) {
       for (String socket : List.of("  gossip ", "  tvu ")) {
         String line = node.awaitErr(each -> each.startsWith(socket));
@@ -158,7 +158,7 @@ final class RunWithMasqueTest {
 
   @Test
   void sendersRefuseGossipWithARequiredProxy() throws Exception {
-    Path payer = folder.resolve("payer.json");
+    Path payer = directory.resolve("payer.json");
     String to = KeypairFile.generate(payer, false).publicKey().toString();
     CliRun run =
         CliRun.of(

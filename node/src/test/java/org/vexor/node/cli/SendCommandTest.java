@@ -39,7 +39,7 @@ final class SendCommandTest {
   }
 
   @Test
-  void byGossipAloneItReachesAllWhoVoteAndDoesNotClaimMore() throws Exception {
+  void withGossipOnlyItSendsToAllVotersButCannotConfirm() throws Exception {
     try (RunningLocalnet cluster = new RunningLocalnet();
         IpEchoServer _ =
             IpEchoServer.start(
@@ -65,7 +65,7 @@ final class SendCommandTest {
 
   /// Uses an empty home directory, so that the user's Solana CLI configuration does not apply.
   @Test
-  void saysWhatItNeeds(@TempDir Path home) {
+  void requiresACluster(@TempDir Path home) {
     String before = System.setProperty("user.home", home.toString());
     CliRun run;
     try {

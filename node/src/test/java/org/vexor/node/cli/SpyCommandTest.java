@@ -81,7 +81,7 @@ final class SpyCommandTest {
   }
 
   @Test
-  void whenUdpDoesNotGetThroughThatIsSaid() {
+  void reportsAMissingGossipResponse() {
     service.close();
     CliRun run = CliRun.of("spy", "--entrypoint", entrypoint.toString(), "--seconds", "1");
     assertEquals(1, run.exitCode(), run.err());
@@ -89,7 +89,7 @@ final class SpyCommandTest {
   }
 
   @Test
-  void anotherShredVersionIsOneLine() {
+  void aShredVersionMismatchGivesOneErrorLine() {
     CliRun run = CliRun.of("spy", "--entrypoint", entrypoint.toString(), "--shred-version", "7");
     assertEquals(2, run.exitCode());
     assertEquals(1, run.errLines().size(), run.err());
@@ -97,7 +97,7 @@ final class SpyCommandTest {
   }
 
   @Test
-  void anEntrypointThatDoesNotAnswerIsOneLine() {
+  void anUnreachableEntrypointGivesOneErrorLine() {
     echo.close();
     CliRun run = CliRun.of("spy", "--entrypoint", entrypoint.toString());
     assertEquals(2, run.exitCode());

@@ -16,7 +16,7 @@ import org.vexor.solana.crypto.KeypairFile;
 
 /// `vexor tpu send` into `vexor tpu serve`.
 final class TpuCommandsTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static int freePort() throws Exception {
     try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
@@ -25,12 +25,12 @@ final class TpuCommandsTest {
   }
 
   @Test
-  void whatIsSentIsServedAndBothSayHowMuch() throws Exception {
-    Path client = folder.resolve("client.json");
+  void senderAndServerReportTheSameCount() throws Exception {
+    Path client = directory.resolve("client.json");
     Pubkey key = KeypairFile.generate(client, false).publicKey();
-    Path server = folder.resolve("server.json");
+    Path server = directory.resolve("server.json");
     Pubkey serverKey = KeypairFile.generate(server, false).publicKey();
-    Path stakes = Files.writeString(folder.resolve("stakes"), "# one\n" + key + " 1000\n");
+    Path stakes = Files.writeString(directory.resolve("stakes"), "# one\n" + key + " 1000\n");
     String address = "127.0.0.1:" + freePort();
     var serving =
         CompletableFuture.supplyAsync(
@@ -72,14 +72,14 @@ final class TpuCommandsTest {
   }
 
   @Test
-  void whatIsWrongIsOneLine() throws Exception {
-    Path stakes = Files.writeString(folder.resolve("stakes"), "not a key\n");
+  void invalidArgumentsAreReported() throws Exception {
+    Path stakes = Files.writeString(directory.resolve("stakes"), "not a key\n");
     String[][] wrong = {
       {"send", "--to", "nowhere"},
       {"send", "--to", "127.0.0.1:9009", "--count", "0"},
       {"send", "--to", "xyz@127.0.0.1:9009"},
       {"send", "--to", "127.0.0.1:9009", "--size", "5000"},
-      {"send", "--to", "127.0.0.1:9009", "--identity", folder.resolve("absent").toString()},
+      {"send", "--to", "127.0.0.1:9009", "--identity", directory.resolve("absent").toString()},
       {"serve", "--bind", "127.0.0.1"},
       {"serve", "--bind", "127.0.0.1:0", "--stakes", stakes.toString()},
       {},

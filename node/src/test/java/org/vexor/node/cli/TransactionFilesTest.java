@@ -28,9 +28,9 @@ import org.vexor.solana.transaction.TransactionSigner;
 
 /// The input formats of transactions, keys and the Solana CLI configuration.
 final class TransactionFilesTest {
-  private static final InputStream NOTHING = InputStream.nullInputStream();
+  private static final InputStream NO_INPUT = InputStream.nullInputStream();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static byte[] transfer() {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
@@ -49,7 +49,7 @@ final class TransactionFilesTest {
   }
 
   @Test
-  void everyFormIsReadFromEverywhere() throws Exception {
+  void readsEveryEncodingFromArgumentStdinAndFile() throws Exception {
     byte[] bytes = transfer();
     List<byte[]> forms =
         List.of(
@@ -62,44 +62,44 @@ final class TransactionFilesTest {
     for (byte[] form : forms) {
       String text = new String(form, StandardCharsets.US_ASCII);
       assertArrayEquals(
-          bytes, TransactionFiles.transactions(text, NOTHING).getFirst().bytes(), text);
+          bytes, TransactionFiles.transactions(text, NO_INPUT).getFirst().bytes(), text);
       assertArrayEquals(
           bytes,
           TransactionFiles.transactions("-", new ByteArrayInputStream(form)).getFirst().bytes());
-      Path file = Files.write(folder.resolve("transaction"), form);
+      Path file = Files.write(directory.resolve("transaction"), form);
       assertArrayEquals(
-          bytes, TransactionFiles.transactions(file.toString(), NOTHING).getFirst().bytes(), text);
+          bytes, TransactionFiles.transactions(file.toString(), NO_INPUT).getFirst().bytes(), text);
     }
-    Path file = Files.write(folder.resolve("bytes"), bytes);
+    Path file = Files.write(directory.resolve("bytes"), bytes);
     assertArrayEquals(
-        bytes, TransactionFiles.transactions(file.toString(), NOTHING).getFirst().bytes());
+        bytes, TransactionFiles.transactions(file.toString(), NO_INPUT).getFirst().bytes());
   }
 
   private static String refusal(String given) {
     return String.valueOf(
-        assertThrows(UserException.class, () -> TransactionFiles.transactions(given, NOTHING))
+        assertThrows(UserException.class, () -> TransactionFiles.transactions(given, NO_INPUT))
             .getMessage());
   }
 
   @Test
-  void whatIsNoneIsNamedWithItsFile() throws Exception {
-    Path text = Files.writeString(folder.resolve("note.txt"), "pay the rent");
+  void reportsInvalidInputWithItsFile() throws Exception {
+    Path text = Files.writeString(directory.resolve("note.txt"), "pay the rent");
     assertTrue(refusal(text.toString()).startsWith(text + ": not a valid transaction"));
-    assertTrue(refusal(folder.resolve("missing.txt").toString()).endsWith("no such file"));
+    assertTrue(refusal(directory.resolve("missing.txt").toString()).endsWith("no such file"));
     byte[] unsigned = transfer();
     Arrays.fill(unsigned, 1, 65, (byte) 0);
     assertTrue(refusal(Base64.getEncoder().encodeToString(unsigned)).contains("sign it first"));
   }
 
   @Test
-  void aWalletsKeyBecomesAKeyFile() throws Exception {
+  void importsAKeyExportedFromAWallet() throws Exception {
     byte[] both = new byte[64];
     Arrays.fill(both, 0, 32, (byte) 7);
     Keypair keypair = Keypair.fromSeed(Arrays.copyOf(both, 32));
     System.arraycopy(keypair.publicKey().bytes(), 0, both, 32, 32);
     String secret = Base58.encode(both);
-    Path exported = Files.writeString(folder.resolve("exported.txt"), secret + "\n");
-    Path file = folder.resolve("id.json");
+    Path exported = Files.writeString(directory.resolve("exported.txt"), secret + "\n");
+    Path file = directory.resolve("id.json");
     CliRun run = CliRun.of("keygen", file.toString(), "--from", exported.toString());
     assertTrue(run.out().contains(keypair.publicKey().toString()), run.err());
     assertTrue(KeypairFile.read(file).publicKey().equals(keypair.publicKey()));
@@ -109,14 +109,14 @@ final class TransactionFilesTest {
   }
 
   @Test
-  void whatSolanasToolsHaveSetIsRead() throws Exception {
-    Files.createDirectories(folder.resolve("cli"));
-    Files.writeString(folder.resolve("id.json"), "[]");
-    SolanaConfig none = new SolanaConfig(folder);
+  void readsTheSolanaCliConfiguration() throws Exception {
+    Files.createDirectories(directory.resolve("cli"));
+    Files.writeString(directory.resolve("id.json"), "[]");
+    SolanaConfig none = new SolanaConfig(directory);
     assertTrue(none.rpc().isEmpty());
     assertTrue(none.key().isPresent());
     Files.writeString(
-        folder.resolve("cli/config.yml"),
+        directory.resolve("cli/config.yml"),
         """
         ---
         json_rpc_url: "http://127.0.0.1:8899"
@@ -125,7 +125,7 @@ final class TransactionFilesTest {
         address_labels:
           "11111111111111111111111111111111": System Program
         """);
-    SolanaConfig config = new SolanaConfig(folder);
+    SolanaConfig config = new SolanaConfig(directory);
     assertTrue(config.rpc().orElseThrow().equals("http://127.0.0.1:8899"));
     assertTrue(config.webSocket().isEmpty());
     assertTrue(config.key().isEmpty());
@@ -139,21 +139,21 @@ final class TransactionFilesTest {
         List.of(
             "# payouts\r\n" + String.join("\r\n\r\n", encoded),
             "[\"" + String.join("\",\n\"", encoded) + "\"]")) {
-      Path file = Files.writeString(folder.resolve("list"), text, StandardCharsets.UTF_16);
-      var views = TransactionFiles.transactions(file.toString(), NOTHING);
+      Path file = Files.writeString(directory.resolve("list"), text, StandardCharsets.UTF_16);
+      var views = TransactionFiles.transactions(file.toString(), NO_INPUT);
       assertEquals(2, views.size());
       assertEquals(encoded.getLast(), Base58.encode(views.getLast().bytes()));
     }
-    Path damaged = Files.writeString(folder.resolve("damaged"), encoded.getFirst() + "\nAAAA\n");
+    Path damaged = Files.writeString(directory.resolve("damaged"), encoded.getFirst() + "\nAAAA\n");
     assertTrue(refusal(damaged.toString()).contains("transaction 2 of 2: not a valid"));
   }
 
   @Test
   void neverFallsBackToTheDefaultFeePayer() throws Exception {
-    Files.writeString(folder.resolve("id.json"), "[]");
-    Path payer = Files.writeString(folder.resolve("payer.json"), "[]");
-    var config = new SolanaConfig(folder);
-    Files.createDirectories(folder.resolve("cli"));
+    Files.writeString(directory.resolve("id.json"), "[]");
+    Path payer = Files.writeString(directory.resolve("payer.json"), "[]");
+    var config = new SolanaConfig(directory);
+    Files.createDirectories(directory.resolve("cli"));
     String setting = "keypair_path: " + payer + " # Zoë\r\n";
 
     for (String text : List.of(setting, "\uFEFF" + setting, "  " + setting.replace(": ", ":\t"))) {

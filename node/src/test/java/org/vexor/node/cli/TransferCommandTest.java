@@ -15,7 +15,7 @@ import org.vexor.solana.crypto.KeypairFile;
 
 /// `vexor transfer` into a localnet.
 final class TransferCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static Signature transfer(RunningLocalnet cluster, Path payer, Pubkey to) {
     CliRun run =
@@ -39,8 +39,8 @@ final class TransferCommandTest {
   }
 
   @Test
-  void twoAlikeAreTwoTransfers() throws Exception {
-    Path payer = folder.resolve("payer.json");
+  void identicalTransfersGetDifferentSignatures() throws Exception {
+    Path payer = directory.resolve("payer.json");
     Keypair _ = KeypairFile.generate(payer, false);
     Pubkey to = Keypair.generate().publicKey();
     try (RunningLocalnet cluster = new RunningLocalnet()) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class TunnelCommandTest {
   @Test
-  void opensItsPortsAndSaysThatTheProxyCannotBeReached() {
+  void opensItsPortsAndReportsAnUnreachableProxy() {
     CliRun run =
         CliRun.of(
             "tunnel",
@@ -39,7 +39,7 @@ final class TunnelCommandTest {
   }
 
   @Test
-  void whatIsWrongIsOneLineWithoutSecrets() {
+  void invalidArgumentsGiveOneErrorLineWithoutSecrets() {
     String[][] wrong = {
       {},
       {"--target", "192.0.2.1:53"},

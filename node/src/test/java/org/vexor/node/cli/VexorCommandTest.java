@@ -31,7 +31,7 @@ final class VexorCommandTest {
   }
 
   @Test
-  void helpOfACommandIsWhatTheCommandSaysItself() {
+  void theHelpCommandEqualsTheHelpOption() {
     assertEquals(CliRun.of("--help"), CliRun.of("help"));
     assertEquals(CliRun.of("run", "--help"), CliRun.of("help", "run"));
     assertEquals(CliRun.of("tpu", "serve", "--help"), CliRun.of("help", "tpu", "serve"));
@@ -41,7 +41,7 @@ final class VexorCommandTest {
   }
 
   @Test
-  void whatIsTypedIsFoundAmongAllCommandsOrAlone() {
+  void loadsOnlyTheNamedSubcommand() {
     assertEquals(Set.of("run"), VexorCommand.commandLineFor("run").getSubcommands().keySet());
     Set<String> all = VexorCommand.commandLine().getSubcommands().keySet();
     assertEquals(all, VexorCommand.commandLineFor("help", "run").getSubcommands().keySet());
@@ -62,7 +62,7 @@ final class VexorCommandTest {
   }
 
   @Test
-  void helpFitsATerminalAndBreaksNoWordThatOneCopies() {
+  void helpFits80ColumnsWithoutBreakingWords() {
     for (CommandSpec command : CommandTree.all(VexorCommand.commandLine().getCommandSpec())) {
       String help = command.commandLine().getUsageMessage(Help.Ansi.OFF);
       for (OptionSpec option : CommandTree.options(command)) {
@@ -90,7 +90,7 @@ final class VexorCommandTest {
   }
 
   @Test
-  void aWrongCommandLineIsOneLineWithAHint() {
+  void invalidArgumentsGiveOneErrorLineWithAHint() {
     for (String[] wrong : new String[][] {{}, {"--nope"}, {"nope"}, {"version", "more"}}) {
       CliRun run = CliRun.of(wrong);
       assertEquals(2, run.exitCode(), run.err());
@@ -101,12 +101,12 @@ final class VexorCommandTest {
   }
 
   @Test
-  void aMistypedCommandIsAnsweredWithTheNearestOne() {
+  void suggestsTheNearestCommand() {
     assertTrue(CliRun.of("versoin").err().contains("did you mean version"));
   }
 
   @Test
-  void anUnexpectedFailureIsOneLineThatSaysWhereItsDetailsAre() throws Exception {
+  void anUnexpectedExceptionIsWrittenToAFile() throws Exception {
     var err = new StringWriter();
     CommandLine command = VexorCommand.commandLine().setErr(new PrintWriter(err, true));
     int exitCode =

@@ -31,13 +31,13 @@ import org.vexor.solana.vote.VoteTransactions;
 
 /// The checks of `vexor vote send` before it sends anything.
 final class VoteSendCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final Keypair identity = Keypair.generate();
   private HttpServer rpc;
 
   @BeforeEach
   void start() throws IOException {
-    KeypairFile.write(folder.resolve("id.json"), identity, false);
+    KeypairFile.write(directory.resolve("id.json"), identity, false);
     rpc = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     rpc.createContext(
         "/",
@@ -66,17 +66,17 @@ final class VoteSendCommandTest {
                 "--rpc",
                 "http://127.0.0.1:" + rpc.getAddress().getPort(),
                 "--identity",
-                folder.resolve("id.json").toString(),
+                directory.resolve("id.json").toString(),
                 "--vote-account",
                 Pubkey.ZERO.toString(),
                 "--guard",
-                folder.resolve("guard").toString()));
+                directory.resolve("guard").toString()));
     arguments.addAll(List.of(what));
     return CliRun.of(arguments.toArray(String[]::new));
   }
 
   @Test
-  void towerVotesAreRefusedWhereNobodyTakesThem() {
+  void towerVotesAreRejectedOnAnAlpenglowCluster() {
     var tower =
         new TowerSync(
             OptionalLong.empty(),
@@ -99,7 +99,7 @@ final class VoteSendCommandTest {
   }
 
   @Test
-  void oneStatementIsToBeNamed() {
+  void requiresExactlyOneVote() {
     assertEquals(2, send().exitCode());
     assertEquals(2, send("--skip", "5", "--finalize", "5").exitCode());
     CliRun run = send("--notarize", "5");

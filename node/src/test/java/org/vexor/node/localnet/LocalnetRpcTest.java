@@ -47,7 +47,7 @@ final class LocalnetRpcTest {
   }
 
   @Test
-  void tellsWhoHasStake() throws RpcException {
+  void servesTheStakeDistribution() throws RpcException {
     Map<Pubkey, Long> stakes = new HashMap<>();
     cluster
         .localnet()
@@ -60,7 +60,7 @@ final class LocalnetRpcTest {
   }
 
   @Test
-  void tellsWhoVotesAndFromWhichBlockOn() throws RpcException {
+  void servesTheValidatorSetAndTheGenesisCertificate() throws RpcException {
     JsonNode answer = client.call("getRankMap", 1);
     assertTrue(answer.at("/context/slot").isIntegralNumber(), answer.toString());
     RankMap ranks = RankMapJson.parse(answer.path("value"));
@@ -77,7 +77,7 @@ final class LocalnetRpcTest {
   }
 
   @Test
-  void givesLamportsThatCanBeSpent() throws RpcException {
+  void airdroppedLamportsCanBeSpent() throws RpcException {
     cluster.awaitBlock();
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     Pubkey payee = Keypair.generate().publicKey();
@@ -87,14 +87,17 @@ final class LocalnetRpcTest {
         empty.toString().contains("Attempt to debit an account but found no record"),
         empty.toString());
 
-    JsonNode gift = client.call("requestAirdrop", payer.pubkey().toString(), 2 * SOL);
-    cluster.awaitBlockWith(Signature.fromBase58(gift.asText()));
+    JsonNode airdrop = client.call("requestAirdrop", payer.pubkey().toString(), 2 * SOL);
+    cluster.awaitBlockWith(Signature.fromBase58(airdrop.asText()));
     assertEquals(2 * SOL, processed(payer.pubkey()));
     cluster.awaitBlockWith(send(payer, payee, SOL));
     assertEquals(SOL, processed(payee));
     assertEquals(SOL - 5_000, processed(payer.pubkey()));
-    RpcException poor = assertThrows(RpcException.class, () -> send(payer, payee, SOL));
-    assertTrue(poor.toString().contains("custom program error: 0x1"), poor.toString());
+    RpcException insufficientFunds =
+        assertThrows(RpcException.class, () -> send(payer, payee, SOL));
+    assertTrue(
+        insufficientFunds.toString().contains("custom program error: 0x1"),
+        insufficientFunds.toString());
     JsonNode account =
         client
             .call(

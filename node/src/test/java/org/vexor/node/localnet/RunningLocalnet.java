@@ -19,7 +19,7 @@ import org.vexor.solana.Signature;
 /// A localnet, by default of three nodes, with QUIC TPU ports and JSON-RPC and WebSocket on one
 /// port. Runs until it is closed.
 public final class RunningLocalnet implements AutoCloseable {
-  private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final long TIMEOUT_NS = 20_000_000_000L;
 
   private static final LocalnetListener SILENT =
       new LocalnetListener() {
@@ -90,7 +90,7 @@ public final class RunningLocalnet implements AutoCloseable {
   private static void await(String what, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNs > PATIENCE_NS) {
+      if (System.nanoTime() - startNs > TIMEOUT_NS) {
         throw new IllegalStateException("not in 20 s: " + what);
       }
       LockSupport.parkNanos(5_000_000);
@@ -112,7 +112,7 @@ public final class RunningLocalnet implements AutoCloseable {
     server.close();
     localnet.stop();
     try {
-      running.join(PATIENCE_NS / 1_000_000);
+      running.join(TIMEOUT_NS / 1_000_000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -64,7 +64,7 @@ final class PacedSenderTest {
   }
 
   @Test
-  void sendsAllInOrderThroughAPortWithLessRoom() {
+  void sendsAllInOrderThroughASmallQueue() {
     assertEquals(DATAGRAMS.size(), send(DATAGRAMS, 0));
     assertEquals(DATAGRAMS.size(), received.size());
     for (int i = 0; i < received.size(); i++) {
@@ -81,7 +81,7 @@ final class PacedSenderTest {
   }
 
   @Test
-  void oneThatIsTooLongIsCountedByThePortAndTheRestGoes() {
+  void anOversizedDatagramIsCountedAndSkipped() {
     List<byte[]> mixed = new ArrayList<>(DATAGRAMS);
     mixed.set(7, new byte[2000]);
     assertEquals(DATAGRAMS.size(), send(mixed, 0));
@@ -90,7 +90,7 @@ final class PacedSenderTest {
   }
 
   @Test
-  void givesUpOnAPortThatTakesNothing() {
+  void givesUpOnAClosedPort() {
     from.close();
     assertEquals(0, send(DATAGRAMS, 0));
   }

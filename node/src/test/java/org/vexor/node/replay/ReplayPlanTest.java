@@ -27,7 +27,7 @@ final class ReplayPlanTest {
   }
 
   @Property(tries = 50)
-  void accountsCloseAndTheSeedDecides(
+  void countsAddUpAndTheSeedDeterminesThePlan(
       @ForAll @DoubleRange(min = 0, max = 1) double loss,
       @ForAll boolean shuffle,
       @ForAll long seed) {
@@ -38,26 +38,26 @@ final class ReplayPlanTest {
   }
 
   @Test
-  void withoutLossAndShuffleTheFileIsSentAsItIs() {
+  void withoutLossAndShuffleTheOrderIsKept() {
     assertEquals(numbers(ALL), drawn(0, false, 7));
   }
 
   @Test
-  void shuffledIsAnotherOrderOfTheSame() {
+  void shufflingPermutesTheDatagrams() {
     List<Integer> shuffled = drawn(0, true, 7);
     assertNotEquals(numbers(ALL), shuffled);
     assertEquals(numbers(ALL), shuffled.stream().sorted().toList());
   }
 
   @Test
-  void aLossOfThreeInTenLosesAboutThatMany() {
+  void losesAboutTheGivenFraction() {
     int lost = ReplayPlan.draw(ALL, 0.3, false, 7).lost();
     assertTrue(lost > 220 && lost < 380, "lost " + lost);
     assertEquals(1000, ReplayPlan.draw(ALL, 1, false, 7).lost());
   }
 
   @Test
-  void refusesALossThatIsNoProbability() {
+  void rejectsALossOutOfRange() {
     for (double loss : new double[] {-0.1, 1.1, Double.NaN}) {
       assertThrows(
           IllegalArgumentException.class, () -> ReplayPlan.draw(ALL, loss, false, 1), "" + loss);

@@ -45,7 +45,7 @@ final class BackendRowsTest {
   }
 
   @Test
-  void theOneInUseIsReadyAndTheWorseOnesWait() {
+  void theActiveBackendIsReadyAndSlowerOnesAreOff() {
     List<ComponentStatus> rows =
         rows(
             status(
@@ -65,7 +65,7 @@ final class BackendRowsTest {
   }
 
   @Test
-  void theOneInUseIsDegradedWhilePacketsComeByAnotherWay() {
+  void theActiveBackendIsDegradedWhilePacketsBypassIt() {
     EngineStatus now = status(Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
     BackendReport report = now.backend();
     var notes =
@@ -98,7 +98,7 @@ final class BackendRowsTest {
   }
 
   @Test
-  void aBetterOneIsOffForItsReasonWithItsRemedy() {
+  void anUnavailableBackendShowsItsReasonAndFix() {
     List<ComponentStatus> rows =
         rows(
             status(
@@ -114,7 +114,7 @@ final class BackendRowsTest {
   }
 
   @Test
-  void theDocumentAndTheTableSayTheSame() throws Exception {
+  void jsonAndTableAgree() throws Exception {
     EngineStatus status =
         status(
             Backend.IO_URING,

@@ -22,20 +22,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class StatusServerTest {
   @TempDir private Path temporary;
 
-  private Path folder;
+  private Path directory;
 
   @BeforeEach
   void makePrivate() throws Exception {
-    folder = temporary.resolve("vexor");
-    new StatusFolder(folder).prepare();
+    directory = temporary.resolve("vexor");
+    new StatusFolder(directory).prepare();
   }
 
   @Test
-  void answersEachWhoConnects() throws Exception {
-    var asked = new AtomicInteger();
-    Path socket = folder.resolve("1.sock");
+  void answersEveryClient() throws Exception {
+    var requests = new AtomicInteger();
+    Path socket = directory.resolve("1.sock");
     try (var server =
-        StatusServer.start(socket, () -> "{\"asked\":" + asked.incrementAndGet() + "}")) {
+        StatusServer.start(socket, () -> "{\"asked\":" + requests.incrementAndGet() + "}")) {
       for (int i = 1; i <= 3; i++) {
         assertEquals(i, StatusClient.ask(server.socket()).path("asked").asInt());
       }
@@ -47,8 +47,8 @@ final class StatusServerTest {
 
   /// A client that does not read is disconnected, and the next one is served.
   @Test
-  void nobodyHoldsItUp() throws Exception {
-    Path socket = folder.resolve("1.sock");
+  void aStalledClientDoesNotBlockOthers() throws Exception {
+    Path socket = directory.resolve("1.sock");
     String large = "{\"text\":\"" + "x".repeat(900_000) + "\"}";
     try (var server = StatusServer.start(socket, () -> large);
         var idle = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
@@ -59,13 +59,13 @@ final class StatusServerTest {
 
   @Test
   void aFailingComponentFailsOneRequestOnly() throws Exception {
-    Path socket = folder.resolve("1.sock");
-    var asked = new AtomicInteger();
+    Path socket = directory.resolve("1.sock");
+    var requests = new AtomicInteger();
     try (var server =
         StatusServer.start(
             socket,
             () -> {
-              if (asked.incrementAndGet() == 1) {
+              if (requests.incrementAndGet() == 1) {
                 throw new IllegalStateException("no answer from a component");
               }
               return "{}";
@@ -76,58 +76,59 @@ final class StatusServerTest {
   }
 
   @Test
-  void refusesAFolderThatOthersCanEnter() throws Exception {
-    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+  void rejectsADirectoryThatOthersCanAccess() throws Exception {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     StatusException refused =
         assertThrows(
-            StatusException.class, () -> StatusServer.start(folder.resolve("1.sock"), () -> "{}"));
+            StatusException.class,
+            () -> StatusServer.start(directory.resolve("1.sock"), () -> "{}"));
     assertTrue(String.valueOf(refused.getMessage()).contains("chmod 700"), refused::getMessage);
-    assertThrows(StatusException.class, () -> new StatusFolder(folder).prepare());
+    assertThrows(StatusException.class, () -> new StatusFolder(directory).prepare());
     Path link = Files.createSymbolicLink(temporary.resolve("link"), temporary);
     assertThrows(StatusException.class, () -> new StatusFolder(link).prepare());
   }
 
   @Test
-  void findsTheOneThatRunsAndRemovesNothing() throws Exception {
-    var places = new StatusFolder(folder);
-    String none = message(() -> StatusClient.find(places));
+  void findsTheRunningNodeAndDeletesNothing() throws Exception {
+    var sockets = new StatusFolder(directory);
+    String none = message(() -> StatusClient.find(sockets));
     assertTrue(none.contains("no node of this user is running"), none);
-    Path dead = places.socket(999_999_999L); // above the kernel's largest process id
-    leave(dead);
-    Path alive = places.socket(ProcessHandle.current().pid());
+    Path dead = sockets.socket(999_999_999L); // above the kernel's largest process id
+    createStaleSocket(dead);
+    Path alive = sockets.socket(ProcessHandle.current().pid());
     try (var server = StatusServer.start(alive, () -> "{}")) {
-      assertEquals(server.socket(), StatusClient.find(places));
+      assertEquals(server.socket(), StatusClient.find(sockets));
       // The stale socket of a process that is alive but does not listen.
-      leave(places.socket(1));
-      assertEquals(server.socket(), StatusClient.find(places));
+      createStaleSocket(sockets.socket(1));
+      assertEquals(server.socket(), StatusClient.find(sockets));
     }
-    Path named = folder.resolve("status.sock");
+    Path named = directory.resolve("status.sock");
     try (var service = StatusServer.start(named, () -> "{}")) {
-      assertEquals(service.socket(), StatusClient.find(places));
+      assertEquals(service.socket(), StatusClient.find(sockets));
       try (var _ = StatusServer.start(alive, () -> "{}")) {
-        String several = message(() -> StatusClient.find(places));
+        String several = message(() -> StatusClient.find(sockets));
         assertTrue(several.contains("--socket") && several.contains(named.toString()), several);
       }
     }
     assertTrue(Files.exists(dead), "who asks deletes nothing");
-    leave(folder.resolve("status.sock"));
-    places.clean();
+    createStaleSocket(directory.resolve("status.sock"));
+    sockets.clean();
     assertFalse(Files.exists(dead));
-    assertTrue(Files.exists(folder.resolve("status.sock")), "not ours to delete");
+    assertTrue(Files.exists(directory.resolve("status.sock")), "not ours to delete");
   }
 
   /// Left by a node that was killed, and whose process id has been reused.
   @Test
-  void replacesASocketThatNobodyListensOn() throws Exception {
-    Path socket = folder.resolve("1.sock");
-    leave(socket);
+  void replacesAStaleSocket() throws Exception {
+    Path socket = directory.resolve("1.sock");
+    createStaleSocket(socket);
     try (var server = StatusServer.start(socket, () -> "{}")) {
       assertTrue(StatusClient.ask(server.socket()).isObject());
     }
   }
 
   @Test
-  void thePlaceIsTheUsersOwn() {
+  void theDirectoryDependsOnTheUser() {
     Path root = Path.of("/");
     assertEquals(Path.of("/run/vexor"), StatusFolder.place(0, Map.of(), root));
     assertEquals(Path.of("/tmp/vexor-1000"), StatusFolder.place(1000, Map.of(), root));
@@ -149,7 +150,7 @@ final class StatusServerTest {
         StatusFolder.alternatives(0, root).stream().map(StatusFolder::path).toList());
   }
 
-  private static void leave(Path socket) throws Exception {
+  private static void createStaleSocket(Path socket) throws Exception {
     var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(socket));
     server.close();

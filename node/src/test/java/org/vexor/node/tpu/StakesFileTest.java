@@ -19,10 +19,10 @@ import org.vexor.solana.cluster.StakesJson;
 final class StakesFileTest {
   /// As editors on Windows save it.
   @Test
-  void readsLinesWithAMarkBeforeThem(@TempDir Path folder) throws Exception {
+  void readsAFileWithAByteOrderMark(@TempDir Path directory) throws Exception {
     String text = "\uFEFF4Zp1PzFDshdvmFXSJVfYnJ1hxG4fYf8NF6f1juJQHt9h 5000\r\n";
     for (Charset charset : new Charset[] {StandardCharsets.UTF_8, StandardCharsets.UTF_16LE}) {
-      Path file = Files.write(folder.resolve("stakes"), text.getBytes(charset));
+      Path file = Files.write(directory.resolve("stakes"), text.getBytes(charset));
       assertEquals(5_000, StakesFile.read(file).total());
     }
   }

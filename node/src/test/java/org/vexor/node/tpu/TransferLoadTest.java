@@ -18,7 +18,7 @@ final class TransferLoadTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 260, 400, 600, 1_232, 1_233, 4_096})
-  void madeTransfersAreSaneAndOfTheSizeAskedFor(int bytes) {
+  void transfersAreValidAndOfTheRequestedSize(int bytes) {
     var load = new TransferLoad(payer, Hash.ZERO, bytes);
     Transaction first = load.next();
     assertEquals(TransactionRefusal.NONE, first.sanitize());
@@ -30,7 +30,7 @@ final class TransferLoadTest {
   }
 
   @Test
-  void sizesThatNoTransferHasAreRefused() {
+  void rejectsImpossibleSizes() {
     assertThrows(IllegalArgumentException.class, () -> new TransferLoad(payer, Hash.ZERO, 100));
     assertThrows(IllegalArgumentException.class, () -> new TransferLoad(payer, Hash.ZERO, 4_097));
   }

@@ -24,7 +24,7 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 /// The packaged Grafana dashboard and alert rules query only metrics that Vexor exports.
 final class MonitoringFilesTest {
   private static final Path DIRECTORY = Path.of("..", "packaging", "monitoring");
-  private static final Pattern OURS = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
+  private static final Pattern METRIC_NAME = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
   private static final Pattern FIGURE = Pattern.compile("figures.put\\(\"([a-z_]+)\"");
   private static final Pattern LITERAL = Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
 
@@ -48,8 +48,8 @@ final class MonitoringFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yml", "alerts.test.yml", "grafana.json"})
-  void everyMetricIsOneOfOurs(String file) throws IOException {
-    Set<String> queried = names(OURS, Files.readString(DIRECTORY.resolve(file)));
+  void everyQueriedMetricIsExported(String file) throws IOException {
+    Set<String> queried = names(METRIC_NAME, Files.readString(DIRECTORY.resolve(file)));
     for (String name : names(LITERAL, sources())) {
       queried.remove(name);
       queried.remove(name + "_total");
@@ -76,7 +76,7 @@ final class MonitoringFilesTest {
   }
 
   @Test
-  void theAlertsFireWhenTheyAreMeantTo() throws Exception {
+  void theAlertRuleTestsPass() throws Exception {
     Optional<Path> promtool =
         Pattern.compile(":")
             .splitAsStream(System.getenv().getOrDefault("PATH", ""))

@@ -11,12 +11,12 @@ import org.vexor.solana.crypto.Keypair;
 
 /// Gives other packages' tests access to both sides of a ShredStream login over TLS.
 public final class ShredstreamProbe implements AutoCloseable {
-  private final MadeEngine engine;
+  private final FakeBlockEngine engine;
 
   /// Starts a block engine that approves `client`.
   public ShredstreamProbe(Keypair client, Path certificate, Path key) throws IOException {
     engine =
-        new MadeEngine(
+        new FakeBlockEngine(
             client.publicKey(), TlsServerCredentials.create(certificate.toFile(), key.toFile()));
   }
 

@@ -22,7 +22,7 @@ final class ShredstreamTest {
   void authenticatesAndSendsHeartbeats(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("key.json");
     Keypair key = KeypairFile.generate(file, false);
-    try (var engine = new MadeEngine(key.publicKey());
+    try (var engine = new FakeBlockEngine(key.publicKey());
         VexorProcess node =
             VexorProcess.start(
                 "run",
@@ -48,7 +48,7 @@ final class ShredstreamTest {
 
   @Test
   void anUnknownKeyIsRejectedWithTheReason() throws Exception {
-    try (var engine = new MadeEngine(Keypair.generate().publicKey());
+    try (var engine = new FakeBlockEngine(Keypair.generate().publicKey());
         var session =
             new ShredstreamSession(
                 engine.address(), new org.vexor.solana.crypto.Ed25519Signer(Keypair.generate()))) {

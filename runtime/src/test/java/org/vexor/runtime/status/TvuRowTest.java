@@ -61,36 +61,38 @@ final class TvuRowTest {
         Optional.of(rates));
   }
 
-  private ComponentStatus ask() {
+  private ComponentStatus currentRow() {
     return row.status().getFirst();
   }
 
   @Test
-  void readyOnWhatItStartedWith() {
-    assertEquals(State.READY, ask().state());
-    assertEquals("port 10.0.0.2:9004 on AF_XDP", ask().why());
-    assertEquals("10 packets/s, 0.0 Mbit/s, blocks complete 0", ask().performance());
+  void readyOnTheInitialBackend() {
+    assertEquals(State.READY, currentRow().state());
+    assertEquals("port 10.0.0.2:9004 on AF_XDP", currentRow().why());
+    assertEquals("10 packets/s, 0.0 Mbit/s, blocks complete 0", currentRow().performance());
   }
 
   @Test
-  void degradedWhileWhatItStartedWithIsLost() {
+  void degradedWhileOnAFallbackBackend() {
     now =
         status(
             0,
             Backend.IO_URING,
             new Attempt(Backend.AF_XDP, "interface v0 is down", "ip link set dev v0 up"),
             Attempt.inUse(Backend.IO_URING));
-    assertEquals(State.DEGRADED, ask().state());
-    assertTrue(ask().why().endsWith("fell back from AF_XDP: interface v0 is down"), ask().why());
-    assertEquals("ip link set dev v0 up", ask().action());
+    assertEquals(State.DEGRADED, currentRow().state());
+    assertTrue(
+        currentRow().why().endsWith("fell back from AF_XDP: interface v0 is down"),
+        currentRow().why());
+    assertEquals("ip link set dev v0 up", currentRow().action());
     now = status(0, Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
-    assertEquals(State.READY, ask().state());
+    assertEquals(State.READY, currentRow().state());
   }
 
   @Test
   void degradedWhileDatagramsAreLost() {
     now = status(2.5, Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
-    assertEquals(State.DEGRADED, ask().state());
-    assertTrue(ask().why().contains("2.5 datagrams/s lost"), ask().why());
+    assertEquals(State.DEGRADED, currentRow().state());
+    assertTrue(currentRow().why().contains("2.5 datagrams/s lost"), currentRow().why());
   }
 }

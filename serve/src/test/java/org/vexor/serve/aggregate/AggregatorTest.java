@@ -84,9 +84,9 @@ final class AggregatorTest {
   }
 
   /// Returns the first line of the event stream that matches.
-  private String event(String path, Predicate<String> wanted) throws Exception {
+  private String event(String path, Predicate<String> matches) throws Exception {
     try (Stream<String> events = get(path, "Bearer " + TOKEN, BodyHandlers.ofLines()).body()) {
-      return events.filter(wanted).findFirst().orElse("");
+      return events.filter(matches).findFirst().orElse("");
     }
   }
 
@@ -126,7 +126,7 @@ final class AggregatorTest {
   }
 
   @Test
-  void nobodyComesInWithoutTheToken() throws Exception {
+  void requiresTheRightToken() throws Exception {
     try (var _ = report("one", TOKEN, Optional.empty())) {
       line("--report-token");
     }
@@ -144,7 +144,7 @@ final class AggregatorTest {
   }
 
   @Test
-  void twoNodesOfOneNameDoNotPushEachOtherOut() throws Exception {
+  void aDuplicateNameDoesNotEvictTheFirstNode() throws Exception {
     try (var _ = report("one")) {
       line("reporting to");
       try (var _ = report("one")) {
@@ -155,7 +155,7 @@ final class AggregatorTest {
   }
 
   @Test
-  void reportsAgainWhenTheAggregatorIsBack() throws Exception {
+  void reconnectsWhenTheAggregatorRestarts() throws Exception {
     try (var _ = report("one")) {
       line("reporting to");
       port.close();

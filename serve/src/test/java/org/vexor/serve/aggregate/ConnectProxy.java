@@ -38,15 +38,15 @@ final class ConnectProxy implements AutoCloseable {
       String[] target = head.toString().split(" ", 3)[1].split(":", 2);
       try (var server = new Socket(target[0], Integer.parseInt(target[1]))) {
         client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.UTF_8));
-        Thread.ofVirtual().start(() -> pass(server, client));
-        pass(client, server);
+        Thread.ofVirtual().start(() -> relay(server, client));
+        relay(client, server);
       }
     } catch (IOException e) {
       request.completeExceptionally(e);
     }
   }
 
-  private static void pass(Socket from, Socket to) {
+  private static void relay(Socket from, Socket to) {
     try (InputStream in = from.getInputStream()) {
       in.transferTo(to.getOutputStream());
     } catch (IOException e) {

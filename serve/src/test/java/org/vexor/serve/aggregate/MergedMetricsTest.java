@@ -22,8 +22,8 @@ final class MergedMetricsTest {
 
   /// Prometheus rejects the whole scrape, of all nodes, for one invalid line.
   @Test
-  void leavesOutWhatPrometheusWouldRefuse() {
-    String odd =
+  void dropsInvalidLines() {
+    String malformed =
         """
         early 1
         # HELP a x
@@ -46,6 +46,6 @@ final class MergedMetricsTest {
         a_bucket{node="n",le="+Inf"} 1.5e-3
         a{node="n",exported_node="z",c="\\\\ \\" \\n"} NaN
         """,
-        new MergedMetrics().add("n", odd).text());
+        new MergedMetrics().add("n", malformed).text());
   }
 }

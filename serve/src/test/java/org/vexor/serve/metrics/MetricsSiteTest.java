@@ -25,7 +25,7 @@ final class MetricsSiteTest {
   }
 
   @Test
-  void tellsMonitoringSystemsWhatTheyAsk() throws Exception {
+  void servesMetricsAndHealthChecks() throws Exception {
     var obstacle = new AtomicReference<>(Optional.<String>empty());
     HttpSite site = MetricsSite.on(new HttpSite(), () -> "x 1\n", obstacle::get);
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -46,13 +46,13 @@ final class MetricsSiteTest {
   }
 
   @Test
-  void tellsWhatTheProcessCosts() {
+  void exportsProcessMetrics() {
     String text = ProcessMetrics.text();
     assertTrue(text.matches("(?s).*\nprocess_open_fds [1-9].*"), text);
   }
 
   @Test
-  void writesWhatPrometheusReads() {
+  void writesThePrometheusTextFormat() {
     var out = new Exposition();
     out.counter("a_total", "things").sample("a_total", 3, Map.of());
     out.gauge("b", "more").sample("b", 5, Map.of("why", "a \"b\" \\ c\nd"));

@@ -43,7 +43,7 @@ final class TransactionMetricsTest {
   }
 
   @Test
-  void tellHowEachLeaderServedUs() {
+  void exportsStatisticsPerLeader() {
     for (int i = 0; i < 4; i++) {
       send(i);
     }

@@ -22,15 +22,15 @@ import org.vexor.serve.http.SocketClient;
 final class PageFeedTest {
   private final Components components = new Components();
   private final AtomicInteger value = new AtomicInteger(1);
-  private final AtomicInteger asked = new AtomicInteger();
+  private final AtomicInteger polls = new AtomicInteger();
   private final PageFeed feed = new PageFeed("test", "1.2.3", components);
 
   private static final class Reader implements SocketClient {
-    final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @Override
     public void send(String text) {
-      heard.add(text);
+      events.add(text);
     }
 
     @Override
@@ -40,7 +40,7 @@ final class PageFeedTest {
     String next(String topic) throws InterruptedException {
       String event = "";
       while (event != null && !event.startsWith("event: " + topic + "\n")) {
-        event = heard.poll(2, TimeUnit.MINUTES);
+        event = events.poll(2, TimeUnit.MINUTES);
       }
       return String.valueOf(event);
     }
@@ -52,15 +52,15 @@ final class PageFeedTest {
   }
 
   @Test
-  void tellsNewsToAllWhoReadAndAsksNothingForNobody() throws Exception {
+  void broadcastsChangesAndPollsOnlyWithReaders() throws Exception {
     feed.add(
         "value",
         1,
         () -> {
-          asked.incrementAndGet();
+          polls.incrementAndGet();
           return IntNode.valueOf(value.get());
         });
-    assertEquals(0, asked.get());
+    assertEquals(0, polls.get());
     var one = new Reader();
     feed.join(one);
     assertEquals("event: value\ndata: 1\n\n", one.next("value"));
@@ -71,7 +71,7 @@ final class PageFeedTest {
     assertEquals("event: value\ndata: 2\n\n", one.next("value"));
     assertEquals("event: value\ndata: 2\n\n", other.next("value"));
     feed.left(one);
-    assertFalse(other.heard.stream().anyMatch(event -> event.startsWith("event: value")));
+    assertFalse(other.events.stream().anyMatch(event -> event.startsWith("event: value")));
   }
 
   @Test
@@ -89,7 +89,7 @@ final class PageFeedTest {
   }
 
   @Test
-  void saysWhatNeedsAnOperatorNow() {
+  void flagsComponentsThatNeedAction() {
     components.add(
         () ->
             List.of(
@@ -103,7 +103,7 @@ final class PageFeedTest {
   }
 
   @Test
-  void thePageIsWhole() throws IOException {
+  void thePageResourcesLoad() throws IOException {
     assertTrue(new Watched(feed, () -> "", Optional::empty).site() != null);
   }
 }

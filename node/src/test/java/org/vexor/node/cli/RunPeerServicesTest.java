@@ -43,16 +43,16 @@ import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
 /// The services of `vexor run` for other nodes: serving repair and retransmitting.
-final class ForOthersTest {
-  private static final int VERSION = 77;
+final class RunPeerServicesTest {
+  private static final int SHRED_VERSION = 77;
   private static final long SLOT = 500;
 
   @Test
-  void whoFindsItByGossipGetsItsShreds(@TempDir Path folder) throws Exception {
+  void servesRepairAtTheAdvertisedAddress(@TempDir Path directory) throws Exception {
     byte[] shred = new byte[1203];
     List<byte[]> shreds = new ArrayList<>();
-    try (ShredStore store = ShredStore.open(folder, StoreOptions.ofBytes(1 << 30))) {
-      Shredder shredder = new Shredder(new Ed25519Signer(Keypair.generate())::sign, VERSION);
+    try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30))) {
+      Shredder shredder = new Shredder(new Ed25519Signer(Keypair.generate())::sign, SHRED_VERSION);
       shredder.startSlot(SLOT, SLOT - 1, new byte[32]);
       shredder.shred(
           new byte[56],
@@ -72,14 +72,14 @@ final class ForOthersTest {
     }
     GossipService entrypoint = entrypoint(Map.of());
     Endpoint gossip = entrypoint.node().port().localEndpoint();
-    try (var _ = IpEchoServer.start(gossip, VERSION);
+    try (var _ = IpEchoServer.start(gossip, SHRED_VERSION);
         VexorProcess node =
             VexorProcess.start(
                 "run",
                 "--backend=udp",
                 "--tvu-bind=127.0.0.1:0",
                 "--entrypoint=" + gossip,
-                "--ledger=" + folder)) {
+                "--ledger=" + directory)) {
       String said = node.awaitErr(line -> line.startsWith("  serve_repair "));
       node.await(() -> entrypoint.node().contacts().size() == 1);
       ContactInfo info = entrypoint.node().contacts().getFirst().info();
@@ -88,17 +88,17 @@ final class ForOthersTest {
       RepairDesk desk = new RepairDesk();
       RepairClient client = client(desk, new RepairPeer(info.owner(), at, 0));
       MissingShred missing = new MissingShred(SLOT, 31, false);
-      byte[][] came = new byte[1][];
+      byte[][] received = new byte[1][];
       node.await(
           () -> {
             boolean _ = desk.report(missing);
             int _ = client.doWork();
             byte[] next = desk.nextRepaired();
-            came[0] = next == null ? new byte[0] : next;
+            received[0] = next == null ? new byte[0] : next;
             return next != null;
           });
       client.onClose();
-      assertArrayEquals(shred, came[0]);
+      assertArrayEquals(shred, received[0]);
       assertEquals(0, node.terminate());
     } finally {
       entrypoint.close();
@@ -108,21 +108,21 @@ final class ForOthersTest {
   /// The node has nearly all the stake, so it is the root of the tree, with the entrypoint as its
   /// child.
   @Test
-  void passesOnWhatItIsSent(@TempDir Path folder) throws Exception {
+  void retransmitsToItsChild(@TempDir Path directory) throws Exception {
     Keypair leader = Keypair.generate();
-    Path key = folder.resolve("identity.json");
+    Path key = directory.resolve("identity.json");
     Keypair identity = KeypairFile.generate(key, false);
-    Path stakes = folder.resolve("stakes.txt");
+    Path stakes = directory.resolve("stakes.txt");
     Files.writeString(stakes, identity.publicKey() + " 1000000000000000000\n");
-    List<byte[]> came = new ArrayList<>();
+    List<byte[]> received = new ArrayList<>();
     try (PacketEngine engine = new ChannelEngine(EngineOptions.DEFAULT)) {
-      PacketPort below =
+      PacketPort child =
           engine.open(
               PortOptions.bind(Endpoint.loopback(0)),
-              (from, datagram) -> came.add(datagram.toByteArray()));
-      GossipService entrypoint = entrypoint(Map.of(SocketKey.TVU, below.localEndpoint()));
+              (from, datagram) -> received.add(datagram.toByteArray()));
+      GossipService entrypoint = entrypoint(Map.of(SocketKey.TVU, child.localEndpoint()));
       Endpoint gossip = entrypoint.node().port().localEndpoint();
-      try (var _ = IpEchoServer.start(gossip, VERSION);
+      try (var _ = IpEchoServer.start(gossip, SHRED_VERSION);
           VexorProcess node =
               VexorProcess.start(
                   "run",
@@ -134,7 +134,7 @@ final class ForOthersTest {
                   "--stakes=" + stakes,
                   "--retransmit")) {
         String port = node.awaitErr(line -> line.startsWith("  tvu ")).strip().split(" +", -1)[1];
-        Shredder shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);
+        Shredder shredder = new Shredder(new Ed25519Signer(leader)::sign, SHRED_VERSION);
         long[] slot = {SLOT};
         List<byte[]> sent = new ArrayList<>();
         node.await(
@@ -150,12 +150,12 @@ final class ForOthersTest {
                   (bytes, at, length) -> {
                     byte[] shred = Arrays.copyOfRange(bytes, at, at + length);
                     sent.add(shred);
-                    below.send(MemorySegment.ofArray(shred), 0, length, Endpoint.parse(port));
+                    child.send(MemorySegment.ofArray(shred), 0, length, Endpoint.parse(port));
                   });
               int _ = engine.doWork();
-              return !came.isEmpty();
+              return !received.isEmpty();
             });
-        assertTrue(sent.stream().anyMatch(shred -> Arrays.equals(shred, came.getFirst())));
+        assertTrue(sent.stream().anyMatch(shred -> Arrays.equals(shred, received.getFirst())));
         assertEquals(0, node.terminate());
       } finally {
         entrypoint.close();
@@ -164,7 +164,7 @@ final class ForOthersTest {
   }
 
   @Test
-  void whoCannotKnowTheTreeIsToldWhatIsMissing() {
+  void retransmitRequiresAnEntrypoint() {
     CliRun run = CliRun.of("run", "--shred-version=5", "--tvu-bind=127.0.0.1:0", "--retransmit");
     assertEquals(2, run.exitCode());
     assertTrue(run.err().contains("--retransmit: needs --entrypoint"), run.err());
@@ -193,7 +193,10 @@ final class ForOthersTest {
         PortOptions.bind(Endpoint.loopback(0)),
         Keypair.generate(),
         GossipOptions.of(
-            VERSION, all, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()), List.of()),
+            SHRED_VERSION,
+            all,
+            TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+            List.of()),
         GossipListener.NONE,
         Optional.empty());
   }

@@ -16,18 +16,18 @@ import org.vexor.testkit.net.VirtualHosts;
 /// A sender on one host, and a leader and a proxy on another. A firewall blocks the direct path to
 /// the leader.
 @RequiresRoot
-final class SendThroughWallTest {
-  private static final int LEADER = 22_009;
-  private static final int PROXY = 22_443;
+final class SendThroughFirewallTest {
+  private static final int LEADER_PORT = 22_009;
+  private static final int PROXY_PORT = 22_443;
   private static final int COUNT = 1_500;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static VexorProcess at(VirtualHosts.Host host, String... arguments) throws Exception {
     return VexorProcess.startBehind(List.of("ip", "netns", "exec", host.namespace()), arguments);
   }
 
-  private static void wall(VirtualHosts hosts) {
+  private static void blockDirectPath(VirtualHosts hosts) {
     VirtualHosts.Host host = hosts.right();
     host.run("nft", "add", "table", "inet", "wall");
     host.run("nft", "add chain inet wall in { type filter hook input priority 0; }");
@@ -36,12 +36,12 @@ final class SendThroughWallTest {
         "add rule inet wall in ip saddr "
             + hosts.left().ipv4()
             + " udp dport "
-            + LEADER
+            + LEADER_PORT
             + " counter drop");
   }
 
   @Test
-  void goesOverToTheTunnelByItselfAndBackWhenTheWayIsFree() throws Exception {
+  void fallsBackToTheTunnelUntilTheDirectPathRecovers() throws Exception {
     Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/sbin/nft")), "nft is not installed");
     try (VirtualHosts hosts = VirtualHosts.create("vxwall");
         VexorProcess leader =
@@ -52,25 +52,26 @@ final class SendThroughWallTest {
                 "--backend",
                 "udp", // AF_XDP would bypass the firewall
                 "--bind",
-                hosts.right().ipv4() + ":" + LEADER);
+                hosts.right().ipv4() + ":" + LEADER_PORT);
         VexorProcess proxy =
             at(
                 hosts.right(),
                 "proxy",
                 "--listen",
-                hosts.right().ipv4() + ":" + PROXY,
+                hosts.right().ipv4() + ":" + PROXY_PORT,
                 "--self-signed",
-                folder.toString(),
+                directory.toString(),
                 "--auth",
-                Files.writeString(folder.resolve("auth"), "basic alice secret\n").toString(),
+                Files.writeString(directory.resolve("auth"), "basic alice secret\n").toString(),
                 "--allow",
                 hosts.right().ipv4() + "/32")) {
-      wall(hosts);
+      blockDirectPath(hosts);
       proxy.await(() -> proxy.out().stream().anyMatch(line -> line.startsWith("  allowed")));
       leader.await(() -> !leader.out().isEmpty() || !leader.err().isEmpty());
       try (VexorProcess sender = sender(hosts)) {
-        String over = sender.awaitErr(line -> line.contains(": tunnel by 10.77.0.2:" + PROXY));
-        assertTrue(over.contains("because the direct path failed"), over);
+        String fallback =
+            sender.awaitErr(line -> line.contains(": tunnel by 10.77.0.2:" + PROXY_PORT));
+        assertTrue(fallback.contains("because the direct path failed"), fallback);
         hosts.right().run("nft", "delete", "table", "inet", "wall");
         sender.awaitErr(line -> line.endsWith(": direct, because the direct path has recovered"));
         assertEquals(0, sender.awaitEnd(), () -> sender.out() + " " + sender.err());
@@ -88,7 +89,7 @@ final class SendThroughWallTest {
         "--backend",
         "udp",
         "--to",
-        hosts.right().ipv4() + ":" + LEADER,
+        hosts.right().ipv4() + ":" + LEADER_PORT,
         "--count",
         Integer.toString(COUNT),
         "--rate",
@@ -97,10 +98,10 @@ final class SendThroughWallTest {
         "--masque-proxy-host",
         hosts.right().ipv4(),
         "--masque-proxy-port",
-        Integer.toString(PROXY),
+        Integer.toString(PROXY_PORT),
         "--masque-ca",
-        folder.resolve("ca.pem").toString(),
+        directory.resolve("ca.pem").toString(),
         "--masque-auth",
-        folder.resolve("auth").toString());
+        directory.resolve("auth").toString());
   }
 }

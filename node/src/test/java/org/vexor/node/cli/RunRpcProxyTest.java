@@ -47,8 +47,8 @@ import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
 /// `vexor run` as a JSON-RPC proxy, in a cluster with one leader.
-final class RunFrontTest {
-  private static final int VERSION = 78;
+final class RunRpcProxyTest {
+  private static final int SHRED_VERSION = 78;
 
   private final Keypair leader = Keypair.generate();
   private final BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
@@ -65,7 +65,7 @@ final class RunFrontTest {
         PortOptions.bind(Endpoint.loopback(0)),
         leader,
         GossipOptions.of(
-            VERSION,
+            SHRED_VERSION,
             Map.of(
                 SocketKey.GOSSIP,
                 Endpoint.loopback(0),
@@ -96,7 +96,7 @@ final class RunFrontTest {
   }
 
   @Test
-  void sendsWhatItIsGivenToTheLeaderThatGossipKnows() throws Exception {
+  void sendsTransactionsToTheLeaderFromGossip() throws Exception {
     try (PortLoops loops =
             PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
         TpuServer tpu =
@@ -109,16 +109,17 @@ final class RunFrontTest {
                 Stakes.NONE,
                 (transaction, _) -> received(transaction));
         GossipService entrypoint = entrypoint(tpu);
-        IpEchoServer _ = IpEchoServer.start(entrypoint.node().port().localEndpoint(), VERSION);
-        StubRpc behind = new StubRpc(leader.publicKey().toString());
-        VexorProcess node = node(entrypoint, behind)) {
+        IpEchoServer _ =
+            IpEchoServer.start(entrypoint.node().port().localEndpoint(), SHRED_VERSION);
+        StubRpc upstream = new StubRpc(leader.publicKey().toString());
+        VexorProcess node = node(entrypoint, upstream)) {
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
       assertTpuClientIsInThePortRange(node);
       URI url = URI.create(line.strip().split("[ ,]+", -1)[1]);
       try (RpcClient client = new RpcClient(url, Duration.ofSeconds(10))) {
         node.await(() -> isHealthy(client));
-        answers(client);
-        sends(client, node);
+        assertAnswersQueries(client);
+        assertSendsTransaction(client, node);
       }
       assertEquals(0, node.terminate());
     }
@@ -132,7 +133,7 @@ final class RunFrontTest {
     assertEquals(1, node.err().stream().filter(each -> each.endsWith("port " + port)).count());
   }
 
-  private void answers(RpcClient client) throws IOException {
+  private void assertAnswersQueries(RpcClient client) throws IOException {
     JsonNode nodes = client.call("getClusterNodes");
     assertEquals(2, nodes.size(), nodes::toString);
     assertEquals(
@@ -142,7 +143,7 @@ final class RunFrontTest {
         123, client.call("getBalance", leader.publicKey().toString()).path("value").asInt());
   }
 
-  private void sends(RpcClient client, VexorProcess node) throws Exception {
+  private void assertSendsTransaction(RpcClient client, VexorProcess node) throws Exception {
     Transaction transaction = transfer();
     String text = Base64.getEncoder().encodeToString(transaction.toByteArray());
     String signature = transaction.signatures().getFirst().toString();
@@ -155,7 +156,7 @@ final class RunFrontTest {
     assertTrue(statuses.get(0).isNull(), statuses::toString);
   }
 
-  private static VexorProcess node(GossipService entrypoint, StubRpc behind) throws IOException {
+  private static VexorProcess node(GossipService entrypoint, StubRpc upstream) throws IOException {
     return VexorProcess.start(
         "run",
         "--backend",
@@ -167,7 +168,7 @@ final class RunFrontTest {
         "--entrypoint",
         entrypoint.node().port().localEndpoint().toString(),
         "--rpc",
-        behind.url().toString(),
+        upstream.url().toString(),
         "--dynamic-port-range",
         "21300-21400",
         "--rpc-bind",
@@ -175,7 +176,7 @@ final class RunFrontTest {
   }
 
   @Test
-  void withoutWhatItStandsOnItSaysWhatToGive() {
+  void rpcBindRequiresAnEntrypoint() {
     CliRun run =
         CliRun.of(
             "run",

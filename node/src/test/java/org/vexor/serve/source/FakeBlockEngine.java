@@ -24,7 +24,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Verifier;
 
 /// A fake block engine that has approved one key.
-final class MadeEngine
+final class FakeBlockEngine
     implements AutoCloseable,
         AuthServiceGrpc.AsyncService,
         ShredstreamGrpc.AsyncService,
@@ -33,16 +33,16 @@ final class MadeEngine
   final List<String> heartbeats = new CopyOnWriteArrayList<>();
 
   final List<String> refused = new CopyOnWriteArrayList<>();
-  private final Pubkey known;
+  private final Pubkey approved;
   private final Server server;
   private volatile String authorization = "";
 
-  MadeEngine(Pubkey known) throws IOException {
-    this(known, InsecureServerCredentials.create());
+  FakeBlockEngine(Pubkey approved) throws IOException {
+    this(approved, InsecureServerCredentials.create());
   }
 
-  MadeEngine(Pubkey known, ServerCredentials credentials) throws IOException {
-    this.known = known;
+  FakeBlockEngine(Pubkey approved, ServerCredentials credentials) throws IOException {
+    this.approved = approved;
     server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
@@ -70,7 +70,7 @@ final class MadeEngine
   public void generateAuthChallenge(
       AuthProto.ChallengeRequest request, StreamObserver<AuthProto.ChallengeResponse> out) {
     respond(
-        request.getRole() == 3 && known.matches(request.getPubkey().toByteArray(), 0),
+        request.getRole() == 3 && approved.matches(request.getPubkey().toByteArray(), 0),
         out,
         AuthProto.ChallengeResponse.newBuilder().setChallenge("riddle").build());
   }
@@ -86,8 +86,8 @@ final class MadeEngine
         .getExpiresAtUtcBuilder()
         .setSeconds(Instant.now().getEpochSecond() + 1800);
     respond(
-        request.getChallenge().equals(known + "-riddle")
-            && known.matches(request.getClientPubkey().toByteArray(), 0)
+        request.getChallenge().equals(approved + "-riddle")
+            && approved.matches(request.getClientPubkey().toByteArray(), 0)
             && new Ed25519Verifier()
                 .verify(
                     text,
@@ -95,7 +95,7 @@ final class MadeEngine
                     text.length,
                     request.getSignedChallenge().toByteArray(),
                     0,
-                    known.bytes(),
+                    approved.bytes(),
                     0),
         out,
         response.build());
