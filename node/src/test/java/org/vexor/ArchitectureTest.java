@@ -254,7 +254,7 @@ final class ArchitectureTest {
     // These read only the kernel's files, the system's, or binary formats.
     String exempt =
         "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|nft)|turbine\\.(store|capture))\\..*"
-            + "|.*\\.(BlsLibrary|ContactFile|GenesisHash|ProcessMetrics|SystemTrust|TableFile)(\\$.*)?";
+            + "|.*\\.(BlsLibrary|CheckpointFile|ContactFile|GenesisHash|ProcessMetrics|SystemTrust|TableFile)(\\$.*)?";
     assertEquals(
         List.of(),
         vexor.stream()

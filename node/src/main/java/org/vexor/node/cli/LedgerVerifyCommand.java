@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.vexor.node.run.Progress;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.SuspectSlots;
@@ -37,8 +38,8 @@ final class LedgerVerifyCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     StoreContent content = LedgerCommand.open(directory);
     StoreContent.Check check;
-    try {
-      check = content.verify();
+    try (var progress = Progress.of("bytes verified", content.bytes())) {
+      check = content.verify(progress::add);
     } catch (IOException e) {
       throw LedgerCommand.unreadable(directory, e);
     }

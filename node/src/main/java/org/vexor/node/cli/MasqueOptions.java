@@ -15,6 +15,7 @@ import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gateway.masque.ProxyVerdict;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
@@ -220,11 +221,7 @@ final class MasqueOptions implements Validated {
       PrintWriter messages,
       BooleanSupplier callerReportsFailure)
       throws UserException {
-    Consumer<String> lines =
-        line -> {
-          messages.println(line);
-          messages.flush();
-        };
+    Consumer<String> lines = ProcessLog.of(messages).named("masque")::info;
     try {
       MasqueNode node =
           MasqueNode.start(

@@ -101,7 +101,9 @@ public record ConfigKey(String name, String sample, String description) {
                   "30",
                   "Timeout in seconds for an HTTP/3 client that acknowledges nothing"),
               new ConfigKey(
-                  "idle_seconds", "300", "Idle timeout of UDP tunnels in seconds, at least 120")));
+                  "idle_seconds",
+                  "300",
+                  "Idle timeout of UDP tunnels and HTTP/2 connections in seconds, at least 120")));
 
   static ConfigKey of(String name, OptionSpec option) {
     return new ConfigKey(name, sample(option), String.join(" ", option.description()).strip());

@@ -49,7 +49,7 @@ final class MasqueCatalog {
           counter("payloads_in", "Datagrams received from tunnels"),
           counter("dropped_no_tunnel_left", "Always 0; replaced by the evictions"),
           counter("tunnels_evicted", "Tunnels closed to admit a new one at the limit"),
-          counter("tunnels_evicted_early", "Evicted tunnels that were still in use"),
+          counter("tunnels_evicted_early", "Tunnels evicted before their first response"),
           counter("dropped_out", "Datagrams dropped on the way into a tunnel"),
           counter("dropped_in", "Datagrams dropped on the way to the application"),
           counter("dropped_REASON", "Datagrams dropped for another reason"),

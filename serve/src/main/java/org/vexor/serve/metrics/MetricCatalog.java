@@ -80,6 +80,21 @@ public final class MetricCatalog {
                   gauge("median_ms", "Median time from block completion to finalization"),
                   gauge("stake_percent", "Stake in the last certificate"))),
           entry(
+              "formats",
+              List.of(
+                  counter("unknown_markers", "Blocks with a marker of an unknown kind or version"),
+                  counter("unreadable_batches", "Blocks with an entry batch that cannot be parsed"),
+                  counter("invalid_poh", "Blocks whose entry hashes do not verify"),
+                  counter("broken_root_chains", "Blocks whose Merkle roots are not chained"))),
+          entry(
+              "token",
+              List.of(
+                  gauge("subscribers", "Open subscriptions of a token"),
+                  gauge("filter_accounts", "Accounts in the filters of a token"),
+                  gauge("lag_slots", "Slots by which the slowest subscriber of a token lags"),
+                  gauge("queued_bytes", "Bytes queued for a token"),
+                  counter("disconnects_REASON", "Subscriptions of a token that the node ended"))),
+          entry(
               "forward",
               List.of(
                   counter("packets", "Shreds sent to the targets of --forward"),
@@ -104,7 +119,9 @@ public final class MetricCatalog {
                   counter("stored", "Shreds stored"),
                   counter("dropped", "Shreds that could not be stored"),
                   gauge("bytes", "Size on disk"),
-                  counter("segments_purged_early", "Segments purged because the disk was full"))),
+                  counter("segments_purged_early", "Segments purged because the disk was full"),
+                  counter("blocks_repaired", "Damaged blocks that were fetched again"),
+                  counter("blocks_lost", "Damaged blocks that could not be fetched again"))),
           entry(
               "lookup_tables",
               List.of(
@@ -138,9 +155,12 @@ public final class MetricCatalog {
                   counter("published", "Messages that the server stored"),
                   counter("known", "Messages that the server discarded as duplicates"),
                   gauge("waiting", "Messages in the queue"),
-                  counter("dropped", "Messages dropped at a full queue or for their size"),
+                  counter("dropped", "Messages that the server refused"),
                   counter("refilled_slots", "Slots published from the ledger after an outage"),
-                  counter("lost_slots", "Slots that were never published"))),
+                  counter("lost_slots", "Slots that were never published"),
+                  gauge("lag_slots", "Slots by which publishing lags"),
+                  counter("gaps", "Gaps that were published"),
+                  counter("server_rollbacks", "Times that the server lost acknowledged messages"))),
           entry(
               "nodes",
               List.of(
@@ -204,6 +224,13 @@ public final class MetricCatalog {
               "streams",
               List.of(
                   gauge("subscribers", "Open subscriptions"),
+                  counter("gaps", "Gaps in the streamed chain"),
+                  counter("unknown_formats", "Batches of an unknown format"),
+                  gauge("lag_slots", "Slots by which the slowest subscriber lags"),
+                  gauge("queued_bytes", "Bytes queued for subscribers"),
+                  gauge("queue_memory_bytes", "Memory of all queues"),
+                  counter("compression_skipped", "Messages sent uncompressed to save time"),
+                  counter("disconnects_REASON", "Subscriptions that the node ended"),
                   counter("dropped", "Shreds dropped at a full queue"),
                   counter("slow_disconnects", "Subscribers disconnected for reading too slowly"),
                   counter("refused_connections", "Connections refused at the limit"),
@@ -232,7 +259,11 @@ public final class MetricCatalog {
                   counter("transactions_accepted", "Transactions accepted for sending"),
                   counter("transactions_seen", "Transactions seen in a block"),
                   counter("transactions_expired", "Transactions that expired"),
-                  gauge("transactions_open_now", "Pending transactions"))),
+                  gauge("transactions_open_now", "Pending transactions"),
+                  counter(
+                      "retry_pool_overflows",
+                      "Transactions sent only once because the retry pool was full"),
+                  counter("dropped_block_events", "Block events dropped at a full queue"))),
           entry(
               "tvu",
               List.of(

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
@@ -223,6 +224,13 @@ public final class StoreContent {
 
   /// Verifies every record, and that the finalized blocks are stored.
   public Check verify() throws IOException {
-    return new StoreVerifier(this).run();
+    return verify(_ -> {});
+  }
+
+  /// Like [#verify()], and reports progress.
+  ///
+  /// @param verifiedBytes receives the size of each segment once it is verified
+  public Check verify(LongConsumer verifiedBytes) throws IOException {
+    return new StoreVerifier(this).run(verifiedBytes);
   }
 }

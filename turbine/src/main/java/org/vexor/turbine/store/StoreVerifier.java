@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
@@ -34,12 +35,13 @@ final class StoreVerifier {
     finality = content.finality();
   }
 
-  StoreContent.Check run() throws IOException {
+  StoreContent.Check run(LongConsumer verifiedBytes) throws IOException {
     finality.faults().forEach(fault -> faults.add(fault + "; restart the node to rebuild the log"));
     List<Segment> segments = content.table().all();
     for (Segment segment : segments) {
       try {
         verify(segment, segment.sequence == segments.getLast().sequence);
+        verifiedBytes.accept(segment.length);
       } catch (NoSuchFileException _) {
         // Purged by the writer since the store was opened.
       }

@@ -1,0 +1,76 @@
+package org.vexor.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.vexor.base.text.UserFile;
+import org.vexor.node.cli.VexorCommand;
+import org.vexor.node.manual.CommandTree;
+import org.vexor.serve.http.Refusals;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// Keeps the table in docs/limits.md complete.
+final class LimitsPageTest {
+  /// Options with a port that is not bound on this host.
+  private static final Set<String> REMOTE =
+      Set.of("--forward", "--masque-bind", "--masque-proxy-port");
+
+  private final List<String> rows;
+
+  LimitsPageTest() throws IOException {
+    rows =
+        Files.readAllLines(Path.of("..", "docs", "limits.md")).stream()
+            .filter(line -> line.startsWith("| "))
+            .toList();
+  }
+
+  @Test
+  void everyListenerHasARow() {
+    String inputs = rows.stream().map(row -> row.split("\\|", -1)[1]).collect(Collectors.joining());
+    var missing = new TreeSet<String>();
+    for (CommandSpec command : CommandTree.all(VexorCommand.commandLine().getCommandSpec())) {
+      for (OptionSpec option : CommandTree.options(command)) {
+        String name = CommandTree.name(option);
+        String qualified = command.qualifiedName().replace("vexor ", "") + " " + name;
+        if (isListener(name, option.paramLabel())
+            && !inputs.contains("`" + name + "`")
+            && !inputs.contains("`" + qualified + "`")) {
+          missing.add(qualified);
+        }
+      }
+    }
+    assertEquals(Set.of(), missing, "add these to docs/limits.md");
+  }
+
+  private static boolean isListener(String name, String label) {
+    return !REMOTE.contains(name)
+        && (label.matches(".*ADDR.*PORT|PORT") || name.matches("--(listen|.*-bind|.*-socket)"));
+  }
+
+  @Test
+  void everyKindOfFileHasARow() {
+    for (UserFile kind : UserFile.values()) {
+      assertTrue(
+          rows.stream().anyMatch(row -> row.contains("| Size | " + kind.limit() + " |")),
+          kind.name());
+    }
+  }
+
+  @Test
+  void everyRefusalCounterOfHttpHasARow() {
+    for (Refusals.Limit limit : Refusals.Limit.values()) {
+      String label = "`" + limit.name().toLowerCase(Locale.ROOT) + "`";
+      assertTrue(rows.stream().anyMatch(row -> row.contains(label)), label);
+    }
+  }
+}
