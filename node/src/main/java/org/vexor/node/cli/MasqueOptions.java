@@ -99,7 +99,7 @@ final class MasqueOptions implements Validated {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
-  /// The file, with the command line laid over it.
+  /// The `[masque]` table, overridden by the options.
   MasqueConfig config() throws ConfigException {
     MasqueConfig base = file == null ? MasqueConfig.DEFAULT : MasqueConfig.read(file);
     return new MasqueConfig(

@@ -47,7 +47,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `vexor proxy`: UDP and TCP through HTTP.
+/// `vexor proxy`: runs a MASQUE proxy.
 @Command(
     name = "proxy",
     description = {
@@ -74,10 +74,10 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   public Integer call() throws UserException {
     PrintWriter out = spec.commandLine().getOut();
     if (System.getProperty("io.netty.leakDetection.level") == null) {
-      // Netty follows one buffer in 128, which costs a few per cent of each datagram.
+      // Netty's leak detector samples one buffer in 128, which costs a few percent per datagram.
       ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
     }
-    // A handshake costs a proxy more than a client; HTTP/2 forbids another one (RFC 9113 §9.2.1).
+    // Renegotiation lets a client waste the proxy's CPU, and HTTP/2 forbids it (RFC 9113 §9.2.1).
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     try {
       ProxyConfig config = proxyOptions.config();

@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The options of `vexor proxy`; each goes before what the file says.
+/// The options of `vexor proxy`. Each overrides its key in `[proxy]`.
 final class ProxyOptionsMixin {
   private static final long LAMPORTS = 1_000_000_000L;
 
@@ -151,7 +151,6 @@ final class ProxyOptionsMixin {
       description = "Maximum IP tunnels of one client (default: a quarter of the pool, at least 2)")
   private @Nullable Integer ipAddressesPerClient;
 
-  /// The command that has these options among others.
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
@@ -203,7 +202,9 @@ final class ProxyOptionsMixin {
     return seconds;
   }
 
-  /// @throws ConfigException when one is no address
+  /// The bound UDP service, if it is enabled.
+  ///
+  /// @throws ConfigException if an address is invalid
   Optional<BindService> ports() throws ConfigException, UserException {
     Optional<PortConfig.Range> range = NodePortOptions.range("--bound-udp-ports", bindPortRange);
     if (range.isPresent() && bindAddresses.isEmpty()) {
@@ -222,16 +223,14 @@ final class ProxyOptionsMixin {
     }
   }
 
-  /// The client of the proxy that is next on the way; the caller's. Empty where there is none.
-  ///
-  /// @throws ConfigException when something is wrong
+  /// Starts the client of `--upstream`, if it is set. The caller closes it.
   Optional<ProxyClient> upstream() throws ConfigException {
     return upstreamOptions.start();
   }
 
-  /// Who may come for their stake.
+  /// The staked nodes to admit, if `--stakes` is set.
   ///
-  /// @throws ConfigException when nobody says who has any
+  /// @throws ConfigException if the stakes are unavailable
   Optional<StakedNodes> staked() throws ConfigException {
     return stakes == null
         ? Optional.empty()
@@ -246,7 +245,7 @@ final class ProxyOptionsMixin {
     return Optional.ofNullable(file);
   }
 
-  /// The file read now, with the command line laid over it.
+  /// Reads the `[proxy]` table again, and overrides it with the options.
   ProxyConfig config() throws ConfigException {
     ProxyConfig base =
         file == null

@@ -9,9 +9,9 @@ import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.turbine.tvu.ThreadingMode;
 import picocli.CommandLine.Option;
 
-/// How many threads receive, and what they do meanwhile.
+/// The threading and idle strategy of the TVU.
 final class ThreadOptions {
-  /// Two for the receiver, one for the collector and the rest of the program, one for the kernel.
+  /// Two for the TVU, one for garbage collection and the other threads, and one for the kernel.
   private static final int CORES_FOR_DEDICATED = 4;
 
   @Option(
@@ -84,8 +84,8 @@ final class ThreadOptions {
     return BackendOptions.word("--idle", idle, IdleMode.values(), IdleMode::word);
   }
 
-  /// Has the calling thread and those that it starts run soon after they wake up, on a busy host
-  /// too.
+  /// Requests short time slices for this thread and those that it starts, which lowers their
+  /// wake-up latency on a busy host.
   void hurry() {
     boolean _ = TimeSlice.set(TimeSlice.SHORTEST_NS);
   }

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor tpu send`: a load of real transactions against given ports.
+/// `vexor tpu send`: load-tests TPU ports with signed transactions.
 @Command(
     name = "send",
     description = {
@@ -107,7 +107,7 @@ final class TpuSendCommand implements Callable<Integer> {
   @Mixin private final BackendOptions backend = new BackendOptions();
   @Mixin private final MasqueOptions masque = new MasqueOptions();
 
-  /// Ports without a connection, and why.
+  /// The reason for each target without a connection.
   private final Map<String, String> unreached = new ConcurrentSkipListMap<>();
 
   TpuSendCommand() {}
@@ -157,7 +157,7 @@ final class TpuSendCommand implements Callable<Integer> {
 
   private record Sent(SenderCounters counters, double seconds) {}
 
-  /// The accounts are closed when the sender is.
+  /// The counters are final once the sender is closed.
   private Sent send(
       PacedLoad load,
       List<TpuTarget> targets,
@@ -197,7 +197,7 @@ final class TpuSendCommand implements Callable<Integer> {
     }
   }
 
-  /// Once each: what is lost is to be seen.
+  /// Disables resending, so that losses appear in the report.
   private SenderOptions options() {
     return SenderOptions.DEFAULT
         .withResendEvery(Duration.ZERO)

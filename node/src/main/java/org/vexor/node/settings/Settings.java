@@ -18,22 +18,21 @@ import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/// What a command is told by a file and by the environment, which comes first of the two.
+/// A command's settings from `vexor.toml` and from the environment, which takes precedence.
 public final class Settings {
   /// The variable that names the file.
   public static final String FILE_VARIABLE = "VEXOR_CONFIG";
 
   private final Map<String, Setting> settings = new TreeMap<>();
 
-  /// Keys of the file that the command reads there itself.
+  /// Keys that the proxy reads from the file itself, and that therefore do not become arguments.
   private final Set<String> readByOwner = new TreeSet<>();
 
   private Settings() {}
 
-  /// Reads both.
+  /// Reads the file and the environment.
   ///
-  /// @throws ConfigException when the file cannot be read, or one of them has what the command does
-  ///   not know
+  /// @throws ConfigException if the file is unreadable, or a key or variable is unknown
   public static Settings of(OptionTable table, Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
     var all = new Settings();
@@ -118,10 +117,10 @@ public final class Settings {
         .requireKnownKeys(known);
   }
 
-  /// Says whose value a command would not take.
+  /// Attributes a parse error to the setting that caused it.
   ///
-  /// @param errors of a command line that has the [#arguments] in it
-  /// @throws ConfigException when one of them is about such a value
+  /// @param errors from parsing a command line with the [#arguments]
+  /// @throws ConfigException with the setting's source, if an error concerns one
   public void blame(List<Exception> errors) throws ConfigException {
     for (Exception error : errors) {
       if (error instanceof ParameterException wrong
@@ -137,15 +136,15 @@ public final class Settings {
     }
   }
 
-  /// By their keys.
+  /// The settings by key.
   public Map<String, Setting> byKey() {
     return Map.copyOf(settings);
   }
 
-  /// What to put before the arguments of a command line.
+  /// The arguments to prepend to the command line.
   ///
-  /// @param given whether the command line has this option: then it holds, and nothing that
-  ///   excludes it
+  /// @param given whether the command line has an option. It then overrides that setting and any
+  ///   that are mutually exclusive with it.
   public List<String> arguments(Predicate<OptionSpec> given) {
     return settings.entrySet().stream()
         .filter(each -> !readByOwner.contains(each.getKey()))

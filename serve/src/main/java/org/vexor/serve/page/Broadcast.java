@@ -6,28 +6,28 @@ import java.util.Map;
 import java.util.Set;
 import org.vexor.serve.http.SocketClient;
 
-/// Tells all readers the same topics; who comes later gets the last word on each. Any thread.
+/// Publishes topics to subscribers, and replays the latest value of each to a new one. Thread-safe.
 public final class Broadcast {
   private final Map<String, String> last = new LinkedHashMap<>();
   private final Set<SocketClient> readers = new LinkedHashSet<>();
 
-  /// Somebody reads from now on.
+  /// Adds a subscriber.
   public synchronized void join(SocketClient reader) {
     last.forEach((topic, text) -> reader.send(event(topic, text)));
     readers.add(reader);
   }
 
-  /// Somebody does not read any more.
+  /// Removes a subscriber.
   public synchronized void leave(SocketClient reader) {
     readers.remove(reader);
   }
 
-  /// Forgets what was said: who comes next gets no words of long ago.
+  /// Discards the latest values, so that the next subscriber gets no stale ones.
   synchronized void forget() {
     last.clear();
   }
 
-  /// Says what is true of a topic now, if that is news.
+  /// Publishes a topic's value if it has changed.
   ///
   /// @param text one line
   public synchronized void tell(String topic, String text) {
@@ -37,7 +37,7 @@ public final class Broadcast {
     }
   }
 
-  /// Whether somebody reads.
+  /// Whether there is a subscriber.
   public synchronized boolean isRead() {
     return !readers.isEmpty();
   }
@@ -46,7 +46,7 @@ public final class Broadcast {
     return last.containsKey(topic);
   }
 
-  /// As browsers read it (HTML standard §9.2).
+  /// Formats a server-sent event (HTML standard §9.2).
   static String event(String topic, String text) {
     return "event: " + topic + "\ndata: " + text + "\n\n";
   }
