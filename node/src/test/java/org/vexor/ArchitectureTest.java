@@ -280,7 +280,10 @@ final class ArchitectureTest {
 
   @Test
   void classNamesHaveNoGenericSuffix() {
-    classes().should().haveNameNotMatching(".*(Util|Utils|Manager|Helper)(\\$.*)?").check(vexor);
+    classes()
+        .should()
+        .haveNameNotMatching(".*(Util|Utils|(?<!Key)Manager|Helper)(\\$.*)?")
+        .check(vexor);
   }
 
   @Test

@@ -6,7 +6,7 @@ import java.util.List;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.link.ProxyLink;
 
-/// The state that [ConnectionManager] holds for one connection. Confined to the control loop.
+/// The state that [ProxyConnections] holds for one connection. Confined to the control loop.
 final class LinkState {
   /// The timeouts of QUIC (RFC 9000 §10.1) and TCP (RFC 1122 §4.2.3.5), so that a connection
   /// survives a network outage.

@@ -24,7 +24,7 @@ final class ManagedTunnel implements UdpTunnel {
 
   private final UdpTarget target;
   private final TunnelListener listener;
-  private final ConnectionManager keeper;
+  private final ProxyConnections keeper;
   private final int initialQueue;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -46,7 +46,7 @@ final class ManagedTunnel implements UdpTunnel {
   ManagedTunnel(
       UdpTarget target,
       TunnelListener listener,
-      ConnectionManager keeper,
+      ProxyConnections keeper,
       int queue,
       int initialQueue) {
     this.target = target;

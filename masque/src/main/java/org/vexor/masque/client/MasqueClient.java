@@ -32,7 +32,7 @@ public final class MasqueClient implements AutoCloseable {
   private final Optional<TcpDialer> streams;
   private final EventLoop control;
   private final StatusPublisher board;
-  private final ConnectionManager keeper;
+  private final ProxyConnections keeper;
 
   private MasqueClient(
       ClientOptions options,
@@ -73,7 +73,7 @@ public final class MasqueClient implements AutoCloseable {
             .orElseThrow()
             .next();
     board = new StatusPublisher(options.template().authority(), options.versions().getFirst());
-    keeper = new ConnectionManager(control, options, dialers, board);
+    keeper = new ProxyConnections(control, options, dialers, board);
   }
 
   /// Starts connecting.

@@ -22,11 +22,11 @@ final class RequestDispatcher {
 
   private static final int MAX_ATTEMPTS = 4;
 
-  private final ConnectionManager keeper;
+  private final ProxyConnections keeper;
   private final StatusPublisher board;
   private final Queue<Pending> waiting = new ArrayDeque<>();
 
-  RequestDispatcher(ConnectionManager keeper, StatusPublisher board) {
+  RequestDispatcher(ProxyConnections keeper, StatusPublisher board) {
     this.keeper = keeper;
     this.board = board;
   }

@@ -26,14 +26,14 @@ final class TunnelOpener {
 
   private static final long SILENCE_NS = 5_000_000_000L;
 
-  private final ConnectionManager keeper;
+  private final ProxyConnections keeper;
   private final ClientOptions options;
   private final Backoff lossBackoff;
   private final Backoff refusalBackoff;
   private final Map<ManagedTunnel, TunnelEntry> entries = new LinkedHashMap<>();
   private final Set<TunnelEntry> waiting = new LinkedHashSet<>();
 
-  TunnelOpener(ConnectionManager keeper, ClientOptions options) {
+  TunnelOpener(ProxyConnections keeper, ClientOptions options) {
     this.keeper = keeper;
     this.options = options;
     ClientTimes times = options.times();

@@ -202,7 +202,7 @@ final class ConfigCommand implements Runnable {
     ParseResult parsed =
         ConfiguredLine.parseLeniently(
             VexorCommand.withoutSettings(), arguments.toArray(String[]::new));
-    settings.blame(parsed.errors());
+    settings.attributeErrors(parsed.errors());
     try {
       if (SERVICES.contains(table.name()) && !parsed.errors().isEmpty()) {
         throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));

@@ -71,7 +71,7 @@ final class ConfiguredLine extends CommandLine {
     }
     Settings settings = Settings.of(OptionTable.of(command), file, environment);
     all.addAll(settings.arguments(option -> typed.hasMatchedOption(option.longestName())));
-    settings.blame(parseLeniently(parsers.get(), all.toArray(String[]::new)).errors());
+    settings.attributeErrors(parseLeniently(parsers.get(), all.toArray(String[]::new)).errors());
     all.addAll(List.of(arguments).subList(words, arguments.length));
     return all.toArray(String[]::new);
   }

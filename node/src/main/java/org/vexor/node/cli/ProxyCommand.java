@@ -170,7 +170,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
           () ->
               stop.isRequested() || (proxyOptions.seconds() != 0 && System.nanoTime() - endNs >= 0),
           startupKeys::changes);
-      last(proxy, report);
+      printSummary(proxy, report);
     } finally {
       // After SIGINT the JVM halts as soon as this is finished, so restore the host first.
       service.restoreHost();
@@ -248,7 +248,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     return allow.isEmpty() ? "" : " and " + allow;
   }
 
-  private void last(MasqueProxy proxy, PrintWriter out) {
+  private void printSummary(MasqueProxy proxy, PrintWriter out) {
     Map<String, Number> figures = ProxyFigures.of(proxy);
     if (proxyOptions.json()) {
       ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", "summary");

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 
 /// The options of `vexor proxy`. Each overrides its key in `[proxy]`.
 final class ProxyOptionsMixin {
-  private static final long LAMPORTS = 1_000_000_000L;
+  private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
   @Option(
       names = "--listen",
@@ -79,7 +79,7 @@ final class ProxyOptionsMixin {
       paramLabel = "SOL",
       defaultValue = "1",
       description = "Minimum stake in SOL for --stakes (default: ${DEFAULT-VALUE})")
-  private long leastStake;
+  private long minStake;
 
   @Option(
       names = "--client-ca",
@@ -234,7 +234,7 @@ final class ProxyOptionsMixin {
   Optional<StakedNodes> staked() throws ConfigException {
     return stakes == null
         ? Optional.empty()
-        : Optional.of(StakedNodes.of(stakes, Math.multiplyExact(leastStake, LAMPORTS)));
+        : Optional.of(StakedNodes.of(stakes, Math.multiplyExact(minStake, LAMPORTS_PER_SOL)));
   }
 
   boolean json() {

@@ -48,7 +48,7 @@ final class RunCommand implements Callable<Integer>, Validated {
   @Override
   public Integer call() throws UserException, ConfigException, InterruptedException {
     switchUser();
-    options.threads.hurry();
+    options.threads.requestShortTimeSlices();
     PrintWriter messages = spec.commandLine().getErr();
     masque.requireNoBypass();
     NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));

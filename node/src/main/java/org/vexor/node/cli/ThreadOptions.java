@@ -86,7 +86,7 @@ final class ThreadOptions {
 
   /// Requests short time slices for this thread and those that it starts, which lowers their
   /// wake-up latency on a busy host.
-  void hurry() {
+  void requestShortTimeSlices() {
     boolean _ = TimeSlice.set(TimeSlice.SHORTEST_NS);
   }
 }

@@ -26,7 +26,7 @@ public final class Settings {
   private final Map<String, Setting> settings = new TreeMap<>();
 
   /// Keys that the proxy reads from the file itself, and that therefore do not become arguments.
-  private final Set<String> readByOwner = new TreeSet<>();
+  private final Set<String> reloadable = new TreeSet<>();
 
   private Settings() {}
 
@@ -40,15 +40,15 @@ public final class Settings {
       all.read(table, file.get());
     }
     Map<String, OptionSpec> variables = table.variables();
-    for (Map.Entry<String, String> said : environment.entrySet()) {
-      OptionSpec option = variables.get(said.getKey());
-      if (option != null && !isServiceUrl(said)) {
-        all.take(option, said.getKey(), said.getValue());
-      } else if (said.getKey().startsWith(table.prefix()) && !isServiceLink(said)) {
+    for (Map.Entry<String, String> entry : environment.entrySet()) {
+      OptionSpec option = variables.get(entry.getKey());
+      if (option != null && !isServiceUrl(entry)) {
+        all.take(option, entry.getKey(), entry.getValue());
+      } else if (entry.getKey().startsWith(table.prefix()) && !isServiceLink(entry)) {
         throw new ConfigException(
-            said.getKey()
+            entry.getKey()
                 + " is not a known variable"
-                + SpellingHint.of(said.getKey(), variables.keySet()));
+                + SpellingHint.of(entry.getKey(), variables.keySet()));
       }
     }
     return all;
@@ -74,7 +74,7 @@ public final class Settings {
             : List.of(value);
     String key = OptionTable.key(option);
     settings.put(key, Setting.of(option, values, variable));
-    readByOwner.remove(key);
+    reloadable.remove(key);
   }
 
   private void read(OptionTable table, Path file) throws ConfigException {
@@ -82,11 +82,11 @@ public final class Settings {
     if (table.name().equals("proxy")) {
       known.addAll(ProxyConfig.KEYS);
     }
-    TomlTable said = table(table, file, known);
+    TomlTable entry = table(table, file, known);
     for (Map.Entry<String, OptionSpec> option : table.acceptedKeys().entrySet()) {
       String written = option.getKey();
       String key = OptionTable.key(option.getValue());
-      Optional<List<String>> values = said.arguments(written);
+      Optional<List<String>> values = entry.arguments(written);
       // proxy.name is a key of its own, and not the alias --name.
       if (values.isPresent() && (written.equals(key) || !table.isReloadable(written))) {
         String source = file + ": " + table.name() + "." + written;
@@ -99,7 +99,7 @@ public final class Settings {
                   + "; remove one");
         }
         if (table.isReloadable(key)) {
-          readByOwner.add(key);
+          reloadable.add(key);
         }
       }
     }
@@ -121,7 +121,7 @@ public final class Settings {
   ///
   /// @param errors from parsing a command line with the [#arguments]
   /// @throws ConfigException with the setting's source, if an error concerns one
-  public void blame(List<Exception> errors) throws ConfigException {
+  public void attributeErrors(List<Exception> errors) throws ConfigException {
     for (Exception error : errors) {
       if (error instanceof ParameterException wrong
           && wrong.getArgSpec() instanceof OptionSpec option) {
@@ -147,14 +147,14 @@ public final class Settings {
   ///   that are mutually exclusive with it.
   public List<String> arguments(Predicate<OptionSpec> given) {
     return settings.entrySet().stream()
-        .filter(each -> !readByOwner.contains(each.getKey()))
+        .filter(each -> !reloadable.contains(each.getKey()))
         .map(Map.Entry::getValue)
-        .filter(each -> !isDecided(each.option(), given))
+        .filter(each -> !isOverridden(each.option(), given))
         .flatMap(each -> each.arguments().stream())
         .toList();
   }
 
-  private static boolean isDecided(OptionSpec option, Predicate<OptionSpec> given) {
+  private static boolean isOverridden(OptionSpec option, Predicate<OptionSpec> given) {
     ArgGroupSpec group = option.group();
     return given.test(option)
         || (group != null

@@ -66,7 +66,7 @@ final class NodeView {
 
   private void changed() {
     sinceMs = System.currentTimeMillis();
-    broadcast.tell(
+    broadcast.publish(
         "node",
         JsonNodeFactory.instance
             .objectNode()
@@ -96,7 +96,7 @@ final class NodeView {
       metrics = state.asText();
     } else {
       row.update(topic, state);
-      broadcast.tell(topic, text);
+      broadcast.publish(topic, text);
     }
     return false;
   }
@@ -113,7 +113,7 @@ final class NodeView {
 
   /// Asks the node for all topics while its page is open, and for the summary otherwise.
   private void pace() {
-    client.ifPresent(node -> node.send(broadcast.isRead() ? Uplink.LIVELY : Uplink.CALM));
+    client.ifPresent(node -> node.send(broadcast.hasSubscribers() ? Uplink.LIVELY : Uplink.CALM));
   }
 
   String name() {

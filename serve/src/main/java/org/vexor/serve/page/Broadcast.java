@@ -9,40 +9,40 @@ import org.vexor.serve.http.SocketClient;
 /// Publishes topics to subscribers, and replays the latest value of each to a new one. Thread-safe.
 public final class Broadcast {
   private final Map<String, String> last = new LinkedHashMap<>();
-  private final Set<SocketClient> readers = new LinkedHashSet<>();
+  private final Set<SocketClient> subscribers = new LinkedHashSet<>();
 
   /// Adds a subscriber.
-  public synchronized void join(SocketClient reader) {
-    last.forEach((topic, text) -> reader.send(event(topic, text)));
-    readers.add(reader);
+  public synchronized void join(SocketClient subscriber) {
+    last.forEach((topic, text) -> subscriber.send(event(topic, text)));
+    subscribers.add(subscriber);
   }
 
   /// Removes a subscriber.
-  public synchronized void leave(SocketClient reader) {
-    readers.remove(reader);
+  public synchronized void leave(SocketClient subscriber) {
+    subscribers.remove(subscriber);
   }
 
   /// Discards the latest values, so that the next subscriber gets no stale ones.
-  synchronized void forget() {
+  synchronized void clear() {
     last.clear();
   }
 
   /// Publishes a topic's value if it has changed.
   ///
   /// @param text one line
-  public synchronized void tell(String topic, String text) {
+  public synchronized void publish(String topic, String text) {
     if (!text.equals(last.put(topic, text))) {
       String event = event(topic, text);
-      readers.forEach(reader -> reader.send(event));
+      subscribers.forEach(subscriber -> subscriber.send(event));
     }
   }
 
   /// Whether there is a subscriber.
-  public synchronized boolean isRead() {
-    return !readers.isEmpty();
+  public synchronized boolean hasSubscribers() {
+    return !subscribers.isEmpty();
   }
 
-  synchronized boolean knows(String topic) {
+  synchronized boolean hasValue(String topic) {
     return last.containsKey(topic);
   }
 

@@ -109,14 +109,14 @@ public final class PageFeed implements EventSource, AutoCloseable {
 
   /// Polls the due topics and reschedules itself, until the last subscriber has left.
   private void poll() {
-    isPolling = broadcast.isRead();
+    isPolling = broadcast.hasSubscribers();
     if (!isPolling) {
-      broadcast.forget();
+      broadcast.clear();
       return;
     }
     tick++;
     for (Topic topic : topics) {
-      if (tick % topic.ticks() == 0 || !broadcast.knows(topic.name())) {
+      if (tick % topic.ticks() == 0 || !broadcast.hasValue(topic.name())) {
         publish(topic);
       }
     }
@@ -124,7 +124,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   private void publish(Topic topic) {
-    state(topic).ifPresent(text -> broadcast.tell(topic.name(), text));
+    state(topic).ifPresent(text -> broadcast.publish(topic.name(), text));
   }
 
   private static Optional<String> state(Topic topic) {

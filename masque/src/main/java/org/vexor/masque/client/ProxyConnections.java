@@ -20,7 +20,7 @@ import org.vexor.quic.cache.Backoff;
 
 /// Maintains the connections to the proxy: connects, probes, fails over, and returns to the
 /// preferred HTTP version. Confined to the control loop unless noted.
-final class ConnectionManager {
+final class ProxyConnections {
   private static final Duration REDIAL_INTERVAL = Duration.ofMillis(400);
 
   /// Covers the first seconds of an outage; after that the regular retries are as fast.
@@ -41,7 +41,7 @@ final class ConnectionManager {
   private boolean closed;
 
   /// @param dialers in order of preference
-  ConnectionManager(
+  ProxyConnections(
       EventLoop control, ClientOptions options, List<Dialer> dialers, StatusPublisher status) {
     this.control = control;
     this.options = options;
@@ -117,7 +117,7 @@ final class ConnectionManager {
                 status.unreachable(why);
                 var _ =
                     control.schedule(
-                        ConnectionManager.this::race,
+                        ProxyConnections.this::race,
                         backoff.pause(failures).toNanos(),
                         TimeUnit.NANOSECONDS);
               }
