@@ -1,4 +1,4 @@
-package org.vexor.runtime.simulation;
+package org.vexor.serve.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;

@@ -1,4 +1,4 @@
-package org.vexor.runtime.simulation;
+package org.vexor.serve.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

@@ -1,4 +1,4 @@
-package org.vexor.runtime.simulation;
+package org.vexor.serve.simulation;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
