@@ -1,5 +1,7 @@
 package org.vexor.bench.stream;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,8 +34,8 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
 /// Sends blocks to a node and reads them from its streams: `TVU-PORT GRPC-PORT PID RATE WARM-UP
-/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS`. Prints a JSON line with the latency from the shred that
-/// makes a batch recoverable to the subscriber, the node's CPU use, and the speed of replaying
+/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS GZIP STALLED`. Prints a JSON line with the latency from the shred that
+/// makes a batch recoverable to the subscriber, the node's CPU use and peak memory, and the speed of replaying
 /// everything with `from_slot`.
 public final class StreamLatency {
   private static final int MAX_DATA_SHREDS = 1_024;
@@ -69,12 +71,13 @@ public final class StreamLatency {
     try (var client = new GrpcClient(grpc);
         // Bound and never read, so that forwarded shreds cause no ICMP errors.
         var _ = DatagramChannel.open().bind(Endpoint.loopback(FORWARD_PORT).toSocketAddress());
+        var raw = new RawSubscribers(grpc, given[9], given[10]);
         var tvu = DatagramChannel.open().connect(Endpoint.loopback(given[0]).toSocketAddress())) {
       for (int i = 0; i < given[6]; i++) {
         others.add(new GrpcClient(grpc));
         bench.subscribe(others.getLast(), i, given[6], given[7], given[8]);
       }
-      bench.run(client, tvu, new MeasuredProcess(given[2]));
+      bench.run(client, tvu, raw, given[2]);
     } finally {
       others.forEach(GrpcClient::close);
     }
@@ -114,13 +117,14 @@ public final class StreamLatency {
     }
   }
 
-  private void run(GrpcClient client, DatagramChannel tvu, MeasuredProcess node)
+  private void run(GrpcClient client, DatagramChannel tvu, RawSubscribers raw, int pid)
       throws IOException, InterruptedException {
+    var node = new MeasuredProcess(pid);
     var request =
         SubscribeDeshredRequest.newBuilder()
             .putDeshredTransactions(
                 "all", SubscribeRequestFilterDeshredTransactions.getDefaultInstance());
-    var _ =
+    var end =
         client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request.build(), this::received);
     send(tvu, 0, warmUpShreds);
     long cpuNs = node.cpuNs();
@@ -134,7 +138,7 @@ public final class StreamLatency {
         Locale.ROOT,
         "{\"shreds_per_second\":%.0f,\"transactions\":%d,\"missing\":%d,\"p50_us\":%.0f,"
             + "\"p99_us\":%.0f,\"p999_us\":%.0f,\"cores\":%.3f,\"replay_speed\":%.1f,"
-            + "\"filtered_missing\":%d}%n",
+            + "\"filtered_missing\":%d,\"call\":\"%s\",\"others_mb\":%d,\"peak_rss_mb\":%d}%n",
         (blocks.shreds.size() - warmUpShreds) * 1e9 / elapsedNs,
         sorted.length,
         outstanding.getCount(),
@@ -143,7 +147,17 @@ public final class StreamLatency {
         at(sorted, 0.999),
         cores,
         replay(client),
-        filteredMissing.get());
+        filteredMissing.get(),
+        end.isDone() ? end.join().getCode() : "open",
+        raw.bytes() >> 20,
+        peakResidentMb(pid));
+  }
+
+  private static long peakResidentMb(int pid) throws IOException {
+    return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
+        .filter(line -> line.startsWith("VmHWM:"))
+        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) >> 10)
+        .sum();
   }
 
   /// As a multiple of real time; 0 if it did not finish.

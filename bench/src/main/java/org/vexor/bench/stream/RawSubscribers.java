@@ -1,0 +1,157 @@
+package org.vexor.bench.stream;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.locks.LockSupport;
+import java.nio.charset.StandardCharsets;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import java.util.concurrent.TimeUnit;
+import java.io.UncheckedIOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+
+/// Unfiltered subscribers that discard what they receive without parsing it. Real clients would
+/// take more CPU than the node that they load.
+final class RawSubscribers implements AutoCloseable {
+  private static final int DATA = 0;
+  private static final int HEADERS = 1;
+  private static final int SETTINGS = 4;
+  private static final int PING = 6;
+  private static final int WINDOW_UPDATE = 8;
+  private static final int ACK = 1;
+  private static final int END_HEADERS = 4;
+  private static final int WINDOW_BYTES = 1 << 30;
+  private static final long KEEPALIVE_NS = TimeUnit.SECONDS.toNanos(5);
+
+  /// A subscriber's received bytes since its last window update; a stalled one never sends any.
+  private static final class Window {
+    final boolean isStalled;
+    int consumed;
+
+    Window(boolean isStalled) {
+      this.isStalled = isStalled;
+    }
+  }
+
+  private final Selector selector = Selector.open();
+  private final AtomicLong bytes = new AtomicLong();
+  private final Thread thread;
+
+  /// @param gzip subscribers that request compression and read everything
+  /// @param stalled subscribers whose flow control window stays closed
+  RawSubscribers(InetSocketAddress server, int gzip, int stalled) throws IOException {
+    for (int i = 0; i < gzip + stalled; i++) {
+      SocketChannel socket = SocketChannel.open(server);
+      subscribe(socket, i < gzip);
+      socket.configureBlocking(false).register(selector, SelectionKey.OP_READ, new Window(i >= gzip));
+    }
+    thread = Thread.ofPlatform().daemon().start(this::drain);
+  }
+
+  private static void subscribe(SocketChannel socket, boolean isGzip) throws IOException {
+    socket.write(StandardCharsets.US_ASCII.encode("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
+    write(socket, SETTINGS, 0, 0, new byte[0]);
+    write(socket, SETTINGS, ACK, 0, new byte[0]);
+    var headers = new ByteArrayOutputStream();
+    String text =
+        ":method=POST :scheme=http :path=/geyser.Geyser/Subscribe :authority=localhost te=trailers"
+            + " content-type=application/grpc"
+            + (isGzip ? " grpc-encoding=gzip grpc-accept-encoding=gzip" : "");
+    for (String header : text.split(" ", -1)) {
+      headers.write(0); // a literal without indexing (RFC 7541, 6.2.2)
+      for (String part : header.split("=", -1)) {
+        headers.write(part.length());
+        headers.writeBytes(part.getBytes(StandardCharsets.US_ASCII));
+      }
+    }
+    write(socket, HEADERS, END_HEADERS, 1, headers.toByteArray());
+    byte[] request =
+        SubscribeRequest.newBuilder()
+            .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance())
+            .build()
+            .toByteArray();
+    var message = ByteBuffer.allocate(1 + Integer.BYTES + request.length);
+    write(socket, DATA, 0, 1, message.put((byte) 0).putInt(request.length).put(request).array());
+    if (isGzip) {
+      grant(socket, WINDOW_BYTES);
+    }
+  }
+
+  private static void grant(SocketChannel socket, int window) throws IOException {
+    for (int stream = 0; stream <= 1; stream++) {
+      write(socket, WINDOW_UPDATE, 0, stream, ByteBuffer.allocate(4).putInt(window).array());
+    }
+  }
+
+  private static void write(SocketChannel socket, int type, int flags, int stream, byte[] body)
+      throws IOException {
+    var frame = ByteBuffer.allocate(9 + body.length);
+    socket.write(
+        frame.putInt(body.length << 8 | type).put((byte) flags).putInt(stream).put(body).flip());
+  }
+
+  private void drain() {
+    ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
+    long nextPingNs = System.nanoTime();
+    try {
+      while (!Thread.currentThread().isInterrupted()) {
+        selector.select(100);
+        for (SelectionKey key : selector.selectedKeys()) {
+          int read = ((SocketChannel) key.channel()).read(buffer.clear());
+          if (read < 0) {
+            key.cancel();
+          }
+          ((Window) key.attachment()).consumed += Math.max(0, read);
+          bytes.addAndGet(Math.max(0, read));
+        }
+        selector.selectedKeys().clear();
+        if (System.nanoTime() - nextPingNs >= 0) {
+          nextPingNs += KEEPALIVE_NS;
+          keepAlive();
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+      }
+    } catch (IOException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  private void keepAlive() throws IOException {
+    for (SelectionKey key : selector.keys()) {
+      var window = (Window) key.attachment();
+      if (key.isValid()) {
+        write((SocketChannel) key.channel(), PING, 0, 0, new byte[Long.BYTES]);
+        if (!window.isStalled && window.consumed > 0) {
+          grant((SocketChannel) key.channel(), window.consumed);
+        }
+      }
+      window.consumed = 0;
+    }
+  }
+
+  /// What all of them have received.
+  long bytes() {
+    return bytes.get();
+  }
+
+  @Override
+  public void close() throws IOException {
+    thread.interrupt();
+    try {
+      thread.join(TimeUnit.SECONDS.toMillis(5));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    for (SelectionKey key : selector.keys()) {
+      key.channel().close();
+    }
+    selector.close();
+  }
+}
