@@ -1,19 +1,19 @@
 package org.vexor.bench.stream;
 
-import java.util.concurrent.atomic.AtomicLong;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.concurrent.locks.LockSupport;
-import java.nio.charset.StandardCharsets;
-import org.vexor.proto.SubscribeRequest;
-import org.vexor.proto.SubscribeRequestFilterTransactions;
-import java.util.concurrent.TimeUnit;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
 
 /// Unfiltered subscribers that discard what they receive without parsing it. Real clients would
 /// take more CPU than the node that they load.
@@ -48,7 +48,9 @@ final class RawSubscribers implements AutoCloseable {
     for (int i = 0; i < gzip + stalled; i++) {
       SocketChannel socket = SocketChannel.open(server);
       subscribe(socket, i < gzip);
-      socket.configureBlocking(false).register(selector, SelectionKey.OP_READ, new Window(i >= gzip));
+      socket
+          .configureBlocking(false)
+          .register(selector, SelectionKey.OP_READ, new Window(i >= gzip));
     }
     thread = Thread.ofPlatform().daemon().start(this::drain);
   }

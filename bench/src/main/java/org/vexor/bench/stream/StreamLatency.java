@@ -1,12 +1,12 @@
 package org.vexor.bench.stream;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,9 +34,9 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
 /// Sends blocks to a node and reads them from its streams: `TVU-PORT GRPC-PORT PID RATE WARM-UP
-/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS GZIP STALLED`. Prints a JSON line with the latency from the shred that
-/// makes a batch recoverable to the subscriber, the node's CPU use and peak memory, and the speed of replaying
-/// everything with `from_slot`.
+/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS GZIP STALLED`. Prints a JSON line with the latency from the
+/// shred that makes a batch recoverable to the subscriber, the node's CPU use and peak memory, and
+/// the speed of replaying everything with `from_slot`.
 public final class StreamLatency {
   private static final int MAX_DATA_SHREDS = 1_024;
   private static final int FORWARD_PORT = 9104;

@@ -152,7 +152,10 @@ final class Outputs implements ComponentSource {
     node.shreds(sink());
     node.blocks(blocks());
     node.chain(this::finalized);
-    node.backPressure(this::isCongested);
+    if (history.stored().isEmpty()) {
+      // With a ledger, dropped shreds are read back, whereas a paused repair times out as a gap.
+      node.backPressure(this::isCongested);
+    }
   }
 
   /// Call every [Feed#TICK_MS] on the stream thread.

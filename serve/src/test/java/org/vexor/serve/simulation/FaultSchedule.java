@@ -1,7 +1,9 @@
 package org.vexor.serve.simulation;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// The faults of one seed, each over a range of slots. They end well before the chain does.
@@ -22,7 +24,19 @@ record FaultSchedule(List<Fault> faults) {
     MIXED_EQUIVOCATION(40),
     PREMATURE_BLOCK(1),
     /// Neither turbine nor any peer has the blocks.
-    WITHHELD(6);
+    WITHHELD(6),
+    /// The RPC node's accounts are 25 slots behind. This and the later kinds affect only consumers.
+    RPC_LAG(45),
+    /// Long enough, at its worst, to fill the ring buffer.
+    STREAM_THREAD_STALL(48),
+    STALLED_CLIENTS(45),
+    SLOW_CLIENTS(45),
+    DISCONNECTS(45),
+    NATS_OUTAGE(45),
+    /// The server loses acknowledged messages.
+    NATS_ROLLBACK(2),
+    /// Another node publishes the blocks that lose.
+    NATS_RIVAL(48);
 
     private final int maxSlots;
 
@@ -35,13 +49,19 @@ record FaultSchedule(List<Fault> faults) {
 
   static FaultSchedule draw(RandomGenerator random) {
     List<Fault> faults = new ArrayList<>();
+    draw(random, EnumSet.range(Kind.LOSS, Kind.WITHHELD), faults);
+    draw(random, EnumSet.range(Kind.RPC_LAG, Kind.NATS_RIVAL), faults);
+    return new FaultSchedule(faults);
+  }
+
+  private static void draw(RandomGenerator random, Set<Kind> kinds, List<Fault> faults) {
     for (int i = random.nextInt(2, 7); i > 0; i--) {
-      Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
-      int slots = 1 + random.nextInt(kind.maxSlots);
+      Kind kind = List.copyOf(kinds).get(random.nextInt(kinds.size()));
+      int minSlots = kind == Kind.STREAM_THREAD_STALL ? kind.maxSlots / 2 : 1;
+      int slots = minSlots + random.nextInt(kind.maxSlots - minSlots + 1);
       long first = ScriptedChain.FIRST + random.nextInt(8, 58 - slots);
       faults.add(new Fault(kind, first, first + slots - 1));
     }
-    return new FaultSchedule(faults);
   }
 
   boolean has(Kind kind, long slot) {

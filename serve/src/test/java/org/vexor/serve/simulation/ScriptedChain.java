@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.bls.BlsSignature;
@@ -28,13 +30,18 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.Entry;
+import org.vexor.solana.entry.EntryBatches;
 import org.vexor.solana.entry.EntryChain;
 import org.vexor.solana.entry.FinalCertificate;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.transaction.AddressLookup;
 import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionConfig;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.shredder.ShredOutput;
 
@@ -44,16 +51,27 @@ final class ScriptedChain {
   static final int SHRED_VERSION = 7;
   static final long FIRST = 8_192 - 30;
   static final long LAST = FIRST + 110;
+
+  /// The account that filters select. Every lookup table has it.
+  static final Pubkey WATCHED = key(4).publicKey();
+
+  private static final int SLOTS_PER_TABLE = 4;
   private static final JsonMapper JSON = new JsonMapper();
 
   /// @param parentSlot the slots after it, up to this block, are skipped
+  /// @param watched the transactions that name or load [#WATCHED]
+  /// @param isReadable false if a transaction has a version of the future
+  @SuppressWarnings("ArrayRecordComponent") // never modified or compared
   record Block(
       BlockRef ref,
       long parentSlot,
       Hash lastEntry,
       Hash lastRoot,
       List<byte[]> shreds,
-      Signature transaction) {}
+      List<Signature> transactions,
+      List<Signature> watched,
+      byte[] firstBatch,
+      boolean isReadable) {}
 
   /// The finalized chain.
   final NavigableMap<Long, Block> blocks = new TreeMap<>();
@@ -65,11 +83,13 @@ final class ScriptedChain {
   final Block premature;
 
   private final Epochs epochs;
+  private final long unreadableSlot;
   private final List<Keypair> leaders = List.of(key(1), key(2), key(3));
 
   ScriptedChain(int variant) {
     var random = new SplittableRandom(variant);
     epochs = new Epochs(variant % 2 == 0 ? 32 : 4_096, false);
+    unreadableSlot = variant % 4 == 1 ? FIRST + 20 + variant : -1;
     Block parent =
         new Block(
             new BlockRef(FIRST - 1, Hash.ZERO),
@@ -77,7 +97,10 @@ final class ScriptedChain {
             Hash.ZERO,
             Hash.ZERO,
             List.of(),
-            signature(0, 0));
+            List.of(),
+            List.of(),
+            new byte[0],
+            true);
     for (long slot = FIRST; slot <= LAST; slot++) {
       boolean isIrregular = slot > FIRST + 8 && slot < LAST - 8;
       if (isIrregular && random.nextInt(6) == 0) {
@@ -95,9 +118,9 @@ final class ScriptedChain {
     return Keypair.fromSeed(ByteBuffer.allocate(32).putInt(number).array());
   }
 
-  private static Signature signature(long slot, int version) {
+  private static Signature signature(long slot, int version, int index) {
     return Signature.of(
-        ByteBuffer.allocate(Signature.LENGTH).putLong(slot).putInt(version).array());
+        ByteBuffer.allocate(Signature.LENGTH).putLong(slot).putInt(version).putInt(index).array());
   }
 
   private Keypair leader(long slot) {
@@ -115,27 +138,29 @@ final class ScriptedChain {
         (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length));
     var shredder = new BlockShredder(new Ed25519Signer(leader(slot))::sign, SHRED_VERSION);
     var entries = new EntryChain(parent.lastEntry());
-    var message =
-        new Message(
-            0,
-            1,
-            0,
-            0,
-            List.of(leader(slot).publicKey()),
-            Hash.ZERO,
-            List.of(),
-            List.of(),
-            TransactionConfig.NONE);
+    Pubkey payer = leader(slot).publicKey();
+    var lookup =
+        new AddressLookup(
+            table(slot / SLOTS_PER_TABLE), Octets.of(new byte[1]), Octets.of(new byte[0]));
+    List<Transaction> transactions =
+        List.of(
+            transaction(signature(slot, version, 0), 1, List.of(payer), List.of()),
+            transaction(signature(slot, version, 1), 1, List.of(payer), List.of(lookup)),
+            transaction(
+                signature(slot, version, 2),
+                slot == unreadableSlot ? 0x82 : 1, // where a legacy message has no version
+                List.of(payer, WATCHED),
+                List.of()));
+    List<Signature> signatures =
+        transactions.stream().map(each -> each.signatures().getFirst()).toList();
+    List<Entry> firstBatch = List.of(entries.record(1, transactions.subList(0, 2)));
     shredder.begin(
         slot,
         new BlockComponent.Header(parent.ref().slot(), parent.ref().id()),
         parent.lastRoot().bytes(),
         output);
-    shredder.entries(
-        List.of(
-            entries.record(
-                1, List.of(new Transaction(List.of(signature(slot, version)), message)))),
-        output);
+    shredder.entries(firstBatch, output);
+    shredder.entries(List.of(entries.record(1, transactions.subList(2, 3))), output);
     Optional<FinalCertificate> proof =
         provesParent ? Optional.of(certificate(parent.ref())) : Optional.empty();
     Hash id =
@@ -150,7 +175,56 @@ final class ScriptedChain {
         entries.current(),
         Hash.of(shredder.lastRoot()),
         shreds,
-        signature(slot, version));
+        signatures,
+        signatures.subList(1, 3),
+        EntryBatches.serialize(firstBatch),
+        slot != unreadableSlot);
+  }
+
+  private static Transaction transaction(
+      Signature signature,
+      int requiredSignatures,
+      List<Pubkey> accounts,
+      List<AddressLookup> lookups) {
+    return new Transaction(
+        List.of(signature),
+        new Message(
+            lookups.isEmpty() ? TransactionView.LEGACY : 0,
+            requiredSignatures,
+            0,
+            0,
+            accounts,
+            Hash.ZERO,
+            List.of(),
+            lookups,
+            TransactionConfig.NONE));
+  }
+
+  /// A lookup table, which is created just before the slots that use it.
+  private static Pubkey table(long number) {
+    return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(number).array());
+  }
+
+  /// Answers `getMultipleAccounts` as a node at slot `now`.
+  JsonNode tables(JsonNode parameters, long now) {
+    byte[] data =
+        ByteBuffer.allocate(56 + Pubkey.LENGTH).put((byte) 1).put(56, WATCHED.bytes()).array();
+    var result = JSON.createObjectNode();
+    result.putObject("context").put("slot", now);
+    var accounts = result.putArray("value");
+    for (JsonNode key : parameters.path(0)) {
+      long number = ByteBuffer.wrap(Pubkey.fromBase58(key.asText()).bytes()).getLong();
+      if (number == 0 || number * SLOTS_PER_TABLE - 1 > now) {
+        accounts.addNull();
+      } else {
+        accounts
+            .addObject()
+            .put("owner", WellKnownPrograms.ADDRESS_LOOKUP_TABLE.toString())
+            .putArray("data")
+            .add(Base64.getEncoder().encodeToString(data));
+      }
+    }
+    return result;
   }
 
   private FinalCertificate certificate(BlockRef block) {

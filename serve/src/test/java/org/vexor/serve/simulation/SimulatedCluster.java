@@ -239,6 +239,9 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
           if (has(FaultSchedule.Kind.RPC_OUTAGE) || has(FaultSchedule.Kind.PARTITION)) {
             throw new RpcException("connection refused", RpcException.NO_ANSWER);
           }
+          if (method.equals("getMultipleAccounts")) {
+            return chain.tables(parameters, slot() - (has(FaultSchedule.Kind.RPC_LAG) ? 25 : 0));
+          }
           return chain.call(method, parameters, slot());
         });
   }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -41,9 +42,13 @@ final class Simulation implements NodeListener {
   private static final Keypair IDENTITY = ScriptedChain.key(9);
   private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
 
+  /// The last blocks may still wait for their lookup tables when the simulation ends.
+  private static final int TABLE_DELAY_SLOTS = 8;
+
   private final ScriptedChain chain;
   private final FaultSchedule faults;
   private final SimulatedCluster cluster;
+  private final Consumers consumers;
   private final Path directory;
   private final List<String> trace = new ArrayList<>();
   private final Set<BlockRef> complete = new HashSet<>();
@@ -60,6 +65,7 @@ final class Simulation implements NodeListener {
     chain = CHAINS.computeIfAbsent((int) (seed % 8), ScriptedChain::new);
     faults = FaultSchedule.draw(random);
     cluster = new SimulatedCluster(chain, faults, random, directory.resolve("cluster"));
+    consumers = new Consumers(chain, faults, random.split(), this::checkUnavoidable);
   }
 
   /// Returns everything that the node reported, with its time.
@@ -114,13 +120,14 @@ final class Simulation implements NodeListener {
             .ledger(ledger(lives))
             .repair(LIMITS)
             .listener(this)
+            .service(consumers.restart())
             .service(
                 new FinalizedTransactions(
                     (transaction, _) ->
                         assertEquals(
                             expected.poll(),
                             Signature.of(transaction.bytes(), transaction.signatureOffset(0))),
-                    _ -> {}))
+                    this::checkUnavoidable))
             .log(
                 (level, message) -> {
                   assertNotEquals(System.Logger.Level.ERROR, level, message);
@@ -140,11 +147,12 @@ final class Simulation implements NodeListener {
     }
   }
 
-  private void step(VexorNode node) {
+  private void step(VexorNode node) throws IOException, InterruptedException {
     cluster.step();
     for (int cycles = 0; node.doWork() > 0; cycles++) {
       assertTrue(cycles < 1_000, "the node never becomes idle");
     }
+    consumers.step(cluster.slot(), cluster.nanoTime());
     if (node.obstacle().isEmpty()) {
       assertTrue(
           cluster.nanoTime() - deliveredNs < 7_000_000_000L && cluster.slot() - nextSlot < 48,
@@ -174,16 +182,19 @@ final class Simulation implements NodeListener {
         assertEquals(new ChainEntry.Block(block.ref(), block.parentSlot()), entry);
       }
     }
+    consumers.checkCaughtUp(ScriptedChain.LAST - TABLE_DELAY_SLOTS);
     note("requests " + cluster.requests());
   }
 
-  /// A gap may hold only withheld blocks, and those just before whose certificates they carried.
+  /// A gap may hold only unreadable blocks, withheld ones, and those whose certificates they
+  /// carried.
   private void checkUnavoidable(ChainEntry.Gap gap) {
     for (long slot : chain.blocks.subMap(gap.firstSlot(), gap.lastSlot() + 1).keySet()) {
       assertTrue(
-          chain.blocks.tailMap(slot).keySet().stream()
-              .limit(3)
-              .anyMatch(later -> faults.has(FaultSchedule.Kind.WITHHELD, later)),
+          !Objects.requireNonNull(chain.blocks.get(slot)).isReadable()
+              || chain.blocks.tailMap(slot).keySet().stream()
+                  .limit(3)
+                  .anyMatch(later -> faults.has(FaultSchedule.Kind.WITHHELD, later)),
           () -> "avoidable " + gap);
     }
   }
@@ -216,7 +227,7 @@ final class Simulation implements NodeListener {
     ScriptedChain.Block truth = chain.blocks.get(block.block().slot());
     assertEquals(truth.ref(), block.block());
     assertTrue(complete.contains(truth.ref()), "finalized before its contents");
-    expected.add(truth.transaction());
+    expected.addAll(truth.isReadable() ? truth.transactions() : List.of());
     advance(new ChainEntry.Block(block.block(), block.parentSlot()));
   }
 

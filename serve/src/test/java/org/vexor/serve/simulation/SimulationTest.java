@@ -4,17 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Deterministic simulation of a node. `-Dvexor.seeds=FIRST-LAST` selects other seeds.
+/// Deterministic simulation of a node and its consumers. `-Dvexor.seeds=FIRST-LAST,…` selects other
+/// seeds.
 final class SimulationTest {
   static LongStream seeds() {
-    String[] range = System.getProperty("vexor.seeds", "1-16").split("-", -1);
-    return LongStream.rangeClosed(
-        Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
+    return Stream.of(System.getProperty("vexor.seeds", "1-16").split(",", -1))
+        .map(range -> range.split("-", -1))
+        .flatMapToLong(
+            range ->
+                LongStream.rangeClosed(
+                    Long.parseLong(range[0]), Long.parseLong(range[range.length - 1])));
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -179,7 +179,8 @@ final class BlockUpdates {
     List<Subscriber> readers = select(audience, topic);
     if (!readers.isEmpty()) {
       Encoded.Body body = Updates.body(update.get());
-      readers.forEach(reader -> reader.afterTransactions(slot, () -> reader.send(topic, body)));
+      readers.forEach(
+          reader -> reader.afterTransactions(slot, true, () -> reader.send(topic, body)));
     }
   }
 }

@@ -137,7 +137,7 @@ final class DeshredFeed extends SubscriberFeed {
   private void seal(List<Subscriber> audience, long slot, SlotStatus status) {
     Encoded.Body body = slotUpdate(Updates.slot(slot, status));
     for (Subscriber subscriber : audience) {
-      subscriber.afterTransactions(slot, () -> subscriber.send(status, body));
+      subscriber.afterTransactions(slot, true, () -> subscriber.send(status, body));
     }
   }
 }

@@ -70,7 +70,7 @@ final class GeyserFeed extends SubscriberFeed {
   private void endFinalizedCalls(String reason) {
     for (Subscriber subscriber : subscribers) {
       if (subscriber.isFinalizedOnly
-          && subscriber.deferred.isEmpty()
+          && !subscriber.hasDeferred()
           && feed.isAtChainEnd(subscriber)) {
         subscriber.outbox.end(
             Disconnect.UNAVAILABLE,

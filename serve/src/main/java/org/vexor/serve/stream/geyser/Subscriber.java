@@ -3,9 +3,11 @@ package org.vexor.serve.stream.geyser;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.filter.FilterIndex;
@@ -33,8 +35,10 @@ class Subscriber {
     }
   }
 
-  /// An action that waits for the deferred transactions up to a sequence number.
-  private record Held(long slot, long after, Runnable action) {}
+  /// An action that waits for the deferred transactions up to a slot.
+  ///
+  /// @param isRetractable whether a retraction of the slot cancels it
+  private record Held(long slot, boolean isRetractable, Runnable action) {}
 
   final Outbox outbox;
 
@@ -66,8 +70,8 @@ class Subscriber {
 
   boolean isAddressed;
 
-  /// Sequence numbers of its transactions that wait for lookup tables.
-  final NavigableSet<Long> deferred = new TreeSet<>();
+  /// The sequence numbers of its transactions that wait for lookup tables, by slot.
+  private final NavigableMap<Long, Set<Long>> deferred = new TreeMap<>();
 
   private final ArrayDeque<Held> held = new ArrayDeque<>();
 
@@ -109,23 +113,44 @@ class Subscriber {
     }
   }
 
-  /// Runs an action after the transactions that are deferred now. Clients take a block's meta and
-  /// statuses to mean that they have all of it.
-  ///
-  /// @param slot whose retraction cancels the action; negative for none
-  final void afterTransactions(long slot, Runnable action) {
-    held.add(new Held(slot, deferred.isEmpty() ? 0 : deferred.last(), action));
+  final void defer(long slot, Long sequence) {
+    deferred.computeIfAbsent(slot, _ -> new HashSet<>()).add(sequence);
+  }
+
+  final boolean isDeferred(long slot, long sequence) {
+    return deferred.getOrDefault(slot, Set.of()).contains(sequence);
+  }
+
+  final void undefer(long slot, long sequence) {
+    deferred.computeIfPresent(slot, (_, all) -> all.remove(sequence) && all.isEmpty() ? null : all);
+  }
+
+  final boolean hasDeferred() {
+    return !deferred.isEmpty();
+  }
+
+  /// Runs an action once no transaction up to a slot is deferred. Clients take a block's meta and
+  /// statuses to mean that they have all of it. Later slots do not delay it, since a block that a
+  /// leader sent early may wait for long.
+  final void afterTransactions(long slot, boolean isRetractable, Runnable action) {
+    held.add(new Held(slot, isRetractable, action));
     release();
   }
 
   final void release() {
-    while (!held.isEmpty() && (deferred.isEmpty() || deferred.first() > held.element().after())) {
-      held.remove().action().run();
+    long blocked = deferred.isEmpty() ? Long.MAX_VALUE : deferred.firstKey();
+    for (int left = held.size(); left > 0; left--) {
+      Held next = held.remove();
+      if (next.slot() < blocked) {
+        next.action().run();
+      } else {
+        held.add(next);
+      }
     }
   }
 
   final void dropHeld(long slot) {
-    held.removeIf(each -> each.slot() == slot);
+    held.removeIf(each -> each.isRetractable() && each.slot() == slot);
   }
 
   /// Ends the call with a status that clients retry.

@@ -57,7 +57,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     for (Subscriber subscriber : audience) {
       subscriber.isPaused = true;
       subscriber.afterTransactions(
-          -1,
+          gap.lastSlot(),
+          false,
           () -> {
             subscriber.isPaused = false;
             if (!subscriber.isGapless) {
@@ -87,8 +88,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   /// data must not overtake the deferred ones.
   @Override
   public final boolean hasRoom(Subscriber subscriber) {
-    return (subscriber.deferred.isEmpty()
-            || !(subscriber.isPaused || subscriber.isFinalizedOnly || router.isFull()))
+    return !subscriber.isPaused
+        && (!subscriber.hasDeferred() || !(subscriber.isFinalizedOnly || router.isFull()))
         && subscriber.outbox.hasRoom();
   }
 

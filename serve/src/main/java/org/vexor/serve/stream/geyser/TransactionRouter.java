@@ -4,7 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.vexor.serve.stream.filter.FilterIndex;
@@ -61,6 +63,7 @@ final class TransactionRouter {
   private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
   private final List<Subscriber.Route> unindexed = new ArrayList<>();
   private final List<Subscriber> matched = new ArrayList<>();
+  private final Set<Subscriber> served = new LinkedHashSet<>();
   private TransactionView view = lateView;
   private long sequence;
   private long ticks;
@@ -173,7 +176,7 @@ final class TransactionRouter {
     for (Subscriber subscriber : audience) {
       if (!isDecided(subscriber)) {
         subscriber.matches.clear();
-        subscriber.deferred.add(number);
+        subscriber.defer(position.slot(), number);
         waiting.add(subscriber);
       }
     }
@@ -200,11 +203,17 @@ final class TransactionRouter {
     if (++ticks % RETRY_TICKS == 0 || current != revision) {
       revision = current;
       deferred.removeIf(this::retry);
+      for (Subscriber subscriber : served) {
+        subscriber.release();
+        subscriber.outbox.flush();
+      }
+      served.clear();
     }
   }
 
   private boolean retry(Deferred late) {
-    late.audience().removeIf(subscriber -> !subscriber.deferred.contains(late.sequence()));
+    late.audience()
+        .removeIf(subscriber -> !subscriber.isDeferred(late.position().slot(), late.sequence()));
     if (late.audience().isEmpty()) {
       return true;
     }
@@ -216,15 +225,15 @@ final class TransactionRouter {
       }
       return isExpired;
     }
-    late.audience().forEach(subscriber -> subscriber.deferred.remove(late.sequence()));
+    late.audience()
+        .forEach(subscriber -> subscriber.undefer(late.position().slot(), late.sequence()));
     address(late.audience());
     match(lateView, true);
     unresolvedCount.addAndGet(accounts.isComplete() ? 0 : 1);
     send(late.position(), late.index());
     for (Subscriber subscriber : late.audience()) {
       subscriber.isAddressed = false;
-      subscriber.release();
-      subscriber.outbox.flush();
+      served.add(subscriber);
     }
     return true;
   }
@@ -233,7 +242,7 @@ final class TransactionRouter {
   void retract(List<Subscriber> audience, long slot, int beforeShred) {
     for (Deferred late : deferred) {
       if (late.position().slot() == slot && late.position().firstShred() < beforeShred) {
-        audience.forEach(subscriber -> subscriber.deferred.remove(late.sequence()));
+        audience.forEach(subscriber -> subscriber.undefer(late.position().slot(), late.sequence()));
       }
     }
     for (Subscriber subscriber : audience) {

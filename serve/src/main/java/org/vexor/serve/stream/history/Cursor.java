@@ -19,7 +19,7 @@ final class Cursor<S> {
     /// A complete block, with its id if it is finalized.
     record Deliver(StreamBlock block, Optional<Hash> finalizedId) implements Step {}
 
-    /// Blocks are absent; `mayArrive` if they can still be received.
+    /// Blocks are absent; `mayArrive` if they can still be received, or be skipped by the chain.
     record Missing(ChainEntry.Gap gap, boolean mayArrive) implements Step {}
 
     record Wait() implements Step {}
@@ -118,7 +118,8 @@ final class Cursor<S> {
   private static Step deliver(StreamBlock block, Optional<Hash> finalizedId) {
     return block.isUnreadable()
         ? new Step.Missing(
-            new ChainEntry.Gap(block.slot(), block.slot(), ChainEntry.Reason.UNREADABLE), false)
+            new ChainEntry.Gap(block.slot(), block.slot(), ChainEntry.Reason.UNREADABLE),
+            finalizedId.isEmpty())
         : new Step.Deliver(block, finalizedId);
   }
 

@@ -1,0 +1,79 @@
+package org.vexor.serve.simulation;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.vexor.runtime.Service;
+import org.vexor.serve.stream.SimulatedStreams;
+import org.vexor.turbine.store.ChainEntry;
+
+/// A consumer of every output, and the faults between them and the node.
+final class Consumers {
+  private final ScriptedChain chain;
+  private final FaultSchedule faults;
+  private final SplittableRandom random;
+  private final Holdings nats;
+  private final SimulatedBroker broker = new SimulatedBroker();
+  private final List<Client> clients = new ArrayList<>();
+  private SimulatedStreams streams = new SimulatedStreams(broker);
+  private long lastSlot;
+
+  Consumers(
+      ScriptedChain chain,
+      FaultSchedule faults,
+      SplittableRandom random,
+      Consumer<ChainEntry.Gap> checkUnavoidable) {
+    this.chain = chain;
+    this.faults = faults;
+    this.random = random;
+    nats = new Holdings("NATS", chain, false, checkUnavoidable);
+    for (GrpcSubscriber.Kind kind : GrpcSubscriber.Kind.values()) {
+      clients.add(new GrpcSubscriber(kind, chain, checkUnavoidable));
+    }
+    clients.add(new SseReader(chain, checkUnavoidable));
+  }
+
+  /// The outputs of a node that starts. All connections to the previous one are gone.
+  Service restart() {
+    clients.forEach(Client::disconnect);
+    broker.disconnect();
+    streams = new SimulatedStreams(broker);
+    return streams;
+  }
+
+  void step(long slot, long nowNs) throws IOException, InterruptedException {
+    boolean isNewSlot = slot != lastSlot;
+    lastSlot = slot;
+    broker.setDown(faults.has(FaultSchedule.Kind.NATS_OUTAGE, slot));
+    if (isNewSlot && faults.has(FaultSchedule.Kind.NATS_ROLLBACK, slot)) {
+      broker.rollBack(random.nextInt(100));
+    }
+    ScriptedChain.Block loser = chain.losers.get(slot);
+    if (isNewSlot && loser != null && faults.has(FaultSchedule.Kind.NATS_RIVAL, slot)) {
+      broker.publishRival(loser);
+    }
+    if (faults.has(FaultSchedule.Kind.STREAM_THREAD_STALL, slot)) {
+      return;
+    }
+    for (Client client : clients) {
+      if (faults.has(FaultSchedule.Kind.DISCONNECTS, slot) && random.nextInt(40) == 0) {
+        client.disconnect();
+      } else if (!client.isConnected() && random.nextInt(4) == 0) {
+        client.connect(streams, slot);
+      }
+      client.step(
+          faults.has(FaultSchedule.Kind.STALLED_CLIENTS, slot)
+              || (faults.has(FaultSchedule.Kind.SLOW_CLIENTS, slot) && random.nextInt(30) > 0));
+    }
+    streams.step(nowNs);
+  }
+
+  /// Checks that every consumer has all blocks before a slot, or their gaps.
+  void checkCaughtUp(long slot) throws IOException {
+    clients.forEach(client -> client.checkCaughtUp(slot));
+    broker.consume(nats);
+    nats.checkNoHoleBefore(slot);
+  }
+}

@@ -1,0 +1,249 @@
+package org.vexor.serve.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.proto.ShredstreamProxyGrpc;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeDeshredRequest;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
+import org.vexor.proto.SubscribeRequestFilterSlots;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.proto.SubscribeUpdateSlot;
+import org.vexor.serve.stream.SimulatedStreams;
+import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.solana.Signature;
+import org.vexor.turbine.store.ChainEntry;
+
+/// A client of one of the gRPC streams, attached to its handler without a transport.
+final class GrpcSubscriber implements Client {
+  enum Kind {
+    /// Resumes with `from_slot`.
+    FINALIZED,
+    /// At `PROCESSED`; resumes with `from_slot`.
+    RESUMING,
+    /// At `PROCESSED`, from the moment it connects.
+    LIVE,
+    DESHRED,
+    ENTRIES
+  }
+
+  private static final Pattern GAP = Pattern.compile("gap in slots (\\d+) to (\\d+)");
+
+  private final Kind kind;
+  private final Holdings holdings;
+  private @Nullable Call call;
+
+  GrpcSubscriber(Kind kind, ScriptedChain chain, Consumer<ChainEntry.Gap> checkUnavoidable) {
+    this.kind = kind;
+    holdings = new Holdings(kind.name(), chain, kind != Kind.ENTRIES, checkUnavoidable);
+  }
+
+  private boolean resumes() {
+    return kind == Kind.FINALIZED || kind == Kind.RESUMING;
+  }
+
+  @Override
+  public boolean isConnected() {
+    return call != null;
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // StreamingCalls binds every streaming method with these types
+  public void connect(SimulatedStreams streams, long slot) {
+    holdings.restart(resumes() ? holdings.nextSlot() : slot + 1);
+    var opened = new Call();
+    call = opened;
+    var handler = (ServerCallHandler<Supplier<?>, Encoded>) streams.handler(method());
+    ServerCall.Listener<Supplier<?>> listener = handler.startCall(opened, new Metadata());
+    opened.listener = listener;
+    streams.blocking(() -> listener.onMessage(this::request));
+  }
+
+  private MethodDescriptor<?, ?> method() {
+    return switch (kind) {
+      case DESHRED -> GeyserGrpc.getSubscribeDeshredMethod();
+      case ENTRIES -> ShredstreamProxyGrpc.getSubscribeEntriesMethod();
+      default -> GeyserGrpc.getSubscribeMethod();
+    };
+  }
+
+  private Object request() {
+    String watched = ScriptedChain.WATCHED.toString();
+    var slots = SubscribeRequestFilterSlots.getDefaultInstance();
+    if (kind == Kind.ENTRIES) {
+      return ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance();
+    }
+    if (kind == Kind.DESHRED) {
+      return SubscribeDeshredRequest.newBuilder()
+          .putSlots("s", slots)
+          .putDeshredTransactions(
+              "t",
+              SubscribeRequestFilterDeshredTransactions.newBuilder()
+                  .addAccountInclude(watched)
+                  .build())
+          .build();
+    }
+    var request =
+        SubscribeRequest.newBuilder()
+            .putSlots("s", slots)
+            .putTransactions(
+                "t",
+                SubscribeRequestFilterTransactions.newBuilder().addAccountInclude(watched).build())
+            .setCommitment(
+                kind == Kind.FINALIZED ? CommitmentLevel.FINALIZED : CommitmentLevel.PROCESSED);
+    return (resumes() ? request.setFromSlot(holdings.nextSlot()) : request).build();
+  }
+
+  @Override
+  public void disconnect() {
+    if (call != null) {
+      call.isCancelled = true;
+      call.listener.onCancel();
+      call = null;
+    }
+  }
+
+  @Override
+  public void step(boolean isStalled) {
+    Call current = call;
+    if (current == null) {
+      return;
+    }
+    boolean resumed = current.isStalled && !isStalled;
+    current.isStalled = isStalled;
+    if (resumed) {
+      current.listener.onReady();
+    }
+    if (current.status != null) {
+      ended(current.status);
+      disconnect();
+    }
+  }
+
+  private void ended(Status status) {
+    Matcher gap = GAP.matcher(String.valueOf(status.getDescription()));
+    boolean isExpected =
+        gap.find()
+            || (status.getCode() == Status.Code.FAILED_PRECONDITION && kind == Kind.FINALIZED);
+    assertTrue(isExpected, () -> kind + " ended with " + status);
+    if (status.getCode() == Status.Code.OUT_OF_RANGE) {
+      gap(gap);
+      holdings.skipTo(Long.parseLong(gap.group(2)) + 1);
+    }
+  }
+
+  private void gap(Matcher range) {
+    holdings.gap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
+  }
+
+  private void receive(byte[] message) throws InvalidProtocolBufferException {
+    switch (kind) {
+      case ENTRIES -> {
+        var entry = ShredstreamProto.Entry.parseFrom(message);
+        Holdings.signatures(entry.getEntries().toByteArray())
+            .forEach(signature -> holdings.add(entry.getSlot(), signature));
+      }
+      case DESHRED -> {
+        var update = SubscribeUpdateDeshred.parseFrom(message);
+        var transaction = update.getDeshredTransaction();
+        add(transaction.getSlot(), transaction.getTransaction().getSignature());
+        status(update.getSlot());
+      }
+      default -> {
+        var update = SubscribeUpdate.parseFrom(message);
+        var transaction = update.getTransaction();
+        add(transaction.getSlot(), transaction.getTransaction().getSignature());
+        status(update.getSlot());
+      }
+    }
+  }
+
+  private void add(long slot, ByteString signature) {
+    if (!signature.isEmpty()) {
+      holdings.add(slot, Signature.of(signature.toByteArray()));
+    }
+  }
+
+  private void status(SubscribeUpdateSlot update) {
+    Matcher gap = GAP.matcher(update.getDeadError());
+    if (gap.find()) {
+      gap(gap);
+    } else if (update.getStatus() == SlotStatus.SLOT_DEAD) {
+      holdings.discard(update.getSlot());
+    } else if (update.getStatus() == SlotStatus.SLOT_FINALIZED) {
+      holdings.finalized(update.getSlot());
+    }
+  }
+
+  @Override
+  public void checkCaughtUp(long slot) {
+    if (kind == Kind.ENTRIES) {
+      holdings.checkContainsChainBefore(slot);
+    } else {
+      holdings.checkNoHoleBefore(slot);
+    }
+  }
+
+  private final class Call extends ServerCall<Supplier<?>, Encoded> {
+    ServerCall.Listener<Supplier<?>> listener = new ServerCall.Listener<>() {};
+    @Nullable Status status;
+    boolean isStalled;
+    boolean isCancelled;
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void sendMessage(Encoded message) {
+      try {
+        if (!isCancelled) {
+          receive(message.toByteArray());
+        }
+      } catch (InvalidProtocolBufferException e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    @Override
+    public void close(Status end, Metadata trailers) {
+      status = end;
+    }
+
+    @Override
+    public boolean isReady() {
+      return !isStalled;
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return isCancelled;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // only its name is read
+    public MethodDescriptor<Supplier<?>, Encoded> getMethodDescriptor() {
+      return (MethodDescriptor<Supplier<?>, Encoded>) method();
+    }
+  }
+}

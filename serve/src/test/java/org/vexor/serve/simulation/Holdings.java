@@ -1,0 +1,121 @@
+package org.vexor.serve.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.vexor.solana.Signature;
+import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.turbine.store.ChainEntry;
+
+/// What one consumer holds, checked against the invariant: at each finalized slot it has exactly
+/// the block's transactions that match its filter, and it has no hole outside the gaps it was
+/// given.
+final class Holdings {
+  private final String name;
+  private final ScriptedChain chain;
+  private final boolean isFiltered;
+  private final Consumer<ChainEntry.Gap> checkUnavoidable;
+  private final Map<Long, List<Signature>> pending = new HashMap<>();
+  private final Set<Long> gaps = new HashSet<>();
+
+  /// The lowest slot that is neither finalized nor, as far as it is known, in a gap.
+  private long nextSlot = ScriptedChain.FIRST;
+
+  /// @param isFiltered whether the consumer selects [ScriptedChain#WATCHED]
+  Holdings(
+      String name,
+      ScriptedChain chain,
+      boolean isFiltered,
+      Consumer<ChainEntry.Gap> checkUnavoidable) {
+    this.name = name;
+    this.chain = chain;
+    this.isFiltered = isFiltered;
+    this.checkUnavoidable = checkUnavoidable;
+  }
+
+  /// A new connection, which is responsible for the slots from this one on.
+  void restart(long slot) {
+    pending.clear();
+    nextSlot = slot;
+  }
+
+  long nextSlot() {
+    return nextSlot;
+  }
+
+  void add(long slot, Signature transaction) {
+    pending.computeIfAbsent(slot, _ -> new ArrayList<>()).add(transaction);
+  }
+
+  void discard(long slot) {
+    pending.remove(slot);
+  }
+
+  void gap(long firstSlot, long lastSlot) {
+    checkUnavoidable.accept(new ChainEntry.Gap(firstSlot, lastSlot, ChainEntry.Reason.UNAVAILABLE));
+    LongStream.rangeClosed(firstSlot, lastSlot).forEach(gaps::add);
+  }
+
+  /// Moves on after a gap that follows all earlier slots.
+  void skipTo(long slot) {
+    checkNoHoleBefore(slot);
+    nextSlot = Math.max(nextSlot, slot);
+  }
+
+  void finalized(long slot) {
+    List<Signature> held = Objects.requireNonNullElse(pending.remove(slot), List.of());
+    if (slot < nextSlot) {
+      return;
+    }
+    ScriptedChain.Block block = chain.blocks.get(slot);
+    assertTrue(block != null && block.isReadable(), () -> name + " was told to trust slot " + slot);
+    assertEquals(
+        sorted(isFiltered ? block.watched() : block.transactions()),
+        sorted(held),
+        () -> name + ", slot " + slot);
+    checkNoHoleBefore(slot);
+    nextSlot = slot + 1;
+  }
+
+  private static List<String> sorted(List<Signature> signatures) {
+    return signatures.stream().map(Signature::toString).sorted().toList();
+  }
+
+  void checkNoHoleBefore(long slot) {
+    for (long missed : chain.blocks.subMap(Math.min(nextSlot, slot), slot).keySet()) {
+      assertTrue(gaps.contains(missed), () -> name + " silently missed slot " + missed);
+    }
+  }
+
+  /// For a protocol without statuses: it holds at least the chain's transactions.
+  void checkContainsChainBefore(long slot) {
+    for (var block : chain.blocks.subMap(Math.min(nextSlot, slot), slot).values()) {
+      assertTrue(
+          pending.getOrDefault(block.ref().slot(), List.of()).containsAll(block.transactions()),
+          () -> name + " silently missed slot " + block.ref().slot());
+    }
+  }
+
+  static List<Signature> signatures(byte[] batch) {
+    List<Signature> signatures = new ArrayList<>();
+    var reader = new EntryBatchReader();
+    var _ = reader.wrap(batch, 0, batch.length);
+    while (reader.nextEntry()) {
+      while (reader.nextTransaction()) {
+        TransactionView transaction = reader.transaction();
+        signatures.add(Signature.of(transaction.bytes(), transaction.signatureOffset(0)));
+      }
+    }
+    return signatures;
+  }
+}

@@ -1,0 +1,126 @@
+package org.vexor.serve.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.vexor.serve.stream.nats.Broker;
+
+/// A JetStream stream in memory. It outlives the node, and can be down, lose its newest messages,
+/// and receive the losing blocks of another publisher.
+final class SimulatedBroker implements Broker {
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final List<Broker.Message> stream = new ArrayList<>();
+  private boolean isDown;
+  private boolean isConnected;
+
+  void setDown(boolean down) {
+    isDown = down;
+    isConnected &= !down;
+  }
+
+  /// A power failure. The stream up to its first `final` is on disk already.
+  void rollBack(int messages) {
+    isConnected = false;
+    int synced = 0;
+    while (synced < stream.size() && !stream.get(synced++).id().contains("final")) {}
+    stream.subList(Math.max(synced, stream.size() - messages), stream.size()).clear();
+  }
+
+  /// Another node publishes a batch of a block that loses.
+  void publishRival(ScriptedChain.Block loser) {
+    long slot = loser.ref().slot();
+    var _ =
+        store(
+            new Broker.Message(
+                "vexor.entries",
+                slot + ":32:rival",
+                Map.of("Vexor-Slot", Long.toString(slot)),
+                loser.firstBatch()));
+  }
+
+  private Ack store(Broker.Message message) {
+    for (int i = 0; i < stream.size(); i++) {
+      if (stream.get(i).id().equals(message.id())) {
+        return new Ack.Stored(i + 1, true);
+      }
+    }
+    stream.add(message);
+    return new Ack.Stored(stream.size(), false);
+  }
+
+  private void requireConnection() throws IOException {
+    if (!isConnected) {
+      throw new IOException("Connection refused");
+    }
+  }
+
+  @Override
+  public void connect() throws IOException {
+    isConnected = !isDown;
+    requireConnection();
+  }
+
+  @Override
+  public List<Ack> publish(List<Broker.Message> messages) throws IOException {
+    requireConnection();
+    return messages.stream().map(this::store).toList();
+  }
+
+  @Override
+  public long lastSequence() throws IOException {
+    requireConnection();
+    return stream.size();
+  }
+
+  @Override
+  public Optional<String> idAt(long sequence) throws IOException {
+    requireConnection();
+    return Optional.of(stream.get((int) sequence - 1).id());
+  }
+
+  @Override
+  public Optional<String> lastHeader(String subject, String name) throws IOException {
+    requireConnection();
+    return stream.reversed().stream()
+        .filter(message -> message.subject().equals(subject))
+        .findFirst()
+        .map(message -> message.headers().get(name));
+  }
+
+  @Override
+  public void disconnect() {
+    isConnected = false;
+  }
+
+  /// Reads the stream by the rules of docs/streams.md.
+  void consume(Holdings holdings) throws IOException {
+    Map<Long, String> replacements = new HashMap<>();
+    for (Broker.Message message : stream) {
+      if (message.subject().equals("vexor.entries")) {
+        long slot = Long.parseLong(message.headers().getOrDefault("Vexor-Slot", ""));
+        if (Objects.equals(replacements.get(slot), message.headers().get("Vexor-Block"))) {
+          Holdings.signatures(message.data()).forEach(each -> holdings.add(slot, each));
+        }
+        continue;
+      }
+      JsonNode status = JSON.readTree(message.data());
+      long slot = status.path("slot").asLong();
+      switch (status.path("status").asText()) {
+        case "replaced" -> {
+          replacements.put(slot, status.path("block_id").asText());
+          holdings.discard(slot);
+        }
+        case "gap" -> holdings.gap(status.path("first_slot").asLong(), slot);
+        case "final" -> holdings.finalized(slot);
+        default -> {}
+      }
+    }
+  }
+}

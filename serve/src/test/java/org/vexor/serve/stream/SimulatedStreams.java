@@ -1,0 +1,150 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.stream.access.StreamLimits;
+import org.vexor.serve.stream.grpc.CallSetup;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.nats.Broker;
+import org.vexor.serve.stream.nats.NatsConfig;
+import org.vexor.serve.stream.nats.NatsFeed;
+import org.vexor.serve.stream.sse.SseConfig;
+import org.vexor.serve.stream.sse.SseFeed;
+import org.vexor.serve.stream.table.KnownTables;
+
+/// The outputs of a node without threads or sockets. The caller runs them step by step.
+public final class SimulatedStreams implements Service {
+  /// So small that every consumer that pauses falls back to the ledger.
+  private static final StreamBuffers BUFFERS = new StreamBuffers(2 << 10, 1, 1 << 20);
+
+  private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS);
+  private static final int TICKS_PER_SECOND = 1_000 / Feed.TICK_MS;
+
+  private final Broker broker;
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private @Nullable Outputs outputs;
+  private KnownTables tables = new KnownTables();
+  private boolean runsAtOnce;
+  private long nextTickNs;
+  private long nextFetchNs;
+  private long ticks;
+
+  public SimulatedStreams(Broker broker) {
+    this.broker = broker;
+  }
+
+  @Override
+  public void prepare(NodeContext node) throws ConfigException {
+    var nats =
+        new NatsConfig(
+            List.of(),
+            "vexor",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            1,
+            Optional.empty());
+    var config =
+        new StreamConfig(
+            Optional.of(GrpcConfig.of(StreamRig.ANY_PORT)),
+            Optional.of(new SseConfig(StreamRig.ANY_PORT, List.of())),
+            Optional.of(nats),
+            Optional.empty(),
+            StreamLimits.DEFAULT,
+            1 << 20,
+            BUFFERS);
+    Outputs.Inputs inputs = StreamService.inputs(node, config.lookupTableBytes());
+    tables = inputs.tables();
+    try {
+      outputs =
+          new Outputs(
+              config,
+              inputs,
+              new Outputs.Threads(this::execute, Runnable::run, tasks::add, tasks::add),
+              Optional.of(broker));
+      outputs().nats.orElseThrow().saveCheckpoint();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    outputs().subscribe(node.subscribe());
+  }
+
+  private Outputs outputs() {
+    return Objects.requireNonNull(outputs);
+  }
+
+  private void execute(Runnable task) {
+    tasks.add(task);
+    if (runsAtOnce) {
+      runsAtOnce = false;
+      runTasks();
+      runsAtOnce = true;
+    }
+  }
+
+  private void runTasks() {
+    for (int count = 0; !tasks.isEmpty(); count++) {
+      assertTrue(count < 100_000, "the stream thread never becomes idle");
+      tasks.remove().run();
+    }
+  }
+
+  /// Runs an action that waits for the stream thread, as a gRPC request does.
+  public void blocking(Runnable action) {
+    runsAtOnce = true;
+    action.run();
+    runsAtOnce = false;
+  }
+
+  /// Lets every thread do what is due.
+  public void step(long nowNs) throws IOException, InterruptedException {
+    NatsFeed nats = outputs().nats.orElseThrow();
+    if (nowNs >= nextFetchNs) {
+      nextFetchNs = nowNs + tables.fetch().toNanos();
+    }
+    if (nowNs >= nextTickNs) {
+      nextTickNs = nowNs + TICK_NS;
+      outputs().tick();
+      if (++ticks % TICKS_PER_SECOND == 0) {
+        outputs().everySecond();
+      }
+      if (ticks % (20 * TICKS_PER_SECOND) == 0) {
+        nats.saveCheckpoint();
+      }
+    }
+    runTasks();
+    boolean _ = nats.publish(0);
+  }
+
+  /// The handler of a gRPC method.
+  public ServerCallHandler<?, ?> handler(MethodDescriptor<?, ?> method) {
+    return outputs().services.stream()
+        .map(
+            service ->
+                ServerInterceptors.intercept(service, new CallSetup(outputs().access, false)))
+        .map(service -> service.getMethod(method.getFullMethodName()))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElseThrow()
+        .getServerCallHandler();
+  }
+
+  public SseFeed sse() {
+    return outputs().sse.orElseThrow();
+  }
+}
