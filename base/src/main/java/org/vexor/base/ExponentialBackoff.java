@@ -4,7 +4,7 @@ package org.vexor.base;
 public final class ExponentialBackoff {
   private ExponentialBackoff() {}
 
-  /// The delay after `first` has been doubled so many times.
+  /// Returns `first` doubled `doublings` times, but at most `max`.
   public static long delay(long first, long max, int doublings) {
     int shift = Math.clamp(doublings, 0, Long.SIZE - 2);
     return first > max >> shift ? max : first << shift;

@@ -2,7 +2,7 @@ package org.vexor.bench.stream;
 
 import java.util.concurrent.locks.LockSupport;
 
-/// When each of many is due that are sent at an even rate from now on. One thread.
+/// Paces sends at a constant rate, starting at its creation. Not thread-safe.
 final class EvenRate {
   private final long beganNs = System.nanoTime();
   private final int aSecond;
@@ -11,7 +11,7 @@ final class EvenRate {
     this.aSecond = aSecond;
   }
 
-  /// Returns when the next is due, behind so many others.
+  /// Waits until the next send is due, given the number sent so far.
   void await(long sent) {
     long dueNs = beganNs + sent * 1_000_000_000L / aSecond;
     while (System.nanoTime() - dueNs < 0) {

@@ -37,7 +37,7 @@ final class MixedBlocks {
   private Hash parentId = Hash.ZERO;
   private long slot = SyntheticSlots.FIRST_SLOT;
 
-  /// Adds blocks with at least so many shreds, and returns the next slot.
+  /// Adds blocks with at least `count` shreds in total, and returns the next slot.
   long extend(int count) {
     for (int end = shreds.size() + count; shreds.size() < end; slot++) {
       shredder.begin(

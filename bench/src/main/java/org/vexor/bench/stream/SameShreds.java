@@ -8,15 +8,13 @@ import java.nio.channels.DatagramChannel;
 import java.util.List;
 import org.vexor.bench.turbine.SyntheticSlots;
 
-/// Sends a leader's shreds to two programs on this machine, so that somebody can compare their
-/// streams: `RATE SECONDS PORT PORT`. Each shred goes to both at once, first to the one, then to
-/// the other in turn.
+/// Sends the same shreds to two local programs, to compare their streams: `RATE SECONDS PORT PORT`.
+/// The program that gets a shred first alternates.
 public final class SameShreds {
   private static final int BATCHES = 16;
 
   private SameShreds() {}
 
-  /// Runs once.
   public static void main(String[] arguments) throws IOException {
     int aSecond = Integer.parseInt(arguments[0]);
     int count = aSecond * Integer.parseInt(arguments[1]);

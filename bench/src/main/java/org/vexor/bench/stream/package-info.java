@@ -1,11 +1,6 @@
-/// How soon a program hears of a transaction, from the shred that completes its batch on.
-///
-/// ```
-/// StreamLatency ─ shreds by UDP ─▶ vexor run ─ gRPC ─▶ StreamLatency
-/// ```
-///
-/// One clock measures both ends. Entry type: [StreamLatency], by `bench/streams`. May not be
-/// depended on by any other module.
+/// Measures stream latency through `vexor run`: from sending the shred that completes a batch to
+/// receiving its transactions over gRPC, on one clock. Entry type: [StreamLatency], run by
+/// `bench/streams`.
 @NullMarked
 package org.vexor.bench.stream;
 

@@ -119,7 +119,7 @@ final class ProxyAccessTest {
     assertFalse(said.contains(SECRET), said);
   }
 
-  /// Such as `<(pass show proxy)` is.
+  /// As with process substitution: `<(pass show proxy)`.
   @Test
   void credentialsMayComeByAPipe() throws Exception {
     Path pipe = folder.resolve("pipe");

@@ -7,7 +7,8 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.select.Prospect;
 
-/// A diagnosis for people: findings in columns, then what would be chosen and why.
+/// Prints a diagnosis as text: the findings in columns, then the backend that would be chosen and
+/// why.
 ///
 /// ```
 ///   problem  capabilities  effective none; permitted none; ambient none

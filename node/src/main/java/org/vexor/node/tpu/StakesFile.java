@@ -18,10 +18,11 @@ public final class StakesFile implements Stakes {
     this.total = stakes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Reads it.
+  /// Reads a stakes file.
   ///
-  /// @throws IOException when it cannot be read, or is no text
-  /// @throws IllegalArgumentException naming the fault, and of lines the number
+  /// @throws IOException if it cannot be read or is not text
+  /// @throws IllegalArgumentException if it is malformed; for a table, the message has the line
+  ///   number
   public static StakesFile read(Path file) throws IOException {
     return new StakesFile(parse(file));
   }

@@ -47,7 +47,7 @@ final class OfficeProxy implements AutoCloseable {
     return "http://" + login + "@127.0.0.1:" + listener.getLocalPort();
   }
 
-  /// Request lines of those who were let through.
+  /// The request lines of the authenticated requests.
   List<String> served() {
     return served;
   }
@@ -101,7 +101,7 @@ final class OfficeProxy implements AutoCloseable {
     client.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// As the node wants it, and one request for each connection.
+  /// Forwards the request in origin form, with `Connection: close`.
   private static void send(Socket node, List<String> head) throws IOException {
     var text = new StringBuilder(head.getFirst().replaceFirst("http://[^/ ]+/?", "/"));
     head.stream()
@@ -121,7 +121,7 @@ final class OfficeProxy implements AutoCloseable {
     }
   }
 
-  /// Its lines, the names of fields in small letters.
+  /// Reads the request line and the headers, with header names in lower case.
   private static List<String> head(InputStream in) throws IOException {
     var bytes = new ByteArrayOutputStream();
     while (!bytes.toString(StandardCharsets.UTF_8).endsWith("\r\n\r\n")) {

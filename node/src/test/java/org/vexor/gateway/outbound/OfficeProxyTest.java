@@ -28,14 +28,14 @@ import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
 
-/// A node that has a name which only the company's proxy can look up. The proxies of a process are
-/// read once in its life, hence one for each question.
+/// Reaches an RPC node whose name only the corporate proxy resolves. A process reads its proxy
+/// variables once, so each case runs in its own.
 final class OfficeProxyTest {
   static final String RESULT = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
 
   @TempDir private Path folder;
 
-  /// Asks a node, and connects its WebSocket.
+  /// Makes an RPC call and opens a WebSocket.
   static final class Asker {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -23,9 +23,9 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.serve.page.Watched;
 
-/// Reports to an aggregator what the program's own page shows, by one connection outwards, which is
-/// made again when it is lost. The program never waits for it. While nobody looks at this node
-/// there, it tells every five seconds what the page of all nodes needs.
+/// Reports a program's dashboard data to an aggregator over one outbound WebSocket, and reconnects
+/// when that is lost. It never blocks the program. While no one views this node at the aggregator,
+/// it sends only the fleet table's topics, every five seconds.
 public final class Uplink implements ComponentSource, AutoCloseable {
   /// The name of the status row.
   public static final String COMPONENT = "aggregator";
@@ -75,7 +75,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   private final AtomicLong connections = new AtomicLong();
 
-  /// To whom, and as whom.
+  /// The aggregator and this node's identity there.
   ///
   /// @param aggregator an `http` or `https` URL
   /// @param name the node's name at the aggregator

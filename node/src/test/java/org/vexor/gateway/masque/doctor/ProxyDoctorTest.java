@@ -64,7 +64,7 @@ final class ProxyDoctorTest {
         .toList();
   }
 
-  /// The last finding of a version, where it stopped.
+  /// The last finding, which is the step at which the diagnosis stopped.
   private static Finding last(ProxyDiagnosis diagnosis) {
     return diagnosis.findings().getLast();
   }
@@ -92,7 +92,7 @@ final class ProxyDoctorTest {
               .filter(each -> each.topic().equals("path_mtu"))
               .findFirst()
               .orElseThrow();
-      // 34 bytes of QUIC and 2 of HTTP within packets of 1,452, the proxy's and ours.
+      // Both sides use packets of 1,452 bytes, less 34 bytes of QUIC and 2 of HTTP overhead.
       assertTrue(
           mtu.fact().startsWith("payloads of 1416 bytes pass in both directions"), mtu::fact);
     }
