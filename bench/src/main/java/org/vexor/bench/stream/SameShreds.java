@@ -16,13 +16,13 @@ public final class SameShreds {
   private SameShreds() {}
 
   public static void main(String[] arguments) throws IOException {
-    int aSecond = Integer.parseInt(arguments[0]);
-    int count = aSecond * Integer.parseInt(arguments[1]);
+    int perSecond = Integer.parseInt(arguments[0]);
+    int count = perSecond * Integer.parseInt(arguments[1]);
     int slots = Math.max(1, count / SyntheticSlots.generate(1, BATCHES).size());
     List<byte[]> shreds = SyntheticSlots.generate(slots, BATCHES);
     try (var one = to(arguments[2]);
         var other = to(arguments[3])) {
-      var rate = new EvenRate(aSecond);
+      var rate = new EvenRate(perSecond);
       for (int i = 0; i < shreds.size(); i++) {
         rate.await(i);
         ByteBuffer shred = ByteBuffer.wrap(shreds.get(i));

@@ -22,27 +22,27 @@ import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 
 final class TextFileTest {
-  private static final String MARK = "\uFEFF";
+  private static final String BOM = "\uFEFF";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path file(String text, Charset charset) throws Exception {
-    return Files.write(folder.resolve("bücher.txt"), text.getBytes(charset));
+    return Files.write(directory.resolve("bücher.txt"), text.getBytes(charset));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"\n", "\r\n", "\r"})
-  void everyWayToSaveATextIsRead(String end) throws Exception {
+  void readsEveryEncodingAndLineEnding(String end) throws Exception {
     String text = "über = 1" + end + "name = \"Zoë\"" + end;
     List<String> lines = List.of("über = 1", "name = \"Zoë\"");
     assertEquals(lines, TextFile.lines(file(text, StandardCharsets.UTF_8)));
-    assertEquals(lines, TextFile.lines(file(MARK + text, StandardCharsets.UTF_8)));
-    assertEquals(lines, TextFile.lines(file(MARK + text, StandardCharsets.UTF_16LE)));
-    assertEquals(lines, TextFile.lines(file(MARK + text, StandardCharsets.UTF_16BE)));
+    assertEquals(lines, TextFile.lines(file(BOM + text, StandardCharsets.UTF_8)));
+    assertEquals(lines, TextFile.lines(file(BOM + text, StandardCharsets.UTF_16LE)));
+    assertEquals(lines, TextFile.lines(file(BOM + text, StandardCharsets.UTF_16BE)));
   }
 
   @Test
-  void whatIsNoTextIsNamedWithItsLineAndTheFix() throws Exception {
+  void reportsInvalidTextWithItsLineAndTheFix() throws Exception {
     assertRefused(
         "line 2: not valid UTF-8; save the file as UTF-8",
         file("a = 1\nb = \"ü\"", StandardCharsets.ISO_8859_1));
@@ -50,19 +50,19 @@ final class TextFileTest {
   }
 
   @Test
-  void aFileThatIsNotThereIsSaidToBeSo() {
-    assertRefused("none.toml: no such file", folder.resolve("none.toml"));
-    assertRefused(": Is a directory", folder);
+  void reportsAMissingFile() {
+    assertRefused("none.toml: no such file", directory.resolve("none.toml"));
+    assertRefused(": Is a directory", directory);
   }
 
-  private static void assertRefused(String told, Path file) {
+  private static void assertRefused(String expected, Path file) {
     String message =
         String.valueOf(assertThrows(ConfigException.class, () -> TextFile.read(file)).getMessage());
-    assertTrue(message.contains(told) && message.contains(file.toString()), message);
+    assertTrue(message.contains(expected) && message.contains(file.toString()), message);
   }
 
   @Test
-  void wordsArePartedByAnySpaceAndTheLastKeepsItsOwn() {
+  void splitsOnUnicodeSpacesExceptInTheLastWord() {
     assertEquals(
         List.of("basic", "alice", "correct\u00a0horse  staple"),
         TextFile.words("\u00a0basic\u00a0 alice\tcorrect\u00a0horse  staple \u202f", 3));
@@ -70,7 +70,7 @@ final class TextFileTest {
   }
 
   @Test
-  void spacesCopiedFromAPageCountInTomlAsSpacesAndInTextsAsThemselves() throws Exception {
+  void noBreakSpacesAreWhitespaceInTomlExceptInStrings() throws Exception {
     String text =
         """
         # a~remark, it's fine
@@ -88,13 +88,14 @@ final class TextFileTest {
   }
 
   @Property(tries = 200)
-  void anyTextComesBackFromEachEncoding(@ForAll String text) throws Exception {
-    boolean sound = StandardCharsets.UTF_8.newEncoder().canEncode(text) && text.indexOf(0) < 0;
-    if (sound && !text.contains(MARK)) {
+  void anyTextRoundTripsInEachEncoding(@ForAll String text) throws Exception {
+    boolean isEncodable =
+        StandardCharsets.UTF_8.newEncoder().canEncode(text) && text.indexOf(0) < 0;
+    if (isEncodable && !text.contains(BOM)) {
       String lines = text.replace("\r\n", "\n").replace('\r', '\n');
       for (Charset charset :
           List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-        assertEquals(lines, TextFile.decode("file", (MARK + text).getBytes(charset)));
+        assertEquals(lines, TextFile.decode("file", (BOM + text).getBytes(charset)));
       }
     }
   }

@@ -26,7 +26,7 @@ import org.vexor.runtime.status.ConfigException;
 final class ProxyAccessTest {
   private static final String SECRET = "hunter2";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static ProxyAccess access(String key, String auth, List<String> http) {
     return new ProxyAccess(
@@ -57,7 +57,7 @@ final class ProxyAccessTest {
     var bob = new Credentials.Basic("bob", SECRET + ":x");
     assertEquals(bob, credentials("bob:" + SECRET + ":x"));
     assertEquals(new Credentials.Bearer(SECRET), credentials("bearer:" + SECRET));
-    Path file = folder.resolve("auth");
+    Path file = directory.resolve("auth");
     Files.writeString(file, "# mine\n\n  basic bob " + SECRET + ":x\nbasic eve other\n");
     assertEquals(bob, credentials(file.toString()));
     Files.writeString(file, "bearer node " + SECRET + "\n");
@@ -65,7 +65,7 @@ final class ProxyAccessTest {
   }
 
   @Test
-  void credentialsMayStandInTheUrl() throws Exception {
+  void credentialsMayBeInTheUrl() throws Exception {
     ProxyAccess access = ProxyAccess.of("https://bob:" + SECRET + "%20%2B+@proxy.example:4443");
     assertEquals(new Credentials.Basic("bob", SECRET + " ++"), access.options().credentials());
     assertEquals("proxy.example:4443", access.options().template().authority());
@@ -114,15 +114,15 @@ final class ProxyAccessTest {
         "https://bob:hunter2%zz@proxy.example",
         "https://bob:hunter2@proxy.example:0"
       })
-  void noFaultOfAUrlTellsItsPassword(String url) {
-    String said = assertThrows(ConfigException.class, ProxyAccess.of(url)::options).toString();
-    assertFalse(said.contains(SECRET), said);
+  void urlErrorsNeverRevealThePassword(String url) {
+    String message = assertThrows(ConfigException.class, ProxyAccess.of(url)::options).toString();
+    assertFalse(message.contains(SECRET), message);
   }
 
   /// As with process substitution: `<(pass show proxy)`.
   @Test
-  void credentialsMayComeByAPipe() throws Exception {
-    Path pipe = folder.resolve("pipe");
+  void readsCredentialsFromAPipe() throws Exception {
+    Path pipe = directory.resolve("pipe");
     assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
     Thread _ =
         Thread.ofVirtual()
@@ -138,18 +138,18 @@ final class ProxyAccessTest {
   }
 
   @Test
-  void aProxysOwnDigestIsNoPassword() throws Exception {
-    Path file = Files.writeString(folder.resolve("auth"), "basic bob sha256:" + "ab".repeat(32));
-    String said =
+  void rejectsADigestAsAPassword() throws Exception {
+    Path file = Files.writeString(directory.resolve("auth"), "basic bob sha256:" + "ab".repeat(32));
+    String message =
         String.valueOf(
             assertThrows(ConfigException.class, () -> credentials(file.toString())).getMessage());
-    assertTrue(said.contains("digest"), said);
+    assertTrue(message.contains("digest"), message);
   }
 
   @Test
-  void noMistakeTellsASecret() throws Exception {
-    Path file = Files.writeString(folder.resolve("auth"), "token node " + SECRET + "\n");
-    Path empty = Files.writeString(folder.resolve("empty"), "# nobody\n");
+  void errorsNeverRevealASecret() throws Exception {
+    Path file = Files.writeString(directory.resolve("auth"), "token node " + SECRET + "\n");
+    Path empty = Files.writeString(directory.resolve("empty"), "# nobody\n");
     for (String wrong :
         List.of(
             SECRET, "bearer:" + SECRET + " x", SECRET + "\0", file.toString(), empty.toString())) {
@@ -162,23 +162,23 @@ final class ProxyAccessTest {
   }
 
   @Test
-  void aPinnedKeyNeedsNoAuthority() throws Exception {
+  void aPinnedKeyNeedsNoCa() throws Exception {
     var options = access("ab".repeat(32), "", List.of("2", "3")).options();
     assertInstanceOf(PeerTrust.PinnedKey.class, options.tls().trust());
     assertEquals(List.of(HttpVersion.HTTP_3, HttpVersion.HTTP_2), options.versions());
   }
 
   @Test
-  void whatIsWrongIsSaid() {
+  void invalidSettingsAreExplained() {
     for (ProxyAccess wrong :
         List.of(
             ProxyAccess.of("http://proxy.example"),
             ProxyAccess.of("proxy.example:0"),
             access("abcd", "", List.of()),
             access("", "", List.of("4")))) {
-      String said =
+      String message =
           String.valueOf(assertThrows(ConfigException.class, wrong::options).getMessage());
-      assertTrue(said.length() > 20, said);
+      assertTrue(message.length() > 20, message);
     }
   }
 }

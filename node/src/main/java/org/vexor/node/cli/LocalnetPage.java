@@ -48,6 +48,6 @@ final class LocalnetPage {
                 .map(TransactionMetrics::new)
                 .map(TransactionMetrics::get)
                 .orElse(""),
-        () -> Optional.of(cluster.trouble()).filter(why -> !why.isEmpty()));
+        () -> Optional.of(cluster.stallReason()).filter(why -> !why.isEmpty()));
   }
 }

@@ -210,7 +210,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
       throws ConfigException {
     Endpoint listen = Endpoint.of(proxy.localAddress());
     String template = "https://" + listen + UriTemplate.DEFAULT_UDP_PATH;
-    String ca = config.selfSigned().map(folder -> folder.resolve("ca.pem").toString()).orElse("");
+    String ca =
+        config.selfSigned().map(directory -> directory.resolve("ca.pem").toString()).orElse("");
     if (proxyOptions.json()) {
       ObjectNode node =
           JsonNodeFactory.instance

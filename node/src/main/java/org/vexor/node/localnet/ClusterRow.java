@@ -14,7 +14,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// to the output. One thread sends events; the status is thread-safe.
 public final class ClusterRow implements LocalnetListener, ComponentSource {
   private final LocalnetListener output;
-  private volatile String trouble = "the nodes are discovering each other";
+  private volatile String stallReason = "the nodes are discovering each other";
   private volatile String last = "";
   private final LongAdder slots = new LongAdder();
   private final LongAdder skipped = new LongAdder();
@@ -25,7 +25,7 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
 
   @Override
   public void discovered(long tookNs) {
-    trouble = "";
+    stallReason = "";
     output.discovered(tookNs);
   }
 
@@ -64,13 +64,13 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
 
   @Override
   public void standstill(long forNs, String why) {
-    trouble = why;
+    stallReason = why;
     output.standstill(forNs, why);
   }
 
   /// Why finality has stalled; empty if it has not.
-  public String trouble() {
-    return trouble;
+  public String stallReason() {
+    return stallReason;
   }
 
   @Override
@@ -78,8 +78,8 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
     return List.of(
         new ComponentStatus(
             "Cluster",
-            trouble.isEmpty() ? State.READY : State.DEGRADED,
-            trouble,
+            stallReason.isEmpty() ? State.READY : State.DEGRADED,
+            stallReason,
             last,
             "",
             Map.of("slots", slots.sum(), "skipped", skipped.sum())));

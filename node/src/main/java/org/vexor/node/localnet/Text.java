@@ -111,7 +111,7 @@ final class Text {
             report.completeOn() + "/" + report.nodes(),
             report.completeNs() / NS_PER_MS);
     line += report.finality().map(Text::finality).orElse("");
-    return report.isGood() ? line : line + "  " + trouble(report);
+    return report.isGood() ? line : line + "  " + problems(report);
   }
 
   private static String finality(SlotFinality finality) {
@@ -143,7 +143,7 @@ final class Text {
         lateNs / NS_PER_MS);
   }
 
-  private static String trouble(SlotReport report) {
+  private static String problems(SlotReport report) {
     List<String> parts = new ArrayList<>();
     if (!report.missingOn().isEmpty()) {
       parts.add("missing on " + nodes(report.missingOn()));
@@ -187,7 +187,8 @@ final class Text {
         .incomplete()
         .forEach(
             slot ->
-                lines.add(String.format(Locale.ROOT, "  slot %d: %s", slot.slot(), trouble(slot))));
+                lines.add(
+                    String.format(Locale.ROOT, "  slot %d: %s", slot.slot(), problems(slot))));
     lines.add(transactions(summary));
     summary.client().ifPresent(client -> lines.addAll(client(client)));
     ShredAccount shreds = summary.shreds();

@@ -29,19 +29,20 @@ public final class StatusClient {
   ///
   /// @throws StatusException if there is none, or more than one
   public static Path find() throws StatusException {
-    StatusFolder own = StatusFolder.ofThisUser();
-    return find(own, StatusFolder.alternatives());
+    StatusDirectory own = StatusDirectory.ofThisUser();
+    return find(own, StatusDirectory.alternatives());
   }
 
-  static Path find(StatusFolder directory) throws StatusException {
+  static Path find(StatusDirectory directory) throws StatusException {
     return find(directory, List.of());
   }
 
   /// @param alternatives searched only if `directory` has no socket
-  static Path find(StatusFolder directory, List<StatusFolder> alternatives) throws StatusException {
+  static Path find(StatusDirectory directory, List<StatusDirectory> alternatives)
+      throws StatusException {
     List<Path> alive = new ArrayList<>(directory.alive());
     if (alive.isEmpty()) {
-      for (StatusFolder other : alternatives) {
+      for (StatusDirectory other : alternatives) {
         other.alive().stream().filter(StatusClient::responds).forEach(alive::add);
       }
     }

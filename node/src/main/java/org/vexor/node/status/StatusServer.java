@@ -47,7 +47,7 @@ public final class StatusServer implements AutoCloseable {
   /// @param document called on the server's thread for each connection
   /// @throws StatusException if the directory is not private
   public static StatusServer start(Supplier<String> document) throws StatusException {
-    StatusFolder directory = StatusFolder.ofThisUser();
+    StatusDirectory directory = StatusDirectory.ofThisUser();
     directory.prepare();
     directory.clean();
     return start(directory.socket(ProcessHandle.current().pid()), document);
@@ -58,7 +58,7 @@ public final class StatusServer implements AutoCloseable {
   /// @throws StatusException if its directory is not private, or binding fails
   public static StatusServer start(Path socket, Supplier<String> document) throws StatusException {
     Path directory = socket.toAbsolutePath().getParent();
-    StatusFolder.requirePrivate(directory == null ? Path.of("/") : directory);
+    StatusDirectory.requirePrivate(directory == null ? Path.of("/") : directory);
     try {
       // An existing socket was left by an earlier process.
       Files.deleteIfExists(socket);

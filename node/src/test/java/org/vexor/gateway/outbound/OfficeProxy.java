@@ -75,8 +75,8 @@ final class OfficeProxy implements AutoCloseable {
       String request = head.getFirst();
       served.add(request);
       boolean isTunnel = request.startsWith("CONNECT ");
-      String place = request.replaceAll("^[A-Z]+ (http://)?([^/ ]+).*", "$2");
-      int port = Integer.parseInt(place.substring(place.indexOf(':') + 1));
+      String authority = request.replaceAll("^[A-Z]+ (http://)?([^/ ]+).*", "$2");
+      int port = Integer.parseInt(authority.substring(authority.indexOf(':') + 1));
       try (var node = new Socket(InetAddress.getLoopbackAddress(), port)) {
         if (isTunnel) {
           client
@@ -85,8 +85,8 @@ final class OfficeProxy implements AutoCloseable {
         } else {
           send(node, head);
         }
-        Thread up = Thread.startVirtualThread(() -> pass(client, node));
-        pass(node, client);
+        Thread up = Thread.startVirtualThread(() -> relay(client, node));
+        relay(node, client);
         up.join();
       }
     } catch (IOException _) {
@@ -112,7 +112,7 @@ final class OfficeProxy implements AutoCloseable {
     node.getOutputStream().write(text.toString().getBytes(StandardCharsets.UTF_8));
   }
 
-  private static void pass(Socket from, Socket to) {
+  private static void relay(Socket from, Socket to) {
     try {
       from.getInputStream().transferTo(to.getOutputStream());
       to.shutdownOutput();

@@ -33,13 +33,13 @@ import org.vexor.solana.rpc.WebSockets;
 final class OfficeProxyTest {
   static final String RESULT = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   /// Makes an RPC call and opens a WebSocket.
-  static final class Asker {
+  static final class RpcCaller {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private Asker() {}
+    private RpcCaller() {}
 
     public static void main(String[] arguments) throws Exception {
       Connector.install(new OutboundRouter(System.getenv()));
@@ -72,7 +72,7 @@ final class OfficeProxyTest {
   }
 
   @Test
-  void questionsAndWebSocketsGoByIt() throws Exception {
+  void rpcCallsAndWebSocketsUseTheProxy() throws Exception {
     HttpSite site =
         new HttpSite()
             .on("POST", "/", _ -> HttpAnswer.of("application/json", RESULT))
@@ -81,11 +81,11 @@ final class OfficeProxyTest {
         HttpPort node =
             HttpPort.start(site, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
       String name = "rpc.example:" + node.address().getPort();
-      try (VexorProcess asker =
+      try (VexorProcess caller =
           VexorProcess.startClass(
-              Asker.class, Map.of("HTTP_PROXY", office.url("me:p%40ss")), name)) {
-        assertEquals(0, asker.awaitEnd(), () -> asker.out() + " " + asker.err());
-        assertEquals(List.of("slot 40", "connected"), asker.out());
+              RpcCaller.class, Map.of("HTTP_PROXY", office.url("me:p%40ss")), name)) {
+        assertEquals(0, caller.awaitEnd(), () -> caller.out() + " " + caller.err());
+        assertEquals(List.of("slot 40", "connected"), caller.out());
       }
       assertEquals(
           List.of("POST http://" + name + " HTTP/1.1", "CONNECT " + name + " HTTP/1.1"),
@@ -94,8 +94,8 @@ final class OfficeProxyTest {
   }
 
   @Test
-  void commandsTellWhenItWantsOtherCredentials() throws Exception {
-    Path payer = folder.resolve("payer.json");
+  void commandsReportFailedProxyAuthentication() throws Exception {
+    Path payer = directory.resolve("payer.json");
     Keypair key = KeypairFile.generate(payer, false);
     try (var office = new OfficeProxy();
         VexorProcess sender =
@@ -107,8 +107,8 @@ final class OfficeProxyTest {
                 "--to=" + key.publicKey(),
                 "--lamports=5")) {
       assertEquals(2, sender.awaitEnd(), () -> sender.out() + " " + sender.err());
-      String said = sender.err().getLast();
-      assertTrue(said.contains("proxy authentication failed"), said);
+      String message = sender.err().getLast();
+      assertTrue(message.contains("proxy authentication failed"), message);
       assertEquals(List.of(), office.served());
     }
   }

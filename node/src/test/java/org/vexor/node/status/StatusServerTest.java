@@ -27,7 +27,7 @@ final class StatusServerTest {
   @BeforeEach
   void makePrivate() throws Exception {
     directory = temporary.resolve("vexor");
-    new StatusFolder(directory).prepare();
+    new StatusDirectory(directory).prepare();
   }
 
   @Test
@@ -83,14 +83,14 @@ final class StatusServerTest {
             StatusException.class,
             () -> StatusServer.start(directory.resolve("1.sock"), () -> "{}"));
     assertTrue(String.valueOf(refused.getMessage()).contains("chmod 700"), refused::getMessage);
-    assertThrows(StatusException.class, () -> new StatusFolder(directory).prepare());
+    assertThrows(StatusException.class, () -> new StatusDirectory(directory).prepare());
     Path link = Files.createSymbolicLink(temporary.resolve("link"), temporary);
-    assertThrows(StatusException.class, () -> new StatusFolder(link).prepare());
+    assertThrows(StatusException.class, () -> new StatusDirectory(link).prepare());
   }
 
   @Test
   void findsTheRunningNodeAndDeletesNothing() throws Exception {
-    var sockets = new StatusFolder(directory);
+    var sockets = new StatusDirectory(directory);
     String none = message(() -> StatusClient.find(sockets));
     assertTrue(none.contains("no node of this user is running"), none);
     Path dead = sockets.socket(999_999_999L); // above the kernel's largest process id
@@ -130,11 +130,11 @@ final class StatusServerTest {
   @Test
   void theDirectoryDependsOnTheUser() {
     Path root = Path.of("/");
-    assertEquals(Path.of("/run/vexor"), StatusFolder.place(0, Map.of(), root));
-    assertEquals(Path.of("/tmp/vexor-1000"), StatusFolder.place(1000, Map.of(), root));
+    assertEquals(Path.of("/run/vexor"), StatusDirectory.locate(0, Map.of(), root));
+    assertEquals(Path.of("/tmp/vexor-1000"), StatusDirectory.locate(1000, Map.of(), root));
     assertEquals(
         Path.of("/run/user/1000/vexor"),
-        StatusFolder.place(1000, Map.of("XDG_RUNTIME_DIR", "/run/user/1000"), root));
+        StatusDirectory.locate(1000, Map.of("XDG_RUNTIME_DIR", "/run/user/1000"), root));
   }
 
   @Test
@@ -144,10 +144,10 @@ final class StatusServerTest {
     Files.createDirectories(root.resolve("tmp/vexor-failure"));
     assertEquals(
         List.of(switched),
-        StatusFolder.alternatives(1000, root).stream().map(StatusFolder::path).toList());
+        StatusDirectory.alternatives(1000, root).stream().map(StatusDirectory::path).toList());
     assertEquals(
         List.of(switched, session),
-        StatusFolder.alternatives(0, root).stream().map(StatusFolder::path).toList());
+        StatusDirectory.alternatives(0, root).stream().map(StatusDirectory::path).toList());
   }
 
   private static void createStaleSocket(Path socket) throws Exception {

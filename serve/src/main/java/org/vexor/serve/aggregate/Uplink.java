@@ -44,11 +44,11 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Uplink.class.getName());
   private static final int TICK_MS = 500;
-  private static final int CALM_TICKS = 10;
+  private static final int SUMMARY_TICKS = 10;
   private static final int METRICS_TICKS = 20;
   private static final int MIN_BACKOFF_TICKS = 2;
   private static final int MAX_BACKOFF_TICKS = 60;
-  private static final Duration CONNECT = Duration.ofSeconds(20);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
   private final To to;
   private final URI address;
@@ -65,9 +65,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   /// reporting thread.
   private long ticks;
 
-  private int pause;
+  private int backoffTicks;
   private Optional<ReportLine> line = Optional.empty();
-  private boolean isReading;
+  private boolean isSubscribed;
   private String lastMessage = "";
 
   /// Why no reports are delivered; empty while they are.
@@ -104,7 +104,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     this.program = program;
     this.log = log;
     connector = to.proxy().isPresent() ? Connector.of(_ -> to.proxy()) : Connector.SYSTEM;
-    http = connector.httpClient(address.getScheme().equals("wss"), CONNECT);
+    http = connector.httpClient(address.getScheme().equals("wss"), CONNECT_TIMEOUT);
   }
 
   /// Starts reporting.
@@ -114,11 +114,11 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     var uplink = new Uplink(to, program, log);
     program.feed().recordHistory();
     program.feed().addComponent(uplink);
-    var _ = uplink.thread.scheduleWithFixedDelay(uplink::turn, 0, TICK_MS, TimeUnit.MILLISECONDS);
+    var _ = uplink.thread.scheduleWithFixedDelay(uplink::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
     return uplink;
   }
 
-  private void turn() {
+  private void tick() {
     try {
       if (line.isEmpty()) {
         connect();
@@ -131,7 +131,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   }
 
   private void connect() {
-    if (ticks++ >= pause) {
+    if (ticks++ >= backoffTicks) {
       ticks = 0;
       line = Optional.of(ReportLine.open(connector, http, address, to.token()));
     }
@@ -143,9 +143,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
       open.abort();
       failure = end.get();
       line = Optional.empty();
-      read(false);
+      setSubscribed(false);
       ticks = 0;
-      pause = Math.clamp(2L * pause, MIN_BACKOFF_TICKS, MAX_BACKOFF_TICKS);
+      backoffTicks = Math.clamp(2L * backoffTicks, MIN_BACKOFF_TICKS, MAX_BACKOFF_TICKS);
       logChange(
           System.Logger.Level.WARNING,
           "cannot report to " + address.getAuthority() + ", retrying: " + end.get());
@@ -156,33 +156,33 @@ public final class Uplink implements ComponentSource, AutoCloseable {
         failure = "";
         connections.incrementAndGet();
       }
-      pause = 0;
+      backoffTicks = 0;
       report(open);
     }
   }
 
   private void report(ReportLine open) {
-    read(open.isViewed());
-    if (!isReading && ticks % CALM_TICKS == 0) {
+    setSubscribed(open.isViewed());
+    if (!isSubscribed && ticks % SUMMARY_TICKS == 0) {
       program.feed().publish(SUMMARY, outbox);
     }
     if (ticks % METRICS_TICKS == 0) {
       outbox.send("event: metrics\ndata: " + TextNode.valueOf(program.exposition()) + "\n\n");
     }
-    if (open.isIdle() && (isReading || ticks % CALM_TICKS == 1)) {
+    if (open.isIdle() && (isSubscribed || ticks % SUMMARY_TICKS == 1)) {
       open.send(outbox.take());
     }
     ticks++;
   }
 
   /// Subscribes to all topics of the feed, or unsubscribes.
-  private void read(boolean wanted) {
-    if (wanted && !isReading) {
+  private void setSubscribed(boolean wanted) {
+    if (wanted && !isSubscribed) {
       program.feed().join(outbox);
-    } else if (!wanted && isReading) {
+    } else if (!wanted && isSubscribed) {
       program.feed().left(outbox);
     }
-    isReading = wanted;
+    isSubscribed = wanted;
   }
 
   private void logChange(System.Logger.Level level, String now) {

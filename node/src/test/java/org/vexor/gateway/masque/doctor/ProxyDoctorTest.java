@@ -31,20 +31,20 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.State;
 
 final class ProxyDoctorTest {
-  private static final List<String> WAY_OF_HTTP3 =
+  private static final List<String> HTTP3_STEPS =
       List.of("dns", "udp_reach", "handshake", "settings", "tunnel", "echo", "path_mtu");
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private MasqueProxy proxy(String more) throws Exception {
-    return LocalProxy.start(folder, 0, more);
+    return LocalProxy.start(directory, 0, more);
   }
 
   private ClientOptions options(int port, HttpVersion... versions) throws Exception {
     var access =
         new ProxyAccess(
             "localhost:" + port,
-            Optional.of(LocalProxy.authority(folder)),
+            Optional.of(LocalProxy.authority(directory)),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -70,7 +70,7 @@ final class ProxyDoctorTest {
   }
 
   @Test
-  void walksEveryStepOverEveryVersionToAnEchoAndBack() throws Exception {
+  void passesEveryStepOverEveryVersion() throws Exception {
     try (MasqueProxy proxy = proxy("");
         UdpEcho echo = UdpEcho.start()) {
       ProxyDiagnosis diagnosis =
@@ -83,7 +83,7 @@ final class ProxyDoctorTest {
           diagnosis.findings().stream()
               .collect(Collectors.groupingBy(Finding::state, Collectors.counting()));
       assertEquals(List.of(State.OK), List.copyOf(states.keySet()), diagnosis::toString);
-      assertEquals(WAY_OF_HTTP3, topics(diagnosis, HttpVersion.HTTP_3));
+      assertEquals(HTTP3_STEPS, topics(diagnosis, HttpVersion.HTTP_3));
       assertEquals(
           List.of("dns", "tcp_reach", "handshake", "settings", "tunnel", "echo"),
           topics(diagnosis, HttpVersion.HTTP_2));
@@ -99,7 +99,7 @@ final class ProxyDoctorTest {
   }
 
   @Test
-  void withoutAnEchoTheRefusalOfNobodysAddressIsGoodEnough() throws Exception {
+  void withoutAnEchoServerARefusedTestAddressPasses() throws Exception {
     try (MasqueProxy proxy = proxy("")) {
       ProxyDiagnosis diagnosis =
           examine(options(proxy.localAddress().getPort(), HttpVersion.HTTP_3));
@@ -109,8 +109,8 @@ final class ProxyDoctorTest {
   }
 
   @Test
-  void tellsWhoseCredentialsAndWhichAuthorityAreMissing() throws Exception {
-    Path users = Files.writeString(folder.resolve("users"), "basic bob hunter2\n");
+  void reportsWrongCredentialsAndAMissingCa() throws Exception {
+    Path users = Files.writeString(directory.resolve("users"), "basic bob hunter2\n");
     try (MasqueProxy proxy = proxy("auth = \"" + users + "\"")) {
       int port = proxy.localAddress().getPort();
       var eve = new Credentials.Basic("eve", "guess");
@@ -120,27 +120,27 @@ final class ProxyDoctorTest {
         assertEquals("tunnel", last(refused).topic(), refused::toString);
         assertTrue(last(refused).remedies().getFirst().text().contains("--auth"));
         assertFalse(refused.toString().contains("guess"));
-        ProxyDiagnosis stranger =
+        ProxyDiagnosis untrusted =
             examine(ProxyAccess.of("localhost:" + port).options().withVersions(version));
-        assertEquals("handshake", last(stranger).topic(), stranger::toString);
-        assertTrue(last(stranger).remedies().getFirst().text().contains("--ca"));
+        assertEquals("handshake", last(untrusted).topic(), untrusted::toString);
+        assertTrue(last(untrusted).remedies().getFirst().text().contains("--ca"));
       }
     }
   }
 
-  private static ProxyDiagnosis impatient(int port) throws Exception {
+  private static ProxyDiagnosis examineWithShortTimeouts(int port) throws Exception {
     ClientTimes times =
         ClientTimes.DEFAULT.withRace(Duration.ofMillis(300), Duration.ZERO, Duration.ofSeconds(5));
     return examine(ProxyAccess.of("localhost:" + port).options().withTimes(times));
   }
 
   @Test
-  void tellsClosedPortsFromSilentOnes() throws Exception {
+  void distinguishesClosedPortsFromSilentOnes() throws Exception {
     int port;
     try (var silent =
         new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
       port = silent.getLocalPort();
-      ProxyDiagnosis diagnosis = impatient(port);
+      ProxyDiagnosis diagnosis = examineWithShortTimeouts(port);
       assertEquals(List.of(), diagnosis.usable());
       Finding udp = diagnosis.obstacle(HttpVersion.HTTP_3).orElseThrow();
       assertEquals("udp_reach", udp.topic());
@@ -149,7 +149,7 @@ final class ProxyDoctorTest {
       assertEquals(State.WARN, tcp.state());
       assertTrue(tcp.fact().contains("TCP port is closed"), tcp::fact);
     }
-    Finding closed = impatient(port).obstacle(HttpVersion.HTTP_3).orElseThrow();
+    Finding closed = examineWithShortTimeouts(port).obstacle(HttpVersion.HTTP_3).orElseThrow();
     assertTrue(closed.fact().contains("UDP port is closed"), closed::fact);
   }
 

@@ -18,36 +18,36 @@ import java.util.stream.Stream;
 
 /// The private directory of a user's status sockets, with one `PID.sock` for each process. It is
 /// `/run/vexor` for root, and otherwise `$XDG_RUNTIME_DIR/vexor` or `/tmp/vexor-UID`.
-final class StatusFolder {
+final class StatusDirectory {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
   private static final String SUFFIX = ".sock";
 
   private final Path directory;
 
-  StatusFolder(Path directory) {
+  StatusDirectory(Path directory) {
     this.directory = directory;
   }
 
   /// The directory of this process's user.
-  static StatusFolder ofThisUser() {
-    return new StatusFolder(place(uid(), System.getenv(), Path.of("/")));
+  static StatusDirectory ofThisUser() {
+    return new StatusDirectory(locate(uid(), System.getenv(), Path.of("/")));
   }
 
   /// The other directories in which a node may have its socket: a process started with `--user` has
   /// no `XDG_RUNTIME_DIR`, and root may query the nodes of all users.
-  static List<StatusFolder> alternatives() {
+  static List<StatusDirectory> alternatives() {
     return alternatives(uid(), Path.of("/"));
   }
 
-  static List<StatusFolder> alternatives(long uid, Path root) {
+  static List<StatusDirectory> alternatives(long uid, Path root) {
     String user = uid == 0 ? "[0-9]*" : Long.toString(uid);
     return Stream.concat(
             list(root.resolve("tmp"), "vexor-" + user).stream(),
             list(root.resolve("run/user"), user).stream().map(each -> each.resolve("vexor")))
         .filter(
             each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(each))
-        .map(StatusFolder::new)
+        .map(StatusDirectory::new)
         .toList();
   }
 
@@ -62,7 +62,7 @@ final class StatusFolder {
   }
 
   /// @param root the file system root, which tests replace
-  static Path place(long uid, Map<String, String> environment, Path root) {
+  static Path locate(long uid, Map<String, String> environment, Path root) {
     if (uid == 0) {
       return root.resolve("run/vexor");
     }
