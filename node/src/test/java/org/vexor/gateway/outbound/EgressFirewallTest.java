@@ -92,7 +92,7 @@ final class EgressFirewallTest {
         server,
         "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=DIR/hosts",
         Main.class,
-        "proxy --listen 0.0.0.0:4443 --self-signed DIR/pki --name proxy.example --auth DIR/clients"
+        "proxy --listen 0.0.0.0:4443 --self-signed DIR/pki --cert-name proxy.example --auth DIR/clients"
             + " --allow 127.0.0.0/8 --bound-udp 127.0.0.1 --bound-udp-ports 10000-10010"
             + " --status-socket none");
   }
