@@ -2,8 +2,6 @@ package org.vexor.masque.tunnel;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,21 +17,19 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.DatagramHandler;
-import org.vexor.packet.DropReason;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.frame.FrameDatagram;
 
 /// The ports of this engine are the proxy's: anybody reaches them there, and hears of them from
 /// there ([PacketPort#localEndpoint]). Where a port is to be bound is the proxy's affair. Many
 /// engines may share one client, which is the caller's.
 public final class BoundEngine implements PacketEngine {
-  private static final int RECEIVE_LIMIT = 256;
+  
   private static final System.Logger LOG = System.getLogger(BoundEngine.class.getName());
   private static final long FIRST_WARNING_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(60);
@@ -46,17 +42,15 @@ public final class BoundEngine implements PacketEngine {
   private final MasqueClient client;
   private final EngineOptions options;
   private final Duration patience;
-  private final Inbox inbox;
-  private final Arrivals arrivals;
-  private final MemorySegment arrived;
+  private final ReceiveQueue queue;
 
   /// Reads what begins a payload, where it lies in the ring.
   private final ByteBuf window;
 
-  private final ByteRing.Reader arrivalHandler = this::arrived;
+  
   private final PeerHeader header = new PeerHeader();
   private final TrafficCounters counters = new TrafficCounters();
-  private final TrafficCounters lostArrivals = new TrafficCounters(counters);
+  
   private final List<BoundPort> ports = new CopyOnWriteArrayList<>();
   private long nextNumber;
   private boolean closed;
@@ -67,10 +61,8 @@ public final class BoundEngine implements PacketEngine {
     this.client = client;
     this.options = options;
     this.patience = patience;
-    this.inbox = new Inbox(options);
-    this.arrivals = new Arrivals(bounds.arrivalBytes());
-    this.arrived = arrivals.memory();
-    this.window = Unpooled.wrappedBuffer(arrived.asByteBuffer());
+    this.queue = new ReceiveQueue(options, bounds.arrivalBytes(), counters, this::onPayload);
+    this.window = Unpooled.wrappedBuffer(queue.memory().asByteBuffer());
   }
 
   @Override
@@ -84,12 +76,12 @@ public final class BoundEngine implements PacketEngine {
             new TunnelListener() {
               @Override
               public void payload(UdpTunnel from, ByteBuf payload) {
-                arrivals.offer(number, payload);
+                queue.offer(number, payload);
               }
 
               @Override
               public void payloadsRead(UdpTunnel from) {
-                arrivals.signal();
+                queue.signal();
               }
             });
     awaitPort(tunnel);
@@ -143,59 +135,53 @@ public final class BoundEngine implements PacketEngine {
 
   @Override
   public int doWork() {
-    inbox.reclaim();
-    int work = arrivals.drain(arrivalHandler, RECEIVE_LIMIT);
+    
+    int work = queue.drain();
     for (BoundPort port : ports) {
       work += port.flush();
-    }
-    long lost = arrivals.dropped() - lostArrivals.dropped(DropReason.RECEIVE_BUFFER_FULL);
-    if (lost > 0) {
-      lostArrivals.dropped(DropReason.RECEIVE_BUFFER_FULL, lost);
     }
     return work;
   }
 
-  private void arrived(int index, int length) {
-    long number = arrived.get(ValueLayout.JAVA_LONG, index);
-    int from = index + Arrivals.NUMBER_BYTES;
-    int end = index + length;
+  private boolean onPayload(long tunnelId, int offset, int length) {
+    int end = offset + length;
     for (BoundPort port : ports) {
-      if (port.number() == number) {
-        if (header.read(window.setIndex(from, end))) {
+      if (port.number() == tunnelId) {
+        if (header.read(window.setIndex(offset, end))) {
           int at = window.readerIndex();
           deliver(port, at, end - at);
         }
-        return;
+        return true;
       }
     }
-    lostArrivals.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
+    return false;
   }
 
   private void deliver(BoundPort port, int at, int bytes) {
-    FrameDatagram datagram = inbox.take(arrived, at, bytes, port.counters(), System.nanoTime());
+    FrameDatagram datagram = queue.lend(at, bytes, port.counters(), System.nanoTime());
     if (datagram != null) {
       try {
         datagram.source(header.high(), header.low(), header.port());
         port.received(datagram);
       } finally {
-        inbox.done();
+        queue.endLoan();
       }
     }
   }
 
   @Override
   public void await(long timeoutNs) {
-    arrivals.await(timeoutNs);
+    queue.await(timeoutNs);
   }
 
   @Override
   public void wakeup() {
-    arrivals.wakeup();
+    queue.wakeup();
   }
 
   @Override
   public void release(long frame) {
-    inbox.release(frame);
+    queue.release(frame);
   }
 
   @Override

@@ -16,7 +16,7 @@ final class PortTunnel implements TunnelListener {
   private final long high;
   private final long low;
   private final int port;
-  private final Arrivals arrivals;
+  private final ReceiveQueue queue;
   private final UdpTunnel tunnel;
   private long usedNs;
   private volatile boolean refused;
@@ -26,33 +26,33 @@ final class PortTunnel implements TunnelListener {
       TunnelPort owner,
       Endpoint destination,
       MasqueClient client,
-      Arrivals arrivals,
+      ReceiveQueue queue,
       long nowNs) {
     this.number = number;
     this.owner = owner;
     this.high = destination.high();
     this.low = destination.low();
     this.port = destination.port();
-    this.arrivals = arrivals;
+    this.queue = queue;
     this.usedNs = nowNs;
     this.tunnel = client.open(UdpTarget.of(destination.address(), destination.port()), this);
   }
 
   @Override
   public void payload(UdpTunnel from, ByteBuf payload) {
-    arrivals.offer(number, payload);
+    queue.offer(number, payload);
   }
 
   @Override
   public void payloadsRead(UdpTunnel from) {
-    arrivals.signal();
+    queue.signal();
   }
 
   @Override
   public void state(UdpTunnel from, TunnelState state) {
     if (state instanceof TunnelState.Refused) {
       refused = true;
-      arrivals.wakeup();
+      queue.wakeup();
     }
   }
 

@@ -1,7 +1,5 @@
 package org.vexor.masque.tunnel;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +14,6 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.DatagramHandler;
-import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -24,7 +21,6 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
-import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.frame.FrameDatagram;
 
 /// The ports of this engine reach the world through a proxy. Many engines may share one client,
@@ -33,7 +29,7 @@ import org.vexor.packet.frame.FrameDatagram;
 /// A datagram counts as sent when its tunnel has taken it; what becomes of it there the tunnel
 /// counts ([org.vexor.masque.client.TunnelCounters]).
 public final class TunnelEngine implements PacketEngine {
-  private static final int RECEIVE_LIMIT = 256;
+  
   private static final int FIRST_EPHEMERAL = 49_152;
   private static final int EPHEMERALS = 16_384;
   private static final long CARE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -41,12 +37,10 @@ public final class TunnelEngine implements PacketEngine {
   private final MasqueClient client;
   private final EngineOptions options;
   private final TunnelOptions bounds;
-  private final Inbox inbox;
-  private final Arrivals arrivals;
-  private final MemorySegment arrived;
-  private final ByteRing.Reader arrivalHandler = this::arrived;
+  private final ReceiveQueue queue;
+  
   private final TrafficCounters counters = new TrafficCounters();
-  private final TrafficCounters lostArrivals = new TrafficCounters(counters);
+  
   private final List<TunnelPort> ports = new CopyOnWriteArrayList<>();
   private final Set<Integer> numbers = new HashSet<>();
   private final Long2ObjectHashMap<PortTunnel> tunnels = new Long2ObjectHashMap<>();
@@ -60,9 +54,7 @@ public final class TunnelEngine implements PacketEngine {
     this.client = client;
     this.options = options;
     this.bounds = bounds;
-    this.inbox = new Inbox(options);
-    this.arrivals = new Arrivals(bounds.arrivalBytes());
-    this.arrived = arrivals.memory();
+    this.queue = new ReceiveQueue(options, bounds.arrivalBytes(), counters, this::onPayload);
   }
 
   @Override
@@ -102,7 +94,7 @@ public final class TunnelEngine implements PacketEngine {
     }
     var tunnel =
         new PortTunnel(
-            nextTunnel++, port, new Endpoint(high, low, number), client, arrivals, nowNs);
+            nextTunnel++, port, new Endpoint(high, low, number), client, queue, nowNs);
     tunnels.put(tunnel.number(), tunnel);
     port.tunnels().put(tunnel);
     return tunnel;
@@ -114,9 +106,9 @@ public final class TunnelEngine implements PacketEngine {
 
   @Override
   public int doWork() {
-    inbox.reclaim();
+    
     nowNs = System.nanoTime();
-    int work = arrivals.drain(arrivalHandler, RECEIVE_LIMIT);
+    int work = queue.drain();
     for (TunnelPort port : ports) {
       work += port.flush();
     }
@@ -127,32 +119,25 @@ public final class TunnelEngine implements PacketEngine {
     return work;
   }
 
-  /// Called by the ring; an exception of a handler leaves it after the ring has freed the place.
-  private void arrived(int index, int length) {
-    int bytes = length - Arrivals.NUMBER_BYTES;
-    PortTunnel from = tunnels.get(arrived.get(ValueLayout.JAVA_LONG, index));
+  private boolean onPayload(long tunnelId, int offset, int length) {
+    PortTunnel from = tunnels.get(tunnelId);
     if (from == null) {
-      lostArrivals.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
-      return;
+      return false;
     }
-    FrameDatagram datagram =
-        inbox.take(arrived, index + Arrivals.NUMBER_BYTES, bytes, from.owner().counters(), nowNs);
+    FrameDatagram datagram = queue.lend(offset, length, from.owner().counters(), nowNs);
     if (datagram != null) {
       try {
         from.used(nowNs);
         from.owner().received(from, datagram);
       } finally {
-        inbox.done();
+        queue.endLoan();
       }
     }
+    return true;
   }
 
   /// Closes unused tunnels, tells of refused ones, and takes up what the ring had no room for.
   private void care() {
-    long lost = arrivals.dropped() - lostArrivals.dropped(DropReason.RECEIVE_BUFFER_FULL);
-    if (lost > 0) {
-      lostArrivals.dropped(DropReason.RECEIVE_BUFFER_FULL, lost);
-    }
     long idleNs = bounds.idle().toNanos();
     for (PortTunnel each : new ArrayList<>(tunnels.values())) {
       if (each.isIdle(nowNs, idleNs)) {
@@ -172,17 +157,17 @@ public final class TunnelEngine implements PacketEngine {
   @Override
   public void await(long timeoutNs) {
     // Care is due now and then, also where nothing arrives.
-    arrivals.await(tunnels.isEmpty() ? timeoutNs : Math.min(timeoutNs, CARE_INTERVAL_NS));
+    queue.await(tunnels.isEmpty() ? timeoutNs : Math.min(timeoutNs, CARE_INTERVAL_NS));
   }
 
   @Override
   public void wakeup() {
-    arrivals.wakeup();
+    queue.wakeup();
   }
 
   @Override
   public void release(long frame) {
-    inbox.release(frame);
+    queue.release(frame);
   }
 
   @Override

@@ -1,0 +1,134 @@
+package org.vexor.masque.tunnel;
+
+import io.netty.buffer.ByteBuf;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.vexor.packet.DropReason;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.TrafficCounters;
+import org.vexor.packet.frame.ByteRing;
+import org.vexor.packet.frame.FrameDatagram;
+import org.vexor.packet.frame.FrameLedger;
+
+/// The receive path of an engine: an MPSC ring from the client's event loops to the engine's thread,
+/// and the frames in which that thread lends payloads to handlers. A ring entry is a tunnel ID
+/// followed by the payload. Methods are for the engine's thread unless marked thread-safe.
+final class ReceiveQueue {
+  private static final int ID_BYTES = Long.BYTES;
+  private static final int MAX_BATCH = 256;
+
+  private final ByteRing ring;
+  private final MemorySegment memory;
+  private final ByteRing.Reader reader = this::read;
+  private final Handler handler;
+  private final AtomicLong overflows = new AtomicLong();
+  private final TrafficCounters drops;
+  private final int frameBytes;
+  private final FrameLedger ledger;
+  private final MemorySegment frames;
+  private final FrameDatagram datagram;
+  private int lentFrame = FrameLedger.NONE;
+
+  /// Receives the queued payloads.
+  interface Handler {
+    /// @param offset of the payload in [ReceiveQueue#memory]
+    /// @return false if the tunnel is closed
+    boolean onPayload(long tunnelId, int offset, int length);
+  }
+
+  /// @param engineCounters count the drops that belong to no port
+  ReceiveQueue(EngineOptions options, int ringBytes, TrafficCounters engineCounters, Handler handler) {
+    this.handler = handler;
+    ring = new ByteRing(ringBytes);
+    memory = ring.memory();
+    drops = new TrafficCounters(engineCounters);
+    frameBytes = options.maxPayloadBytes();
+    ledger = new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
+    frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes);
+    datagram = new FrameDatagram(frames, ledger);
+  }
+
+  MemorySegment memory() {
+    return memory;
+  }
+
+  /// Copies a payload into the ring, or counts a drop if that is full. Thread-safe.
+  void offer(long tunnelId, ByteBuf payload) {
+    int length = payload.readableBytes();
+    int at = ring.claim(ID_BYTES + length);
+    if (at == ByteRing.FULL) {
+      overflows.incrementAndGet();
+      return;
+    }
+    memory.set(ValueLayout.JAVA_LONG, at, tunnelId);
+    MemorySegment bytes =
+        payload.hasArray()
+            ? MemorySegment.ofArray(payload.array())
+                .asSlice(payload.arrayOffset() + payload.readerIndex(), length)
+            : MemorySegment.ofBuffer(payload.internalNioBuffer(payload.readerIndex(), length));
+    MemorySegment.copy(bytes, 0, memory, at + ID_BYTES, length);
+    ring.commit(at, ID_BYTES + length);
+  }
+
+  /// Passes a batch to the handler, and returns its size. An exception of the handler propagates
+  /// after its entry has been consumed.
+  int drain() {
+    ledger.reclaim();
+    long uncounted = overflows.get() - drops.dropped(DropReason.RECEIVE_BUFFER_FULL);
+    if (uncounted > 0) {
+      drops.dropped(DropReason.RECEIVE_BUFFER_FULL, uncounted);
+    }
+    return ring.read(reader, MAX_BATCH);
+  }
+
+  private void read(int index, int length) {
+    long tunnelId = memory.get(ValueLayout.JAVA_LONG, index);
+    if (!handler.onPayload(tunnelId, index + ID_BYTES, length - ID_BYTES)) {
+      drops.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
+    }
+  }
+
+  /// Copies a payload from the ring into a frame, which is valid until [#endLoan]. Returns null and
+  /// counts a drop if the payload is too large or no frame is free.
+  @Nullable FrameDatagram lend(int offset, int length, TrafficCounters counters, long nowNs) {
+    if (length > frameBytes) {
+      counters.dropped(DropReason.RECEIVE_TRUNCATED, 1);
+      return null;
+    }
+    lentFrame = ledger.take();
+    if (lentFrame == FrameLedger.NONE) {
+      counters.dropped(DropReason.RECEIVE_NO_FRAME, 1);
+      return null;
+    }
+    long frameOffset = (long) lentFrame * frameBytes;
+    MemorySegment.copy(memory, offset, frames, frameOffset, length);
+    datagram.payload(lentFrame, frameOffset, length, nowNs);
+    return datagram;
+  }
+
+  void endLoan() {
+    ledger.give(lentFrame);
+  }
+
+  /// Returns a frame that a handler retained. Thread-safe.
+  void release(long frame) {
+    ledger.release(Math.toIntExact(frame));
+  }
+
+  /// Wakes the engine's thread after a batch of [#offer] calls. Thread-safe.
+  void signal() {
+    ring.signal();
+  }
+
+  /// Ends the current or the next [#await]. Thread-safe.
+  void wakeup() {
+    ring.wakeup();
+  }
+
+  void await(long timeoutNs) {
+    ring.await(timeoutNs);
+  }
+}
