@@ -10,7 +10,7 @@ import org.vexor.masque.client.MasqueClient;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 
-/// The row of a client of a proxy in the table of components.
+/// The status row of a MASQUE client.
 public final class ClientRow implements ComponentSource {
   private final MasqueClient client;
   private final RefusedTunnel refused;
@@ -19,7 +19,7 @@ public final class ClientRow implements ComponentSource {
     this(client, new RefusedTunnel());
   }
 
-  /// @param refused is told of the client's tunnels
+  /// @param refused tracks the refusals of the client's tunnels
   public ClientRow(MasqueClient client, RefusedTunnel refused) {
     this.client = client;
     this.refused = refused;
@@ -41,7 +41,7 @@ public final class ClientRow implements ComponentSource {
             figures(now)));
   }
 
-  /// A connection is no use where the proxy takes no tunnels.
+  /// The row of a client that is connected, but whose tunnels are refused.
   private static ComponentStatus refusing(ClientStatus now, RefusedTunnel.Refusal refusal) {
     return new ComponentStatus(
         "MASQUE client",

@@ -11,17 +11,16 @@ import org.vexor.masque.proxy.access.CredentialLine;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 
-/// What a user says about credentials: a file, or the credentials themselves. No message of it has
-/// a secret in it.
+/// Parses a client's credentials, given inline or as a file. Error messages never contain a secret.
 public final class CredentialText {
   private static final String BEARER = "bearer:";
 
   private CredentialText() {}
 
-  /// `NAME:PASSWORD`, `bearer:TOKEN`, or a file whose first line is one that a proxy's own file may
-  /// have: `basic NAME PASSWORD`, `bearer NAME TOKEN`.
+  /// Parses `NAME:PASSWORD`, `bearer:TOKEN`, or the path of a file with a line `basic NAME
+  /// PASSWORD` or `bearer NAME TOKEN`.
   ///
-  /// @throws ConfigException when it is none of them
+  /// @throws ConfigException if `text` has none of these forms
   public static Credentials parse(String text) throws ConfigException {
     try {
       Optional<Path> file = file(text);
@@ -42,9 +41,9 @@ public final class CredentialText {
     }
   }
 
-  /// Of what stands before the host in a URL, percent-encoded (RFC 3986 §3.2.1).
+  /// Parses the percent-encoded user information of a URL (RFC 3986 §3.2.1).
   ///
-  /// @throws ConfigException when it cannot be decoded
+  /// @throws ConfigException if the encoding is invalid
   static Credentials ofUrl(String user) throws ConfigException {
     try {
       String[] parts = user.replace("+", "%2B").split(":", 2);
@@ -52,23 +51,23 @@ public final class CredentialText {
           URLDecoder.decode(parts[0], StandardCharsets.UTF_8),
           parts.length < 2 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
     } catch (IllegalArgumentException _) {
-      // Its message would have a part of them in it.
+      // The exception's message would contain part of the credentials.
       throw new ConfigException(
           "credentials: the user information in the proxy URL is not percent-encoded");
     }
   }
 
-  /// Empty when no file can have this name, or none has.
+  /// The file that `text` names, if it exists.
   private static Optional<Path> file(String text) {
     try {
       return Optional.of(Path.of(text))
           .filter(each -> Files.exists(each) && !Files.isDirectory(each));
     } catch (InvalidPathException _) {
-      return Optional.empty(); // its message would have the text in it
+      return Optional.empty(); // its message would contain the credentials
     }
   }
 
-  /// The first that a client can show: a proxy's own file may have others, and digests.
+  /// Reads the first password or token. Keys and digests, as in a proxy's file, are skipped.
   private static Credentials read(Path file) throws ConfigException {
     String refused = " has neither 'basic NAME PASSWORD' nor 'bearer NAME TOKEN'";
     for (String text : TextFile.lines(file)) {

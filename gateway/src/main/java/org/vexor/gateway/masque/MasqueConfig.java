@@ -49,7 +49,7 @@ public record MasqueConfig(
           "echo",
           "bind");
 
-  /// When nothing is said.
+  /// The defaults, with the proxy disabled.
   public static final MasqueConfig DEFAULT =
       new MasqueConfig(
           false,
@@ -63,15 +63,15 @@ public record MasqueConfig(
           Optional.empty(),
           false);
 
-  /// When the proxy is used, and what to do while it cannot be.
+  /// When traffic is routed through the proxy.
   public enum Policy {
-    /// Straight to others first; through the proxy to whom that fails, until it works again.
+    /// Connects directly, with failover to the proxy until the direct path recovers.
     DIRECT(RoutePolicy.TUNNEL_IF_DIRECT_FAILS),
-    /// Both at once with a head start for the straight way; the first to come through is used.
+    /// Tries both paths, with a head start for the direct one, and uses the first that connects.
     RACE(RoutePolicy.RACE),
-    /// As the first; and what others are to reach is on ports of the proxy's own.
+    /// [#DIRECT] with bound ports.
     BIND(RoutePolicy.TUNNEL_IF_DIRECT_FAILS),
-    /// Do not start without it, and send nothing past it.
+    /// Sends only through the proxy, and blocks traffic while it is down.
     REQUIRE(RoutePolicy.TUNNEL_ONLY);
 
     private final RoutePolicy routes;
@@ -80,14 +80,14 @@ public record MasqueConfig(
       this.routes = routes;
     }
 
-    /// Which ways a connection may take.
+    /// The corresponding policy for QUIC and UDP paths.
     public RoutePolicy routes() {
       return routes;
     }
 
-    /// The policy of this name.
+    /// Parses a policy name.
     ///
-    /// @throws ConfigException when there is none
+    /// @throws ConfigException if it is unknown
     public static Policy of(String word) throws ConfigException {
       try {
         return Choice.of("masque policy", word, values(), Policy::word);
@@ -105,9 +105,9 @@ public record MasqueConfig(
     http = List.copyOf(http);
   }
 
-  /// Table `[masque]` of a file, and the defaults for what it does not say.
+  /// Reads the table `[masque]`, with defaults for missing keys.
   ///
-  /// @throws ConfigException when something in it is wrong
+  /// @throws ConfigException if a value is invalid
   public static MasqueConfig read(Path file) throws ConfigException {
     TomlTable table = VexorToml.table(file, VexorToml.MASQUE, KEYS);
     Optional<String> policy = table.text("policy");
@@ -160,9 +160,9 @@ public record MasqueConfig(
         : List.of();
   }
 
-  /// How the proxy is reached.
+  /// The client's connection settings.
   ///
-  /// @throws ConfigException when nobody said where it is, or what was said is no address
+  /// @throws ConfigException if the host is missing or the port is invalid
   public ProxyAccess access() throws ConfigException {
     String name =
         host.orElseThrow(
@@ -176,7 +176,7 @@ public record MasqueConfig(
     return new ProxyAccess(address(name), ca, key, auth, Optional.empty(), Optional.empty(), http);
   }
 
-  /// A name, an IP address, or a URL whose own port counts, with user and password or without.
+  /// Appends the port to a host name or IP address, or to a URL that has no port or path.
   private String address(String name) {
     if (!name.contains("://") && name.indexOf('@') < 0) {
       boolean bare = name.indexOf(':') >= 0 && !name.startsWith("[");
@@ -186,7 +186,7 @@ public record MasqueConfig(
     return WITH_PORT_OR_PATH.matcher(place).find() ? name : name + ":" + port;
   }
 
-  /// Without credentials.
+  /// Omits the credentials.
   @Override
   public String toString() {
     return "MasqueConfig[enabled=%s, host=%s, port=%d, policy=%s]"
@@ -197,9 +197,9 @@ public record MasqueConfig(
             policy.word());
   }
 
-  /// What to verify the proxy by, if anything.
+  /// The echo server of the health check, if one is configured.
   ///
-  /// @throws ConfigException when it is not `HOST:PORT`
+  /// @throws ConfigException if it is not `HOST:PORT`
   public Optional<UdpTarget> echoTarget() throws ConfigException {
     try {
       return echo.map(UdpTarget::of);

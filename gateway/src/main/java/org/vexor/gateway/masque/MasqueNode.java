@@ -32,8 +32,8 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 
-/// The proxy of a node: connected to at start, verified, watched, and offered to who sends. Any
-/// thread, but [#close] from none of its event loops.
+/// A node's MASQUE client with a continuous health check; creates the engines that tunnel its
+/// ports. Thread-safe, but [#close] must not be called on the client's event loops.
 public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPath {
   private static final long LOOK_NS = 20_000_000;
   private static final double NS_A_MS = 1e6;
@@ -59,20 +59,20 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
             run.client(), echo, run.tcpLoops(), verdict -> lines.accept(verdict, line(verdict)));
   }
 
-  /// Begins to connect and to verify.
+  /// Starts connecting and checking the proxy's health.
   ///
-  /// @param lines told each change in one line, on a thread of its own making
-  /// @throws ConfigException when something of the configuration is wrong
-  /// @throws org.vexor.packet.PortException when no engine opens
+  /// @param lines receives each change of health with a log line, on an event loop
+  /// @throws ConfigException if the configuration is invalid
+  /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static MasqueNode start(MasqueConfig config, BiConsumer<ProxyVerdict, String> lines)
       throws ConfigException {
     return start(config, Optional.empty(), lines);
   }
 
-  /// The same for a node that shows the proxy who it is, if that asks.
+  /// Starts a client that presents the node's identity if the proxy requests a certificate.
   ///
-  /// @throws ConfigException when something of the configuration is wrong
-  /// @throws org.vexor.packet.PortException when no engine opens
+  /// @throws ConfigException if the configuration is invalid
+  /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static MasqueNode start(
       MasqueConfig config, Optional<Keypair> identity, BiConsumer<ProxyVerdict, String> lines)
       throws ConfigException {
@@ -127,9 +127,9 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
         : "";
   }
 
-  /// Waits until something is known of the proxy.
+  /// Waits for the first result of the health check.
   ///
-  /// @return the verdict then; of kind [Kind#TRYING] when the time was too short
+  /// @return the result, of kind [Kind#TRYING] after a timeout
   public ProxyVerdict awaitVerdict(Duration patience) {
     long endNs = System.nanoTime() + patience.toNanos();
     while (watch.verdict().kind() == Kind.TRYING && System.nanoTime() < endNs) {
@@ -138,7 +138,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return watch.verdict();
   }
 
-  /// What is known of the proxy now.
+  /// The latest result of the health check.
   public ProxyVerdict verdict() {
     return watch.verdict();
   }

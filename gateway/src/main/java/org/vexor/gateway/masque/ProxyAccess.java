@@ -18,16 +18,16 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.runtime.status.ConfigException;
 
-/// How a proxy is reached, in a user's words.
+/// The connection settings of a MASQUE client, as the user wrote them.
 ///
-/// @param proxy `https://HOST:PORT`, `HOST:PORT` or a URI template; `NAME:PASSWORD@` may stand
-///   before HOST, and holds where `auth` is empty
-/// @param ca PEM file of the authorities of its certificate; otherwise those of the JVM
-/// @param key its Ed25519 key as 64 hexadecimal digits, instead of any authority
-/// @param auth credentials, as [CredentialText] reads them
-/// @param clientCert PEM file of the client's certificates
-/// @param clientKey PEM file of its private key
-/// @param http versions that may be used: `3`, `2`, `1.1`; empty for all
+/// @param proxy `https://HOST:PORT`, `HOST:PORT` or a URI template; `NAME:PASSWORD@` before HOST
+///   applies if `auth` is empty
+/// @param ca PEM file with the CAs of the proxy's certificate; by default the JVM's trust store
+/// @param key the proxy's pinned Ed25519 key as 64 hexadecimal digits, instead of a CA
+/// @param auth credentials, in the form of [CredentialText]
+/// @param clientCert PEM file with the client's certificate chain
+/// @param clientKey PEM file with the client's private key
+/// @param http the allowed HTTP versions (`3`, `2`, `1.1`); empty for all
 public record ProxyAccess(
     String proxy,
     Optional<Path> ca,
@@ -36,13 +36,13 @@ public record ProxyAccess(
     Optional<Path> clientCert,
     Optional<Path> clientKey,
     List<String> http) {
-  /// An address that nobody has (TEST-NET-1 of RFC 5737, port discard): a proxy that grants a
-  /// tunnel there, or refuses the address alone, shows that it serves us.
+  /// The target of health checks: the discard port of an unassigned address (RFC 5737). A proxy
+  /// that grants this tunnel, or denies only the destination, has accepted the client.
   public static final UdpTarget NOBODY = UdpTarget.of("192.0.2.1:9");
 
   private static final String SCHEME = "https://";
 
-  /// As HTTPS_PROXY and curl have it: `https://NAME:PASSWORD@HOST:PORT`.
+  /// A URL with credentials, as curl accepts it: `https://NAME:PASSWORD@HOST:PORT`.
   private static final Pattern WITH_USER =
       Pattern.compile("(?i:https)://(?<user>[^/{@]*)@(?<rest>[^@]*)");
 
@@ -50,7 +50,7 @@ public record ProxyAccess(
     http = List.copyOf(http);
   }
 
-  /// Nothing but where it is.
+  /// The defaults for a proxy address.
   public static ProxyAccess of(String proxy) {
     return new ProxyAccess(
         proxy,
@@ -62,15 +62,15 @@ public record ProxyAccess(
         List.of());
   }
 
-  /// What a client is started with.
+  /// Validates the settings and reads their files.
   ///
-  /// @throws ConfigException when something is wrong, or a file cannot be used
+  /// @throws ConfigException if a value is invalid or a file cannot be read
   public ClientOptions options() throws ConfigException {
     try {
       String url = proxy.contains("://") ? proxy : SCHEME + proxy;
       Matcher named = WITH_USER.matcher(url);
       if (url.indexOf('@') >= 0 && !named.matches()) {
-        // Whatever else is wrong with it would be told with the password.
+        // The URL parser's message would contain the password.
         throw new ConfigException(
             "invalid proxy URL: expected https://NAME:PASSWORD@HOST:PORT; in the name and password encode / as %2F, @ as %40 and % as %25");
       }
@@ -134,7 +134,7 @@ public record ProxyAccess(
     return chosen.toArray(HttpVersion[]::new);
   }
 
-  /// Without credentials.
+  /// Omits the credentials.
   @Override
   public String toString() {
     return proxy.substring(proxy.lastIndexOf('@') + 1);

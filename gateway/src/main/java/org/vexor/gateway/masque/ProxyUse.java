@@ -22,8 +22,8 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
   private final RouteBook book;
   private Optional<OwnFront> front = Optional.empty();
 
-  /// @param node closed with this
-  /// @param lines takes a line for each change of a route
+  /// @param node closed with this object
+  /// @param lines receives a log line for each route change
   public ProxyUse(MasqueNode node, Consumer<String> lines) {
     this.node = node;
     this.book = new RouteBook(lines);
@@ -34,7 +34,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
     return new Egress(Optional.of(node), book);
   }
 
-  /// Adds the rows of the proxy and of the routes.
+  /// Adds the status rows of the proxy and the routes.
   public void show(Components components) {
     components.add(node);
     components.add(book);

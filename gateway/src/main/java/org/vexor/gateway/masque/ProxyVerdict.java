@@ -3,29 +3,28 @@ package org.vexor.gateway.masque;
 import java.util.Optional;
 import org.vexor.masque.http.HttpVersion;
 
-/// What is known of a proxy at one moment.
+/// The result of a proxy's health check.
 ///
-/// @param kind in one word
-/// @param version of HTTP in use; empty while there is no connection
-/// @param detail why, in words; empty where nothing is to be said
+/// @param version the HTTP version in use; empty without a connection
+/// @param detail the reason; may be empty
 public record ProxyVerdict(Kind kind, Optional<HttpVersion> version, String detail) {
-  /// Nothing is known yet.
+  /// The result before the first check has finished.
   static final ProxyVerdict UNKNOWN =
       new ProxyVerdict(Kind.TRYING, Optional.empty(), "no response yet");
 
-  /// How it stands with a proxy.
+  /// The health of a proxy.
   public enum Kind {
-    /// Not known yet.
+    /// The first check has not finished.
     TRYING("connecting"),
-    /// It does all that was asked of it.
+    /// Tunnels work over the preferred HTTP version.
     READY("ready"),
-    /// It does, over a worse HTTP version than allowed.
+    /// Tunnels work over a fallback HTTP version.
     DEGRADED("degraded"),
-    /// It can be talked to, and what is behind it does not answer.
+    /// The proxy is connected, but the target of the check does not respond.
     SILENT("degraded"),
-    /// It does not want us.
+    /// The proxy rejects the client's credentials.
     REFUSED("denied access"),
-    /// It cannot be talked to.
+    /// No connection can be established.
     UNREACHABLE("unreachable");
 
     private final String words;
@@ -35,17 +34,17 @@ public record ProxyVerdict(Kind kind, Optional<HttpVersion> version, String deta
     }
   }
 
-  /// Whether tunnels go through.
+  /// Whether the proxy accepts tunnels.
   public boolean isUsable() {
     return kind == Kind.READY || kind == Kind.DEGRADED || kind == Kind.SILENT;
   }
 
-  /// Whether both are worth one and the same line.
+  /// Whether kind and HTTP version are equal; only other changes are logged.
   boolean isLike(ProxyVerdict other) {
     return kind == other.kind && version.equals(other.version);
   }
 
-  /// `ready over HTTP/3`, `unreachable: why`.
+  /// For example `ready over HTTP/3` or `unreachable: REASON`.
   @Override
   public String toString() {
     return kind.words

@@ -16,20 +16,20 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Verifies a proxy and goes on doing so: connection and SETTINGS (the client's affair), a tunnel,
-/// and an echo through it where something echoes. One thread looks; any thread may ask.
+/// Continuously checks a proxy's health: the connection, a UDP tunnel, and the responses of an echo
+/// server if one is configured. Runs on one executor thread; the accessors are thread-safe.
 ///
-/// Where nothing is known that echoes, the tunnel leads to an address that nobody has (RFC 5737):
-/// that the proxy grants it, or refuses the address, shows that it serves us.
+/// Without an echo server the tunnel's target is an unassigned address (RFC 5737). The check passes
+/// if the proxy grants the tunnel or denies only that destination.
 final class ProxyWatch implements TunnelListener {
   private static final long LOOK_MS = 50;
 
-  /// Between two echoes while the first is waited for, and afterwards.
+  /// The interval of echo requests while a response is outstanding.
   private static final long EAGER_NS = 200_000_000L;
 
   private static final long CALM_NS = 2_000_000_000L;
 
-  /// Without an answer for so long, what is behind the proxy is silent.
+  /// How long an echo response may be overdue before the target counts as silent.
   private static final long SILENCE_NS = 3_000_000_000L;
 
   private final MasqueClient client;
@@ -48,7 +48,7 @@ final class ProxyWatch implements TunnelListener {
   private boolean wasOpen;
   private volatile boolean watching;
 
-  /// @param onChange told of each change that is worth a line, on the looking thread
+  /// @param onChange called on the executor when the kind or the HTTP version changes
   ProxyWatch(
       MasqueClient client,
       Optional<UdpTarget> echo,
@@ -67,13 +67,13 @@ final class ProxyWatch implements TunnelListener {
     return verdict;
   }
 
-  /// Of the last echo; empty before the first.
+  /// The round-trip time of the last echo; empty before the first.
   OptionalLong roundTripNs() {
     long now = roundTripNs;
     return now < 0 ? OptionalLong.empty() : OptionalLong.of(now);
   }
 
-  /// Echoes that came back.
+  /// The number of echo responses.
   long answers() {
     return answers.get();
   }
@@ -96,7 +96,7 @@ final class ProxyWatch implements TunnelListener {
     lookWhileUnknown();
   }
 
-  /// Until there is a verdict each step follows the one before at once.
+  /// Skips the poll interval until the first result, to speed up start-up.
   private void lookWhileUnknown() {
     if (watching && verdict.kind() == Kind.TRYING) {
       looks.execute(this::look);
@@ -157,12 +157,11 @@ final class ProxyWatch implements TunnelListener {
 
   private void ask(long nowNs) {
     sentNs = nowNs;
-    expected = nowNs | 1; // never 0
+    expected = nowNs | 1; // 0 means that no response is outstanding
     boolean _ = tunnel.send(Unpooled.directBuffer(Long.BYTES).writeLong(nowNs | 1));
   }
 
-  /// A refusal of the address alone is as good as a tunnel, when the address is one that nobody
-  /// has.
+  /// Classifies a refusal. Denying the unassigned address counts as healthy.
   private ProxyVerdict refused(ClientStatus status, TunnelState.Refused refused) {
     RefusalMeaning meaning = RefusalMeaning.of(refused.status(), refused.proxyStatus());
     if (meaning == RefusalMeaning.ABOUT_US) {

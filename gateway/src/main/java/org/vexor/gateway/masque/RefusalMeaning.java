@@ -5,20 +5,20 @@ import java.util.Optional;
 import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
 
-/// What a proxy's refusal of a tunnel is about.
+/// The cause of a proxy's refusal of a tunnel.
 public enum RefusalMeaning {
-  /// It does not want us: credentials are missing or not accepted.
+  /// The client's credentials are missing or rejected.
   ABOUT_US,
-  /// It does not go to that address.
+  /// The destination is prohibited or unroutable.
   ABOUT_TARGET,
-  /// Something else.
+  /// Any other cause.
   OTHER;
 
   private static final int AUTHENTICATE = 401;
   private static final int FORBIDDEN = 403;
   private static final int PROXY_AUTHENTICATE = 407;
 
-  /// Of an answer with this status, and what proxies said with it.
+  /// Classifies a response by its status and its `Proxy-Status` members.
   public static RefusalMeaning of(int status, List<ProxyStatus> said) {
     boolean aboutTarget =
         said.stream()

@@ -4,17 +4,17 @@ import java.util.Optional;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.uri.UdpTarget;
 
-/// The last tunnel that the proxy refused, until one opens that shows that it no longer would. Any
-/// thread.
+/// Remembers the proxy's last refusal of a tunnel, until an opened tunnel shows that it no longer
+/// applies. Thread-safe.
 public final class RefusedTunnel {
   private Optional<Refusal> last = Optional.empty();
 
-  /// What it said.
+  /// A refusal.
   ///
-  /// @param aboutUs whether it would refuse each other tunnel too
+  /// @param aboutUs whether the credentials were rejected, which affects all tunnels
   record Refusal(UdpTarget target, String reason, boolean aboutUs) {}
 
-  /// Takes note of what became of a tunnel.
+  /// Records a tunnel's new state.
   public synchronized void state(UdpTarget target, TunnelState state) {
     switch (state) {
       case TunnelState.Refused refused ->
@@ -28,7 +28,7 @@ public final class RefusedTunnel {
       case TunnelState.Open _ ->
           last = last.filter(each -> !each.aboutUs() && !each.target().equals(target));
       case TunnelState.Opening _, TunnelState.Lost _, TunnelState.Closed _ -> {
-        // Say nothing of whether the proxy wants it.
+        // These states contain no response of the proxy.
       }
     }
   }

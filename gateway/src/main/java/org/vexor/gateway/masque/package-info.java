@@ -1,14 +1,13 @@
-/// The programs around the MASQUE client: how a proxy is named on the command line and in files,
-/// and what a node does with one.
+/// Configuration, health check and status of the program's MASQUE client.
 ///
 /// ```
 /// command line > vexor.toml [masque] > defaults ─▶ ProxyAccess ─▶ ProxyClient (event loops, MasqueClient)
-///                                                                    ├─ vexor tunnel: ports on this host
-///                                                                    └─ vexor run: MasqueNode, verified and watched
+///                                                                    ├─ vexor tunnel: local ports
+///                                                                    └─ vexor run: MasqueNode, with a health check
 /// ```
 ///
-/// Invariants: no secret is ever printed, not even within a mistake; who does not ask for a proxy
-/// gets no object, thread or socket of this package. Entry types: [ProxyAccess], [ProxyClient].
+/// Invariants: no message contains a secret; without a proxy, no thread or socket is created. Entry
+/// points: [ProxyAccess] and [MasqueNode].
 @NullMarked
 package org.vexor.gateway.masque;
 

@@ -7,23 +7,23 @@ import org.vexor.masque.capsule.CapsuleWriter;
 import org.vexor.masque.capsule.Varint;
 import org.vexor.packet.Endpoint;
 
-/// What the two sides of bound UDP agree on: which peer the datagrams of a context are of.
+/// A capsule of bound UDP, which maps a context ID to a peer.
 public sealed interface BindCapsule {
-  /// COMPRESSION_ASSIGN: the sender wants to use a context.
+  /// COMPRESSION_ASSIGN: registers a context.
   ///
-  /// @param peer of its datagrams; empty when each says its own
+  /// @param peer the context's only peer; empty for the uncompressed context, whose datagrams have
+  ///   a [PeerHeader]
   record Assign(long context, Optional<Endpoint> peer) implements BindCapsule {}
 
-  /// COMPRESSION_ACK: the receiver takes it.
+  /// COMPRESSION_ACK: accepts a context.
   record Ack(long context) implements BindCapsule {}
 
-  /// COMPRESSION_CLOSE: the receiver does not take it, or it is over.
+  /// COMPRESSION_CLOSE: rejects or closes a context.
   record Close(long context) implements BindCapsule {}
 
-  /// The context.
+  /// The context ID.
   long context();
 
-  /// Numbers of the types.
   private static long type(BindCapsule capsule) {
     return switch (capsule) {
       case Assign _ -> 0x11;
@@ -32,12 +32,12 @@ public sealed interface BindCapsule {
     };
   }
 
-  /// Whether capsules of this type are these.
+  /// Whether `type` is one of these capsule types.
   static boolean isOne(long type) {
     return type >= 0x11 && type <= 0x13;
   }
 
-  /// Reads the value of a capsule of such a type; empty when it is malformed.
+  /// Parses the value of such a capsule; empty if it is malformed.
   static Optional<BindCapsule> read(long type, ByteBuf value) {
     long context = Varint.read(value);
     if (context == Varint.INCOMPLETE) {
@@ -57,7 +57,7 @@ public sealed interface BindCapsule {
         : Optional.empty();
   }
 
-  /// The whole capsule.
+  /// Encodes type, length and value into a new buffer.
   default ByteBuf encode(ByteBufAllocator allocator) {
     ByteBuf value = allocator.buffer(Varint.MAX_BYTES + PeerHeader.MAX_BYTES);
     try {

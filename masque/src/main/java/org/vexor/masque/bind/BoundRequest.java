@@ -18,22 +18,22 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 
-/// How a port at the proxy is asked for and granted; and the client's side of what follows.
+/// The request and response of bound UDP, and the client's handling of its capsules.
 public final class BoundRequest {
-  /// In place of a target's host and port: everybody.
+  /// The wildcard for the target's host and port.
   public static final String ANY = "*";
 
   private static final String BIND = "connect-udp-bind";
   private static final String PUBLIC_ADDRESS = "proxy-public-address";
 
-  /// The client's only context, of any peer. Its numbers are even.
+  /// The client's uncompressed context, the only one it uses. Clients allocate even IDs.
   private static final long CONTEXT = 2;
 
   private BoundRequest() {}
 
-  /// Asks for one.
+  /// Creates the request.
   ///
-  /// @param extra credentials, and what else is to be sent along
+  /// @param extra additional fields, such as credentials
   public static RequestHead head(UriTemplate template, FieldLines extra) {
     String path =
         template.expand(Map.of(UriTemplate.TARGET_HOST, ANY, UriTemplate.TARGET_PORT, ANY));
@@ -41,14 +41,14 @@ public final class BoundRequest {
         template.authority(), path, extra.with(BIND, CapsuleProtocol.VALUE));
   }
 
-  /// Whether a request asks for one, whatever its path says.
+  /// Whether a request asks for bound UDP, regardless of its path.
   public static boolean isOne(RequestHead head) {
     return head.isConnectUdp() && CapsuleProtocol.isSet(head.fields().values(BIND));
   }
 
-  /// Grants one.
+  /// Creates the successful response.
   ///
-  /// @param addresses where others reach the client, at most one of each IP version
+  /// @param addresses the client's public addresses, at most one per IP version
   public static ResponseHead granted(List<Endpoint> addresses) {
     List<String> texts =
         addresses.stream()
@@ -60,7 +60,7 @@ public final class BoundRequest {
             .with(PUBLIC_ADDRESS, String.join(", ", texts)));
   }
 
-  /// Where others reach the client; none when the proxy granted something else.
+  /// The public addresses in a response; empty unless it grants bound UDP.
   public static List<Endpoint> publicAddresses(ResponseHead head) {
     var found = new ArrayList<Endpoint>();
     if (head.isSuccess() && CapsuleProtocol.isSet(head.fields().values(BIND))) {
@@ -84,7 +84,8 @@ public final class BoundRequest {
     return Optional.empty();
   }
 
-  /// The client: from now on payloads begin with a [PeerHeader], both ways.
+  /// Registers the client's uncompressed context. Payloads in both directions then start with a
+  /// [PeerHeader].
   public static void begin(UdpFlow flow) {
     flow.useContext(CONTEXT);
     say(flow, new BindCapsule.Assign(CONTEXT, Optional.empty()));
@@ -95,10 +96,10 @@ public final class BoundRequest {
     flow.flush();
   }
 
-  /// The client: takes what the proxy says of contexts. Those of its own are declined, as the one
-  /// of all peers does.
+  /// Handles a capsule on the client. The proxy's own contexts are rejected, since the uncompressed
+  /// one suffices.
   ///
-  /// @return whether it is well-formed
+  /// @return whether the capsule is valid
   public static boolean received(UdpFlow flow, long type, ByteBuf value) {
     Optional<BindCapsule> capsule = BindCapsule.read(type, value);
     return switch (capsule.orElse(new BindCapsule.Ack(0))) {

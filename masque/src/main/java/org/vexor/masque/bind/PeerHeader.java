@@ -3,10 +3,10 @@ package org.vexor.masque.bind;
 import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
-/// What stands in front of a payload that can be anybody's: IP version, address and port of the
-/// peer. One that is read into again and again; one thread.
+/// The prefix of an uncompressed bound UDP payload: the peer's IP version, address and port. An
+/// instance is reused for parsing. Not thread-safe.
 public final class PeerHeader {
-  /// IP versions on the wire; 0 stands for no address, in capsules.
+  /// The IP version field; 0 denotes the uncompressed context in a capsule.
   static final int NO_ADDRESS = 0;
 
   static final int IPV4 = 4;
@@ -15,19 +15,19 @@ public final class PeerHeader {
   private static final int IPV4_BYTES = 1 + 4 + 2;
   private static final int IPV6_BYTES = 1 + 16 + 2;
 
-  /// The longest there is.
+  /// The length for an IPv6 peer.
   public static final int MAX_BYTES = IPV6_BYTES;
 
   private long high;
   private long low;
   private int port;
 
-  /// How long it is in front of payloads of this peer.
+  /// The length of the header for this address.
   public static int bytes(long high, long low) {
     return Endpoint.isIpv4(high, low) ? IPV4_BYTES : IPV6_BYTES;
   }
 
-  /// Writes one.
+  /// Appends a header to `out`.
   public static void write(ByteBuf out, long high, long low, int port) {
     if (Endpoint.isIpv4(high, low)) {
       out.writeByte(IPV4).writeInt((int) low);
@@ -37,9 +37,9 @@ public final class PeerHeader {
     out.writeShort(port);
   }
 
-  /// Reads one; what follows is the payload.
+  /// Parses a header, leaving the reader index at the payload.
   ///
-  /// @return whether there was one; if not, nothing is said of how far was read
+  /// @return false if it is malformed; the reader index is then undefined
   public boolean read(ByteBuf in) {
     int version = in.isReadable() ? in.readByte() : NO_ADDRESS;
     if (version == IPV4 && in.readableBytes() >= IPV4_BYTES - 1) {
@@ -55,12 +55,12 @@ public final class PeerHeader {
     return true;
   }
 
-  /// The peer's address, upper half, in the form of [Endpoint].
+  /// The upper 64 bits of the address, in the form of [Endpoint].
   public long high() {
     return high;
   }
 
-  /// Its lower half.
+  /// The lower 64 bits of the address.
   public long low() {
     return low;
   }
@@ -69,7 +69,7 @@ public final class PeerHeader {
     return port;
   }
 
-  /// The peer as an object.
+  /// The peer's address and port; allocates.
   public Endpoint endpoint() {
     return new Endpoint(high, low, port);
   }

@@ -1,15 +1,15 @@
-/// Bound UDP: one port of the proxy's for many peers, so that a program without an address of its
-/// own can be reached.
+/// Bound UDP (draft-ietf-masque-connect-udp-listen): one public port of the proxy for many peers,
+/// which makes a client behind NAT reachable.
 ///
 /// ```
-///   client: CONNECT-UDP to *:*, connect-udp-bind ─▶ proxy binds a port, and says which: proxy-public-address
-///   client: COMPRESSION_ASSIGN 2, any peer       ─▶ from now on anybody reaches the client
-///   datagram of context 2:  IP version, address, port, payload; the peer's, both ways
+/// client: CONNECT-UDP to *:*, connect-udp-bind ─▶ the proxy binds a port: proxy-public-address
+/// client: COMPRESSION_ASSIGN 2, uncompressed   ─▶ any peer can now reach the client
+/// datagram of context 2, in both directions: the peer's IP version, address and port, then the payload
 /// ```
 ///
-/// The proxy's side knows contexts of one peer each too, whose datagrams are the payload alone.
-/// Facts: draft-ietf-masque-connect-udp-listen. Pure but for [BoundRequest], which speaks on a
-/// flow. Entry types: [BoundRequest], [BindCapsule], [PeerHeader].
+/// The proxy also supports compressed contexts, each for one peer, whose datagrams contain only the
+/// payload. Only [BoundRequest] performs I/O. Entry points: [BoundRequest], [BindCapsule] and
+/// [PeerHeader].
 @NullMarked
 package org.vexor.masque.bind;
 

@@ -25,9 +25,9 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
 
-/// The ports of this engine are the proxy's: anybody reaches them there, and hears of them from
-/// there ([PacketPort#localEndpoint]). Where a port is to be bound is the proxy's affair. Many
-/// engines may share one client, which is the caller's.
+/// A packet engine whose ports are public UDP ports of a proxy (bound UDP). Any peer can send to
+/// them. The proxy chooses the address, which [PacketPort#localEndpoint] returns. Engines may share
+/// a client, which the caller closes.
 public final class BoundEngine implements PacketEngine {
   
   private static final System.Logger LOG = System.getLogger(BoundEngine.class.getName());
@@ -44,7 +44,7 @@ public final class BoundEngine implements PacketEngine {
   private final Duration patience;
   private final ReceiveQueue queue;
 
-  /// Reads what begins a payload, where it lies in the ring.
+  /// A view of the receive ring, for parsing peer headers in place.
   private final ByteBuf window;
 
   
@@ -55,7 +55,7 @@ public final class BoundEngine implements PacketEngine {
   private long nextNumber;
   private boolean closed;
 
-  /// @param patience until the proxy has given a port
+  /// @param patience how long [#open] waits for the proxy to allocate a port
   public BoundEngine(
       MasqueClient client, EngineOptions options, TunnelOptions bounds, Duration patience) {
     this.client = client;
@@ -208,7 +208,7 @@ public final class BoundEngine implements PacketEngine {
     ports.remove(port);
   }
 
-  /// Closes its ports; the client stays.
+  /// Closes the ports, but not the client.
   @Override
   public void close() {
     closed = true;

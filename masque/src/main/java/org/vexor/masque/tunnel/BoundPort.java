@@ -22,12 +22,12 @@ final class BoundPort extends RingPort {
   private final UdpTunnel tunnel;
   private final DatagramHandler handler;
 
-  /// The send ring's memory as Netty reads it; one view, set to each datagram in turn.
+  /// A reusable view of the send ring, from which Netty copies each datagram.
   private final ByteBuffer outbound;
 
   private volatile Endpoint last;
 
-  /// @param tunnel is open
+  /// @param tunnel must be open
   BoundPort(
       BoundEngine engine,
       EngineOptions options,
@@ -48,7 +48,7 @@ final class BoundPort extends RingPort {
     return number;
   }
 
-  /// Where others reach it; while the tunnel is lost, where they did.
+  /// The public address; the last known one while the tunnel is lost.
   @Override
   public Endpoint localEndpoint() {
     List<Endpoint> now = tunnel.publicAddresses();
@@ -69,7 +69,7 @@ final class BoundPort extends RingPort {
     int handed = 0;
     while (ring.size() > 0) {
       if (tunnel.maxPayloadBytes() > 0 && !tunnel.isWritable()) {
-        // Its event loop is about to make room.
+        // Back-pressure: the rest stays queued until the next flush.
         return handed;
       }
       if (send(ring.slot(0))) {
@@ -80,7 +80,7 @@ final class BoundPort extends RingPort {
     return handed;
   }
 
-  /// Whether the tunnel took it; if not, it is counted.
+  /// Passes a datagram to the tunnel, or counts a drop and returns false.
   private boolean send(int slot) {
     SendRing ring = ring();
     int length = ring.length(slot);

@@ -8,8 +8,8 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// A tunnel of a port. The listener's calls come from the client's event loops; the rest is the
-/// engine's thread's.
+/// A port's tunnel to one destination. The listener methods run on the client's event loops, all
+/// others on the engine's thread.
 final class PortTunnel implements TunnelListener {
   private final long number;
   private final TunnelPort owner;
@@ -92,7 +92,7 @@ final class PortTunnel implements TunnelListener {
     return nowNs - usedNs > idleNs;
   }
 
-  /// Whether the proxy has refused it since this was asked last.
+  /// Returns and clears the flag that the proxy has refused the tunnel.
   boolean takeRefused() {
     boolean was = refused;
     if (was) {

@@ -23,11 +23,11 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
 
-/// The ports of this engine reach the world through a proxy. Many engines may share one client,
-/// which is the caller's.
+/// A packet engine that sends through a proxy, with one CONNECT-UDP tunnel per destination. Engines
+/// may share a client, which the caller closes.
 ///
-/// A datagram counts as sent when its tunnel has taken it; what becomes of it there the tunnel
-/// counts ([org.vexor.masque.client.TunnelCounters]).
+/// A datagram counts as sent once its tunnel has accepted it; later drops are in
+/// [org.vexor.masque.client.TunnelCounters].
 public final class TunnelEngine implements PacketEngine {
   
   private static final int FIRST_EPHEMERAL = 49_152;
@@ -87,7 +87,7 @@ public final class TunnelEngine implements PacketEngine {
     throw new PortException("port not opened: all port numbers of this tunnel engine are in use");
   }
 
-  /// A tunnel for a port; null when there are as many as there may be.
+  /// Opens a tunnel for a port; null at the tunnel limit or for port 0.
   @Nullable PortTunnel openTunnel(TunnelPort port, long high, long low, int number) {
     if (tunnels.size() >= bounds.tunnels() || number == 0) {
       return null;
@@ -136,7 +136,7 @@ public final class TunnelEngine implements PacketEngine {
     return true;
   }
 
-  /// Closes unused tunnels, tells of refused ones, and takes up what the ring had no room for.
+  /// Closes idle tunnels and reports refused ones.
   private void care() {
     long idleNs = bounds.idle().toNanos();
     for (PortTunnel each : new ArrayList<>(tunnels.values())) {
@@ -156,7 +156,7 @@ public final class TunnelEngine implements PacketEngine {
 
   @Override
   public void await(long timeoutNs) {
-    // Care is due now and then, also where nothing arrives.
+    // Maintenance is also due without traffic.
     queue.await(tunnels.isEmpty() ? timeoutNs : Math.min(timeoutNs, CARE_INTERVAL_NS));
   }
 
@@ -185,7 +185,7 @@ public final class TunnelEngine implements PacketEngine {
     return List.copyOf(ports);
   }
 
-  /// Tunnels that are open or being opened. Owner.
+  /// The number of open and opening tunnels. Call it on the engine's thread.
   public int tunnels() {
     return tunnels.size();
   }
@@ -205,7 +205,7 @@ public final class TunnelEngine implements PacketEngine {
     }
   }
 
-  /// Closes its ports and their tunnels; the client stays.
+  /// Closes the ports and their tunnels, but not the client.
   @Override
   public void close() {
     if (!closed) {

@@ -2,14 +2,15 @@ package org.vexor.masque.tunnel;
 
 import java.time.Duration;
 
-/// Bounds of a [TunnelEngine].
+/// The limits of a [TunnelEngine] or [BoundEngine].
 ///
-/// @param tunnels open at once, of all ports; datagrams to further destinations are refused
-/// @param idle after which an unused tunnel is closed; RFC 9298 §3.1 wants proxies to keep one at
-///   least two minutes
-/// @param arrivalBytes room for what was received and not handed over yet, a power of two
+/// @param tunnels the maximum number of tunnels over all ports; datagrams to further destinations
+///   are dropped
+/// @param idle the idle timeout of a tunnel; proxies should keep one for at least two minutes (RFC
+///   9298 §3.1)
+/// @param arrivalBytes the capacity of the receive queue, a power of two
 public record TunnelOptions(int tunnels, Duration idle, int arrivalBytes) {
-  /// 1,024 tunnels, two minutes, a burst of some 2,800 full packets.
+  /// 1,024 tunnels, two minutes, and a queue for about 2,800 full packets.
   public static final TunnelOptions DEFAULT =
       new TunnelOptions(1_024, Duration.ofMinutes(2), 4 << 20);
 

@@ -14,14 +14,14 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
-/// A port of a [TunnelEngine]. Its number is known within the engine only.
+/// A port of a [TunnelEngine]. Its port number is meaningful only within the engine.
 final class TunnelPort extends RingPort {
   private final TunnelEngine engine;
   private final Endpoint local;
   private final DatagramHandler handler;
   private final TunnelTable tunnels = new TunnelTable();
 
-  /// The send ring's memory as Netty reads it; one view, set to each datagram in turn.
+  /// A reusable view of the send ring, from which Netty copies each datagram.
   private final ByteBuffer outbound;
 
   private Optional<Endpoint> peer = Optional.empty();
@@ -56,7 +56,7 @@ final class TunnelPort extends RingPort {
       int slot = ring.slot(0);
       PortTunnel to = tunnel(ring.high(slot), ring.low(slot), ring.port(slot));
       if (to != null && to.tunnel().maxPayloadBytes() > 0 && !to.tunnel().isWritable()) {
-        // Its event loop is about to make room.
+        // Back-pressure: the rest stays queued until the next flush.
         return handed;
       }
       if (to != null && send(to, slot)) {
@@ -74,7 +74,7 @@ final class TunnelPort extends RingPort {
     return known != null ? known : engine.openTunnel(this, high, low, port);
   }
 
-  /// Whether the tunnel took it; if not, it is counted.
+  /// Passes a datagram to the tunnel, or counts a drop and returns false.
   private boolean send(PortTunnel to, int slot) {
     int length = ring().length(slot);
     int most = to.tunnel().maxPayloadBytes();
@@ -96,7 +96,7 @@ final class TunnelPort extends RingPort {
     return true;
   }
 
-  /// A payload came; `datagram` is set to it but for its source.
+  /// Sets the datagram's source and delivers it, unless the port is connected to another peer.
   void received(PortTunnel from, FrameDatagram datagram) {
     boolean stranger =
         peer.isPresent() && !from.leadsTo(peer.get().high(), peer.get().low(), peer.get().port());
@@ -107,7 +107,7 @@ final class TunnelPort extends RingPort {
     }
   }
 
-  /// The proxy refuses a tunnel of this port.
+  /// Notifies the handler if the proxy refused the tunnel to the connected peer.
   void refused(PortTunnel tunnel) {
     if (peer.isPresent()
         && tunnel.leadsTo(peer.get().high(), peer.get().low(), peer.get().port())) {

@@ -2,8 +2,8 @@ package org.vexor.masque.tunnel;
 
 import org.jspecify.annotations.Nullable;
 
-/// The tunnels of one port by destination: open addressing over numbers, so that a look-up needs no
-/// object. Engine's thread only.
+/// A port's tunnels by destination, in an open-addressing hash table so that a lookup does not
+/// allocate. Not thread-safe.
 final class TunnelTable {
   private static final int FIRST_PLACES = 16;
 
@@ -28,13 +28,13 @@ final class TunnelTable {
     count++;
   }
 
-  @SuppressWarnings("ReferenceEquality") // this very tunnel
+  @SuppressWarnings("ReferenceEquality") // identity is intended
   void remove(PortTunnel tunnel) {
     rebuild(places.length, tunnel);
     count--;
   }
 
-  @SuppressWarnings("ReferenceEquality") // this very tunnel
+  @SuppressWarnings("ReferenceEquality") // identity is intended
   private void rebuild(int size, @Nullable PortTunnel without) {
     PortTunnel[] next = new PortTunnel[size];
     for (PortTunnel each : places) {

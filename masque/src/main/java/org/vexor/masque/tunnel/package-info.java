@@ -1,21 +1,20 @@
-/// UDP through a proxy as a packet engine: whatever speaks through a [org.vexor.packet.PacketPort]
-/// can be tunnelled without knowing it.
+/// Packet engines that send through a proxy, so that any user of a [org.vexor.packet.PacketPort]
+/// can be tunneled unchanged.
 ///
 /// ```
-///  user ─▶ TunnelPort ─ flush ─▶ TunnelTable: one tunnel a destination ─▶ UdpTunnel ─▶ proxy ─▶ destination
-///       ◀── doWork ─── Arrivals: bounded ring of bytes ◀── event loops of the client's links ◀──────┘
+/// user ─▶ TunnelPort ─ flush ─▶ TunnelTable: a tunnel per destination ─▶ UdpTunnel ─▶ proxy ─▶ destination
+///      ◀── doWork ─── ReceiveQueue: a bounded ring ◀── the client's event loops ◀─────────────┘
 /// ```
 ///
-/// A tunnel is opened by the first datagram to a destination and closed when none went either way
-/// for a while. Only those who were sent something can answer: nobody reaches a port by the proxy
-/// unasked. The address that others see is the proxy's.
+/// A [TunnelEngine] opens a tunnel at the first datagram to a destination, and closes it after an
+/// idle timeout. Only such destinations can respond, and they see the proxy's address.
 ///
-/// A [BoundEngine]'s ports are the proxy's own, and anybody reaches them: one tunnel a port, whose
-/// payloads say whose they are.
+/// A [BoundEngine] has one tunnel per port. Its ports are public ports of the proxy, to which any
+/// peer can send.
 ///
-/// Invariants: the engine's thread never waits for the client and never the other way round; what
-/// arrives and has no room is dropped and counted; nothing is allocated for a datagram but the
-/// buffer that the client takes over. Entry types: [TunnelEngine], [BoundEngine].
+/// Invariants: sending and receiving never block the engine's thread or the client's event loops; a
+/// full queue drops and counts; the only allocation per datagram is the pooled buffer that is passed
+/// to the client.
 @NullMarked
 package org.vexor.masque.tunnel;
 

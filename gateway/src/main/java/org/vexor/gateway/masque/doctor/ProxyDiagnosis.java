@@ -6,13 +6,13 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.State;
 
-/// What was found out about a proxy.
+/// The result of checking a proxy.
 ///
 /// @param proxy its host and port
-/// @param findings about all first, then over each version that may be used, better ones first;
-///   subject is the version's [HttpVersion#label]
-/// @param versions that may be used, better ones first
-/// @param usable those of them that a tunnel goes through
+/// @param findings the general ones, then those of each version with its [HttpVersion#label] as the
+///   subject
+/// @param versions the checked versions, in order of preference
+/// @param usable the versions over which a tunnel works
 public record ProxyDiagnosis(
     String proxy, List<Finding> findings, List<HttpVersion> versions, List<HttpVersion> usable) {
   public ProxyDiagnosis {
@@ -21,13 +21,12 @@ public record ProxyDiagnosis(
     usable = List.copyOf(usable);
   }
 
-  /// What a client would end up with; empty when none gets through.
+  /// The version that a client would use; empty if none works.
   public Optional<HttpVersion> choice() {
     return usable.stream().findFirst();
   }
 
-  /// Whether a tunnel goes through over the best version that may be used, and nothing there is to
-  /// mend.
+  /// Whether the preferred version works without warnings.
   public boolean isBest() {
     return choice().isPresent()
         && choice().get() == versions.getFirst()
@@ -40,7 +39,7 @@ public record ProxyDiagnosis(
     return finding.subject().filter(version.label()::equals).isPresent();
   }
 
-  /// Why there is no tunnel over a version; empty when there is one.
+  /// The finding that explains why a version does not work; empty if it works.
   public Optional<Finding> obstacle(HttpVersion version) {
     return usable.contains(version)
         ? Optional.empty()

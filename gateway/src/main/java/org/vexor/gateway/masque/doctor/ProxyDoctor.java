@@ -31,10 +31,10 @@ import org.vexor.packet.doctor.State;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 
-/// Examines a proxy. It blocks for as long as that takes: some milliseconds where all is well, some
-/// seconds where nothing answers.
+/// Checks a proxy over each HTTP version. Blocks for milliseconds if it is healthy, and for seconds
+/// if it does not respond.
 public final class ProxyDoctor implements AutoCloseable {
-  /// Longer than any packet of QUIC on Ethernet; a handful of them.
+  /// A few frames, each larger than any QUIC packet on Ethernet.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 256, 256);
 
   private static final long QUIET_MS = 20;
@@ -56,11 +56,11 @@ public final class ProxyDoctor implements AutoCloseable {
             1, new DefaultThreadFactory("doctor-tcp", true), NioIoHandler.newFactory());
   }
 
-  /// Examines.
+  /// Runs all checks.
   ///
-  /// @param options as for the client that would use the proxy
-  /// @param echo something behind the proxy that sends back what it gets
-  /// @throws org.vexor.packet.PortException when no engine opens
+  /// @param options those of the client that would use the proxy
+  /// @param echo a UDP echo server behind the proxy
+  /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static ProxyDiagnosis examine(ClientOptions options, Optional<UdpTarget> echo)
       throws InterruptedException {
     try (var doctor = new ProxyDoctor(options)) {

@@ -14,11 +14,11 @@ import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import jdk.net.ExtendedSocketOptions;
 
-/// Asks an address by UDP whether QUIC is spoken there, without a handshake: to a packet of a
-/// version that nobody speaks, a server answers with those that it does (RFC 9000 §6.1, RFC 8999
-/// §6). Packets of several sizes, which routers may not fragment, show what the path carries.
+/// Probes a UDP port for QUIC without a handshake: a server responds to an unknown version with
+/// Version Negotiation (RFC 9000 §6.1, RFC 8999 §6). Unfragmented probes of several sizes measure
+/// the path MTU.
 final class QuicReach {
-  /// Of the pattern 0x?a?a?a?a, which is reserved for this (RFC 9000 §15).
+  /// A reserved version of the pattern 0x?a?a?a?a (RFC 9000 §15).
   private static final int NOBODYS_VERSION = 0x1a2a3a4a;
 
   /// Long header, type Initial.
@@ -26,32 +26,32 @@ final class QuicReach {
 
   private static final int ID_BYTES = 8;
 
-  /// A server may leave smaller ones unanswered (RFC 9000 §14.1).
+  /// A server may ignore smaller packets (RFC 9000 §14.1).
   private static final int SMALLEST = 1_200;
 
-  /// What fills an Ethernet frame of 1,500 bytes, and below it what fits with a tunnel or two under
-  /// it, Firefox's, and QUIC's smallest.
+  /// UDP payload sizes: a full Ethernet frame, common tunnel MTUs, Firefox's size and QUIC's
+  /// minimum.
   private static final int[] SIZES_V4 = {1_472, 1_452, 1_412, 1_380, 1_350, 1_299, SMALLEST};
 
   private static final int[] SIZES_V6 = {1_452, 1_412, 1_380, 1_350, 1_299, SMALLEST};
   private static final int ROUNDS = 3;
   private static final int ANSWER_BYTES = 2_048;
 
-  /// What came of it.
+  /// The result of a probe.
   sealed interface Outcome {
-    /// QUIC is spoken there.
+    /// A QUIC server responded.
     ///
-    /// @param roundTripNs of the first answer
-    /// @param largestBytes the largest UDP payload that was answered
+    /// @param roundTripNs of the first response
+    /// @param largestBytes the largest UDP payload that got a response
     record Answers(long roundTripNs, int largestBytes) implements Outcome {}
 
-    /// The host said that nobody listens there.
+    /// The host responded with ICMP port unreachable.
     record Refused() implements Outcome {}
 
-    /// Nothing came back.
+    /// No response.
     record Silent() implements Outcome {}
 
-    /// Not even sent.
+    /// The probe could not be sent.
     record Unsent(String why) implements Outcome {}
   }
 
@@ -68,7 +68,7 @@ final class QuicReach {
     RandomGenerator.getDefault().nextBytes(ids);
   }
 
-  /// Asks, and waits for no longer than `patience`.
+  /// Sends probes, and blocks for at most `patience`.
   static Outcome ask(InetSocketAddress to, Duration patience) {
     var ask = new QuicReach(to.getAddress() instanceof Inet4Address ? SIZES_V4 : SIZES_V6);
     try (var socket = new DatagramSocket()) {
@@ -101,7 +101,7 @@ final class QuicReach {
     return true;
   }
 
-  /// Smaller ones first, so that the first answer is to the one that has the best chance.
+  /// Sends the smallest first, since it is the most likely to get a response.
   private void send(DatagramSocket socket) throws IOException {
     for (int i = sizes.length - 1; i >= 0; i--) {
       if (!answered[i]) {
@@ -111,7 +111,7 @@ final class QuicReach {
         } catch (PortUnreachableException e) {
           throw e;
         } catch (IOException e) {
-          // Too long for this host's own link; the smallest fits everywhere.
+          // Larger probes may exceed the local MTU; only a failure of the smallest is an error.
           if (sizes[i] == SMALLEST) {
             throw e;
           }
@@ -120,7 +120,7 @@ final class QuicReach {
     }
   }
 
-  /// The number of the size is in the source connection id, which the answer brings back.
+  /// Encodes the index of the size in the source connection ID, which the response echoes.
   private byte[] packet(int size) {
     var packet = ByteBuffer.allocate(sizes[size]);
     packet.put(FIRST_BYTE).putInt(NOBODYS_VERSION);
@@ -159,7 +159,8 @@ final class QuicReach {
     }
   }
 
-  /// Which size a Version Negotiation packet answers; empty when it is none that was asked for.
+  /// The size index of the probe that a Version Negotiation packet responds to; empty for any other
+  /// packet.
   private OptionalInt answeredSize(ByteBuffer packet) {
     int needed = 1 + Integer.BYTES + 2 * (1 + ID_BYTES);
     if (packet.remaining() < needed || packet.get() >= 0 || packet.getInt() != 0) {

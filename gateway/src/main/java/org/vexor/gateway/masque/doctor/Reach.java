@@ -12,21 +12,21 @@ import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.packet.Endpoint;
 
-/// Whether something answers at one of a proxy's addresses.
+/// Probes whether any address of a proxy is reachable.
 final class Reach {
   private static final double NS_A_MS = 1e6;
 
-  /// What came of it.
+  /// The result of a probe.
   ///
-  /// @param works whether something answers
-  /// @param isCertain whether, if nothing does, the host itself said so
-  /// @param fact what was seen, of the address that answers or of all
-  /// @param largestBytes the largest packet that was answered, where that was asked
+  /// @param works whether an address responded
+  /// @param isCertain whether a failure is definite, rather than a missing response
+  /// @param fact the observation for the responding address, or else for all
+  /// @param largestBytes the largest UDP payload that got a response
   record Result(boolean works, boolean isCertain, String fact, Optional<Integer> largestBytes) {}
 
   private Reach() {}
 
-  /// By QUIC's own question over UDP.
+  /// Probes with QUIC Version Negotiation.
   static Result byUdp(List<InetAddress> addresses, int port, Duration patience) {
     var facts = new ArrayList<String>();
     boolean certain = true;
@@ -48,7 +48,7 @@ final class Reach {
     return new Result(false, certain, String.join("; ", facts), Optional.empty());
   }
 
-  /// By a connection that is closed at once.
+  /// Probes with a TCP connection that is closed immediately.
   static Result byTcp(List<InetAddress> addresses, int port, Duration patience) {
     var facts = new ArrayList<String>();
     for (InetAddress address : addresses) {

@@ -13,20 +13,20 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.Remedy;
 import org.vexor.packet.doctor.State;
 
-/// The steps on a connection: SETTINGS, tunnel, echo, path MTU.
+/// The checks on an established connection: SETTINGS, tunnel, echo and path MTU.
 final class TunnelCheck {
-  /// Longer than a proxy looks for a name.
+  /// Exceeds the proxy's DNS timeout.
   private static final Duration PATIENCE = Duration.ofSeconds(6);
 
-  /// QUIC finds out within some round trips, each of which waits for something to send.
+  /// Path MTU discovery takes several round trips, and advances only when there is data to send.
   private static final int GROWTH_LOOKS = 30;
 
   private static final long GROWTH_LOOK_MS = 50;
 
-  /// The first packets of QUIC (RFC 9000 §14.1).
+  /// The minimum size of QUIC Initial packets (RFC 9000 §14.1).
   private static final int INNER_QUIC_BYTES = 1_200;
 
-  /// What Chrome and quiche send without discovery of more.
+  /// The packet size of Chrome and quiche without path MTU discovery.
   private static final int COMMON_QUIC_BYTES = 1_350;
 
   private static final int ECHO_BYTES = 16;
@@ -44,8 +44,8 @@ final class TunnelCheck {
   private final boolean echoes;
   private final Consumer<Finding> findings;
 
-  /// @param bad how a failure bears on the whole
-  /// @param echoes whether the target is to send back what it gets; otherwise nobody has it
+  /// @param bad the state that a failure is reported with
+  /// @param echoes whether the target is an echo server rather than an unassigned address
   TunnelCheck(
       HttpVersion version,
       State bad,
@@ -59,7 +59,7 @@ final class TunnelCheck {
     this.findings = findings;
   }
 
-  /// Whether tunnels go through.
+  /// Runs the checks, and returns whether tunnels work.
   ///
   /// @param pathBytes the largest packet that is known to reach the proxy
   boolean run(TunnelTrial trial, Optional<Integer> pathBytes) throws InterruptedException {
@@ -79,7 +79,7 @@ final class TunnelCheck {
 
   private void settings(boolean datagrams) {
     if (version == HttpVersion.HTTP_1_1) {
-      return; // it has none
+      return; // HTTP/1.1 has no SETTINGS
     }
     if (version == HttpVersion.HTTP_2) {
       tell("settings", State.OK, "Extended CONNECT", "UDP tunnels are supported");

@@ -24,8 +24,8 @@ import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
 import org.vexor.masque.link.ProxyLink;
 
-/// One UDP tunnel on a link: asked for, and when it is granted, used for echoes. Its methods block
-/// their caller, which is no event loop.
+/// Requests one UDP tunnel and sends echo requests through it. Its methods block, and must not be
+/// called on an event loop.
 final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseable {
   private static final Duration ECHO_PATIENCE = Duration.ofMillis(300);
   private static final int ECHO_TRIES = 4;
@@ -36,27 +36,27 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
   private volatile Optional<UdpFlow> flow = Optional.empty();
   private volatile Echoes echoes = new Echoes(0, 0);
 
-  /// What came of the request.
+  /// The result of the request.
   sealed interface Answer {
-    /// The proxy answered.
+    /// The proxy's response.
     ///
-    /// @param datagrams whether QUIC DATAGRAMs go with the stream
+    /// @param datagrams whether the stream can use QUIC DATAGRAM frames
     record Answered(ResponseHead head, boolean datagrams, long tookNs) implements Answer {}
 
-    /// It did not.
+    /// No response was received.
     record Failed(String why) implements Answer {}
   }
 
   private TunnelTrial() {}
 
-  /// Asks for a tunnel.
+  /// Requests a tunnel.
   static TunnelTrial ask(ProxyLink link, RequestHead head) {
     var trial = new TunnelTrial();
     link.request(head, trial);
     return trial;
   }
 
-  /// The proxy's answer.
+  /// Waits for the proxy's response.
   Answer answer(Duration patience) throws InterruptedException {
     try {
       return answer.get(patience.toNanos(), TimeUnit.NANOSECONDS);
@@ -67,9 +67,9 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     }
   }
 
-  /// Sends a payload of this length until it comes back, a few times.
+  /// Sends an echo request of this length, with retries.
   ///
-  /// @return nanoseconds until it was back; empty when it never was
+  /// @return the round-trip time in nanoseconds; empty without a response
   Optional<Long> echo(int lengthBytes) throws InterruptedException {
     for (int i = 0; i < ECHO_TRIES; i++) {
       Echoes round = round(new int[] {lengthBytes});
@@ -80,16 +80,16 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     return Optional.empty();
   }
 
-  /// The longest payload that comes back.
+  /// Finds the largest payload that is echoed.
   ///
-  /// @param from a length that is known to come back
-  /// @param to one that can be sent
+  /// @param from a length that is known to be echoed
+  /// @param to the largest length that can be sent
   int longestEcho(int from, int to) throws InterruptedException {
     int longest = longestOf(from, to, COARSE_BYTES);
     return longestOf(longest, Math.min(to, longest + COARSE_BYTES - 1), 1);
   }
 
-  /// All at once, and those that are missing once more: as many as a first congestion window holds.
+  /// Sends all lengths in one burst, which fits the initial congestion window, and retries once.
   private int longestOf(int from, int to, int step) throws InterruptedException {
     int longest = from;
     for (int i = 0; i < 2 && longest < to; i++) {
@@ -118,7 +118,7 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     return round;
   }
 
-  /// Payloads sent at once, and what came back of them.
+  /// One burst of echo requests and its responses.
   private static final class Echoes {
     private final long mark;
     private final CountDownLatch missing;
@@ -147,7 +147,7 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     var _ = open.send(payload);
   }
 
-  /// The largest payload that the tunnel takes now; 0 without one.
+  /// The tunnel's current maximum payload; 0 without a tunnel.
   int maxPayloadBytes() throws InterruptedException {
     UdpFlow open = flow.orElse(null);
     if (open == null) {
@@ -158,7 +158,7 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     try {
       return asked.get(1, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException _) {
-      return 0; // the connection is gone
+      return 0; // the connection is closed
     }
   }
 

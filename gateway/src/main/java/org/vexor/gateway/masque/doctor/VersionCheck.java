@@ -21,7 +21,7 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.Remedy;
 import org.vexor.packet.doctor.State;
 
-/// One HTTP version, step by step, until one fails.
+/// Checks one HTTP version step by step, and stops at the first failure.
 final class VersionCheck {
   private static final Duration REACH_PATIENCE = Duration.ofMillis(900);
   private static final double NS_A_MS = 1e6;
@@ -33,8 +33,7 @@ final class VersionCheck {
   private final Optional<UdpTarget> echo;
   private final Consumer<Finding> findings;
 
-  /// What goes wrong with a version that is only the way out where better ones are barred keeps
-  /// nobody from the best.
+  /// The state of a failure: only a warning for a fallback version.
   private final State bad;
 
   VersionCheck(
@@ -53,7 +52,7 @@ final class VersionCheck {
     bad = version == options.versions().getFirst() ? State.PROBLEM : State.WARN;
   }
 
-  /// Whether a tunnel went through, or would to a target that is there.
+  /// Runs the checks, and returns whether the proxy accepts tunnels.
   ///
   /// @param isRelayed whether an HTTP proxy relays the connection
   boolean run(boolean isRelayed) throws InterruptedException {
@@ -124,7 +123,7 @@ final class VersionCheck {
 
   private Optional<ProxyLink> dial(Optional<Finding> doubt) throws InterruptedException {
     long beganNs = System.nanoTime();
-    // Each address has its time, twice: for the handshake and for SETTINGS.
+    // The timeout applies to the handshake and to SETTINGS, for each address.
     Duration patience =
         options.times().handshake().multipliedBy(2L * Math.max(2, addresses.size())).plusSeconds(1);
     try {
@@ -151,7 +150,7 @@ final class VersionCheck {
   private void failed(Optional<DialException.Stage> stage, String why, Optional<Finding> doubt) {
     boolean settings = stage.filter(DialException.Stage.SETTINGS::equals).isPresent();
     if (doubt.isPresent() && !settings) {
-      // Where nothing came back there is nothing to say of a handshake.
+      // Without any UDP response, the failed handshake adds no information.
       findings.accept(doubt.get());
       return;
     }

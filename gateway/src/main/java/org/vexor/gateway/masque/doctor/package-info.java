@@ -1,15 +1,15 @@
-/// What `vexor doctor --proxy` finds out about a proxy: every step between this host and an echo
-/// behind the proxy, over each HTTP version, with what mends the first step that fails.
+/// The checks of `vexor doctor --proxy`: each step from this host to an echo server behind the
+/// proxy, over each HTTP version, with a fix for the first step that fails.
 ///
 /// ```
-/// name ─▶ HTTP/3:    QuicReach (UDP, path MTU) ─▶ dial (handshake, SETTINGS) ─▶ TunnelTrial (tunnel, echo, largest payload)
-///      ─▶ HTTP/2, 1.1:      TCP connection     ─▶ dial                       ─▶ TunnelTrial
-///                                                         findings ─▶ ProxyDiagnosis ─▶ text, JSON
+/// DNS ─▶ HTTP/3:      QuicProbe (UDP, path MTU) ─▶ handshake, SETTINGS ─▶ TunnelProbe (tunnel, echo, maximum payload)
+///     ─▶ HTTP/2, 1.1: TCP connection            ─▶ handshake, SETTINGS ─▶ TunnelProbe
+///                                                          findings ─▶ ProxyDiagnosis
 /// ```
 ///
-/// The dials and tunnels are those of the client itself. Invariants: nothing is changed here or at
-/// the proxy, and what is opened is closed; a step after one that failed is not reported; no secret
-/// is in a finding. Entry type: [ProxyDoctor]. Knows nothing of how findings are printed.
+/// The checks use the client's own dialers. Invariants: no setting of the host or the proxy is
+/// changed; steps after a failed one are not reported; no finding contains a secret. Entry point:
+/// [ProxyDoctor].
 @NullMarked
 package org.vexor.gateway.masque.doctor;
 

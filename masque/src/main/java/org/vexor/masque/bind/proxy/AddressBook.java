@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Which client is on which address. Any thread.
+/// Assigns clients to the proxy's public addresses. Thread-safe.
 final class AddressBook {
   private final List<BindAddress> addresses;
   private final Map<String, Stay> stays = new HashMap<>();
@@ -24,7 +24,8 @@ final class AddressBook {
     this.addresses = addresses;
   }
 
-  /// For one more port of a client: where it is already, or where the fewest others are.
+  /// Returns the address for a new port: the client's current one, or else the one with the fewest
+  /// clients.
   synchronized BindAddress take(String client) {
     Stay stay =
         stays.computeIfAbsent(

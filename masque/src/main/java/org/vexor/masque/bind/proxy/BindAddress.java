@@ -4,14 +4,14 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/// An address whose ports clients can have.
+/// An address on which the proxy offers bound ports.
 ///
-/// @param local as this host has it
-/// @param announced as others reach it; another one behind a NAT of one to one
+/// @param local the address of the host's interface
+/// @param announced the public address, which differs behind a one-to-one NAT
 public record BindAddress(InetAddress local, InetAddress announced) {
-  /// From `ADDRESS`, or `LOCAL=PUBLIC` behind a NAT.
+  /// Parses `ADDRESS`, or `LOCAL=PUBLIC` behind a NAT.
   ///
-  /// @throws IllegalArgumentException when it is not of that form
+  /// @throws IllegalArgumentException if `text` has another form
   public static BindAddress parse(String text) {
     int equals = text.indexOf('=');
     InetAddress local = address(text, equals < 0 ? text : text.substring(0, equals));

@@ -30,7 +30,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
-/// Takes requests for ports of the proxy's own. Any thread.
+/// The proxy's service for bound UDP requests. Thread-safe.
 public final class BindDesk implements TunnelService {
   /// Other processes may hold ports of the range.
   private static final int MAX_BIND_ATTEMPTS = 32;
@@ -53,8 +53,8 @@ public final class BindDesk implements TunnelService {
     this.addresses = new AddressBook(service.addresses());
   }
 
-  /// Whether a request is for such a port. One that names a target too is content with a plain
-  /// tunnel.
+  /// Whether a request is for bound UDP with a wildcard target. One that names a target gets an
+  /// ordinary tunnel.
   @Override
   public boolean takes(RequestHead head) {
     return BoundRequest.isOne(head)
@@ -160,7 +160,7 @@ public final class BindDesk implements TunnelService {
     return publicByLocal.get(peer);
   }
 
-  /// Ports that clients have now.
+  /// The number of open bound ports.
   public int ports() {
     return publicByLocal.size();
   }

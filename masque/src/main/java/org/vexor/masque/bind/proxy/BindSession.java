@@ -28,9 +28,9 @@ import org.vexor.masque.proxy.tunnel.Session;
 import org.vexor.masque.proxy.tunnel.TunnelDrop;
 import org.vexor.packet.Endpoint;
 
-/// One request for a port. On the stream's event loop.
+/// One bound port and its request stream. Confined to the stream's event loop.
 final class BindSession implements UdpFlowHandler, PublicPort.Listener {
-  /// Contexts that a client may have open.
+  /// The maximum number of compressed contexts.
   private static final int MAX_CONTEXTS = 1_024;
 
   /// Responses to COMPRESSION_ASSIGN that may be queued while the stream is not writable.
@@ -52,7 +52,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private final Map<Endpoint, Long> contexts = new HashMap<>();
   private int blockedResponses;
 
-  /// Whose datagrams say their peer themselves.
+  /// The ID of the uncompressed context.
   private long anybody = NO_CONTEXT;
 
   private Optional<PublicPort> port = Optional.empty();
@@ -124,7 +124,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     return capsule.isPresent()
         && switch (capsule.get()) {
           case BindCapsule.Assign assign -> assign(assign);
-          // None was asked for.
+          // The proxy never registers a context.
           case BindCapsule.Ack _ -> false;
           case BindCapsule.Close close -> {
             forget(close.context());
@@ -185,7 +185,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     return filter.allows(peer.high(), peer.low(), peer.port(), System.nanoTime()) ? peer : null;
   }
 
-  /// Context 0 is the one target's, and there is none.
+  /// Context 0 belongs to a tunnel's fixed target, which bound UDP does not have.
   @Override
   public void payload(ByteBuf payload) {
     flow.abort(StreamError.MESSAGE, "a datagram with context ID 0 on a tunnel without a target");
@@ -217,7 +217,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     port.ifPresent(PublicPort::flush);
   }
 
-  /// From anybody; those that the client has no context for do not get in.
+  /// Relays a peer's datagram to the client, or drops it if no context covers the peer.
   @Override
   public void received(ByteBuf headed) {
     int start = headed.readerIndex();

@@ -1,13 +1,13 @@
 /// The proxy's side of bound UDP.
 ///
 /// ```
-///   client ◀─ UdpFlow ─ BindSession ─ PublicPort ◀─▶ anybody
-///                          │ BindDesk: whose port is which; AddressBook: on which address
+/// client ◀─ UdpFlow ─ BindSession ─ PublicPort ◀─▶ any peer
+///                        │ BindDesk allocates the port, AddressAllocator the address
 /// ```
 ///
-/// Invariants: what a client sends is judged by the proxy's policy, each datagram; nobody reaches a
-/// client that has no context for him; a client's ports are on one address, as long as there is one
-/// to spare. Entry type: [BindDesk].
+/// Invariants: access control applies to each datagram that a client sends; a peer reaches a client
+/// only through a context that covers it; all ports of a client share one address. Entry point:
+/// [BindDesk].
 @NullMarked
 package org.vexor.masque.bind.proxy;
 
