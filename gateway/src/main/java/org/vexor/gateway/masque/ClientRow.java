@@ -45,10 +45,10 @@ public final class ClientRow implements ComponentSource {
   private static ComponentStatus refusing(ClientStatus now, RefusedTunnel.Refusal refusal) {
     return new ComponentStatus(
         "MASQUE client",
-        refusal.aboutUs() ? ComponentStatus.State.OFF : ComponentStatus.State.DEGRADED,
+        refusal.affectsAll() ? ComponentStatus.State.OFF : ComponentStatus.State.DEGRADED,
         "no tunnel to " + refusal.target() + ": " + refusal.reason(),
         now.toString(),
-        refusal.aboutUs()
+        refusal.affectsAll()
             ? "set valid proxy credentials: --auth FILE"
             : "check the target and the proxy's --allow and --deny rules",
         figures(now));

@@ -44,7 +44,7 @@ public final class CredentialText {
   /// Parses the percent-encoded user information of a URL (RFC 3986 §3.2.1).
   ///
   /// @throws ConfigException if the encoding is invalid
-  static Credentials ofUrl(String user) throws ConfigException {
+  static Credentials fromUserInfo(String user) throws ConfigException {
     try {
       String[] parts = user.replace("+", "%2B").split(":", 2);
       return new Credentials.Basic(

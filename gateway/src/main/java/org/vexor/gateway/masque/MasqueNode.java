@@ -35,16 +35,16 @@ import org.vexor.solana.crypto.Keypair;
 /// A node's MASQUE client with a continuous health check; creates the engines that tunnel its
 /// ports. Thread-safe, but [#close] must not be called on the client's event loops.
 public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPath {
-  private static final long LOOK_NS = 20_000_000;
-  private static final double NS_A_MS = 1e6;
+  private static final long POLL_INTERVAL_NS = 20_000_000;
+  private static final double NS_PER_MS = 1e6;
 
   /// In effect unlimited: an outage of the proxy is retried until it ends.
   private static final Duration BIND_TIMEOUT = Duration.ofDays(365);
 
   private final MasqueConfig config;
   private final String proxy;
-  private final ProxyClient run;
-  private final ProxyWatch watch;
+  private final ProxyClient client;
+  private final ProxyHealthCheck healthCheck;
 
   private MasqueNode(
       MasqueConfig config,
@@ -53,10 +53,13 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
       BiConsumer<ProxyVerdict, String> lines) {
     this.config = config;
     this.proxy = options.template().authority();
-    run = ProxyClient.start(options);
-    watch =
-        new ProxyWatch(
-            run.client(), echo, run.tcpLoops(), verdict -> lines.accept(verdict, line(verdict)));
+    client = ProxyClient.start(options);
+    healthCheck =
+        new ProxyHealthCheck(
+            client.client(),
+            echo,
+            client.tcpLoops(),
+            verdict -> lines.accept(verdict, line(verdict)));
   }
 
   /// Starts connecting and checking the proxy's health.
@@ -108,7 +111,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   }
 
   private String line(ProxyVerdict verdict) {
-    String otherwise =
+    String consequence =
         verdict.isUsable()
             ? ""
             : config.isRequired()
@@ -116,31 +119,31 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
                 : config.hasBoundPorts()
                     ? "; this node is unreachable until the proxy recovers"
                     : "; continuing without the proxy";
-    return "MASQUE proxy " + proxy + " " + verdict + echo(verdict) + otherwise;
+    return "MASQUE proxy " + proxy + " " + verdict + echo(verdict) + consequence;
   }
 
   private String echo(ProxyVerdict verdict) {
     boolean answers = verdict.kind() == Kind.READY || verdict.kind() == Kind.DEGRADED;
-    return answers && config.echo().isPresent() && watch.roundTripNs().isPresent()
+    return answers && config.echo().isPresent() && healthCheck.roundTripNs().isPresent()
         ? ", echo of %s in %.1f ms"
-            .formatted(config.echo().get(), watch.roundTripNs().getAsLong() / NS_A_MS)
+            .formatted(config.echo().get(), healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
         : "";
   }
 
   /// Waits for the first result of the health check.
   ///
   /// @return the result, of kind [Kind#TRYING] after a timeout
-  public ProxyVerdict awaitVerdict(Duration patience) {
-    long endNs = System.nanoTime() + patience.toNanos();
-    while (watch.verdict().kind() == Kind.TRYING && System.nanoTime() < endNs) {
-      LockSupport.parkNanos(LOOK_NS);
+  public ProxyVerdict awaitVerdict(Duration timeout) {
+    long endNs = System.nanoTime() + timeout.toNanos();
+    while (healthCheck.verdict().kind() == Kind.TRYING && System.nanoTime() < endNs) {
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
-    return watch.verdict();
+    return healthCheck.verdict();
   }
 
   /// The latest result of the health check.
   public ProxyVerdict verdict() {
-    return watch.verdict();
+    return healthCheck.verdict();
   }
 
   /// The proxy's `HOST:PORT`.
@@ -155,7 +158,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
 
   @Override
   public boolean isUsable() {
-    return watch.verdict().isUsable();
+    return healthCheck.verdict().isUsable();
   }
 
   @Override
@@ -164,36 +167,37 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   }
 
   InetAddress resolve(Target target) throws UnknownHostException {
-    return ProxyLookup.resolve(run.client(), target);
+    return ProxyLookup.resolve(client.client(), target);
   }
 
   /// Opens a loopback HTTP proxy into the tunnel; the caller closes it.
-  OwnFront front() {
-    return new OwnFront(run);
+  LoopbackProxy front() {
+    return new LoopbackProxy(client);
   }
 
   @Override
   public PacketEngine engine(EngineOptions options) {
-    return new TunnelEngine(run.client(), options, TunnelOptions.DEFAULT);
+    return new TunnelEngine(client.client(), options, TunnelOptions.DEFAULT);
   }
 
   @Override
   public Optional<PacketEngine> publicPorts(EngineOptions options) {
     return config.hasBoundPorts()
-        ? Optional.of(new BoundEngine(run.client(), options, TunnelOptions.DEFAULT, BIND_TIMEOUT))
+        ? Optional.of(
+            new BoundEngine(client.client(), options, TunnelOptions.DEFAULT, BIND_TIMEOUT))
         : Optional.empty();
   }
 
   @Override
   public List<ComponentStatus> status() {
-    ProxyVerdict now = watch.verdict();
+    ProxyVerdict now = healthCheck.verdict();
     return List.of(
         new ComponentStatus(
             "MASQUE",
             state(now.kind()),
             now.toString(),
-            watch.roundTripNs().isPresent()
-                ? "echo in %.1f ms".formatted(watch.roundTripNs().getAsLong() / NS_A_MS)
+            healthCheck.roundTripNs().isPresent()
+                ? "echo in %.1f ms".formatted(healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
                 : "",
             action(now.kind()),
             figures(now)));
@@ -218,15 +222,17 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   private Map<String, Number> figures(ProxyVerdict now) {
     var figures = new LinkedHashMap<String, Number>();
     figures.put("http_version", now.version().map(used -> 3 - used.ordinal()).orElse(0));
-    figures.put("echoes", watch.answers());
-    watch.roundTripNs().ifPresent(ns -> figures.put("echo_us", TimeUnit.NANOSECONDS.toMicros(ns)));
-    figures.put("connections", run.client().status().version().isPresent() ? 1 : 0);
+    figures.put("echoes", healthCheck.responses());
+    healthCheck
+        .roundTripNs()
+        .ifPresent(ns -> figures.put("echo_us", TimeUnit.NANOSECONDS.toMicros(ns)));
+    figures.put("connections", client.client().status().version().isPresent() ? 1 : 0);
     return figures;
   }
 
   @Override
   public void close() {
-    watch.close();
-    run.close();
+    healthCheck.close();
+    client.close();
   }
 }

@@ -38,7 +38,7 @@ public record ProxyAccess(
     List<String> http) {
   /// The target of health checks: the discard port of an unassigned address (RFC 5737). A proxy
   /// that grants this tunnel, or denies only the destination, has accepted the client.
-  public static final UdpTarget NOBODY = UdpTarget.of("192.0.2.1:9");
+  public static final UdpTarget UNASSIGNED_TARGET = UdpTarget.of("192.0.2.1:9");
 
   private static final String SCHEME = "https://";
 
@@ -80,7 +80,7 @@ public record ProxyAccess(
       if (auth.isPresent()) {
         options = options.withCredentials(CredentialText.parse(auth.get()));
       } else if (named.matches()) {
-        options = options.withCredentials(CredentialText.ofUrl(named.group("user")));
+        options = options.withCredentials(CredentialText.fromUserInfo(named.group("user")));
       }
       return http.isEmpty() ? options : options.withVersions(versions());
     } catch (IllegalArgumentException | UncheckedIOException e) {

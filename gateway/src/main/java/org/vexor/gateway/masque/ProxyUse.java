@@ -20,7 +20,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
 
   private final MasqueNode node;
   private final RouteBook book;
-  private Optional<OwnFront> front = Optional.empty();
+  private Optional<LoopbackProxy> front = Optional.empty();
 
   /// @param node closed with this object
   /// @param lines receives a log line for each route change
@@ -81,7 +81,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
   public void close() {
 
     synchronized (this) {
-      front.ifPresent(OwnFront::close);
+      front.ifPresent(LoopbackProxy::close);
     }
     node.close();
   }

@@ -27,10 +27,10 @@ public record ProxyVerdict(Kind kind, Optional<HttpVersion> version, String deta
     /// No connection can be established.
     UNREACHABLE("unreachable");
 
-    private final String words;
+    private final String label;
 
-    Kind(String words) {
-      this.words = words;
+    Kind(String label) {
+      this.label = label;
     }
   }
 
@@ -40,14 +40,14 @@ public record ProxyVerdict(Kind kind, Optional<HttpVersion> version, String deta
   }
 
   /// Whether kind and HTTP version are equal; only other changes are logged.
-  boolean isLike(ProxyVerdict other) {
+  boolean hasSameState(ProxyVerdict other) {
     return kind == other.kind && version.equals(other.version);
   }
 
   /// For example `ready over HTTP/3` or `unreachable: REASON`.
   @Override
   public String toString() {
-    return kind.words
+    return kind.label
         + version.map(used -> " over " + used.label()).orElse("")
         + (detail.isEmpty() ? "" : ": " + detail);
   }

@@ -11,8 +11,8 @@ public final class RefusedTunnel {
 
   /// A refusal.
   ///
-  /// @param aboutUs whether the credentials were rejected, which affects all tunnels
-  record Refusal(UdpTarget target, String reason, boolean aboutUs) {}
+  /// @param affectsAll whether the credentials were rejected, which affects all tunnels
+  record Refusal(UdpTarget target, String reason, boolean affectsAll) {}
 
   /// Records a tunnel's new state.
   public synchronized void state(UdpTarget target, TunnelState state) {
@@ -24,9 +24,9 @@ public final class RefusedTunnel {
                       target,
                       refused.reason(),
                       RefusalMeaning.of(refused.status(), refused.proxyStatus())
-                          == RefusalMeaning.ABOUT_US));
+                          == RefusalMeaning.CREDENTIALS));
       case TunnelState.Open _ ->
-          last = last.filter(each -> !each.aboutUs() && !each.target().equals(target));
+          last = last.filter(each -> !each.affectsAll() && !each.target().equals(target));
       case TunnelState.Opening _, TunnelState.Lost _, TunnelState.Closed _ -> {
         // These states contain no response of the proxy.
       }

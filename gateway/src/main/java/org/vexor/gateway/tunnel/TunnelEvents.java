@@ -108,7 +108,8 @@ public final class TunnelEvents implements FrontListener {
     switch (state) {
       case TunnelState.Refused refused -> {
         boolean concernsClient =
-            RefusalMeaning.of(refused.status(), refused.proxyStatus()) == RefusalMeaning.ABOUT_US;
+            RefusalMeaning.of(refused.status(), refused.proxyStatus())
+                == RefusalMeaning.CREDENTIALS;
         warnOnce(concernsClient ? ANY_TARGET : target, target, refused.reason());
       }
       case TunnelState.Lost lost -> warnOnce(target, target, "lost: " + lost.reason());

@@ -21,7 +21,7 @@ final class RefusedTunnelTest {
   @Test
   void wrongCredentialsConcernEveryTunnel() {
     refused.state(HERE, new TunnelState.Refused(407, List.of()));
-    assertTrue(refused.last().orElseThrow().aboutUs());
+    assertTrue(refused.last().orElseThrow().affectsAll());
     refused.state(HERE, new TunnelState.Lost("x"));
     assertTrue(refused.last().isPresent());
     refused.state(THERE, OPEN);

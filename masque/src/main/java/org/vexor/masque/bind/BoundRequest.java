@@ -88,10 +88,10 @@ public final class BoundRequest {
   /// [PeerHeader].
   public static void begin(UdpFlow flow) {
     flow.useContext(CONTEXT);
-    say(flow, new BindCapsule.Assign(CONTEXT, Optional.empty()));
+    send(flow, new BindCapsule.Assign(CONTEXT, Optional.empty()));
   }
 
-  private static void say(UdpFlow flow, BindCapsule capsule) {
+  private static void send(UdpFlow flow, BindCapsule capsule) {
     flow.stream().write(capsule.encode(flow.stream().allocator()));
     flow.flush();
   }
@@ -114,7 +114,7 @@ public final class BoundRequest {
       case BindCapsule.Assign assign -> {
         boolean odd = (assign.context() & 1) != 0;
         if (odd) {
-          say(flow, new BindCapsule.Close(assign.context()));
+          send(flow, new BindCapsule.Close(assign.context()));
         }
         yield odd && assign.peer().isPresent();
       }

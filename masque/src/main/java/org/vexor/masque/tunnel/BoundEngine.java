@@ -29,7 +29,7 @@ import org.vexor.packet.frame.FrameDatagram;
 /// them. The proxy chooses the address, which [PacketPort#localEndpoint] returns. Engines may share
 /// a client, which the caller closes.
 public final class BoundEngine implements PacketEngine {
-  
+
   private static final System.Logger LOG = System.getLogger(BoundEngine.class.getName());
   private static final long FIRST_WARNING_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(60);
@@ -37,7 +37,7 @@ public final class BoundEngine implements PacketEngine {
   /// The only status that is retried: the proxy is full or draining.
   private static final int BUSY = 503;
 
-  private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final MasqueClient client;
   private final EngineOptions options;
@@ -47,10 +47,9 @@ public final class BoundEngine implements PacketEngine {
   /// A view of the receive ring, for parsing peer headers in place.
   private final ByteBuf window;
 
-  
   private final PeerHeader header = new PeerHeader();
   private final TrafficCounters counters = new TrafficCounters();
-  
+
   private final List<BoundPort> ports = new CopyOnWriteArrayList<>();
   private long nextNumber;
   private boolean closed;
@@ -113,7 +112,7 @@ public final class BoundEngine implements PacketEngine {
         warnedNs = nowNs;
         LOG.log(System.Logger.Level.WARNING, failure(tunnel, nowNs - startNs) + "; retrying");
       }
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
   }
 
@@ -135,7 +134,7 @@ public final class BoundEngine implements PacketEngine {
 
   @Override
   public int doWork() {
-    
+
     int work = queue.drain();
     for (BoundPort port : ports) {
       work += port.flush();

@@ -66,18 +66,18 @@ final class BoundPort extends RingPort {
   @Override
   public int flush() {
     SendRing ring = ring();
-    int handed = 0;
+    int sent = 0;
     while (ring.size() > 0) {
       if (tunnel.maxPayloadBytes() > 0 && !tunnel.isWritable()) {
         // Back-pressure: the rest stays queued until the next flush.
-        return handed;
+        return sent;
       }
       if (send(ring.slot(0))) {
-        handed++;
+        sent++;
       }
       ring.pop(1);
     }
-    return handed;
+    return sent;
   }
 
   /// Passes a datagram to the tunnel, or counts a drop and returns false.
@@ -86,19 +86,19 @@ final class BoundPort extends RingPort {
     int length = ring.length(slot);
     long high = ring.high(slot);
     long low = ring.low(slot);
-    int whole = PeerHeader.bytes(high, low) + length;
-    int most = tunnel.maxPayloadBytes();
-    if (most > 0 && whole > most) {
+    int totalBytes = PeerHeader.bytes(high, low) + length;
+    int maxBytes = tunnel.maxPayloadBytes();
+    if (maxBytes > 0 && totalBytes > maxBytes) {
       counters().dropped(DropReason.SEND_TOO_LARGE, 1);
       return false;
     }
     int offset = Math.toIntExact(ring.offset(slot));
-    ByteBuf headed = ByteBufAllocator.DEFAULT.directBuffer(whole);
-    PeerHeader.write(headed, high, low, ring.port(slot));
+    ByteBuf packet = ByteBufAllocator.DEFAULT.directBuffer(totalBytes);
+    PeerHeader.write(packet, high, low, ring.port(slot));
     outbound.limit(offset + length).position(offset);
-    headed.writeBytes(outbound);
+    packet.writeBytes(outbound);
     outbound.clear();
-    if (!tunnel.send(headed)) {
+    if (!tunnel.send(packet)) {
       counters().dropped(DropReason.SEND_REFUSED, 1);
       return false;
     }

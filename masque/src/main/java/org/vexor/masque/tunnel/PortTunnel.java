@@ -68,7 +68,7 @@ final class PortTunnel implements TunnelListener {
     return tunnel;
   }
 
-  boolean leadsTo(long otherHigh, long otherLow, int otherPort) {
+  boolean hasDestination(long otherHigh, long otherLow, int otherPort) {
     return low == otherLow && port == otherPort && high == otherHigh;
   }
 

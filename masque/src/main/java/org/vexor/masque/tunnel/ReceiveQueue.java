@@ -13,9 +13,9 @@ import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.FrameLedger;
 
-/// The receive path of an engine: an MPSC ring from the client's event loops to the engine's thread,
-/// and the frames in which that thread lends payloads to handlers. A ring entry is a tunnel ID
-/// followed by the payload. Methods are for the engine's thread unless marked thread-safe.
+/// The receive path of an engine: an MPSC ring from the client's event loops to the engine's
+/// thread, and the frames in which that thread lends payloads to handlers. A ring entry is a tunnel
+/// ID followed by the payload. Methods are for the engine's thread unless marked thread-safe.
 final class ReceiveQueue {
   private static final int ID_BYTES = Long.BYTES;
   private static final int MAX_BATCH = 256;
@@ -40,7 +40,8 @@ final class ReceiveQueue {
   }
 
   /// @param engineCounters count the drops that belong to no port
-  ReceiveQueue(EngineOptions options, int ringBytes, TrafficCounters engineCounters, Handler handler) {
+  ReceiveQueue(
+      EngineOptions options, int ringBytes, TrafficCounters engineCounters, Handler handler) {
     this.handler = handler;
     ring = new ByteRing(ringBytes);
     memory = ring.memory();

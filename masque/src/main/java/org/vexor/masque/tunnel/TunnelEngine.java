@@ -29,25 +29,25 @@ import org.vexor.packet.frame.FrameDatagram;
 /// A datagram counts as sent once its tunnel has accepted it; later drops are in
 /// [org.vexor.masque.client.TunnelCounters].
 public final class TunnelEngine implements PacketEngine {
-  
+
   private static final int FIRST_EPHEMERAL = 49_152;
-  private static final int EPHEMERALS = 16_384;
-  private static final long CARE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final int EPHEMERAL_PORTS = 16_384;
+  private static final long MAINTENANCE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final MasqueClient client;
   private final EngineOptions options;
   private final TunnelOptions bounds;
   private final ReceiveQueue queue;
-  
+
   private final TrafficCounters counters = new TrafficCounters();
-  
+
   private final List<TunnelPort> ports = new CopyOnWriteArrayList<>();
   private final Set<Integer> numbers = new HashSet<>();
   private final Long2ObjectHashMap<PortTunnel> tunnels = new Long2ObjectHashMap<>();
   private int nextEphemeral;
   private long nextTunnel;
   private long nowNs = System.nanoTime();
-  private long caredNs = nowNs;
+  private long maintainedNs = nowNs;
   private volatile boolean closed;
 
   public TunnelEngine(MasqueClient client, EngineOptions options, TunnelOptions bounds) {
@@ -77,10 +77,10 @@ public final class TunnelEngine implements PacketEngine {
   }
 
   private int freeNumber() {
-    for (int i = 0; i < EPHEMERALS; i++) {
-      int number = FIRST_EPHEMERAL + (nextEphemeral + i) % EPHEMERALS;
+    for (int i = 0; i < EPHEMERAL_PORTS; i++) {
+      int number = FIRST_EPHEMERAL + (nextEphemeral + i) % EPHEMERAL_PORTS;
       if (!numbers.contains(number)) {
-        nextEphemeral = (nextEphemeral + i + 1) % EPHEMERALS;
+        nextEphemeral = (nextEphemeral + i + 1) % EPHEMERAL_PORTS;
         return number;
       }
     }
@@ -93,8 +93,7 @@ public final class TunnelEngine implements PacketEngine {
       return null;
     }
     var tunnel =
-        new PortTunnel(
-            nextTunnel++, port, new Endpoint(high, low, number), client, queue, nowNs);
+        new PortTunnel(nextTunnel++, port, new Endpoint(high, low, number), client, queue, nowNs);
     tunnels.put(tunnel.number(), tunnel);
     port.tunnels().put(tunnel);
     return tunnel;
@@ -106,15 +105,15 @@ public final class TunnelEngine implements PacketEngine {
 
   @Override
   public int doWork() {
-    
+
     nowNs = System.nanoTime();
     int work = queue.drain();
     for (TunnelPort port : ports) {
       work += port.flush();
     }
-    if (nowNs - caredNs > CARE_INTERVAL_NS) {
-      caredNs = nowNs;
-      care();
+    if (nowNs - maintainedNs > MAINTENANCE_INTERVAL_NS) {
+      maintainedNs = nowNs;
+      maintain();
     }
     return work;
   }
@@ -137,7 +136,7 @@ public final class TunnelEngine implements PacketEngine {
   }
 
   /// Closes idle tunnels and reports refused ones.
-  private void care() {
+  private void maintain() {
     long idleNs = bounds.idle().toNanos();
     for (PortTunnel each : new ArrayList<>(tunnels.values())) {
       if (each.isIdle(nowNs, idleNs)) {
@@ -157,7 +156,7 @@ public final class TunnelEngine implements PacketEngine {
   @Override
   public void await(long timeoutNs) {
     // Maintenance is also due without traffic.
-    queue.await(tunnels.isEmpty() ? timeoutNs : Math.min(timeoutNs, CARE_INTERVAL_NS));
+    queue.await(tunnels.isEmpty() ? timeoutNs : Math.min(timeoutNs, MAINTENANCE_INTERVAL_NS));
   }
 
   @Override

@@ -51,22 +51,22 @@ final class TunnelPort extends RingPort {
   @Override
   public int flush() {
     SendRing ring = ring();
-    int handed = 0;
+    int sent = 0;
     while (ring.size() > 0) {
       int slot = ring.slot(0);
       PortTunnel to = tunnel(ring.high(slot), ring.low(slot), ring.port(slot));
       if (to != null && to.tunnel().maxPayloadBytes() > 0 && !to.tunnel().isWritable()) {
         // Back-pressure: the rest stays queued until the next flush.
-        return handed;
+        return sent;
       }
       if (to != null && send(to, slot)) {
-        handed++;
+        sent++;
       } else if (to == null) {
         counters().dropped(DropReason.SEND_REFUSED, 1);
       }
       ring.pop(1);
     }
-    return handed;
+    return sent;
   }
 
   private @Nullable PortTunnel tunnel(long high, long low, int port) {
@@ -77,8 +77,8 @@ final class TunnelPort extends RingPort {
   /// Passes a datagram to the tunnel, or counts a drop and returns false.
   private boolean send(PortTunnel to, int slot) {
     int length = ring().length(slot);
-    int most = to.tunnel().maxPayloadBytes();
-    if (most > 0 && length > most) {
+    int maxBytes = to.tunnel().maxPayloadBytes();
+    if (maxBytes > 0 && length > maxBytes) {
       counters().dropped(DropReason.SEND_TOO_LARGE, 1);
       return false;
     }
@@ -98,9 +98,10 @@ final class TunnelPort extends RingPort {
 
   /// Sets the datagram's source and delivers it, unless the port is connected to another peer.
   void received(PortTunnel from, FrameDatagram datagram) {
-    boolean stranger =
-        peer.isPresent() && !from.leadsTo(peer.get().high(), peer.get().low(), peer.get().port());
-    if (!stranger) {
+    boolean isOtherPeer =
+        peer.isPresent()
+            && !from.hasDestination(peer.get().high(), peer.get().low(), peer.get().port());
+    if (!isOtherPeer) {
       counters().received(datagram.length());
       datagram.source(from.high(), from.low(), from.port());
       handler.onDatagram(this, datagram);
@@ -110,7 +111,7 @@ final class TunnelPort extends RingPort {
   /// Notifies the handler if the proxy refused the tunnel to the connected peer.
   void refused(PortTunnel tunnel) {
     if (peer.isPresent()
-        && tunnel.leadsTo(peer.get().high(), peer.get().low(), peer.get().port())) {
+        && tunnel.hasDestination(peer.get().high(), peer.get().low(), peer.get().port())) {
       handler.onPeerRefused(this);
     }
   }

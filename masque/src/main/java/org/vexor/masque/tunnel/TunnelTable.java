@@ -5,44 +5,44 @@ import org.jspecify.annotations.Nullable;
 /// A port's tunnels by destination, in an open-addressing hash table so that a lookup does not
 /// allocate. Not thread-safe.
 final class TunnelTable {
-  private static final int FIRST_PLACES = 16;
+  private static final int INITIAL_CAPACITY = 16;
 
-  private @Nullable PortTunnel[] places = new PortTunnel[FIRST_PLACES];
+  private @Nullable PortTunnel[] slots = new PortTunnel[INITIAL_CAPACITY];
   private int count;
 
   @Nullable PortTunnel get(long high, long low, int port) {
-    int at = start(high, low, port, places.length);
-    PortTunnel found = places[at];
-    while (found != null && !found.leadsTo(high, low, port)) {
-      at = (at + 1) & (places.length - 1);
-      found = places[at];
+    int at = start(high, low, port, slots.length);
+    PortTunnel found = slots[at];
+    while (found != null && !found.hasDestination(high, low, port)) {
+      at = (at + 1) & (slots.length - 1);
+      found = slots[at];
     }
     return found;
   }
 
   void put(PortTunnel tunnel) {
-    if (2 * (count + 1) > places.length) {
-      rebuild(2 * places.length, null);
+    if (2 * (count + 1) > slots.length) {
+      rebuild(2 * slots.length, null);
     }
-    insert(places, tunnel);
+    insert(slots, tunnel);
     count++;
   }
 
   @SuppressWarnings("ReferenceEquality") // identity is intended
   void remove(PortTunnel tunnel) {
-    rebuild(places.length, tunnel);
+    rebuild(slots.length, tunnel);
     count--;
   }
 
   @SuppressWarnings("ReferenceEquality") // identity is intended
   private void rebuild(int size, @Nullable PortTunnel without) {
     PortTunnel[] next = new PortTunnel[size];
-    for (PortTunnel each : places) {
+    for (PortTunnel each : slots) {
       if (each != null && each != without) {
         insert(next, each);
       }
     }
-    places = next;
+    slots = next;
   }
 
   private static void insert(@Nullable PortTunnel[] into, PortTunnel tunnel) {
@@ -53,8 +53,8 @@ final class TunnelTable {
     into[at] = tunnel;
   }
 
-  private static int start(long high, long low, int port, int places) {
+  private static int start(long high, long low, int port, int slots) {
     long mixed = (high * 31 + low) * 0x9e37_79b9_7f4a_7c15L + port * 0xff51_afd7_ed55_8ccdL;
-    return (int) (mixed >>> 40) & (places - 1);
+    return (int) (mixed >>> 40) & (slots - 1);
   }
 }

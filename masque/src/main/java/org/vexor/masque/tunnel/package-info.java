@@ -13,8 +13,8 @@
 /// peer can send.
 ///
 /// Invariants: sending and receiving never block the engine's thread or the client's event loops; a
-/// full queue drops and counts; the only allocation per datagram is the pooled buffer that is passed
-/// to the client.
+/// full queue drops and counts; the only allocation per datagram is the pooled buffer that is
+/// passed to the client.
 @NullMarked
 package org.vexor.masque.tunnel;
 

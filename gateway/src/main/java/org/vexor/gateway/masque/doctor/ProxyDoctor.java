@@ -38,7 +38,7 @@ public final class ProxyDoctor implements AutoCloseable {
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 256, 256);
 
   private static final long QUIET_MS = 20;
-  private static final double NS_A_MS = 1e6;
+  private static final double NS_PER_MS = 1e6;
 
   private final ClientOptions options;
   private final Destination proxy;
@@ -117,7 +117,7 @@ public final class ProxyDoctor implements AutoCloseable {
 
   private List<InetAddress> resolve(List<Finding> findings, boolean hasHttpProxy) {
     String host = proxy.host();
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     try {
       List<InetAddress> addresses = List.of(InetAddress.getAllByName(host));
       String all =
@@ -129,7 +129,7 @@ public final class ProxyDoctor implements AutoCloseable {
               all.equals(host) ? host : host + " resolves to " + all,
               all.equals(host)
                   ? "IP address; no DNS lookup needed"
-                  : "resolved in %.1f ms".formatted((System.nanoTime() - beganNs) / NS_A_MS)));
+                  : "resolved in %.1f ms".formatted((System.nanoTime() - startNs) / NS_PER_MS)));
       return addresses;
     } catch (UnknownHostException _) {
       if (hasHttpProxy) {

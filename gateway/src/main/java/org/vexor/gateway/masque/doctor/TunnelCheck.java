@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.vexor.gateway.masque.RefusalMeaning;
-import org.vexor.gateway.masque.doctor.TunnelTrial.Answer;
+import org.vexor.gateway.masque.doctor.TunnelProbe.Answer;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.uri.UdpTarget;
@@ -16,12 +16,12 @@ import org.vexor.packet.doctor.State;
 /// The checks on an established connection: SETTINGS, tunnel, echo and path MTU.
 final class TunnelCheck {
   /// Exceeds the proxy's DNS timeout.
-  private static final Duration PATIENCE = Duration.ofSeconds(6);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
 
   /// Path MTU discovery takes several round trips, and advances only when there is data to send.
-  private static final int GROWTH_LOOKS = 30;
+  private static final int MTU_POLLS = 30;
 
-  private static final long GROWTH_LOOK_MS = 50;
+  private static final long MTU_POLL_INTERVAL_MS = 50;
 
   /// The minimum size of QUIC Initial packets (RFC 9000 §14.1).
   private static final int INNER_QUIC_BYTES = 1_200;
@@ -30,7 +30,7 @@ final class TunnelCheck {
   private static final int COMMON_QUIC_BYTES = 1_350;
 
   private static final int ECHO_BYTES = 16;
-  private static final double NS_A_MS = 1e6;
+  private static final double NS_PER_MS = 1e6;
 
   private static final int BAD_REQUEST = 400;
   private static final int NOT_FOUND = 404;
@@ -39,21 +39,21 @@ final class TunnelCheck {
   private static final int UNAVAILABLE = 503;
 
   private final HttpVersion version;
-  private final State bad;
+  private final State failureState;
   private final UdpTarget target;
   private final boolean echoes;
   private final Consumer<Finding> findings;
 
-  /// @param bad the state that a failure is reported with
+  /// @param failureState the state that a failure is reported with
   /// @param echoes whether the target is an echo server rather than an unassigned address
   TunnelCheck(
       HttpVersion version,
-      State bad,
+      State failureState,
       UdpTarget target,
       boolean echoes,
       Consumer<Finding> findings) {
     this.version = version;
-    this.bad = bad;
+    this.failureState = failureState;
     this.target = target;
     this.echoes = echoes;
     this.findings = findings;
@@ -62,10 +62,11 @@ final class TunnelCheck {
   /// Runs the checks, and returns whether tunnels work.
   ///
   /// @param pathBytes the largest packet that is known to reach the proxy
-  boolean run(TunnelTrial trial, Optional<Integer> pathBytes) throws InterruptedException {
-    return switch (trial.answer(PATIENCE)) {
+  boolean run(TunnelProbe trial, Optional<Integer> pathBytes) throws InterruptedException {
+    return switch (trial.answer(RESPONSE_TIMEOUT)) {
       case Answer.Failed(String why) -> {
-        tell("tunnel", bad, "CONNECT-UDP: " + why, "UDP cannot be tunneled", otherServer());
+        report(
+            "tunnel", failureState, "CONNECT-UDP: " + why, "UDP cannot be tunneled", otherServer());
         yield false;
       }
       case Answer.Answered answered -> {
@@ -82,15 +83,15 @@ final class TunnelCheck {
       return; // HTTP/1.1 has no SETTINGS
     }
     if (version == HttpVersion.HTTP_2) {
-      tell("settings", State.OK, "Extended CONNECT", "UDP tunnels are supported");
+      report("settings", State.OK, "Extended CONNECT", "UDP tunnels are supported");
     } else if (datagrams) {
-      tell(
+      report(
           "settings",
           State.OK,
           "Extended CONNECT, datagrams",
           "UDP tunnels are supported, without head-of-line blocking");
     } else {
-      tell(
+      report(
           "settings",
           State.WARN,
           "Extended CONNECT, no datagrams",
@@ -100,22 +101,22 @@ final class TunnelCheck {
     }
   }
 
-  private boolean granted(TunnelTrial trial, Answer.Answered answered, Optional<Integer> pathBytes)
+  private boolean granted(TunnelProbe trial, Answer.Answered answered, Optional<Integer> pathBytes)
       throws InterruptedException {
     Optional<String> obstacle = answered.head().capsuleObstacle();
     if (obstacle.isPresent()) {
-      tell(
+      report(
           "tunnel",
-          bad,
+          failureState,
           obstacle.get(),
           "the proxy's response does not establish a tunnel",
           otherServer());
       return false;
     }
-    tell(
+    report(
         "tunnel",
         State.OK,
-        "CONNECT-UDP to %s accepted in %.1f ms".formatted(target, answered.tookNs() / NS_A_MS),
+        "CONNECT-UDP to %s accepted in %.1f ms".formatted(target, answered.tookNs() / NS_PER_MS),
         "the proxy accepts this client");
     boolean through = !echoes || echo(trial);
     if (answered.datagrams()) {
@@ -127,8 +128,8 @@ final class TunnelCheck {
   private boolean refused(Answer.Answered answered, Optional<Integer> pathBytes) {
     var refusal = new TunnelState.Refused(answered.head().status(), answered.head().proxyStatus());
     RefusalMeaning meaning = RefusalMeaning.of(refusal.status(), refusal.proxyStatus());
-    if (meaning == RefusalMeaning.ABOUT_TARGET && !echoes) {
-      tell(
+    if (meaning == RefusalMeaning.DESTINATION && !echoes) {
+      report(
           "tunnel",
           State.OK,
           refusal.reason(),
@@ -136,7 +137,7 @@ final class TunnelCheck {
               + target);
       pathBytes.ifPresent(
           bytes ->
-              tell(
+              report(
                   "path_mtu",
                   bytes >= INNER_QUIC_BYTES ? State.OK : State.WARN,
                   "packets of %d bytes reach the proxy".formatted(bytes),
@@ -145,12 +146,12 @@ final class TunnelCheck {
     }
     Remedy remedy =
         switch (meaning) {
-          case ABOUT_US -> Remedy.advice("set valid proxy credentials: --auth FILE");
-          case ABOUT_TARGET ->
+          case CREDENTIALS -> Remedy.advice("set valid proxy credentials: --auth FILE");
+          case DESTINATION ->
               Remedy.advice("allow the target on the proxy, or choose another one with --echo");
           case OTHER -> remedy(refusal.status());
         };
-    tell("tunnel", bad, refusal.reason(), "UDP cannot be tunneled", remedy);
+    report("tunnel", failureState, refusal.reason(), "UDP cannot be tunneled", remedy);
     return false;
   }
 
@@ -166,18 +167,18 @@ final class TunnelCheck {
     return Remedy.advice("if the proxy uses a custom URI template, pass it as --proxy");
   }
 
-  private boolean echo(TunnelTrial trial) throws InterruptedException {
+  private boolean echo(TunnelProbe trial) throws InterruptedException {
     Optional<Long> tookNs = trial.echo(ECHO_BYTES);
     if (tookNs.isPresent()) {
-      tell(
+      report(
           "echo",
           State.OK,
-          "%s responds in %.1f ms".formatted(target, tookNs.get() / NS_A_MS),
+          "%s responds in %.1f ms".formatted(target, tookNs.get() / NS_PER_MS),
           "UDP passes through the proxy in both directions");
     } else {
-      tell(
+      report(
           "echo",
-          bad,
+          failureState,
           "no echo response from " + target,
           "UDP is dropped at or behind the proxy, or the target is not an echo server",
           Remedy.advice(
@@ -186,16 +187,16 @@ final class TunnelCheck {
     return tookNs.isPresent();
   }
 
-  private void pathMtu(TunnelTrial trial, Optional<Integer> pathBytes, boolean byEcho)
+  private void pathMtu(TunnelProbe trial, Optional<Integer> pathBytes, boolean byEcho)
       throws InterruptedException {
     int largest = trial.maxPayloadBytes();
-    for (int look = 0; look < GROWTH_LOOKS && largest < INNER_QUIC_BYTES; look++) {
-      TimeUnit.MILLISECONDS.sleep(GROWTH_LOOK_MS);
+    for (int poll = 0; poll < MTU_POLLS && largest < INNER_QUIC_BYTES; poll++) {
+      TimeUnit.MILLISECONDS.sleep(MTU_POLL_INTERVAL_MS);
       largest = trial.maxPayloadBytes();
     }
     String reach = pathBytes.map(", packets of %d bytes reach the proxy"::formatted).orElse("");
     if (!byEcho) {
-      judge(largest, "payloads of %d bytes fit".formatted(largest) + reach);
+      reportMtu(largest, "payloads of %d bytes fit".formatted(largest) + reach);
       return;
     }
     int back = trial.longestEcho(ECHO_BYTES, largest);
@@ -203,12 +204,12 @@ final class TunnelCheck {
         back == largest
             ? "payloads of %d bytes pass in both directions".formatted(back)
             : "maximum payload: %d bytes outbound, %d inbound".formatted(largest, back);
-    judge(Math.min(back, largest), fact + reach);
+    reportMtu(Math.min(back, largest), fact + reach);
   }
 
-  private void judge(int payloadBytes, String fact) {
+  private void reportMtu(int payloadBytes, String fact) {
     if (payloadBytes < INNER_QUIC_BYTES) {
-      tell(
+      report(
           "path_mtu",
           State.WARN,
           fact,
@@ -216,17 +217,17 @@ final class TunnelCheck {
           Remedy.advice(
               "raise the path MTU and the proxy's packet size to allow packets of 1350 bytes"));
     } else if (payloadBytes < COMMON_QUIC_BYTES) {
-      tell(
+      report(
           "path_mtu",
           State.OK,
           fact,
           "QUIC can connect through the tunnel; clients that send 1350-byte packets, such as Chrome, need a larger path MTU (Vexor's proxy probes up to packet_bytes)");
     } else {
-      tell("path_mtu", State.OK, fact, "the tunnel can carry QUIC");
+      report("path_mtu", State.OK, fact, "the tunnel can carry QUIC");
     }
   }
 
-  private void tell(String topic, State state, String fact, String meaning, Remedy... remedies) {
+  private void report(String topic, State state, String fact, String meaning, Remedy... remedies) {
     findings.accept(Finding.on(version.label(), topic, state, fact, meaning, remedies));
   }
 }

@@ -23,8 +23,8 @@ import org.vexor.packet.doctor.State;
 
 /// Checks one HTTP version step by step, and stops at the first failure.
 final class VersionCheck {
-  private static final Duration REACH_PATIENCE = Duration.ofMillis(900);
-  private static final double NS_A_MS = 1e6;
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(900);
+  private static final double NS_PER_MS = 1e6;
 
   private final ClientOptions options;
   private final HttpVersion version;
@@ -34,7 +34,7 @@ final class VersionCheck {
   private final Consumer<Finding> findings;
 
   /// The state of a failure: only a warning for a fallback version.
-  private final State bad;
+  private final State failureState;
 
   VersionCheck(
       ClientOptions options,
@@ -49,7 +49,7 @@ final class VersionCheck {
     this.dialer = dialer;
     this.echo = echo;
     this.findings = findings;
-    bad = version == options.versions().getFirst() ? State.PROBLEM : State.WARN;
+    failureState = version == options.versions().getFirst() ? State.PROBLEM : State.WARN;
   }
 
   /// Runs the checks, and returns whether the proxy accepts tunnels.
@@ -58,28 +58,29 @@ final class VersionCheck {
   boolean run(boolean isRelayed) throws InterruptedException {
     int port = options.template().port();
     Optional<Integer> pathBytes = Optional.empty();
-    Optional<Finding> doubt = Optional.empty();
+    Optional<Finding> udpFailure = Optional.empty();
     if (version == HttpVersion.HTTP_3) {
-      Reach.Result reach = Reach.byUdp(addresses, port, REACH_PATIENCE);
+      ReachabilityProbe.Result reach = ReachabilityProbe.overUdp(addresses, port, PROBE_TIMEOUT);
       pathBytes = reach.largestBytes();
-      if (reach.works()) {
+      if (reach.isReachable()) {
         ok("udp_reach", reach.fact(), "the UDP port is reachable and serves QUIC");
       } else {
-        doubt = Optional.of(udpTrouble(reach, port));
+        udpFailure = Optional.of(udpFinding(reach, port));
         if (reach.isCertain()) {
-          findings.accept(doubt.get());
+          findings.accept(udpFailure.get());
           return false;
         }
       }
     } else if (!isRelayed) {
-      Reach.Result reach = Reach.byTcp(addresses, port, options.times().handshake());
-      if (!reach.works()) {
-        findings.accept(tcpTrouble(reach, port));
+      ReachabilityProbe.Result reach =
+          ReachabilityProbe.overTcp(addresses, port, options.times().handshake());
+      if (!reach.isReachable()) {
+        findings.accept(tcpFinding(reach, port));
         return false;
       }
       ok("tcp_reach", reach.fact(), "the TCP port is reachable");
     }
-    Optional<ProxyLink> link = dial(doubt);
+    Optional<ProxyLink> link = dial(udpFailure);
     if (link.isEmpty()) {
       return false;
     }
@@ -90,18 +91,18 @@ final class VersionCheck {
     }
   }
 
-  private Finding udpTrouble(Reach.Result reach, int port) {
+  private Finding udpFinding(ReachabilityProbe.Result reach, int port) {
     return reach.isCertain()
         ? finding(
             "udp_reach",
-            bad,
+            failureState,
             reach.fact(),
             "HTTP/3 is unavailable: nothing listens on the UDP port",
             Remedy.advice(
                 "correct the port in --proxy, or enable HTTP/3 on the proxy's UDP port " + port))
         : finding(
             "udp_reach",
-            bad,
+            failureState,
             reach.fact(),
             "HTTP/3 is unavailable: UDP is blocked, or the port does not serve QUIC",
             Remedy.advice(
@@ -109,10 +110,10 @@ final class VersionCheck {
             Remedy.advice("enable HTTP/3 on the proxy"));
   }
 
-  private Finding tcpTrouble(Reach.Result reach, int port) {
+  private Finding tcpFinding(ReachabilityProbe.Result reach, int port) {
     return finding(
         "tcp_reach",
-        bad,
+        failureState,
         reach.fact(),
         version.label() + " is unavailable, even as a fallback when UDP is blocked",
         Remedy.advice(
@@ -121,16 +122,16 @@ final class VersionCheck {
                 + ", and allow that port in the firewalls"));
   }
 
-  private Optional<ProxyLink> dial(Optional<Finding> doubt) throws InterruptedException {
-    long beganNs = System.nanoTime();
+  private Optional<ProxyLink> dial(Optional<Finding> udpFailure) throws InterruptedException {
+    long startNs = System.nanoTime();
     // The timeout applies to the handshake and to SETTINGS, for each address.
-    Duration patience =
+    Duration timeout =
         options.times().handshake().multipliedBy(2L * Math.max(2, addresses.size())).plusSeconds(1);
     try {
       ProxyLink link =
-          dialer.dial().toCompletableFuture().get(patience.toNanos(), TimeUnit.NANOSECONDS);
-      String took = "completed in %.1f ms".formatted((System.nanoTime() - beganNs) / NS_A_MS);
-      if (doubt.isPresent()) {
+          dialer.dial().toCompletableFuture().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      String took = "completed in %.1f ms".formatted((System.nanoTime() - startNs) / NS_PER_MS);
+      if (udpFailure.isPresent()) {
         ok(
             "udp_reach",
             "no Version Negotiation response, but the server responded to the handshake",
@@ -139,19 +140,22 @@ final class VersionCheck {
       ok("handshake", took, "the proxy's certificate is verified");
       return Optional.of(link);
     } catch (ExecutionException e) {
-      failed(DialException.stage(e), DialException.reason(e), doubt);
+      failed(DialException.stage(e), DialException.reason(e), udpFailure);
     } catch (TimeoutException _) {
       failed(
-          Optional.empty(), "the handshake timed out after " + patience.toSeconds() + " s", doubt);
+          Optional.empty(),
+          "the handshake timed out after " + timeout.toSeconds() + " s",
+          udpFailure);
     }
     return Optional.empty();
   }
 
-  private void failed(Optional<DialException.Stage> stage, String why, Optional<Finding> doubt) {
+  private void failed(
+      Optional<DialException.Stage> stage, String why, Optional<Finding> udpFailure) {
     boolean settings = stage.filter(DialException.Stage.SETTINGS::equals).isPresent();
-    if (doubt.isPresent() && !settings) {
+    if (udpFailure.isPresent() && !settings) {
       // Without any UDP response, the failed handshake adds no information.
-      findings.accept(doubt.get());
+      findings.accept(udpFailure.get());
       return;
     }
     if (settings) {
@@ -159,7 +163,7 @@ final class VersionCheck {
       findings.accept(
           finding(
               "settings",
-              bad,
+              failureState,
               why,
               "the server does not support tunnels over " + version.label(),
               Remedy.advice(
@@ -168,7 +172,8 @@ final class VersionCheck {
       return;
     }
     findings.accept(
-        finding("handshake", bad, why, "no connection over " + version.label(), trust(why)));
+        finding(
+            "handshake", failureState, why, "no connection over " + version.label(), trust(why)));
   }
 
   private Remedy trust(String why) {
@@ -200,14 +205,14 @@ final class VersionCheck {
   }
 
   private boolean tunnel(ProxyLink link, Optional<Integer> pathBytes) throws InterruptedException {
-    UdpTarget target = echo.orElse(ProxyAccess.NOBODY);
+    UdpTarget target = echo.orElse(ProxyAccess.UNASSIGNED_TARGET);
     RequestHead head =
         RequestHead.connectUdp(
             options.template().authority(),
             options.template().path(target),
             options.credentials().fields(true));
-    try (TunnelTrial trial = TunnelTrial.ask(link, head)) {
-      var check = new TunnelCheck(version, bad, target, echo.isPresent(), findings);
+    try (TunnelProbe trial = TunnelProbe.request(link, head)) {
+      var check = new TunnelCheck(version, failureState, target, echo.isPresent(), findings);
       return check.run(trial, pathBytes);
     }
   }

@@ -37,7 +37,7 @@ public final class BindDesk implements TunnelService {
 
   private final Gatekeeper gate;
   private final TargetSockets sockets;
-  private final AddressBook addresses;
+  private final AddressAllocator addresses;
   private final BindService service;
   private final AtomicInteger nextPort = new AtomicInteger();
 
@@ -50,7 +50,7 @@ public final class BindDesk implements TunnelService {
     this.gate = gate;
     this.service = service;
     this.sockets = sockets;
-    this.addresses = new AddressBook(service.addresses());
+    this.addresses = new AddressAllocator(service.addresses());
   }
 
   /// Whether a request is for bound UDP with a wildcard target. One that names a target gets an
@@ -137,7 +137,7 @@ public final class BindDesk implements TunnelService {
     return sockets;
   }
 
-  AddressBook addresses() {
+  AddressAllocator addresses() {
     return addresses;
   }
 

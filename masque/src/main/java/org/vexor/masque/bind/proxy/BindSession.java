@@ -53,17 +53,17 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private int blockedResponses;
 
   /// The ID of the uncompressed context.
-  private long anybody = NO_CONTEXT;
+  private long uncompressedContext = NO_CONTEXT;
 
   private Optional<PublicPort> port = Optional.empty();
-  private boolean over;
+  private boolean isClosed;
 
   BindSession(BindDesk desk, ServerStream stream, Session session) {
     this.desk = desk;
     this.stream = stream;
     this.session = session;
     this.filter = new PeerFilter(session, CACHED_VERDICTS);
-    this.address = desk.addresses().take(session.owner());
+    this.address = desk.addresses().acquire(session.owner());
     this.behindNat = !address.local().equals(address.announced());
     this.flow =
         new UdpFlow(stream, this, new FlowCounters(desk.sockets().flows(stream.eventLoop())));
@@ -74,7 +74,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   }
 
   void begin() {
-    if (over) {
+    if (isClosed) {
       return;
     }
     var _ =
@@ -85,7 +85,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
                     Throwable cause =
                         failure instanceof CompletionException ? failure.getCause() : failure;
                     refuse(String.valueOf(Objects.requireNonNullElse(cause, failure).getMessage()));
-                  } else if (over) {
+                  } else if (isClosed) {
                     opened.close();
                   } else {
                     granted(opened);
@@ -94,7 +94,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   }
 
   private void refuse(String why) {
-    if (!over) {
+    if (!isClosed) {
       System.getLogger(BindSession.class.getName())
           .log(
               System.Logger.Level.WARNING, "cannot bind a port on " + address.local() + ": " + why);
@@ -127,18 +127,19 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
           // The proxy never registers a context.
           case BindCapsule.Ack _ -> false;
           case BindCapsule.Close close -> {
-            forget(close.context());
+            closeContext(close.context());
             yield close.context() != 0;
           }
         };
   }
 
-  private boolean assign(BindCapsule.Assign wish) {
-    long context = wish.context();
+  private boolean assign(BindCapsule.Assign request) {
+    long context = request.context();
     boolean even = context != 0 && (context & 1) == 0;
-    boolean known = context == anybody || peers.containsKey(context);
-    boolean twice = wish.peer().map(contexts::containsKey).orElse(anybody != NO_CONTEXT);
-    if (!even || known || twice) {
+    boolean known = context == uncompressedContext || peers.containsKey(context);
+    boolean isDuplicate =
+        request.peer().map(contexts::containsKey).orElse(uncompressedContext != NO_CONTEXT);
+    if (!even || known || isDuplicate) {
       return false;
     }
     blockedResponses = stream.isWritable() ? 0 : blockedResponses + 1;
@@ -147,15 +148,17 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
       return false;
     }
     boolean allowed =
-        wish.peer().isEmpty() || (peers.size() < MAX_CONTEXTS && route(wish.peer().get()) != null);
+        request.peer().isEmpty()
+            || (peers.size() < MAX_CONTEXTS && route(request.peer().get()) != null);
     if (allowed) {
-      wish.peer()
+      request
+          .peer()
           .ifPresentOrElse(
               peer -> {
                 peers.put(context, peer);
                 contexts.put(peer, context);
               },
-              () -> anybody = context);
+              () -> uncompressedContext = context);
     }
     BindCapsule answer = allowed ? new BindCapsule.Ack(context) : new BindCapsule.Close(context);
     stream.write(answer.encode(stream.allocator()));
@@ -163,9 +166,9 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     return true;
   }
 
-  private void forget(long context) {
-    if (context == anybody) {
-      anybody = NO_CONTEXT;
+  private void closeContext(long context) {
+    if (context == uncompressedContext) {
+      uncompressedContext = NO_CONTEXT;
     }
     Endpoint peer = peers.remove(context);
     if (peer != null) {
@@ -193,8 +196,8 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
 
   @Override
   public boolean payload(long context, ByteBuf payload) {
-    Endpoint peer = context == anybody ? null : peers.get(context);
-    if (peer == null && (context != anybody || !header.read(payload))) {
+    Endpoint peer = context == uncompressedContext ? null : peers.get(context);
+    if (peer == null && (context != uncompressedContext || !header.read(payload))) {
       return false;
     }
     Endpoint to = route(peer == null ? header.endpoint() : peer);
@@ -219,9 +222,9 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
 
   /// Relays a peer's datagram to the client, or drops it if no context covers the peer.
   @Override
-  public void received(ByteBuf headed) {
-    int start = headed.readerIndex();
-    if (over || !header.read(headed)) {
+  public void received(ByteBuf packet) {
+    int start = packet.readerIndex();
+    if (isClosed || !header.read(packet)) {
       return;
     }
     filter.received(header.high(), header.low());
@@ -231,18 +234,18 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
         contexts.isEmpty()
             ? null
             : contexts.get(translated == null ? header.endpoint() : translated);
-    if (context == null && anybody == NO_CONTEXT) {
+    if (context == null && uncompressedContext == NO_CONTEXT) {
       session.dropped(TunnelDrop.NO_CONTEXT);
-    } else if (!session.withinRate(headed.readableBytes())) {
+    } else if (!session.withinRate(packet.readableBytes())) {
       session.dropped(TunnelDrop.RATE);
     } else if (context != null) {
-      UdpFlow.Sent _ = flow.send(context, headed);
+      UdpFlow.Sent _ = flow.send(context, packet);
     } else if (translated == null) {
-      UdpFlow.Sent _ = flow.send(anybody, headed.readerIndex(start));
+      UdpFlow.Sent _ = flow.send(uncompressedContext, packet.readerIndex(start));
     } else {
-      ByteBuf copy = stream.allocator().directBuffer(PeerHeader.MAX_BYTES + headed.readableBytes());
+      ByteBuf copy = stream.allocator().directBuffer(PeerHeader.MAX_BYTES + packet.readableBytes());
       PeerHeader.write(copy, translated.high(), translated.low(), translated.port());
-      UdpFlow.Sent _ = flow.send(anybody, copy.writeBytes(headed));
+      UdpFlow.Sent _ = flow.send(uncompressedContext, copy.writeBytes(packet));
       boolean _ = copy.release();
     }
   }
@@ -254,13 +257,13 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
 
   @Override
   public void ended(FlowEnd end) {
-    over = true;
+    isClosed = true;
     port.ifPresent(
         open -> {
           desk.remove(open.local());
           open.close();
         });
-    desk.addresses().giveBack(session.owner());
+    desk.addresses().release(session.owner());
     session.over(end.toString(), flow.counters().receivedBytes(), flow.counters().sentBytes());
   }
 }

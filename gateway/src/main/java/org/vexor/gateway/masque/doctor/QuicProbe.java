@@ -17,9 +17,9 @@ import jdk.net.ExtendedSocketOptions;
 /// Probes a UDP port for QUIC without a handshake: a server responds to an unknown version with
 /// Version Negotiation (RFC 9000 §6.1, RFC 8999 §6). Unfragmented probes of several sizes measure
 /// the path MTU.
-final class QuicReach {
+final class QuicProbe {
   /// A reserved version of the pattern 0x?a?a?a?a (RFC 9000 §15).
-  private static final int NOBODYS_VERSION = 0x1a2a3a4a;
+  private static final int RESERVED_VERSION = 0x1a2a3a4a;
 
   /// Long header, type Initial.
   private static final byte FIRST_BYTE = (byte) 0xc0;
@@ -27,15 +27,15 @@ final class QuicReach {
   private static final int ID_BYTES = 8;
 
   /// A server may ignore smaller packets (RFC 9000 §14.1).
-  private static final int SMALLEST = 1_200;
+  private static final int MIN_BYTES = 1_200;
 
   /// UDP payload sizes: a full Ethernet frame, common tunnel MTUs, Firefox's size and QUIC's
   /// minimum.
-  private static final int[] SIZES_V4 = {1_472, 1_452, 1_412, 1_380, 1_350, 1_299, SMALLEST};
+  private static final int[] SIZES_V4 = {1_472, 1_452, 1_412, 1_380, 1_350, 1_299, MIN_BYTES};
 
-  private static final int[] SIZES_V6 = {1_452, 1_412, 1_380, 1_350, 1_299, SMALLEST};
+  private static final int[] SIZES_V6 = {1_452, 1_412, 1_380, 1_350, 1_299, MIN_BYTES};
   private static final int ROUNDS = 3;
-  private static final int ANSWER_BYTES = 2_048;
+  private static final int MAX_RESPONSE_BYTES = 2_048;
 
   /// The result of a probe.
   sealed interface Outcome {
@@ -58,27 +58,27 @@ final class QuicReach {
   private final int[] sizes;
   private final boolean[] answered;
   private final byte[] ids;
-  private final long beganNs = System.nanoTime();
+  private final long startNs = System.nanoTime();
   private long firstAnswerNs = -1;
 
-  private QuicReach(int[] sizes) {
+  private QuicProbe(int[] sizes) {
     this.sizes = sizes;
     answered = new boolean[sizes.length];
     ids = new byte[ID_BYTES];
     RandomGenerator.getDefault().nextBytes(ids);
   }
 
-  /// Sends probes, and blocks for at most `patience`.
-  static Outcome ask(InetSocketAddress to, Duration patience) {
-    var ask = new QuicReach(to.getAddress() instanceof Inet4Address ? SIZES_V4 : SIZES_V6);
+  /// Sends probes, and blocks for at most `timeout`.
+  static Outcome probe(InetSocketAddress to, Duration timeout) {
+    var probe = new QuicProbe(to.getAddress() instanceof Inet4Address ? SIZES_V4 : SIZES_V6);
     try (var socket = new DatagramSocket()) {
       forbidFragments(socket);
       socket.connect(to);
-      for (int round = 0; round < ROUNDS && !ask.all(); round++) {
-        ask.send(socket);
-        ask.receive(socket, patience.dividedBy(ROUNDS));
+      for (int round = 0; round < ROUNDS && !probe.allAnswered(); round++) {
+        probe.send(socket);
+        probe.receive(socket, timeout.dividedBy(ROUNDS));
       }
-      return ask.outcome();
+      return probe.outcome();
     } catch (PortUnreachableException _) {
       return new Outcome.Refused();
     } catch (IOException e) {
@@ -92,7 +92,7 @@ final class QuicReach {
     }
   }
 
-  private boolean all() {
+  private boolean allAnswered() {
     for (boolean each : answered) {
       if (!each) {
         return false;
@@ -112,7 +112,7 @@ final class QuicReach {
           throw e;
         } catch (IOException e) {
           // Larger probes may exceed the local MTU; only a failure of the smallest is an error.
-          if (sizes[i] == SMALLEST) {
+          if (sizes[i] == MIN_BYTES) {
             throw e;
           }
         }
@@ -123,26 +123,26 @@ final class QuicReach {
   /// Encodes the index of the size in the source connection ID, which the response echoes.
   private byte[] packet(int size) {
     var packet = ByteBuffer.allocate(sizes[size]);
-    packet.put(FIRST_BYTE).putInt(NOBODYS_VERSION);
+    packet.put(FIRST_BYTE).putInt(RESERVED_VERSION);
     packet.put((byte) ID_BYTES).put(ids);
-    packet.put((byte) ID_BYTES).put(own(size));
+    packet.put((byte) ID_BYTES).put(sourceId(size));
     return packet.array();
   }
 
-  private byte[] own(int size) {
+  private byte[] sourceId(int size) {
     byte[] id = ids.clone();
     id[ID_BYTES - 1] = (byte) size;
     return id;
   }
 
-  private void receive(DatagramSocket socket, Duration patience) throws IOException {
-    long untilNs = System.nanoTime() + patience.toNanos();
-    var packet = new DatagramPacket(new byte[ANSWER_BYTES], ANSWER_BYTES);
-    for (long leftNs = patience.toNanos();
-        leftNs > 0 && !all();
+  private void receive(DatagramSocket socket, Duration timeout) throws IOException {
+    long untilNs = System.nanoTime() + timeout.toNanos();
+    var packet = new DatagramPacket(new byte[MAX_RESPONSE_BYTES], MAX_RESPONSE_BYTES);
+    for (long leftNs = timeout.toNanos();
+        leftNs > 0 && !allAnswered();
         leftNs = untilNs - System.nanoTime()) {
       socket.setSoTimeout((int) Math.max(1, Duration.ofNanos(leftNs).toMillis()));
-      packet.setLength(ANSWER_BYTES);
+      packet.setLength(MAX_RESPONSE_BYTES);
       try {
         socket.receive(packet);
       } catch (SocketTimeoutException _) {
@@ -172,7 +172,7 @@ final class QuicReach {
     boolean ours =
         size >= 0
             && size < sizes.length
-            && Arrays.equals(to, own(size))
+            && Arrays.equals(to, sourceId(size))
             && Arrays.equals(from, ids);
     return ours ? OptionalInt.of(size) : OptionalInt.empty();
   }
@@ -187,7 +187,7 @@ final class QuicReach {
   private Outcome outcome() {
     for (int i = 0; i < sizes.length; i++) {
       if (answered[i]) {
-        return new Outcome.Answers(firstAnswerNs - beganNs, sizes[i]);
+        return new Outcome.Answers(firstAnswerNs - startNs, sizes[i]);
       }
     }
     return new Outcome.Silent();

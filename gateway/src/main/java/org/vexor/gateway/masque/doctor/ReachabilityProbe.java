@@ -13,51 +13,52 @@ import org.vexor.base.net.Target;
 import org.vexor.packet.Endpoint;
 
 /// Probes whether any address of a proxy is reachable.
-final class Reach {
-  private static final double NS_A_MS = 1e6;
+final class ReachabilityProbe {
+  private static final double NS_PER_MS = 1e6;
 
   /// The result of a probe.
   ///
-  /// @param works whether an address responded
+  /// @param isReachable whether an address responded
   /// @param isCertain whether a failure is definite, rather than a missing response
   /// @param fact the observation for the responding address, or else for all
   /// @param largestBytes the largest UDP payload that got a response
-  record Result(boolean works, boolean isCertain, String fact, Optional<Integer> largestBytes) {}
+  record Result(
+      boolean isReachable, boolean isCertain, String fact, Optional<Integer> largestBytes) {}
 
-  private Reach() {}
+  private ReachabilityProbe() {}
 
   /// Probes with QUIC Version Negotiation.
-  static Result byUdp(List<InetAddress> addresses, int port, Duration patience) {
+  static Result overUdp(List<InetAddress> addresses, int port, Duration timeout) {
     var facts = new ArrayList<String>();
     boolean certain = true;
     for (InetAddress address : addresses) {
       var to = new InetSocketAddress(address, port);
-      switch (QuicReach.ask(to, patience)) {
-        case QuicReach.Outcome.Answers(long ns, int largest) -> {
+      switch (QuicProbe.probe(to, timeout)) {
+        case QuicProbe.Outcome.Answers(long ns, int largest) -> {
           return new Result(true, true, fact(to, ns), Optional.of(largest));
         }
-        case QuicReach.Outcome.Refused() ->
+        case QuicProbe.Outcome.Refused() ->
             facts.add(text(to) + " reports that its UDP port is closed");
-        case QuicReach.Outcome.Silent() -> {
+        case QuicProbe.Outcome.Silent() -> {
           certain = false;
           facts.add(text(to) + " does not respond over UDP");
         }
-        case QuicReach.Outcome.Unsent(String why) -> facts.add(text(to) + ": " + why);
+        case QuicProbe.Outcome.Unsent(String why) -> facts.add(text(to) + ": " + why);
       }
     }
     return new Result(false, certain, String.join("; ", facts), Optional.empty());
   }
 
   /// Probes with a TCP connection that is closed immediately.
-  static Result byTcp(List<InetAddress> addresses, int port, Duration patience) {
+  static Result overTcp(List<InetAddress> addresses, int port, Duration timeout) {
     var facts = new ArrayList<String>();
     for (InetAddress address : addresses) {
       var to = new InetSocketAddress(address, port);
-      long beganNs = System.nanoTime();
+      long startNs = System.nanoTime();
       try (var _ =
           Connector.DIRECT.connect(
-              new Target(address.getHostAddress(), port, Target.Kind.MASQUE), patience)) {
-        return new Result(true, true, fact(to, System.nanoTime() - beganNs), Optional.empty());
+              new Target(address.getHostAddress(), port, Target.Kind.MASQUE), timeout)) {
+        return new Result(true, true, fact(to, System.nanoTime() - startNs), Optional.empty());
       } catch (ConnectException _) {
         facts.add(text(to) + " reports that its TCP port is closed");
       } catch (IOException e) {
@@ -68,7 +69,7 @@ final class Reach {
   }
 
   private static String fact(InetSocketAddress to, long ns) {
-    return "%s responds in %.1f ms".formatted(text(to), ns / NS_A_MS);
+    return "%s responds in %.1f ms".formatted(text(to), ns / NS_PER_MS);
   }
 
   private static String text(InetSocketAddress to) {

@@ -7,45 +7,45 @@ import java.util.Map;
 import java.util.Objects;
 
 /// Assigns clients to the proxy's public addresses. Thread-safe.
-final class AddressBook {
+final class AddressAllocator {
   private final List<BindAddress> addresses;
-  private final Map<String, Stay> stays = new HashMap<>();
+  private final Map<String, Lease> leases = new HashMap<>();
 
-  private static final class Stay {
+  private static final class Lease {
     private final BindAddress address;
     private int ports;
 
-    private Stay(BindAddress address) {
+    private Lease(BindAddress address) {
       this.address = address;
     }
   }
 
-  AddressBook(List<BindAddress> addresses) {
+  AddressAllocator(List<BindAddress> addresses) {
     this.addresses = addresses;
   }
 
   /// Returns the address for a new port: the client's current one, or else the one with the fewest
   /// clients.
-  synchronized BindAddress take(String client) {
-    Stay stay =
-        stays.computeIfAbsent(
+  synchronized BindAddress acquire(String client) {
+    Lease lease =
+        leases.computeIfAbsent(
             client,
             _ ->
-                new Stay(
+                new Lease(
                     addresses.stream().min(Comparator.comparingLong(this::clients)).orElseThrow()));
-    stay.ports++;
-    return stay.address;
+    lease.ports++;
+    return lease.address;
   }
 
   private long clients(BindAddress address) {
-    return stays.values().stream().filter(stay -> stay.address.equals(address)).count();
+    return leases.values().stream().filter(lease -> lease.address.equals(address)).count();
   }
 
-  synchronized void giveBack(String client) {
-    Stay stay = Objects.requireNonNull(stays.get(client));
-    stay.ports--;
-    if (stay.ports == 0) {
-      stays.remove(client);
+  synchronized void release(String client) {
+    Lease lease = Objects.requireNonNull(leases.get(client));
+    lease.ports--;
+    if (lease.ports == 0) {
+      leases.remove(client);
     }
   }
 }

@@ -26,13 +26,13 @@ import org.vexor.masque.link.ProxyLink;
 
 /// Requests one UDP tunnel and sends echo requests through it. Its methods block, and must not be
 /// called on an event loop.
-final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseable {
-  private static final Duration ECHO_PATIENCE = Duration.ofMillis(300);
-  private static final int ECHO_TRIES = 4;
+final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseable {
+  private static final Duration ECHO_TIMEOUT = Duration.ofMillis(300);
+  private static final int ECHO_ATTEMPTS = 4;
   private static final int COARSE_BYTES = 16;
 
   private final CompletableFuture<Answer> answer = new CompletableFuture<>();
-  private final long beganNs = System.nanoTime();
+  private final long startNs = System.nanoTime();
   private volatile Optional<UdpFlow> flow = Optional.empty();
   private volatile Echoes echoes = new Echoes(0, 0);
 
@@ -47,21 +47,21 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     record Failed(String why) implements Answer {}
   }
 
-  private TunnelTrial() {}
+  private TunnelProbe() {}
 
   /// Requests a tunnel.
-  static TunnelTrial ask(ProxyLink link, RequestHead head) {
-    var trial = new TunnelTrial();
+  static TunnelProbe request(ProxyLink link, RequestHead head) {
+    var trial = new TunnelProbe();
     link.request(head, trial);
     return trial;
   }
 
   /// Waits for the proxy's response.
-  Answer answer(Duration patience) throws InterruptedException {
+  Answer answer(Duration timeout) throws InterruptedException {
     try {
-      return answer.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
-      return new Answer.Failed("no response within " + patience.toSeconds() + " s");
+      return new Answer.Failed("no response within " + timeout.toSeconds() + " s");
     } catch (ExecutionException e) {
       throw new IllegalStateException("the tunnel check failed unexpectedly", e);
     }
@@ -71,7 +71,7 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
   ///
   /// @return the round-trip time in nanoseconds; empty without a response
   Optional<Long> echo(int lengthBytes) throws InterruptedException {
-    for (int i = 0; i < ECHO_TRIES; i++) {
+    for (int i = 0; i < ECHO_ATTEMPTS; i++) {
       Echoes round = round(new int[] {lengthBytes});
       if (round.largest() == lengthBytes) {
         return Optional.of(round.backNs - round.mark);
@@ -114,7 +114,7 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
                       }
                       open.flush();
                     }));
-    boolean _ = round.missing.await(ECHO_PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    boolean _ = round.missing.await(ECHO_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     return round;
   }
 
@@ -171,7 +171,7 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     } else {
       opened.abort(StreamError.CANCELLED, "refused");
     }
-    answer.complete(new Answer.Answered(head, stream.hasDatagrams(), System.nanoTime() - beganNs));
+    answer.complete(new Answer.Answered(head, stream.hasDatagrams(), System.nanoTime() - startNs));
     return opened;
   }
 

@@ -15,13 +15,13 @@ import org.vexor.masque.front.SocksLogin;
 
 /// A loopback HTTP proxy that relays this process's TCP connections into the tunnel. A random
 /// password keeps other processes out.
-final class OwnFront implements AutoCloseable {
+final class LoopbackProxy implements AutoCloseable {
   private static final int SECRET_BYTES = 16;
 
   private final SocksFront front;
   private final String secret;
 
-  OwnFront(ProxyClient run) {
+  LoopbackProxy(ProxyClient run) {
     byte[] random = new byte[SECRET_BYTES];
     new SecureRandom().nextBytes(random);
     secret = HexFormat.of().formatHex(random);

@@ -21,46 +21,47 @@ import org.vexor.masque.uri.UdpTarget;
 ///
 /// Without an echo server the tunnel's target is an unassigned address (RFC 5737). The check passes
 /// if the proxy grants the tunnel or denies only that destination.
-final class ProxyWatch implements TunnelListener {
-  private static final long LOOK_MS = 50;
+final class ProxyHealthCheck implements TunnelListener {
+  private static final long POLL_INTERVAL_MS = 50;
 
   /// The interval of echo requests while a response is outstanding.
-  private static final long EAGER_NS = 200_000_000L;
+  private static final long ECHO_RETRY_NS = 200_000_000L;
 
-  private static final long CALM_NS = 2_000_000_000L;
+  private static final long ECHO_INTERVAL_NS = 2_000_000_000L;
 
   /// How long an echo response may be overdue before the target counts as silent.
-  private static final long SILENCE_NS = 3_000_000_000L;
+  private static final long ECHO_TIMEOUT_NS = 3_000_000_000L;
 
   private final MasqueClient client;
-  private final ScheduledExecutorService looks;
+  private final ScheduledExecutorService executor;
   private final Optional<UdpTarget> echo;
   private final Consumer<ProxyVerdict> onChange;
   private final UdpTunnel tunnel;
-  private final AtomicLong answers = new AtomicLong();
-  private volatile long answeredNs;
+  private final AtomicLong responses = new AtomicLong();
+  private volatile long respondedNs;
   private volatile long roundTripNs = -1;
   private volatile long expected;
   private volatile long sentNs;
   private volatile ProxyVerdict verdict = ProxyVerdict.UNKNOWN;
-  private ProxyVerdict told = ProxyVerdict.UNKNOWN;
+  private ProxyVerdict reported = ProxyVerdict.UNKNOWN;
   private long openSinceNs;
   private boolean wasOpen;
-  private volatile boolean watching;
+  private volatile boolean isStarted;
 
   /// @param onChange called on the executor when the kind or the HTTP version changes
-  ProxyWatch(
+  ProxyHealthCheck(
       MasqueClient client,
       Optional<UdpTarget> echo,
-      ScheduledExecutorService looks,
+      ScheduledExecutorService executor,
       Consumer<ProxyVerdict> onChange) {
     this.client = client;
-    this.looks = looks;
+    this.executor = executor;
     this.echo = echo;
     this.onChange = onChange;
-    tunnel = client.open(echo.orElse(ProxyAccess.NOBODY), this);
-    watching = true;
-    var _ = looks.scheduleWithFixedDelay(this::look, 0, LOOK_MS, TimeUnit.MILLISECONDS);
+    tunnel = client.open(echo.orElse(ProxyAccess.UNASSIGNED_TARGET), this);
+    isStarted = true;
+    var _ =
+        executor.scheduleWithFixedDelay(this::check, 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
   ProxyVerdict verdict() {
@@ -74,8 +75,8 @@ final class ProxyWatch implements TunnelListener {
   }
 
   /// The number of echo responses.
-  long answers() {
-    return answers.get();
+  long responses() {
+    return responses.get();
   }
 
   @Override
@@ -85,42 +86,42 @@ final class ProxyWatch implements TunnelListener {
       long nowNs = System.nanoTime();
       expected = 0;
       roundTripNs = nowNs - sentNs;
-      answeredNs = nowNs;
-      answers.incrementAndGet();
-      lookWhileUnknown();
+      respondedNs = nowNs;
+      responses.incrementAndGet();
+      checkIfUnknown();
     }
   }
 
   @Override
   public void state(UdpTunnel of, TunnelState state) {
-    lookWhileUnknown();
+    checkIfUnknown();
   }
 
   /// Skips the poll interval until the first result, to speed up start-up.
-  private void lookWhileUnknown() {
-    if (watching && verdict.kind() == Kind.TRYING) {
-      looks.execute(this::look);
+  private void checkIfUnknown() {
+    if (isStarted && verdict.kind() == Kind.TRYING) {
+      executor.execute(this::check);
     }
   }
 
-  private void look() {
+  private void check() {
     long nowNs = System.nanoTime();
-    ProxyVerdict now = judge(nowNs);
+    ProxyVerdict now = evaluate(nowNs);
     verdict = now;
-    if (now.kind() != Kind.TRYING && !now.isLike(told)) {
-      told = now;
+    if (now.kind() != Kind.TRYING && !now.hasSameState(reported)) {
+      reported = now;
       onChange.accept(now);
     }
   }
 
-  private ProxyVerdict judge(long nowNs) {
+  private ProxyVerdict evaluate(long nowNs) {
     ClientStatus status = client.status();
     TunnelState state = tunnel.state();
     boolean open = state instanceof TunnelState.Open;
     if (open && !wasOpen) {
       openSinceNs = nowNs;
-      sentNs = nowNs - CALM_NS;
-      answeredNs = nowNs - CALM_NS;
+      sentNs = nowNs - ECHO_INTERVAL_NS;
+      respondedNs = nowNs - ECHO_INTERVAL_NS;
     }
     wasOpen = open;
     if (status.version().isEmpty()) {
@@ -129,33 +130,33 @@ final class ProxyWatch implements TunnelListener {
           : new ProxyVerdict(Kind.UNREACHABLE, Optional.empty(), status.reason());
     }
     return switch (state) {
-      case TunnelState.Open _ -> echo.isPresent() ? echoed(status, nowNs) : fine(status);
+      case TunnelState.Open _ -> echo.isPresent() ? echoed(status, nowNs) : healthy(status);
       case TunnelState.Refused refused -> refused(status, refused);
       case TunnelState.Opening _, TunnelState.Lost _, TunnelState.Closed _ ->
           verdict.isUsable() ? verdict : ProxyVerdict.UNKNOWN;
     };
   }
 
-  private static ProxyVerdict fine(ClientStatus status) {
+  private static ProxyVerdict healthy(ClientStatus status) {
     boolean best = status.phase() == ClientStatus.Phase.READY;
     return new ProxyVerdict(best ? Kind.READY : Kind.DEGRADED, status.version(), status.reason());
   }
 
   private ProxyVerdict echoed(ClientStatus status, long nowNs) {
-    boolean answered = answeredNs - openSinceNs > 0;
-    if (nowNs - sentNs >= (answered && expected == 0 ? CALM_NS : EAGER_NS)) {
-      ask(nowNs);
+    boolean answered = respondedNs - openSinceNs > 0;
+    if (nowNs - sentNs >= (answered && expected == 0 ? ECHO_INTERVAL_NS : ECHO_RETRY_NS)) {
+      sendEcho(nowNs);
     }
-    if (answered && nowNs - answeredNs < CALM_NS + SILENCE_NS) {
-      return fine(status);
+    if (answered && nowNs - respondedNs < ECHO_INTERVAL_NS + ECHO_TIMEOUT_NS) {
+      return healthy(status);
     }
-    return nowNs - openSinceNs < SILENCE_NS
+    return nowNs - openSinceNs < ECHO_TIMEOUT_NS
         ? verdict.isUsable() ? verdict : ProxyVerdict.UNKNOWN
         : new ProxyVerdict(
             Kind.SILENT, status.version(), "no echo response from " + tunnel.target());
   }
 
-  private void ask(long nowNs) {
+  private void sendEcho(long nowNs) {
     sentNs = nowNs;
     expected = nowNs | 1; // 0 means that no response is outstanding
     boolean _ = tunnel.send(Unpooled.directBuffer(Long.BYTES).writeLong(nowNs | 1));
@@ -164,12 +165,12 @@ final class ProxyWatch implements TunnelListener {
   /// Classifies a refusal. Denying the unassigned address counts as healthy.
   private ProxyVerdict refused(ClientStatus status, TunnelState.Refused refused) {
     RefusalMeaning meaning = RefusalMeaning.of(refused.status(), refused.proxyStatus());
-    if (meaning == RefusalMeaning.ABOUT_US) {
+    if (meaning == RefusalMeaning.CREDENTIALS) {
       return new ProxyVerdict(
           Kind.REFUSED, status.version(), "credentials are not accepted: " + refused.reason());
     }
-    return echo.isEmpty() && meaning == RefusalMeaning.ABOUT_TARGET
-        ? fine(status)
+    return echo.isEmpty() && meaning == RefusalMeaning.DESTINATION
+        ? healthy(status)
         : new ProxyVerdict(
             Kind.SILENT, status.version(), tunnel.target() + ": " + refused.reason());
   }
