@@ -1,33 +1,28 @@
 package org.vexor.masque.link;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http2.Http2Connection;
 
 /// A link over HTTP/2.
-final class Http2Link implements ProxyLink {
+final class Http2Link extends MultiplexedLink {
   private final Http2Connection connection;
-  private final CompletableFuture<String> closed = new CompletableFuture<>();
+  
   private volatile long waitingBytes;
   private volatile long progressNs = System.nanoTime();
 
   Http2Link(Http2Connection connection) {
-    this.connection = connection;
+    super(connection.goAway(), connection::close);
+ this.connection = connection;
   }
 
-  /// Completes [#closed] on close or GOAWAY.
+  /// Starts watching for the end of the connection.
   Http2Link watch() {
     connection
         .channel()
         .closeFuture()
-        .addListener(_ -> closed.complete("the connection was closed"));
-    var _ =
-        connection
-            .goAway()
-            .thenAccept(_ -> closed.complete("the proxy accepts no new requests (GOAWAY)"));
+        .addListener(_ -> onClosed("the connection was closed"));
     return this;
   }
 
@@ -41,10 +36,7 @@ final class Http2Link implements ProxyLink {
     connection.request(head, handler);
   }
 
-  @Override
-  public CompletionStage<String> closed() {
-    return closed.minimalCompletionStage();
-  }
+  
 
   @Override
   public long probe(long nowNs) {
@@ -64,11 +56,7 @@ final class Http2Link implements ProxyLink {
     return connection.openStreams();
   }
 
-  @Override
-  public void close(String why) {
-    closed.complete(why);
-    connection.close();
-  }
+  
 
   @Override
   public String toString() {

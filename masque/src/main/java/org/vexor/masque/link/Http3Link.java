@@ -1,8 +1,6 @@
 package org.vexor.masque.link;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
@@ -10,7 +8,7 @@ import org.vexor.masque.http3.Http3Connection;
 import org.vexor.quic.silence.SilenceTimes;
 
 /// A link over HTTP/3.
-final class Http3Link implements ProxyLink {
+final class Http3Link extends MultiplexedLink {
   /// ICMP port unreachable reveals a killed proxy, where the backend reports it; [#probe] detects
   /// other silence.
   private static final SilenceTimes SILENCE = SilenceTimes.lostAfter(Duration.ofSeconds(30));
@@ -19,22 +17,19 @@ final class Http3Link implements ProxyLink {
   private static final int HEADER_BYTES = 2;
 
   private final Http3Connection connection;
-  private final CompletableFuture<String> closed = new CompletableFuture<>();
+  
   private volatile long packetsReceived;
   private volatile long receivedNs = System.nanoTime();
 
   Http3Link(Http3Connection connection) {
-    this.connection = connection;
+    super(connection.goAway(), connection::close);
+ this.connection = connection;
   }
 
-  /// Completes [#closed] on close or GOAWAY.
+  /// Starts watching for the end of the connection.
   Http3Link watch() {
     var _ = connection.quic().execute(() -> connection.watchSilence(SILENCE));
-    var _ = connection.quic().closed().thenAccept(reason -> closed.complete(reason.toString()));
-    var _ =
-        connection
-            .goAway()
-            .thenAccept(_ -> closed.complete("the proxy accepts no new requests (GOAWAY)"));
+    var _ = connection.quic().closed().thenAccept(reason -> onClosed(reason.toString()));
     return this;
   }
 
@@ -48,10 +43,7 @@ final class Http3Link implements ProxyLink {
     connection.request(head, handler);
   }
 
-  @Override
-  public CompletionStage<String> closed() {
-    return closed.minimalCompletionStage();
-  }
+  
 
   @Override
   public long probe(long nowNs) {
@@ -79,14 +71,10 @@ final class Http3Link implements ProxyLink {
   public int maxPayloadBytes() {
     return connection.hasDatagrams()
         ? Math.max(0, connection.quic().maxDatagramBytes() - HEADER_BYTES)
-        : ProxyLink.super.maxPayloadBytes();
+        : super.maxPayloadBytes();
   }
 
-  @Override
-  public void close(String why) {
-    closed.complete(why);
-    connection.close();
-  }
+  
 
   @Override
   public String toString() {

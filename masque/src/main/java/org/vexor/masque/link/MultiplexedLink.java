@@ -1,0 +1,31 @@
+package org.vexor.masque.link;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/// A link whose requests share one connection. It ends when that closes, or on GOAWAY.
+abstract class MultiplexedLink implements ProxyLink {
+  private final CompletableFuture<String> closed = new CompletableFuture<>();
+  private final Runnable closeConnection;
+
+  MultiplexedLink(CompletionStage<?> goAway, Runnable closeConnection) {
+    this.closeConnection = closeConnection;
+    var _ = goAway.thenRun(() -> closed.complete("the proxy accepts no new requests (GOAWAY)"));
+  }
+
+  /// Completes [#closed], unless the link has already ended.
+  final void onClosed(String reason) {
+    closed.complete(reason);
+  }
+
+  @Override
+  public final CompletionStage<String> closed() {
+    return closed.minimalCompletionStage();
+  }
+
+  @Override
+  public final void close(String why) {
+    onClosed(why);
+    closeConnection.run();
+  }
+}
