@@ -8,21 +8,18 @@ import org.vexor.masque.http2.Http2Connection;
 /// A link over HTTP/2.
 final class Http2Link extends MultiplexedLink {
   private final Http2Connection connection;
-  
+
   private volatile long waitingBytes;
   private volatile long progressNs = System.nanoTime();
 
   Http2Link(Http2Connection connection) {
     super(connection.goAway(), connection::close);
- this.connection = connection;
+    this.connection = connection;
   }
 
   /// Starts watching for the end of the connection.
   Http2Link watch() {
-    connection
-        .channel()
-        .closeFuture()
-        .addListener(_ -> onClosed("the connection was closed"));
+    connection.channel().closeFuture().addListener(_ -> onClosed("the connection was closed"));
     return this;
   }
 
@@ -35,8 +32,6 @@ final class Http2Link extends MultiplexedLink {
   public void request(RequestHead head, ResponseHandler handler) {
     connection.request(head, handler);
   }
-
-  
 
   @Override
   public long probe(long nowNs) {
@@ -55,8 +50,6 @@ final class Http2Link extends MultiplexedLink {
   public int openStreams() {
     return connection.openStreams();
   }
-
-  
 
   @Override
   public String toString() {

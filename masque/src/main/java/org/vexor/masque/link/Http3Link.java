@@ -17,13 +17,13 @@ final class Http3Link extends MultiplexedLink {
   private static final int HEADER_BYTES = 2;
 
   private final Http3Connection connection;
-  
+
   private volatile long packetsReceived;
   private volatile long receivedNs = System.nanoTime();
 
   Http3Link(Http3Connection connection) {
     super(connection.goAway(), connection::close);
- this.connection = connection;
+    this.connection = connection;
   }
 
   /// Starts watching for the end of the connection.
@@ -42,8 +42,6 @@ final class Http3Link extends MultiplexedLink {
   public void request(RequestHead head, ResponseHandler handler) {
     connection.request(head, handler);
   }
-
-  
 
   @Override
   public long probe(long nowNs) {
@@ -73,8 +71,6 @@ final class Http3Link extends MultiplexedLink {
         ? Math.max(0, connection.quic().maxDatagramBytes() - HEADER_BYTES)
         : super.maxPayloadBytes();
   }
-
-  
 
   @Override
   public String toString() {

@@ -34,6 +34,8 @@ final class ReceiveQueue {
 
   /// Receives the queued payloads.
   interface Handler {
+    /// Handles one payload.
+    ///
     /// @param offset of the payload in [ReceiveQueue#memory]
     /// @return false if the tunnel is closed
     boolean onPayload(long tunnelId, int offset, int length);
