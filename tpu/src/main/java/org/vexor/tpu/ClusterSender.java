@@ -49,10 +49,11 @@ public final class ClusterSender implements AutoCloseable {
   private static final long LOOK_NS = 5_000_000;
   private static final long SWEEP_INTERVAL_SECONDS = 10;
 
-  /// A blockhash lives for 150 blocks (agave MAX_PROCESSING_AGE), and some slots have none.
+  /// A blockhash is valid for 150 blocks (Agave's `MAX_PROCESSING_AGE`), plus a margin for skipped
+  /// slots.
   private static final long LONGEST_LIFE_SLOTS = 200;
 
-  /// After which nothing is expected of a transaction.
+  /// The steps that complete a transaction's future.
   private static final Set<Step> LAST =
       EnumSet.of(Step.REFUSED, Step.CONFIRMED, Step.FINALIZED, Step.EXPIRED, Step.ENDED);
 
@@ -164,7 +165,7 @@ public final class ClusterSender implements AutoCloseable {
         .orElse(SendRequest.NO_LIMIT);
   }
 
-  /// Whoever was refused may come again.
+  /// A refused transaction may be submitted again.
   private static boolean isOver(TransactionStory story) {
     return switch (story.stage()) {
       case SEEN -> !story.commitment().isEmpty() && !story.commitment().equals("processed");

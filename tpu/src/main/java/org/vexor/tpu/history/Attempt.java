@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.tpu.send.TpuTarget;
 
-/// One way to one leader.
+/// One attempt to deliver a transaction to one leader.
 ///
-/// @param slot that it was when it was queued; negative where it was not known
-/// @param lost why it came to nothing, in words
+/// @param slot the slot in which it was queued; negative if unknown
+/// @param lost why it failed
 public record Attempt(
     TpuTarget target,
     long slot,

@@ -2,19 +2,19 @@ package org.vexor.tpu.history;
 
 import org.vexor.solana.Signature;
 
-/// Hears each step. Called by the thread that made the step known, for different transactions at
-/// the same time; must not block.
+/// Receives each event of a transaction, on the thread that caused it. It is called concurrently
+/// for different transactions, and must not block.
 @FunctionalInterface
 public interface HistoryListener {
-  /// Wants to know nothing.
+  /// Ignores all events.
   HistoryListener NONE = (signature, step, detail) -> {};
 
-  /// A step of a transaction.
+  /// Called for each event.
   ///
-  /// @param detail in words: the leader, the slot, the reason
+  /// @param detail the leader, the slot or the reason, for display
   void step(Signature signature, Step step, String detail);
 
-  /// What can happen to a transaction.
+  /// The events of a transaction.
   enum Step {
     REFUSED,
     ACCEPTED,
@@ -25,7 +25,7 @@ public interface HistoryListener {
     SEEN,
     CONFIRMED,
     FINALIZED,
-    /// The block that held it is on no fork any more.
+    /// Its block was on a dead fork.
     DROPPED,
     EXPIRED,
     ENDED

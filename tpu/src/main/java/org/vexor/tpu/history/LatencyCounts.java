@@ -6,14 +6,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
-/// How many of some latencies were at most so long, as histograms of Prometheus have it.
+/// A cumulative latency histogram, in the form that Prometheus uses.
 ///
-/// @param upTo for each of [#BOUNDS_NS] how many were not longer, those of the bounds below it
-///   included
-/// @param count all of them
-/// @param sumNs their sum, as exact as the histogram that it comes from: to one in a hundred
+/// @param upTo for each of [#BOUNDS_NS], the number of samples up to that bound
+/// @param count the number of samples
+/// @param sumNs their sum, accurate to 1 %
 public record LatencyCounts(List<Long> upTo, long count, double sumNs) {
-  /// From a leader next door to one that took almost a blockhash's life.
+  /// The upper bounds of the buckets, from a nearby leader to most of a blockhash's life.
   public static final List<Long> BOUNDS_NS =
       List.of(
           ms(5),
@@ -37,7 +36,7 @@ public record LatencyCounts(List<Long> upTo, long count, double sumNs) {
     return TimeUnit.MILLISECONDS.toNanos(ms);
   }
 
-  /// Of a histogram whose unit is `unitNs`.
+  /// Converts a histogram whose unit is `unitNs`.
   static LatencyCounts of(Histogram histogram, long unitNs) {
     long count = histogram.getTotalCount();
     if (count == 0) {

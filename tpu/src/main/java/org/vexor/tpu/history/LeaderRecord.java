@@ -3,9 +3,9 @@ package org.vexor.tpu.history;
 import org.HdrHistogram.Histogram;
 import org.vexor.solana.Pubkey;
 
-/// Counts and times of one leader. Guarded by its table's lock.
+/// The counters and latencies of one leader. Guarded by the lock of its [LeaderTable].
 final class LeaderRecord {
-  /// Two digits tell 1.00 from 1.01 s, and take 9 KiB for a range of minutes.
+  /// Two significant digits give a resolution of 1 %, and take 9 KiB for a range of minutes.
   private static final int DIGITS = 2;
 
   private static final long UNIT_NS = 1_000;

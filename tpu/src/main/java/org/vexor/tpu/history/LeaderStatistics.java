@@ -2,17 +2,17 @@ package org.vexor.tpu.history;
 
 import org.vexor.solana.Pubkey;
 
-/// How one leader served us.
+/// Delivery statistics of one leader.
 ///
-/// @param sent transactions handed to QUIC for it
-/// @param acknowledged of them
-/// @param landed of them, in blocks of its own
-/// @param acknowledgeP50Ns from queued to acknowledged, half of them at most
-/// @param acknowledgeP99Ns 99 of 100
-/// @param landP50Ns from accepted to seen in its block
-/// @param landP99Ns 99 of 100
-/// @param acknowledgeTimes all the times until acknowledged
-/// @param landTimes all the times until seen in its block
+/// @param sent transactions written to its connection
+/// @param acknowledged those that it acknowledged
+/// @param landed those that landed in its own blocks
+/// @param acknowledgeP50Ns the median time from queueing to acknowledgement
+/// @param acknowledgeP99Ns its 99th percentile
+/// @param landP50Ns the median time from acceptance to inclusion in its block
+/// @param landP99Ns its 99th percentile
+/// @param acknowledgeTimes the histogram of times to acknowledgement
+/// @param landTimes the histogram of times to inclusion
 public record LeaderStatistics(
     Pubkey leader,
     long sent,
@@ -24,8 +24,8 @@ public record LeaderStatistics(
     long landP99Ns,
     LatencyCounts acknowledgeTimes,
     LatencyCounts landTimes) {
-  /// Landed of sent, 0 to 1; 0 when nothing was sent. Counts a transaction that went to several
-  /// leaders at each of them, so that the rates of leaders that share the work are below 1.
+  /// The ratio of landed to sent transactions; 0 if none was sent. A transaction counts as sent for
+  /// every leader that it went to, so ratios below 1 are normal.
   public double landingRate() {
     return sent == 0 ? 0 : (double) landed / sent;
   }

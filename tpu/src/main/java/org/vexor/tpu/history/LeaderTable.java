@@ -5,7 +5,7 @@ import java.util.Map;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Pubkey;
 
-/// Records of the leaders used last. Any thread; a short lock.
+/// The records of the most recently used leaders. Thread-safe.
 final class LeaderTable {
   private final Map<Pubkey, LeaderRecord> records;
 

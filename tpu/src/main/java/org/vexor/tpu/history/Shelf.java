@@ -7,7 +7,7 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import org.vexor.solana.Signature;
 
-/// A part of the stories, with a lock of its own. Any thread.
+/// One lock stripe of a [TransactionHistory]. Thread-safe.
 final class Shelf {
   private final int most;
   private final SequencedMap<Signature, StoryDraft> stories = new LinkedHashMap<>();
@@ -18,10 +18,9 @@ final class Shelf {
     this.most = most;
   }
 
-  /// Adds a story, forgetting the oldest one for it when there is no room.
+  /// Adds an entry, and evicts the oldest if the stripe is full. An acceptance replaces a refusal.
   ///
-  /// @return false when the signature has a story already, unless that is only of a refusal, and
-  ///   this one is not
+  /// @return false if the signature already has an entry
   synchronized boolean begin(Signature signature, StoryDraft story) {
     StoryDraft before = stories.get(signature);
     if (before != null && (!before.isRefused() || story.isRefused())) {
@@ -38,15 +37,15 @@ final class Shelf {
     return true;
   }
 
-  /// Does something with a story.
+  /// Applies `action` to an entry, under the lock.
   ///
-  /// @return what the action gives; empty when there is no such story
+  /// @return its result; empty if there is no entry
   synchronized <T> Optional<T> with(Signature signature, Function<StoryDraft, T> action) {
     StoryDraft story = stories.get(signature);
     return story == null ? Optional.empty() : Optional.of(action.apply(story));
   }
 
-  /// Those that began last, newest first.
+  /// The most recently added entries, newest first.
   synchronized List<TransactionStory> latest(int most) {
     return stories.sequencedValues().reversed().stream()
         .limit(most)

@@ -2,18 +2,19 @@ package org.vexor.tpu.history;
 
 import java.util.Optional;
 
-/// A transaction in a block.
+/// The inclusion of a transaction in a block.
 ///
 /// @param slot of the block
-/// @param via who saw it
-/// @param atNs when that was known
-/// @param error what it failed with in that block, where the source tells; blocks alone do not
+/// @param via the source of this information
+/// @param atNs when it became known
+/// @param error the execution error as JSON. Only an RPC node reports one, so its absence means
+///   success only once the transaction has a commitment
 public record Sighting(long slot, Via via, long atNs, Optional<String> error) {
-  /// Who saw it.
+  /// The source of a sighting.
   public enum Via {
     /// A block that this node received and verified.
     TURBINE,
-    /// A node that was asked.
+    /// An RPC node.
     RPC
   }
 }

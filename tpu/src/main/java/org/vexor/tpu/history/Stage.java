@@ -1,25 +1,25 @@
 package org.vexor.tpu.history;
 
-/// How far a transaction has come. The last of several attempts decides.
+/// The furthest stage that a transaction has reached in any attempt.
 public enum Stage {
-  /// Never taken; the story says why.
+  /// Not accepted; see [TransactionStory#reason].
   REFUSED,
-  /// Taken, and waiting for a leader to be known.
+  /// Accepted, and not queued for a leader yet.
   ACCEPTED,
-  /// It waits for its turn with a leader.
+  /// Queued for a leader.
   QUEUED,
-  /// Handed to QUIC.
+  /// Written to a QUIC stream.
   SENT,
-  /// A leader's QUIC has it. Whether its program took it is not known.
+  /// Acknowledged by a leader's QUIC stack. The leader may still drop it.
   ACKNOWLEDGED,
-  /// It is in a block.
+  /// Included in a block.
   SEEN,
-  /// Too old, and in no block that was seen.
+  /// Expired without landing.
   EXPIRED,
-  /// Given up for another reason, which the story names.
+  /// Ended for another reason; see [TransactionStory#reason].
   ENDED;
 
-  /// Whether nothing follows but, at most, that it is seen after all.
+  /// Whether the transaction is no longer being sent. It may still be seen in a block afterwards.
   public boolean isOver() {
     return switch (this) {
       case REFUSED, SEEN, EXPIRED, ENDED -> true;

@@ -7,9 +7,9 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
-/// A story as it grows. Guarded by its shelf's lock.
+/// The mutable form of a [TransactionStory]. Guarded by the lock of its stripe.
 final class StoryDraft {
-  /// Older ones are dropped: a transaction is sent again every few slots for a minute at most.
+  /// Only the latest attempts are kept.
   private static final int MOST_ATTEMPTS = 16;
 
   private final Signature signature;
@@ -45,7 +45,7 @@ final class StoryDraft {
     moveTo(Stage.SENT);
   }
 
-  /// How long it took since it was queued; negative when that attempt is not known any more.
+  /// Returns the time since the attempt was queued; negative if it is no longer kept.
   long acknowledged(TpuTarget target, long nowNs) {
     int index = open(target);
     moveTo(Stage.ACKNOWLEDGED);
@@ -64,7 +64,7 @@ final class StoryDraft {
     }
   }
 
-  /// False when it was over before.
+  /// Returns false if it had already ended.
   boolean end(Stage last, String why) {
     if (stage.isOver()) {
       return false;
@@ -74,18 +74,18 @@ final class StoryDraft {
     return true;
   }
 
-  /// How far the cluster has agreed to its block.
+  /// Records the commitment of its block.
   ///
-  /// @return false when that was known
+  /// @return false if that is unchanged
   boolean reached(String agreed) {
     boolean isNew = seen.isPresent() && !commitment.equals(agreed);
     commitment = isNew ? agreed : commitment;
     return isNew;
   }
 
-  /// No fork has its block any more: it is as far as before.
+  /// Reverts to the stage before inclusion, after its fork was dropped.
   ///
-  /// @return false when no block held it
+  /// @return false if it was not in a block
   boolean dropped() {
     if (seen.isEmpty()) {
       return false;
@@ -101,7 +101,7 @@ final class StoryDraft {
     return true;
   }
 
-  /// False when it was seen before; the first sighting stays, an error told later is added to it.
+  /// Returns whether this is the first sighting. A later one only adds its execution error.
   boolean seen(Sighting sighting) {
     boolean isFirst = seen.isEmpty();
     if (isFirst) {
@@ -119,7 +119,7 @@ final class StoryDraft {
         .anyMatch(a -> a.sentNs().isPresent() && a.target().identity().equals(leader));
   }
 
-  /// A later attempt that only waits does not undo what an earlier one reached.
+  /// Stages never move backwards, although a retry is queued again.
   private void moveTo(Stage next) {
     way = next.ordinal() > way.ordinal() ? next : way;
     if (!stage.isOver() && next.ordinal() > stage.ordinal()) {

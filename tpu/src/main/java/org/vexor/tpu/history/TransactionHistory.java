@@ -19,14 +19,14 @@ import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.SendListener;
 import org.vexor.tpu.send.TpuTarget;
 
-/// Remembers what became of transactions. Give it to the sender as its listener, tell it what was
-/// accepted or refused before the sender begins, and what blocks hold. Any thread; short locks,
-/// each over a part of the stories.
+/// Records the delivery and outcome of recent transactions. Pass it to the sender as its listener,
+/// call [#accepted] before each submission, and report inclusions with [#seen]. Thread-safe, with
+/// striped locks.
 public final class TransactionHistory implements SendListener {
-  /// Eight minutes at the rate of 128 transactions a second, some 40 MB.
+  /// The default capacity: about 40 MB, and eight minutes at 128 transactions/s.
   public static final int DEFAULT_STORIES = 1 << 16;
 
-  /// As many leaders as a sender keeps connections to.
+  /// The size of a sender's connection cache.
   private static final int MOST_LEADERS = 1_024;
 
   private static final int SHELVES = 16;
@@ -39,10 +39,10 @@ public final class TransactionHistory implements SendListener {
   private final LongFunction<Optional<Pubkey>> leaderOfSlot;
   private final HistoryListener listener;
 
-  /// @param stories how many to remember, at least one for each shelf
+  /// @param stories the number of transactions to keep, at least 16
   /// @param clockNs monotonic nanoseconds
-  /// @param slotNow which slot it is; negative where that is not known
-  /// @param leaderOfSlot to credit a leader with what its blocks hold
+  /// @param slotNow the current slot; negative if unknown
+  /// @param leaderOfSlot attributes a landed transaction to a leader
   public TransactionHistory(
       int stories,
       LongSupplier clockNs,
@@ -65,16 +65,16 @@ public final class TransactionHistory implements SendListener {
     this.listener = listener;
   }
 
-  /// A transaction is about to be given to the sender.
+  /// Records that a transaction is about to be submitted.
   ///
-  /// @return false when it has a story already, which goes on
+  /// @return false if it already has an entry, which is kept
   public boolean accepted(Signature signature) {
     return begin(signature, Stage.ACCEPTED, Step.ACCEPTED, "");
   }
 
-  /// A transaction was not taken.
+  /// Records that a transaction was not accepted.
   ///
-  /// @return false when it has a story already, which goes on
+  /// @return false if it already has an entry, which is kept
   public boolean refused(Signature signature, String why) {
     return begin(signature, Stage.REFUSED, Step.REFUSED, why);
   }
@@ -88,14 +88,14 @@ public final class TransactionHistory implements SendListener {
     return isNew;
   }
 
-  /// The sender did not take what was accepted.
+  /// Records that the sender refused a transaction after [#accepted].
   public void rejected(Signature signature, String why) {
     end(signature, Stage.REFUSED, Step.REFUSED, why);
   }
 
-  /// A block holds it.
+  /// Records the inclusion of a transaction in a block.
   ///
-  /// @return true when it has a story here and was not seen before
+  /// @return true if it has an entry and was not in a block before
   public boolean seen(Signature signature, Sighting sighting) {
     Optional<Boolean> isFirst =
         shelf(signature)
@@ -168,21 +168,21 @@ public final class TransactionHistory implements SendListener {
   @Override
   public void ended(Signature signature, Ending ending) {
     switch (ending) {
-      case LANDED -> {} // told by whoever saw it
+      case LANDED -> {} // already recorded by seen()
       case EXPIRED -> end(signature, Stage.EXPIRED, Step.EXPIRED, ending.name());
       case TIMED_OUT, DELIVERED, UNDELIVERED, CANCELLED, CLOSED ->
           end(signature, Stage.ENDED, Step.ENDED, ending.name());
     }
   }
 
-  /// What is over, or was forgotten, is not told again.
+  /// Emits no event for a transaction that has ended or was evicted.
   private void end(Signature signature, Stage stage, Step step, String why) {
     if (shelf(signature).with(signature, story -> story.end(stage, why)).orElse(false)) {
       tell(signature, step, why);
     }
   }
 
-  /// The cluster has agreed to the block that holds it.
+  /// Records the commitment of the block that holds a transaction.
   ///
   /// @param commitment `processed`, `confirmed` or `finalized`
   public void reached(Signature signature, String commitment) {
@@ -193,19 +193,19 @@ public final class TransactionHistory implements SendListener {
     }
   }
 
-  /// The block that held it is on no fork any more.
+  /// Records that the transaction's block was on a dead fork.
   public void dropped(Signature signature, String why) {
     if (shelf(signature).with(signature, StoryDraft::dropped).orElse(false)) {
       tell(signature, Step.DROPPED, why);
     }
   }
 
-  /// It can no longer land, and did not.
+  /// Records that a transaction has not landed and no longer can.
   public void expired(Signature signature, String why) {
     end(signature, Stage.EXPIRED, Step.EXPIRED, why);
   }
 
-  /// It is given up, and whether it landed is not known.
+  /// Records that a transaction is abandoned with an unknown outcome.
   public void givenUp(Signature signature, String why) {
     end(signature, Stage.ENDED, Step.ENDED, why);
   }
@@ -226,12 +226,12 @@ public final class TransactionHistory implements SendListener {
     listener.step(signature, step, detail);
   }
 
-  /// What is known of a transaction; empty when it never came here or is forgotten.
+  /// The history of a transaction; empty if it is unknown or was evicted.
   public Optional<TransactionStory> find(Signature signature) {
     return shelf(signature).with(signature, StoryDraft::story);
   }
 
-  /// What is known of the transactions that came last, newest first.
+  /// The most recently submitted transactions, newest first.
   public List<TransactionStory> latest(int most) {
     return Stream.of(shelves)
         .flatMap(shelf -> shelf.latest(most).stream())
@@ -240,12 +240,12 @@ public final class TransactionHistory implements SendListener {
         .toList();
   }
 
-  /// How the leaders used last served us.
+  /// The statistics of the most recently used leaders.
   public List<LeaderStatistics> leaders() {
     return leaders.all();
   }
 
-  /// What was counted so far.
+  /// A snapshot of the counters.
   public HistoryCounts counts() {
     Map<Step, Long> steps = new EnumMap<>(Step.class);
     for (Step step : Step.values()) {
@@ -264,7 +264,7 @@ public final class TransactionHistory implements SendListener {
     return new HistoryCounts(steps, open, kept, forgotten, forgottenOpen);
   }
 
-  /// The first byte of a signature is as good as random.
+  /// Signatures are uniformly distributed, so the first byte selects the stripe.
   private Shelf shelf(Signature signature) {
     return shelves[signature.byteAt(0) & (SHELVES - 1)];
   }

@@ -4,16 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Signature;
 
-/// All that is known of one transaction.
+/// The history of one transaction.
 ///
-/// @param stage how far it has come
-/// @param acceptedNs when it was taken or refused
-/// @param attempts the last ones, oldest first
-/// @param seen in which block first
-/// @param reason why it was refused or given up; empty otherwise
-/// @param commitment how far the cluster has agreed to that block: `processed`, `confirmed`,
-///   `finalized`; empty where nobody said
-/// @param dropped slots whose blocks held it before, and are on no fork any more
+/// @param acceptedNs when it was accepted or refused
+/// @param attempts the latest delivery attempts, oldest first
+/// @param seen its inclusion in a block
+/// @param reason why it was refused, has expired or was abandoned; otherwise empty
+/// @param commitment of that block as an RPC node reported it: `processed`, `confirmed` or
+///   `finalized`. If it is empty, the execution result is unknown
+/// @param dropped the slots of dead forks that included it
 public record TransactionStory(
     Signature signature,
     Stage stage,
@@ -23,13 +22,12 @@ public record TransactionStory(
     String reason,
     String commitment,
     List<Long> dropped) {
-  /// Copies the lists.
   public TransactionStory {
     attempts = List.copyOf(attempts);
     dropped = List.copyOf(dropped);
   }
 
-  /// Where nobody said how far the cluster agreed.
+  /// A history without a commitment or dead forks.
   public TransactionStory(
       Signature signature,
       Stage stage,

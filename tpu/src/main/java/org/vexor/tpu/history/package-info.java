@@ -1,19 +1,14 @@
-/// What became of each transaction.
+/// Records the delivery and outcome of each transaction.
 ///
 /// ```
-///  accepted | refused            TransactionSender: queued, sent, acknowledged, lost, ended
-///        |                                   |
-///        v                                   v
-///  TransactionHistory  <------------------  SendListener
-///        ^     |-> TransactionStory, by signature
-///        |     |-> HistoryListener, step by step
-///        |     `-> LeaderStatistics, for each leader: landed of sent, histograms
-///  seen(signature, slot), from own blocks or from RPC
+/// TransactionSender: queued, sent, acknowledged, lost, ended ─▶ TransactionHistory
+/// received blocks, RPC: included, confirmed, dropped ─────────▶   ├▶ TransactionStory, by signature
+///                                                                 ├▶ HistoryListener, each event
+///                                                                 └▶ LeaderStatistics, by leader
 /// ```
 ///
-/// Invariants: bounded, the oldest stories are forgotten first and counted; a step is told once and
-/// in the order in which it became known; accepted = told ended + still open + forgotten open.
-/// Entry type: [TransactionHistory]. Time comes in through a monotonic clock.
+/// The history is bounded: the oldest entries are evicted and counted. Each event is reported once,
+/// in the order in which it became known. Entry type: [TransactionHistory].
 @NullMarked
 package org.vexor.tpu.history;
 

@@ -4,43 +4,43 @@ import java.util.List;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.leader.LeaderContacts;
 
-/// What a client of a cluster learns besides what RPC tells: addresses, slots, blocks. Any thread,
-/// but [#start] and [#close] for one.
+/// A sender's source of contacts, slots and blocks besides RPC. Thread-safe, except for [#start]
+/// and [#close].
 public interface ClusterFeed extends AutoCloseable {
-  /// Begins.
+  /// Starts receiving.
   ///
-  /// @param leaders whose signatures make a shred good
-  /// @param blocks told of each block from then on
-  /// @throws org.vexor.packet.PortException when a port cannot be bound
+  /// @param leaders the leader schedule for verifying shreds
+  /// @param blocks receives each complete block
+  /// @throws org.vexor.packet.PortException if a port cannot be bound
   void start(SlotKeys leaders, CompleteBlocks blocks);
 
-  /// Who listens where; nobody before [#start].
+  /// The addresses of leaders; none before [#start].
   LeaderContacts contacts();
 
-  /// Whether blocks are received here.
+  /// Whether this feed receives blocks.
   boolean receivesBlocks();
 
-  /// The highest slot of which a shred came that its leader signed; negative before the first.
+  /// The highest slot of a verified shred; negative before the first.
   long newestSlot();
 
   @Override
   void close();
 
-  /// Who signs the shreds of a slot.
+  /// A leader schedule lookup.
   @FunctionalInterface
   interface SlotKeys {
-    /// Writes the 32 bytes of the leader's public key to the start of `target`.
+    /// Writes the 32-byte public key of the slot's leader to the start of `target`.
     ///
-    /// @return false when the leader is not known; `target` means nothing then
+    /// @return false if the leader is unknown; `target` is then undefined
     boolean leader(long slot, byte[] target);
   }
 
-  /// Hears of complete blocks, on the thread that receives them.
+  /// Receives complete blocks, on the TVU thread.
   @FunctionalInterface
   interface CompleteBlocks {
-    /// A block is whole.
+    /// Called for each complete block, on any fork.
     ///
-    /// @param signatures the first of each transaction, in order
+    /// @param signatures the first signature of each transaction, in order
     void complete(long slot, List<Signature> signatures);
   }
 }

@@ -17,13 +17,13 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.vote.VoteStreams;
 
-/// Votes by QUIC, to the ports that leaders have for them. A vote is sent once: soon another one
-/// replaces it. Leaders take it from staked clients only. Any thread.
+/// Sends votes to the leaders' QUIC vote ports, which accept only staked clients. A vote is not
+/// retried, since the next one replaces it. Thread-safe.
 public final class VoteQuic implements VoteStreams, AutoCloseable {
   private final QuicSender sender;
 
-  /// @param paths under the identity that has the stake; stay the caller's
-  /// @param lines say what QUIC made of each vote, on the thread of its event loop
+  /// @param paths with the staked identity; remain the caller's to close
+  /// @param lines receives the delivery result of each vote, on an event loop
   VoteQuic(LeaderPaths paths, Consumer<String> lines) {
     sender =
         QuicSender.start(

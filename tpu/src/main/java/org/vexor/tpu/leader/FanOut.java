@@ -1,20 +1,20 @@
 package org.vexor.tpu.leader;
 
-/// How many leaders get a transaction.
+/// How many leaders receive a transaction.
 ///
-/// @param leaders the current one and those that follow, each another node; 1 to [#MOST_LEADERS]
-/// @param overlapSlots how long before a window ends the next leader counts as current too: a
-///   transaction under way then arrives when the window is over
-/// @param warmWindows windows ahead whose leaders are to be connected to
+/// @param leaders the number of distinct current and upcoming leaders; 1 to [#MOST_LEADERS]
+/// @param overlapSlots how many slots before its window the next leader counts as current, to cover
+///   the time in flight
+/// @param warmWindows how many further leader windows are connected in advance
 public record FanOut(int leaders, int overlapSlots, int warmWindows) {
-  /// More than these are not the next leaders but everybody.
+  /// The maximum fanout.
   public static final int MOST_LEADERS = 16;
 
-  /// The current leader and the next, overlapping by one slot, and three windows more connected:
-  /// one takes 0.8 s where a slot has 200 ms, and a handshake with a leader far away half of it.
+  /// The current and the next leader with one slot of overlap, and three more windows connected.
+  /// With 200 ms slots a window takes 0.8 s, and a handshake with a distant leader half of that.
   public static final FanOut DEFAULT = new FanOut(2, 1, 3);
 
-  /// @throws IllegalArgumentException naming the range
+  /// @throws IllegalArgumentException if a value is out of range
   public FanOut {
     require("leaders", leaders, 1, MOST_LEADERS);
     require("overlapSlots", overlapSlots, 0, 8);
@@ -28,7 +28,7 @@ public record FanOut(int leaders, int overlapSlots, int warmWindows) {
     }
   }
 
-  /// The same with another number of leaders.
+  /// A copy with another number of leaders.
   public FanOut withLeaders(int count) {
     return new FanOut(count, overlapSlots, warmWindows);
   }

@@ -4,17 +4,17 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.solana.Pubkey;
 
-/// Where a leader takes transactions and votes.
+/// The addresses at which a leader accepts transactions and votes.
 ///
-/// @param tpu transactions by QUIC
-/// @param vote votes by UDP
-/// @param voteQuic votes by QUIC
+/// @param tpu for transactions over QUIC
+/// @param vote for votes over UDP
+/// @param voteQuic for votes over QUIC
 public record LeaderContact(
     Pubkey identity,
     Optional<InetSocketAddress> tpu,
     Optional<InetSocketAddress> vote,
     Optional<InetSocketAddress> voteQuic) {
-  /// Whether it can be reached at all.
+  /// Whether it has any address.
   public boolean isReachable() {
     return tpu.isPresent() || vote.isPresent() || voteQuic.isPresent();
   }

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Pubkey;
 
-/// Who listens where: gossip, or a list that a node gave. Any thread; must not block.
+/// A source of leader addresses, such as gossip or `getClusterNodes`. Thread-safe; must not block.
 @FunctionalInterface
 public interface LeaderContacts {
-  /// Where a node listens; asked anew for each plan, so that a changed address counts at once.
+  /// The addresses of a node. It is called for each plan, so a change takes effect at once.
   Optional<LeaderContact> contact(Pubkey identity);
 
-  /// The first of several that can reach a node.
+  /// Uses the first of `sources` that has an address of the node.
   static LeaderContacts firstOf(List<LeaderContacts> sources) {
     List<LeaderContacts> all = List.copyOf(sources);
     return identity ->

@@ -11,10 +11,10 @@ import java.util.function.LongFunction;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 
-/// Plans whom to send to, from the slot, the schedule and the contacts that are known right now.
-/// Any thread.
+/// Selects the leaders to send to, from the current slot, the schedule and the known contacts.
+/// Thread-safe.
 public final class LeaderTracker {
-  /// Windows looked through for leaders that can be reached.
+  /// How many leader windows are searched for reachable leaders.
   private static final int MOST_WINDOWS = 2 * FanOut.MOST_LEADERS;
 
   private final SlotClock clock;
@@ -39,7 +39,7 @@ public final class LeaderTracker {
     this.fanOut = fanOut;
   }
 
-  /// Whom to send to at a moment of the clock's time.
+  /// The plan at `nowNs`, in the time of the slot clock.
   public LeaderPlan plan(long nowNs) {
     Optional<SlotEstimate> estimate = clock.estimate(nowNs);
     if (estimate.isEmpty()) {
@@ -49,13 +49,13 @@ public final class LeaderTracker {
   }
 
   private LeaderPlan plan(SlotEstimate estimate) {
-    // Further ahead one looks only because the same few lead again and again.
+    // The search goes beyond these windows only if leaders repeat or are unreachable.
     int wanted = fanOut.leaders() + fanOut.warmWindows();
     var draft = new Draft(estimate.latest() + (long) wanted * LEADER_WINDOW_SLOTS);
     if (estimate.basis() == SlotEstimate.Basis.COASTING) {
       draft.troubles.add(new Trouble.Coasting(estimate.ageNs()));
     }
-    // Who may be leading now, the likely first: on from the estimate, then back from it.
+    // The possible current leaders, most likely first: forwards from the estimate, then backwards.
     long latest = estimate.latest() + fanOut.overlapSlots();
     for (long slot = estimate.slot(); slot <= latest; slot++) {
       draft.target(slot);
@@ -83,7 +83,7 @@ public final class LeaderTracker {
     private final long lastNeeded;
     private boolean lacksSchedule;
 
-    /// @param lastNeeded slots beyond it may have no known leader
+    /// @param lastNeeded a missing schedule beyond this slot is not reported
     Draft(long lastNeeded) {
       this.lastNeeded = lastNeeded;
     }

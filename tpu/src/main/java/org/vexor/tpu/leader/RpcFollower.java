@@ -12,9 +12,8 @@ import org.vexor.solana.rpc.ClusterNode;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// Asks a node again and again which slot it is and who listens where. One thread, which blocks as
-/// long as the node's time-out; what it learnt last stays when the node is gone. The contacts may
-/// be asked by any thread.
+/// Polls an RPC node for the slot and the cluster's contacts, and keeps the last contacts during an
+/// outage. Thread-safe, except for [#doWork], which blocks for up to the RPC timeout.
 public final class RpcFollower implements LeaderContacts {
   private static final long CONTACTS_PERIOD_NS = 30_000_000_000L;
   private static final long TOLD_NS = 2_000_000_000L;
@@ -33,12 +32,12 @@ public final class RpcFollower implements LeaderContacts {
   private volatile Map<Pubkey, LeaderContact> contacts = Map.of();
   private volatile Optional<String> trouble = Optional.empty();
 
-  /// @param clock to tell the slots to
+  /// @param clock receives the slots
   public RpcFollower(ClusterRpc rpc, SlotClock clock) {
     this(rpc, clock, Optional.empty());
   }
 
-  /// @param clock to tell the slots to, and how long they are by the cluster's features
+  /// @param clock receives the slots, and the slot duration from the cluster's feature gates
   /// @param epochs of the cluster
   public RpcFollower(ClusterRpc rpc, SlotClock clock, Epochs epochs) {
     this(rpc, clock, Optional.of(epochs));
@@ -50,16 +49,16 @@ public final class RpcFollower implements LeaderContacts {
     this.epochs = epochs;
   }
 
-  /// The node tells slots by itself: while it does, it is not asked for them. Any thread.
+  /// Reports that another source has just delivered a slot, which suspends slot polling for 2 s.
   public void told(long nowNs) {
     toldNs = nowNs;
     isTold = true;
   }
 
-  /// Asks what is due.
+  /// Makes the requests that are due.
   ///
-  /// @param clockNs of the caller, read again after the node answered
-  /// @return questions answered
+  /// @param clockNs read again after each response
+  /// @return the number of responses
   public int doWork(LongSupplier clockNs) {
     long nowNs = clockNs.getAsLong();
     if (!started) {
@@ -83,12 +82,12 @@ public final class RpcFollower implements LeaderContacts {
         nextContactsNs = nowNs + CONTACTS_PERIOD_NS;
         answered++;
       } else if (!knowsPace) {
-        // Not before the contacts: who begins to send waits for those.
+        // Only after the contacts, which the first transaction waits for.
         knowsPace = true;
         learnPace(slot);
       }
       trouble = Optional.empty();
-      pauseNs = clock.slotNs(nowNs); // more often would tell nothing new
+      pauseNs = clock.slotNs(nowNs); // the slot changes no faster
       nextSlotNs = nowNs + pauseNs;
       return answered;
     } catch (RpcException e) {
@@ -99,13 +98,13 @@ public final class RpcFollower implements LeaderContacts {
     }
   }
 
-  /// Else the clock would be wrong until it has measured some slots itself.
+  /// Sets the slot duration, which the clock would otherwise have to measure first.
   private void learnPace(long slot) {
     try {
       OptionalLong slotNs = epochs.isPresent() ? rpc.slotNs(slot, epochs.get()) : rpc.slotNs();
       slotNs.ifPresent(clock::assume);
     } catch (RpcException e) {
-      // It measures.
+      // The clock measures it instead.
     }
   }
 
@@ -124,12 +123,12 @@ public final class RpcFollower implements LeaderContacts {
     return Optional.ofNullable(contacts.get(identity));
   }
 
-  /// Nodes that the node named last. Any thread.
+  /// The number of nodes in the latest response.
   public int knownContacts() {
     return contacts.size();
   }
 
-  /// Why it does not answer. Any thread.
+  /// Why the latest request failed; empty if it succeeded.
   public Optional<String> trouble() {
     return trouble;
   }

@@ -8,25 +8,24 @@ import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderSchedule;
 
-/// The schedules known, of a few epochs that follow one another. Any thread; reading takes no lock.
+/// The leader schedules of a few consecutive epochs. Thread-safe; reads are lock-free.
 public final class ScheduleBook {
-  /// The epoch that ends, the one that goes on, and the one to come.
+  /// The previous, the current and the next epoch.
   private static final int MOST = 3;
 
   private final Epochs epochs;
   private volatile List<LeaderSchedule> schedules = List.of();
 
-  /// @param epochs of the cluster
   public ScheduleBook(Epochs epochs) {
     this.epochs = epochs;
   }
 
-  /// How this cluster's slots make epochs.
+  /// The cluster's epoch schedule.
   public Epochs epochs() {
     return epochs;
   }
 
-  /// Takes in a schedule; one of the same slots is replaced, and of many the oldest goes.
+  /// Adds or replaces the schedule of an epoch, and evicts the oldest if there are too many.
   public synchronized void add(LeaderSchedule schedule) {
     schedules =
         Stream.concat(
@@ -37,7 +36,7 @@ public final class ScheduleBook {
             .toList();
   }
 
-  /// Who leads `slot`; empty when no schedule here says.
+  /// The leader of `slot`; empty if it is unknown.
   public Optional<Pubkey> leader(long slot) {
     for (LeaderSchedule schedule : schedules) {
       if (slot - schedule.firstSlot() >= 0) {
@@ -47,7 +46,7 @@ public final class ScheduleBook {
     return Optional.empty();
   }
 
-  /// Whether some schedule covers `slot`, be it by a gap.
+  /// Whether a schedule spans `slot`, even if it has no leader for it.
   public boolean covers(long slot) {
     return schedules.stream()
         .anyMatch(s -> slot >= s.firstSlot() && slot - s.firstSlot() < s.slots());

@@ -6,11 +6,11 @@ import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.cluster.LeaderSchedule;
 
-/// Has the schedule of the epoch that goes on, and in time the one of the next. One thread, which
-/// may block as long as the source does.
+/// Loads the leader schedule of the current epoch, and that of the next in good time. Not
+/// thread-safe; it blocks while its source does.
 public final class ScheduleKeeper {
-  /// How long before an epoch ends the next schedule is looked for: an hour on the public clusters.
-  /// Validators know it a whole epoch before.
+  /// How long before the end of an epoch the next schedule is loaded. Validators know it an epoch
+  /// in advance.
   private static final long AHEAD_SLOTS = 9_000;
 
   private static final long FIRST_PAUSE_NS = 1_000_000_000L;
@@ -26,15 +26,15 @@ public final class ScheduleKeeper {
   private long epochWithGaps = NONE;
   private volatile Optional<String> trouble = Optional.empty();
 
-  /// @param book to fill
+  /// @param book receives the schedules
   public ScheduleKeeper(ScheduleBook book, ScheduleSource source) {
     this.book = book;
     this.source = source;
   }
 
-  /// Loads what will be needed around `slot`, if anything; after a failure not before a pause.
+  /// Loads the schedules that are needed around `slot`, with backoff after a failure.
   ///
-  /// @return schedules loaded
+  /// @return the number of schedules loaded
   public int doWork(long slot, long nowNs) {
     if (hasPause && nowNs - notBeforeNs < 0) {
       return 0;
@@ -73,7 +73,7 @@ public final class ScheduleKeeper {
     return 0;
   }
 
-  /// Some providers answer a part. It is used, and asked for again.
+  /// Some providers return a partial schedule. It is used, and requested again.
   private static boolean hasGaps(LeaderSchedule schedule) {
     long end = schedule.firstSlot() + schedule.slots();
     for (long slot = schedule.firstSlot(); slot < end; slot += Epochs.LEADER_WINDOW_SLOTS) {
@@ -91,7 +91,7 @@ public final class ScheduleKeeper {
     pauseNs = ExponentialBackoff.next(pauseNs, LONGEST_PAUSE_NS);
   }
 
-  /// Why a schedule that is needed is not there. Any thread.
+  /// Why a needed schedule is missing. Thread-safe.
   public Optional<String> trouble() {
     return trouble;
   }

@@ -10,21 +10,21 @@ import org.vexor.solana.cluster.LeaderScheduleJson;
 import org.vexor.solana.cluster.StakedLeader;
 import org.vexor.solana.rpc.ClusterRpc;
 
-/// Where schedules come from. May block.
+/// A source of leader schedules. May block.
 @FunctionalInterface
 public interface ScheduleSource {
   /// The schedule of an epoch.
   ///
-  /// @return empty when the source does not have it, or not yet
-  /// @throws IOException when it cannot be asked
+  /// @return empty if the source does not have it
+  /// @throws IOException if the source cannot be read
   Optional<LeaderSchedule> schedule(long epoch) throws IOException;
 
-  /// What a node answers.
+  /// Fetches schedules with `getLeaderSchedule`.
   static ScheduleSource rpc(ClusterRpc rpc, Epochs epochs) {
     return epoch -> rpc.leaderSchedule(epochs.firstSlot(epoch), epochs);
   }
 
-  /// Drawn from the stakes of each epoch, as validators do.
+  /// Computes schedules from each epoch's stakes, as validators do.
   static ScheduleSource stakes(StakesOfEpoch stakes, Epochs epochs) {
     return epoch -> {
       List<StakedLeader> staked = stakes.stakes(epoch);
@@ -36,7 +36,7 @@ public interface ScheduleSource {
     };
   }
 
-  /// One epoch from a file; see [LeaderScheduleJson].
+  /// Reads one epoch from a file; see [LeaderScheduleJson].
   static ScheduleSource file(Path file, long ofEpoch, Epochs epochs) {
     return epoch ->
         epoch == ofEpoch
@@ -46,10 +46,10 @@ public interface ScheduleSource {
             : Optional.empty();
   }
 
-  /// The stakes that decide who leads.
+  /// The stake distribution that determines a leader schedule.
   @FunctionalInterface
   interface StakesOfEpoch {
-    /// Empty when they are not known (yet).
+    /// The stakes for an epoch; empty if they are unknown.
     List<StakedLeader> stakes(long epoch) throws IOException;
   }
 }

@@ -3,57 +3,53 @@ package org.vexor.tpu.leader;
 import java.util.Optional;
 import org.vexor.tpu.leader.SlotEstimate.Basis;
 
-/// Tells which slot it is from own shreds, from RPC, or from both, and goes on by time when they
-/// fall silent.
-///
-/// Own shreds win over RPC as long as they come, since a node that is asked tells what it has
-/// replayed. Any thread; a short lock. Whoever receives shreds calls [#observe] for a slot's first
-/// shred, not for each.
+/// Estimates the current slot from shreds and RPC, and extrapolates by time when neither reports.
+/// Shreds take precedence, because an RPC node reports only what it has replayed. Thread-safe;
+/// [#observe] takes a lock, so call it per slot and not per shred.
 public final class SlotClock {
-  /// What slots take on the public clusters; where nobody says otherwise.
+  /// The slot duration assumed until another is known.
   public static final long DEFAULT_SLOT_NS = 250_000_000L;
 
-  /// A source without a new slot for so long is silent: two windows whose leaders are down.
+  /// A source is inactive after this many slots without progress: two skipped leader windows.
   private static final long SILENT_SLOTS = 8;
 
-  /// A shred is under way and verified within one slot.
+  /// A shred is delivered and verified within one slot.
   private static final long SHREDS_MARGIN = 1;
 
-  /// A node that is asked has replayed what it tells: usually one slot behind, at times two.
+  /// An RPC node is usually one slot behind, and sometimes two.
   private static final long RPC_MARGIN = 2;
 
-  /// Coasting, how much of the time passed may be wrong.
+  /// While extrapolating, the uncertainty grows by one slot in this many.
   private static final long DRIFT_PART = 20;
 
-  /// No wider than this: who sends to more leaders than these may as well not know the slot.
+  /// A wider range would be of no use for selecting leaders.
   private static final long MOST_UNCERTAINTY = 64;
 
   private final SlotTrack shreds;
   private final SlotTrack rpc;
 
-  /// A clock that does not know yet.
+  /// Creates a clock without an estimate.
   ///
-  /// @param assumedSlotNs length of a slot until it is measured
+  /// @param assumedSlotNs the slot duration until it is measured
   public SlotClock(long assumedSlotNs) {
     shreds = new SlotTrack(new SlotPace(assumedSlotNs));
     rpc = new SlotTrack(new SlotPace(assumedSlotNs));
   }
 
-  /// Somebody who measured says how long a slot takes: counts until this clock has measured.
+  /// Sets the slot duration to assume until it is measured.
   public synchronized void assume(long slotNs) {
     shreds.assume(slotNs);
     rpc.assume(slotNs);
   }
 
-  /// A source says that `slot` has begun.
+  /// Reports that a source has seen `slot` begin.
   ///
-  /// @return true when this set the estimate to another course, not merely on: the first word, or a
-  ///   correction
+  /// @return true if this was the source's first slot or a correction, not a normal advance
   public synchronized boolean observe(SlotSource source, long slot, long nowNs) {
     return track(source).observe(slot, nowNs) == SlotTrack.Change.SET;
   }
 
-  /// Which slot it is; empty before the first word of any source.
+  /// The current slot; empty until a source has reported one.
   public synchronized Optional<SlotEstimate> estimate(long nowNs) {
     boolean shredsLive = isLive(shreds, nowNs);
     boolean rpcLive = isLive(rpc, nowNs);
@@ -71,7 +67,7 @@ public final class SlotClock {
     return last.isKnown() ? Optional.of(coasting(last, nowNs)) : Optional.empty();
   }
 
-  /// Nanoseconds of a slot, as measured by the source that counts now.
+  /// The slot duration in nanoseconds, as measured on the active source.
   public synchronized long slotNs(long nowNs) {
     return (isLive(shreds, nowNs) || !rpc.isKnown() ? shreds : rpc).slotNs();
   }
@@ -92,7 +88,7 @@ public final class SlotClock {
     return new SlotEstimate(slot, track.slot(), slot + margin, basis, track.ageNs(nowNs));
   }
 
-  /// Both may be wrong.
+  /// Widens the range to include the other source, since either may be wrong.
   private static SlotEstimate widened(SlotEstimate estimate, long other) {
     long slot = estimate.slot();
     return new SlotEstimate(

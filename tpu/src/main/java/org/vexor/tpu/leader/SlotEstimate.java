@@ -1,20 +1,20 @@
 package org.vexor.tpu.leader;
 
-/// Which slot it is, as far as can be told.
+/// An estimate of the current slot.
 ///
-/// @param slot the most likely
-/// @param earliest the lowest that it may be
-/// @param latest the highest that it may be
-/// @param basis what it rests on
-/// @param ageNs since a source last told of a new slot
+/// @param slot the most likely value
+/// @param earliest the lower bound
+/// @param latest the upper bound
+/// @param basis its source
+/// @param ageNs the time since that source reported a new slot
 public record SlotEstimate(long slot, long earliest, long latest, Basis basis, long ageNs) {
-  /// What an estimate rests on.
+  /// The source of an estimate.
   public enum Basis {
-    /// Shreds that arrive.
+    /// Received shreds.
     SHREDS,
-    /// A node that is asked.
+    /// An RPC node.
     RPC,
-    /// Nothing but time, since every source fell silent.
+    /// Extrapolation, because no source reports new slots.
     COASTING
   }
 }

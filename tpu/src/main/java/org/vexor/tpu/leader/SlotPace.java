@@ -1,15 +1,15 @@
 package org.vexor.tpu.leader;
 
-/// How long a slot takes, measured over the last slots that were seen. One thread.
+/// Measures the slot duration over the most recent slots. Not thread-safe.
 final class SlotPace {
-  /// Long enough that bursts and skipped windows level out.
+  /// Long enough to average out bursts and skipped windows.
   private static final int WINDOW = 64;
 
-  /// Below this many slots the assumption is better than the measurement.
+  /// With fewer slots, the assumed duration is more accurate than the measured one.
   private static final int LEAST_SLOTS = 16;
 
-  /// The clusters have 400 to 200 ms (SIMD-0525); what is measured outside of this is an outage,
-  /// not a pace.
+  /// Clusters use 200 to 400 ms (SIMD-0525). A measurement outside these bounds indicates an
+  /// outage.
   private static final long SHORTEST_NS = 100_000_000L;
 
   private static final long LONGEST_NS = 1_000_000_000L;
@@ -36,19 +36,18 @@ final class SlotPace {
     }
   }
 
-  /// Others measured it.
+  /// Sets the duration, unless it has been measured.
   void assume(long assumedNs) {
     if (!isMeasured) {
       slotNs = Math.clamp(assumedNs, SHORTEST_NS, LONGEST_NS);
     }
   }
 
-  /// What was seen before does not connect to what follows.
+  /// Discards the samples after a discontinuity.
   void restarted() {
     count = 0;
   }
 
-  /// Nanoseconds of a slot.
   long slotNs() {
     return slotNs;
   }

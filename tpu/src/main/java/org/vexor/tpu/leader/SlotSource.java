@@ -1,9 +1,9 @@
 package org.vexor.tpu.leader;
 
-/// Who says which slot it is.
+/// A source of the current slot.
 public enum SlotSource {
-  /// Shreds that this node received and verified: the leader of the slot is sending.
+  /// Verified shreds, which show that the slot's leader is producing it.
   SHREDS,
-  /// A node's RPC or WebSocket: it has got that far, which may be behind.
+  /// An RPC node's processed slot, which may lag.
   RPC
 }

@@ -1,16 +1,17 @@
 package org.vexor.tpu.leader;
 
-/// What one source has said, kept against its own errors: a slot far from where time should have
-/// brought it is believed only when it goes on like that. One thread.
+/// The slots reported by one source, with outlier rejection: a slot far from the expected one is
+/// accepted only when further reports agree with it. Not thread-safe.
 final class SlotTrack {
-  /// What time does not explain and still passes: leaders skip a window and blocks come in bursts.
+  /// The accepted deviation from the expected slot. Leaders skip windows, and blocks arrive in
+  /// bursts.
   static final long TOLERATED_SLOTS = 8;
 
-  /// Slots that must agree on another course before it is taken.
+  /// The number of consistent outliers that correct the track.
   static final int CONFIRMATIONS = 3;
 
-  /// Of the time since the last news, how much may be wrong: clocks of leaders differ by some
-  /// percent (agave allows blocks 25 % fast and slow of the clock's time at most).
+  /// The tolerance grows by one slot in this many elapsed, because leaders' clocks differ by a few
+  /// percent.
   private static final long DRIFT_PART = 10;
 
   private final SlotPace pace;
@@ -26,13 +27,13 @@ final class SlotTrack {
     this.pace = pace;
   }
 
-  /// What a word of the source changed.
+  /// The effect of a reported slot.
   enum Change {
-    /// Nothing.
+    /// It was old or an outlier.
     NONE,
-    /// The slot went on as it should.
+    /// The track advanced normally.
     ADVANCED,
-    /// It was the first word, or the source was believed on another course than before.
+    /// It was the first slot, or it corrected the track.
     SET
   }
 
@@ -71,7 +72,7 @@ final class SlotTrack {
     agreeing++;
     otherSlot = observed;
     otherNs = nowNs;
-    // A replay of old slots, as repair does it, is faster than slots are.
+    // Repair replays old slots faster than real time, which must not count as a correction.
     boolean isLive = nowNs - otherFirstNs >= (CONFIRMATIONS - 1) * pace.slotNs() / 2;
     return agreeing >= CONFIRMATIONS && isLive ? set(observed, nowNs) : Change.NONE;
   }
@@ -98,17 +99,17 @@ final class SlotTrack {
     return pace.slotNs();
   }
 
-  /// The highest slot that was said.
+  /// The highest accepted slot.
   long slot() {
     return slot;
   }
 
-  /// Where time has brought it since.
+  /// That slot, extrapolated to `nowNs`.
   long slotAt(long nowNs) {
     return slot + Math.max(0, nowNs - sinceNs) / pace.slotNs();
   }
 
-  /// How long ago the slot was new.
+  /// The time since that slot was first reported.
   long ageNs(long nowNs) {
     return Math.max(0, nowNs - sinceNs);
   }

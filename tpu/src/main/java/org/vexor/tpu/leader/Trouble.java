@@ -2,9 +2,9 @@ package org.vexor.tpu.leader;
 
 import org.vexor.solana.Pubkey;
 
-/// What a plan lacks. The text says what it means.
+/// Missing information that affects a [LeaderPlan]. `toString` describes it for the log.
 public sealed interface Trouble {
-  /// No source has said a slot yet.
+  /// No source has reported a slot yet.
   record NoSlot() implements Trouble {
     @Override
     public String toString() {
@@ -12,7 +12,7 @@ public sealed interface Trouble {
     }
   }
 
-  /// Every source fell silent.
+  /// No source reports new slots.
   record Coasting(long ageNs) implements Trouble {
     @Override
     public String toString() {
@@ -22,7 +22,7 @@ public sealed interface Trouble {
     }
   }
 
-  /// The node that tells slots, addresses and what has landed does not answer.
+  /// RPC requests fail.
   record NoAnswer(String why) implements Trouble {
     @Override
     public String toString() {
@@ -30,7 +30,7 @@ public sealed interface Trouble {
     }
   }
 
-  /// No node tells slots by itself.
+  /// The slot subscription has failed.
   record NoFeed(String why) implements Trouble {
     @Override
     public String toString() {
@@ -38,7 +38,7 @@ public sealed interface Trouble {
     }
   }
 
-  /// Nobody knows who leads a slot.
+  /// The leader of a slot is unknown.
   record NoSchedule(long slot) implements Trouble {
     @Override
     public String toString() {
@@ -46,7 +46,7 @@ public sealed interface Trouble {
     }
   }
 
-  /// A leader whose address nobody knows.
+  /// A leader has no known address.
   record NoAddress(Pubkey leader, long slot) implements Trouble {
     @Override
     public String toString() {

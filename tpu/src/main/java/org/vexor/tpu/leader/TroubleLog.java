@@ -8,10 +8,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Says once when a trouble begins and once when it is over, however many plans have it. One
-/// thread.
+/// Logs each [Trouble] once when it begins and once when it is resolved. Not thread-safe.
 public final class TroubleLog {
-  /// Of "METHOD of ADDRESS: REASON" the address: each node has its own troubles.
+  /// Extracts the URL from "METHOD of URL: REASON", so that each RPC node is tracked separately.
   private static final Pattern NODE = Pattern.compile("^.*? of (\\S+): .*$", Pattern.DOTALL);
 
   private static final int MOST_OPEN = 1024;
@@ -19,14 +18,14 @@ public final class TroubleLog {
   private final Consumer<String> lines;
   private final Map<String, String> open = new LinkedHashMap<>();
 
-  /// @param lines take one line for each change
+  /// @param lines receives one message per change
   public TroubleLog(Consumer<String> lines) {
     this.lines = lines;
   }
 
-  /// Compares with what was said before.
+  /// Logs the differences from the previous call.
   ///
-  /// @return changes said
+  /// @return the number of messages
   public int update(List<Trouble> troubles) {
     Set<String> seen = new HashSet<>();
     int said = 0;

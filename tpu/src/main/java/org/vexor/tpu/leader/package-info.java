@@ -1,18 +1,14 @@
-/// Whom to send to now: which slot it is, who leads it, and where that leader listens.
+/// Selects the leaders to send to, from the current slot, the leader schedule and their addresses.
 ///
 /// ```
-/// own shreds --+                       ScheduleSource (RPC | stakes | file)
-/// RPC slots ---+-> SlotClock               -> ScheduleKeeper -> ScheduleBook --+
-///                    | SlotEstimate                                            |
-///                    +--------------------> LeaderTracker <-- LeaderContacts <-+-- gossip, RPC
-///                                                |
-///                                                `-> LeaderPlan: targets, warm, troubles
+/// shreds, RPC ─▶ SlotClock ──────────────────────────┐
+/// ScheduleSource ─▶ ScheduleKeeper ─▶ ScheduleBook ──┼─▶ LeaderTracker ─▶ LeaderPlan
+/// gossip, RPC ─▶ LeaderContacts ─────────────────────┘
 /// ```
 ///
-/// Invariants: an estimate names its uncertainty, and grows it while nobody confirms it; a plan is
-/// made of whatever is still known, and says what is not. Time comes in as nanoseconds of one
-/// monotonic clock. Entry type: [LeaderTracker]. Opens no sockets; what blocks ([ScheduleKeeper],
-/// [RpcFollower]) says so.
+/// A slot estimate carries its uncertainty, which grows while no source confirms it. A plan uses
+/// whatever is still known, and lists what is missing. Times are nanoseconds of one monotonic clock.
+/// Only [ScheduleKeeper] and [RpcFollower] block. Entry type: [LeaderTracker].
 @NullMarked
 package org.vexor.tpu.leader;
 

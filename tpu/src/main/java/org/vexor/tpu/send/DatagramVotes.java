@@ -9,14 +9,14 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
-/// Votes by UDP, a datagram each, as `tpu_vote` ports of leaders take them: nothing comes back.
+/// Sends votes to the leaders' `tpu_vote` ports, one unacknowledged UDP datagram each.
 ///
-/// Any thread offers; the thread that owns the engine calls [#doWork], and the engine's own.
+/// [#offer] is thread-safe. The engine's thread calls [#doWork], and also polls the engine.
 public final class DatagramVotes {
-  /// The largest datagram that a vote port takes (`PACKET_DATA_SIZE` of solana-packet).
+  /// The largest datagram that a vote port accepts (`PACKET_DATA_SIZE` of solana-packet).
   public static final int MAX_BYTES = 1_232;
 
-  /// More than all leaders of several slots.
+  /// Enough for the votes of several slots to all target leaders.
   private static final int WAITING = 256;
 
   private final PacketEngine engine;
@@ -25,21 +25,21 @@ public final class DatagramVotes {
   private final LongAdder refused = new LongAdder();
   private @Nullable Vote held;
 
-  @SuppressWarnings("ArrayRecordComponent") // a carrier of bytes, never compared
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Vote(byte[] transaction, Endpoint to) {}
 
-  /// On a port of its own.
+  /// Opens a port on `engine`.
   ///
-  /// @throws org.vexor.packet.PortException when the address cannot be bound
+  /// @throws org.vexor.packet.PortException if the address cannot be bound
   public DatagramVotes(PacketEngine engine, Endpoint bind) {
     this.engine = engine;
     this.port = engine.open(PortOptions.bind(bind), (_, _) -> {});
   }
 
-  /// Hands a vote over; it is sent at the next [#doWork]. Any thread.
+  /// Queues a vote for the next [#doWork]. Thread-safe.
   ///
-  /// @param transaction not to be changed any more
-  /// @return false when it is too large, or too much waits
+  /// @param transaction must not be modified afterwards
+  /// @return false if it is empty or too large, or the queue is full
   public boolean offer(byte[] transaction, Endpoint to) {
     boolean taken =
         transaction.length > 0
@@ -53,9 +53,9 @@ public final class DatagramVotes {
     return taken;
   }
 
-  /// Sends what waits. The engine's thread.
+  /// Sends the queued votes, on the engine's thread.
   ///
-  /// @return how many datagrams were committed
+  /// @return the number of votes taken from the queue
   public int doWork() {
     int sent = 0;
     Vote next = held == null ? queue.poll() : held;
@@ -87,12 +87,12 @@ public final class DatagramVotes {
     return true;
   }
 
-  /// What the port sent and dropped. Any thread.
+  /// The port, for its counters. Thread-safe.
   public PacketPort port() {
     return port;
   }
 
-  /// Votes that were not taken. Any thread.
+  /// The number of votes that were refused. Thread-safe.
   public long refused() {
     return refused.sum();
   }

@@ -1,6 +1,6 @@
 package org.vexor.tpu.send;
 
-/// How a transaction ended for the sender; each accepted one ends once.
+/// Why a sender stopped sending a transaction. Each accepted transaction ends exactly once.
 public enum Ending {
   /// [TransactionSender#landed] was called for it.
   LANDED,
@@ -8,13 +8,13 @@ public enum Ending {
   /// Its last valid slot passed.
   EXPIRED,
 
-  /// The sender's own time limit passed.
+  /// [SenderOptions#giveUpAfter] passed.
   TIMED_OUT,
 
-  /// At least one leader acknowledged it, and the sender was told not to send again.
+  /// It was sent without retries, and at least one leader acknowledged it.
   DELIVERED,
 
-  /// No attempt was acknowledged, and the sender was told not to send again.
+  /// It was sent without retries, and no leader acknowledged it.
   UNDELIVERED,
 
   /// [TransactionSender#cancel] was called for it.

@@ -2,13 +2,13 @@ package org.vexor.tpu.send;
 
 import java.util.List;
 
-/// Names those who lead now and next, so that a transaction can be sent again to others than at
-/// first. Called from any thread, for each transaction; must be quick.
+/// Supplies the current and upcoming leaders, so that a retry goes to new ones. It is called for
+/// each transaction, and must be thread-safe and fast.
 @FunctionalInterface
 public interface LeaderSource {
-  /// Knows nobody: every request names its targets, and goes to the same again.
+  /// Supplies no leaders: each request names its targets, and retries go to the same ones.
   LeaderSource NONE = List::of;
 
-  /// In order of preference, each once; empty while nobody is known.
+  /// Distinct leaders in order of preference; empty while none is known.
   List<TpuTarget> leaders();
 }

@@ -1,28 +1,26 @@
 package org.vexor.tpu.send;
 
-/// Why an attempt came to nothing. The transaction may still be on its way to other targets, or be
-/// sent again.
+/// Why a delivery attempt failed. The transaction may still reach other targets, or be retried.
 public enum LossReason {
-  /// So much waits for this target that no more is taken.
+  /// The target's queue was full.
   QUEUE_FULL,
 
-  /// No connection came about while it waited.
+  /// No connection was established in time.
   NO_CONNECTION,
 
-  /// It waited for stream credit until it was too old.
+  /// Its last valid slot passed while it waited for stream credit.
   STALE,
 
-  /// The connection ended before the acknowledgement; it may have arrived.
+  /// The connection closed before the acknowledgement; it may have arrived.
   CONNECTION_LOST,
 
-  /// The leader asked to stop before it had all of it (STOP_SENDING).
+  /// The leader sent STOP_SENDING.
   STOPPED,
 
-  /// The leader called a stream invalid (close code 5), and this was among them: it is not sent
-  /// there again.
+  /// The leader closed the connection for an invalid stream (code 5) while this one was in flight.
   INVALID,
 
-  /// It landed, or ended otherwise, while it waited.
+  /// It landed or ended while it was queued.
   NO_LONGER_WANTED,
 
   /// The sender was closed.

@@ -1,12 +1,12 @@
 package org.vexor.tpu.send;
 
-/// What goes first where a leader grants less than is waiting for it. Within one it is first in,
-/// first out.
+/// The order in which queued transactions are sent when a leader limits the rate. Each priority is
+/// FIFO.
 public enum Priority {
-  /// Votes, and whatever else is worth nothing when late.
+  /// For votes, and other transactions that are worthless when late.
   HIGH,
   NORMAL,
 
-  /// What may wait: second attempts.
+  /// For transactions that can wait.
   LOW
 }

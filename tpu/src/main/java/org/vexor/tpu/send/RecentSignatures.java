@@ -3,8 +3,8 @@ package org.vexor.tpu.send;
 import org.agrona.collections.LongHashSet;
 import org.vexor.solana.Signature;
 
-/// The last so many signatures, by their first 8 bytes: they are random enough, and no objects are
-/// kept. Any thread.
+/// A bounded set of the latest signatures. It keeps only their first 8 bytes, which are random
+/// enough, to avoid an object for each. Thread-safe.
 final class RecentSignatures {
   private final LongHashSet prefixes;
   private final long[] order;
@@ -20,7 +20,7 @@ final class RecentSignatures {
     for (int i = 0; i < Long.BYTES; i++) {
       prefix = prefix << Byte.SIZE | (signature.byteAt(i) & 0xff);
     }
-    // 0 is an empty place.
+    // 0 marks an empty slot.
     return prefix == 0 ? 1 : prefix;
   }
 
@@ -28,7 +28,7 @@ final class RecentSignatures {
     return prefixes.contains(prefix(signature));
   }
 
-  /// Remembers one, and forgets the oldest in its place.
+  /// Adds a signature, and evicts the oldest if the set is full.
   synchronized void add(Signature signature) {
     long prefix = prefix(signature);
     if (!prefixes.add(prefix)) {

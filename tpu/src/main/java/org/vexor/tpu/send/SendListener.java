@@ -2,31 +2,31 @@ package org.vexor.tpu.send;
 
 import org.vexor.solana.Signature;
 
-/// Is told what becomes of accepted transactions. Called on event loops and on the threads that
-/// submit, for different transactions at the same time; must not block.
+/// Receives the delivery events of accepted transactions, on event loops and on submitting threads.
+/// It is called concurrently for different transactions, and must not block.
 public interface SendListener {
-  /// Wants to know nothing.
+  /// Ignores all events.
   SendListener NONE = new SendListener() {};
 
-  /// It waits for its turn with this target.
+  /// The transaction was queued for this target.
   default void queued(Signature signature, TpuTarget target) {}
 
-  /// All of it was handed to QUIC.
+  /// The transaction was written to a QUIC stream.
   ///
-  /// @param waitedNs since it was queued
+  /// @param waitedNs the time since it was queued
   default void sent(Signature signature, TpuTarget target, long waitedNs) {}
 
-  /// The target's QUIC has all of it. Whether its program took it is not known.
+  /// The target's QUIC stack acknowledged the whole transaction. The leader may still drop it.
   ///
-  /// @param tookNs since it was sent; acknowledgements are told in the order of sending, so one
-  ///   that was overtaken by a retransmission before it comes late
+  /// @param tookNs the time since it was sent. Acknowledgements are reported in send order, so the
+  ///   retransmission of an earlier stream delays this one
   default void acknowledged(Signature signature, TpuTarget target, long tookNs) {}
 
-  /// This attempt came to nothing.
+  /// The attempt failed.
   ///
-  /// @param detail in words, such as what the leader said when it closed; may be empty
+  /// @param detail for display, such as the leader's close reason; may be empty
   default void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {}
 
-  /// The last call for this signature. Attempts still under way are not told any more.
+  /// The last call for this signature; attempts still in flight are not reported.
   default void ended(Signature signature, Ending ending) {}
 }

@@ -3,15 +3,14 @@ package org.vexor.tpu.send;
 import java.util.List;
 import org.vexor.solana.Signature;
 
-/// A transaction to be sent.
+/// A transaction to send.
 ///
-/// @param signature its first, by which it is known from then on
-/// @param transaction its bytes, signed, as they go on the wire; not copied, so they must not
-///   change
-/// @param lastValidSlot after this slot it is no longer sent; [#NO_LIMIT] where unknown
-/// @param targets whom to send it to at once; empty for whom the sender's [LeaderSource] names
-/// @param retries how often at most it is sent again by itself; [#ANY] until it is over
-@SuppressWarnings("ArrayRecordComponent") // a carrier of bytes, never compared
+/// @param signature its first signature, which identifies it
+/// @param transaction the signed wire bytes; not copied, so they must not be modified
+/// @param lastValidSlot it is not sent after this slot; [#NO_LIMIT] if unknown
+/// @param targets of the first attempt; empty for those of the sender's [LeaderSource]
+/// @param retries the maximum number of automatic retries, or [#ANY]
+@SuppressWarnings("ArrayRecordComponent") // never compared
 public record SendRequest(
     Signature signature,
     byte[] transaction,
@@ -19,10 +18,10 @@ public record SendRequest(
     Priority priority,
     List<TpuTarget> targets,
     int retries) {
-  /// Only the sender's own time limit ends it.
+  /// No last valid slot: only the sender's timeout applies.
   public static final long NO_LIMIT = Long.MAX_VALUE;
 
-  /// No limit but those of time.
+  /// No limit on the number of retries.
   public static final int ANY = Integer.MAX_VALUE;
 
   public SendRequest {
@@ -32,7 +31,7 @@ public record SendRequest(
     }
   }
 
-  /// Sent again as often as time allows.
+  /// A request with unlimited retries.
   public SendRequest(
       Signature signature,
       byte[] transaction,
@@ -42,7 +41,7 @@ public record SendRequest(
     this(signature, transaction, lastValidSlot, priority, targets, ANY);
   }
 
-  /// With ordinary priority, to whoever leads.
+  /// A request with normal priority and unlimited retries, for the current leaders.
   public static SendRequest of(Signature signature, byte[] transaction, long lastValidSlot) {
     return new SendRequest(signature, transaction, lastValidSlot, Priority.NORMAL, List.of());
   }

@@ -4,10 +4,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What became of requests and attempts. Any thread.
+/// The counters of a sender. Thread-safe.
 ///
-/// Submitted = the sum of all submissions. Accepted = under way + the sum of all endings. Queued =
-/// acknowledged + the sum of all losses + attempts without an outcome.
+/// They reconcile: accepted = pending + all endings, and queued = acknowledged + all losses +
+/// attempts in progress.
 public final class SenderCounters {
   private final Map<Submission, LongAdder> submissions = new EnumMap<>(Submission.class);
   private final Map<Ending, LongAdder> endings = new EnumMap<>(Ending.class);
@@ -28,7 +28,7 @@ public final class SenderCounters {
     }
   }
 
-  @SuppressWarnings("NullAway") // every constant has its adder from the start
+  @SuppressWarnings("NullAway") // the constructor adds every key
   private static <K> LongAdder of(Map<K, LongAdder> adders, K key) {
     return adders.get(key);
   }
@@ -58,33 +58,32 @@ public final class SenderCounters {
     acknowledged.increment();
   }
 
-  /// Requests answered so.
+  /// The number of submissions with this result.
   public long submissions(Submission submission) {
     return of(submissions, submission).sum();
   }
 
-  /// Accepted transactions that ended so.
+  /// The number of accepted transactions with this ending.
   public long endings(Ending ending) {
     return of(endings, ending).sum();
   }
 
-  /// Attempts lost for that reason.
+  /// The number of attempts that failed for this reason.
   public long losses(LossReason reason) {
     return of(losses, reason).sum();
   }
 
-  /// Attempts begun.
+  /// The number of attempts queued.
   public long queued() {
     return queued.sum();
   }
 
-  /// Attempts handed to QUIC; those that were lost with their connection and begun again count
-  /// again.
+  /// The number of attempts written to QUIC, including those repeated after a lost connection.
   public long sent() {
     return sent.sum();
   }
 
-  /// Attempts acknowledged by the target's QUIC.
+  /// The number of attempts that the target acknowledged.
   public long acknowledged() {
     return acknowledged.sum();
   }

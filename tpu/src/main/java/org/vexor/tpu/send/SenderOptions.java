@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import org.vexor.quic.cache.CacheOptions;
 
-/// Limits and times of a sender.
+/// The limits and timeouts of a sender.
 ///
-/// @param pending transactions under way at a time
-/// @param waiting transactions that may wait for one target
-/// @param underWay transactions sent to one target and not acknowledged
-/// @param resendEvery pause before a transaction that has not landed is sent again; zero for never
-/// @param giveUpAfter how long a transaction is tried whatever its last valid slot
-/// @param patience how long one waits for a target that cannot be reached
-/// @param silence of a target that owes acknowledgements, after which its connection is given up
-/// @param anyCertificate targets whose certificate need not be their identity's. Firedancer makes a
-///   new TLS key at each start, so who asks for the identity's does not reach those leaders
-/// @param cache of the connections
+/// @param pending the maximum number of pending transactions
+/// @param waiting the queue capacity per target
+/// @param underWay the maximum number of unacknowledged transactions per target
+/// @param resendEvery the retry interval; zero disables retries
+/// @param giveUpAfter the timeout of a transaction, regardless of its last valid slot
+/// @param patience how long an attempt waits for a connection
+/// @param silence the acknowledgement timeout, after which a connection is closed
+/// @param anyCertificate the targets whose TLS key need not be their identity. Firedancer generates
+///   a new key at each start, so its leaders are reachable only this way
+/// @param cache the options of the connection cache
 public record SenderOptions(
     int pending,
     int waiting,
@@ -26,8 +26,8 @@ public record SenderOptions(
     Duration silence,
     Predicate<TpuTarget> anyCertificate,
     CacheOptions cache) {
-  /// Sends again every two seconds, as Agave's send-transaction-service does, for as long as a
-  /// blockhash may be valid (150 slots of 0.4 s), to leaders with any certificate.
+  /// Retries every 2 s, as Agave's send-transaction-service does, for the longest life of a
+  /// blockhash (150 slots of 0.4 s), and accepts any TLS key.
   public static final SenderOptions DEFAULT =
       new SenderOptions(
           65_536,

@@ -1,26 +1,26 @@
 package org.vexor.tpu.send;
 
-/// What the sender says to a request at once.
+/// The immediate result of a submission.
 public enum Submission {
-  /// It will be tried, and its ending will be told.
+  /// Accepted; its ending will be reported.
   ACCEPTED,
 
-  /// The same signature is under way, or was a short while ago.
+  /// The same signature is pending, or was delivered recently.
   DUPLICATE,
 
-  /// No bytes.
+  /// The transaction has no bytes.
   EMPTY,
 
-  /// More bytes than any leader takes.
+  /// It exceeds [TransactionSender#MAX_TRANSACTION_BYTES].
   TOO_LARGE,
 
-  /// Its last valid slot is over.
+  /// Its last valid slot has passed.
   STALE,
 
-  /// It names no target, and no leader is known.
+  /// It has no target, and no leader is known.
   NO_TARGET,
 
-  /// As much is under way as the sender may hold.
+  /// The limit of pending transactions is reached.
   FULL,
 
   /// The sender is closed.

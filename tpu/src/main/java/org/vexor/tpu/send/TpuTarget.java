@@ -3,11 +3,10 @@ package org.vexor.tpu.send;
 import java.net.InetSocketAddress;
 import org.vexor.solana.Pubkey;
 
-/// The door of a leader.
+/// The TPU QUIC endpoint of a leader.
 ///
-/// @param identity who must be behind it
-/// @param address of its QUIC port for transactions (gossip's `tpu_quic`, or `tpu_vote_quic` for
-///   votes); resolved
+/// @param identity the leader's
+/// @param address its resolved `tpu_quic` address from gossip, or `tpu_vote_quic` for votes
 public record TpuTarget(Pubkey identity, InetSocketAddress address) {
   public TpuTarget {
     if (address.isUnresolved()) {

@@ -3,12 +3,12 @@ package org.vexor.tpu.send;
 import java.util.Collection;
 import org.vexor.solana.Signature;
 
-/// Sends transactions until they have landed or are too old. Any thread.
+/// Sends transactions and retries them until they land or expire. Thread-safe.
 public interface TransactionSender extends AutoCloseable {
-  /// The largest transaction there is, of version 1 (SIMD-0385); others have at most 1,232 bytes.
+  /// The size limit of a version 1 transaction (SIMD-0385); that of other versions is 1,232 bytes.
   int MAX_TRANSACTION_BYTES = 4_096;
 
-  /// Takes a transaction, or says why not. What follows is told to the listener.
+  /// Accepts or refuses a transaction. Later events go to the listener.
   Submission submit(SendRequest request);
 
   /// Sends a transaction to the current leaders without retrying or remembering it. It ends as
@@ -17,55 +17,57 @@ public interface TransactionSender extends AutoCloseable {
     return submit(request.withRetries(0));
   }
 
-  /// Says that it was seen in a block: it is not sent again.
+  /// Ends a transaction that has landed.
   ///
-  /// @return false when it is not under way
+  /// @return false if it is not pending
   boolean landed(Signature signature);
 
-  /// Says that a block holds it which may still be dropped: until [#resume] it is not sent again.
+  /// Pauses a transaction until [#resume], as while a block that may be dropped holds it.
   ///
-  /// @return false when it is not under way, or this sender does not do that
+  /// @return false if it is not pending, or this sender cannot pause
   default boolean rest(Signature signature) {
     return false;
   }
 
-  /// Sends it on as if no block had held it, at once if it has a retry left.
+  /// Resumes a paused transaction, and sends it at once if it has a retry left.
   ///
-  /// @return false when it is not under way, or this sender does not do that
+  /// @return false if it is not pending, or this sender cannot pause
   default boolean resume(Signature signature) {
     return false;
   }
 
-  /// Sends it once more to who leads now, retry or not: its owner asks for it.
+  /// Sends a transaction to the current leaders once more, without using a retry, unless it is
+  /// paused.
   ///
-  /// @return false when it is not under way, or this sender does not do that
+  /// @return false if it is not pending, or this sender does not support that
   default boolean again(Signature signature) {
     return false;
   }
 
-  /// Says that it is not wanted any more.
+  /// Cancels a transaction.
   ///
-  /// @return false when it is not under way
+  /// @return false if it is not pending
   boolean cancel(Signature signature);
 
-  /// Says that it has become too old to land, before its last valid slot told so.
+  /// Ends a transaction that is known to have expired before its last valid slot.
   ///
-  /// @return false when it is not under way
+  /// @return false if it is not pending
   boolean expire(Signature signature);
 
-  /// Says which slot it is, so that what is too old is dropped; lower ones than before are ignored.
+  /// Sets the current slot, and expires the transactions that are past their last valid slot. A
+  /// lower slot than before is ignored.
   void slot(long slot);
 
-  /// Opens connections ahead, for leaders whose turn comes soon; those that are open stay so.
+  /// Connects to upcoming leaders in advance, and keeps existing connections to them open.
   void warm(Collection<TpuTarget> targets);
 
-  /// Whether a connection to this target is open, so that what is sent now need not wait for one.
+  /// Whether a connection to this target is open.
   boolean isConnected(TpuTarget target);
 
-  /// Transactions under way.
+  /// The number of pending transactions.
   int pending();
 
-  /// Ends all that is under way, and its connections.
+  /// Ends all pending transactions and closes the connections.
   @Override
   void close();
 }

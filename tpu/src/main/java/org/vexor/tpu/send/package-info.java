@@ -1,20 +1,18 @@
-/// Transactions to the doors of leaders.
+/// Delivers transactions to the TPU ports of leaders, over QUIC.
 ///
 /// ```
-/// submit ─▶ refused, or accepted
-///              └ a queue for each target ─▶ a stream each, as the leader's credit allows ─▶ acknowledged
-///                      ▲                                                          └ lost, with the reason
-///                      └── again, to whoever leads then, until it is told to have landed, or is too old
+/// submit ─▶ a queue per target ─▶ one stream each, within the stream credit ─▶ acknowledged or lost
+///               ▲
+///               └── retry to the current leaders, until it has landed or expired
 /// ```
 ///
-/// Invariants: an accepted transaction ends exactly once, and every attempt of it does: accepted =
-/// under way + each ending, queued = acknowledged + each loss + waiting. No queue and no table
-/// grows without bound; what does not fit is refused or counted. A leader may show any TLS key, as
-/// those that run Firedancer do, unless the options ask for its identity's.
+/// Every accepted transaction and every attempt ends exactly once; see [SenderCounters]. All queues
+/// and tables are bounded, and what does not fit is refused or counted. By default a leader may
+/// present any TLS key, as Firedancer does.
 ///
-/// Entry type: [TransactionSender]. Who leads, it is told; what a block holds, too. Wire: one
-/// client-initiated unidirectional QUIC stream a transaction, ended, without an answer (agave
-/// streamer, tpu-client-next).
+/// The caller supplies the leaders and reports what has landed. Each transaction is one
+/// client-initiated unidirectional stream without a response (Agave's streamer and tpu-client-next).
+/// Entry type: [TransactionSender].
 @NullMarked
 package org.vexor.tpu.send;
 

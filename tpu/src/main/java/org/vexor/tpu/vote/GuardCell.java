@@ -11,15 +11,15 @@ import java.util.OptionalLong;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 
-/// One record of a guard's file: magic 8, sequence u64, slot u64, whether there is a root u64, root
-/// u64, bank hash 32, vote account 32, SHA-256 of all that 32; little-endian.
+/// One record of the vote guard's file, little-endian: magic (8 bytes), sequence u64, slot u64,
+/// has-root u64, root u64, bank hash (32), vote account (32), and the SHA-256 of all that (32).
 ///
-/// @param sequence from 1; the higher one is the newer
+/// @param sequence starts at 1; the higher one is newer
 record GuardCell(long sequence, LastVote vote) {
-  /// Cells of a file.
+  /// The number of cells in a file.
   static final int CELLS = 2;
 
-  /// Bytes of a cell: one sector of most disks, so that neighbours are not written along.
+  /// A cell fills one sector of most disks, so that writing it cannot damage the other.
   static final int LENGTH = 512;
 
   private static final byte[] MAGIC = "VXVOTE01".getBytes(StandardCharsets.US_ASCII);
@@ -33,7 +33,7 @@ record GuardCell(long sequence, LastVote vote) {
     return cell.put(digest(cell.array())).array();
   }
 
-  /// Empty when the bytes are no whole cell of this vote account.
+  /// Empty unless the bytes are an intact cell of this vote account.
   static Optional<GuardCell> parse(byte[] bytes, Pubkey voteAccount) {
     ByteBuffer cell = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     byte[] magic = new byte[MAGIC.length];

@@ -1,15 +1,15 @@
 package org.vexor.tpu.vote;
 
-/// What the guard says to a vote.
+/// The result of the double-vote check.
 public enum GuardVerdict {
-  /// Recorded on disk; it may be sent.
+  /// Recorded; it may be sent.
   ADMITTED,
   /// The last vote was for a later slot.
   LOWER_SLOT,
-  /// There was a vote for this very slot, the same or another.
+  /// There was already a vote for this slot.
   SAME_SLOT,
-  /// Its root is below the root of the last vote, or has gone.
+  /// Its root is missing, or below that of the last vote.
   LOWER_ROOT,
-  /// It votes for no slot.
+  /// Its tower is empty.
   NO_SLOT
 }

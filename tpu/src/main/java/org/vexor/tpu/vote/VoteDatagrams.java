@@ -2,11 +2,11 @@ package org.vexor.tpu.vote;
 
 import java.net.InetSocketAddress;
 
-/// Sends votes by UDP. On the thread of its [VoteSender]; must not block.
+/// Sends votes over UDP. It is called on the thread of the [VoteSender], and must not block.
 @FunctionalInterface
 public interface VoteDatagrams {
-  /// One datagram.
+  /// Sends one datagram.
   ///
-  /// @return false when it cannot be sent now
+  /// @return false if it cannot be sent now
   boolean send(byte[] transaction, InetSocketAddress to);
 }

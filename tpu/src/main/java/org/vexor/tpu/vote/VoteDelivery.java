@@ -3,14 +3,14 @@ package org.vexor.tpu.vote;
 import java.net.InetSocketAddress;
 import org.vexor.solana.Pubkey;
 
-/// One way a vote went out.
+/// The transmission of a vote to one leader over one transport.
 ///
-/// @param leader to whom
-/// @param slot for which that leader was wanted
-/// @param taken false when the port or the queue had no room
+/// @param leader its identity
+/// @param slot for which that leader was selected
+/// @param taken false if the send queue was full
 public record VoteDelivery(
     Pubkey leader, long slot, Way way, InetSocketAddress address, boolean taken) {
-  /// How it was sent.
+  /// The transport.
   public enum Way {
     /// A datagram to `tpu_vote`.
     UDP,

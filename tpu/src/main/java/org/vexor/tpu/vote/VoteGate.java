@@ -5,17 +5,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.solana.vote.TowerSync;
 
-/// Lets a vote account vote upwards only, once for a slot. One thread.
+/// Double-vote protection: admits only votes for increasing slots. Not thread-safe.
 public interface VoteGate {
-  /// Decides on a vote, and remembers it when it is admitted.
+  /// Checks a vote, and records it if it is admitted.
   ///
-  /// @throws IOException when it cannot be remembered; the vote must not be sent then
+  /// @throws IOException if it cannot be recorded; the vote must not be sent
   GuardVerdict admit(TowerSync tower) throws IOException;
 
-  /// The vote that was admitted last.
+  /// The most recently admitted vote.
   Optional<LastVote> last();
 
-  /// What the last vote allows.
+  /// Checks a vote against the last one.
   static GuardVerdict judge(TowerSync tower, Optional<LastVote> last) {
     if (tower.lockouts().isEmpty()) {
       return GuardVerdict.NO_SLOT;
@@ -35,7 +35,7 @@ public interface VoteGate {
     return isLower ? GuardVerdict.LOWER_ROOT : GuardVerdict.ADMITTED;
   }
 
-  /// Remembers for as long as it lives: for clusters that live no longer than their process.
+  /// A gate without persistence, for clusters that end with their process.
   static VoteGate inMemory() {
     return new VoteGate() {
       private Optional<LastVote> last = Optional.empty();

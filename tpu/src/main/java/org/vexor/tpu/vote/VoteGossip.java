@@ -1,11 +1,11 @@
 package org.vexor.tpu.vote;
 
-/// Tells votes by gossip. On the thread of its [VoteSender]; must not block.
+/// Publishes votes in gossip. It is called on the thread of the [VoteSender], and must not block.
 @FunctionalInterface
 public interface VoteGossip {
   /// Publishes a vote transaction as a CRDS vote.
   ///
-  /// @param slot the last one voted for
-  /// @return false when it could not be published
+  /// @param slot the last slot of its tower
+  /// @return false if it could not be published
   boolean publish(byte[] transaction, long slot);
 }

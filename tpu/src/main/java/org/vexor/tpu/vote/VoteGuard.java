@@ -13,11 +13,11 @@ import org.vexor.base.DurableFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.vote.TowerSync;
 
-/// Lets a vote account vote upwards only, once for a slot, across crashes and restarts.
+/// A [VoteGate] that survives crashes and restarts.
 ///
-/// The last vote lies in a file of two cells that are written in turn, each with a checksum and
-/// forced to disk before [#admit] returns: a write that is torn leaves the cell before it. Only one
-/// process at a time can have the file. One thread.
+/// Its file has two checksummed cells that are written alternately and synced before [#admit]
+/// returns, so a torn write leaves the previous vote. The file is locked against other processes.
+/// Not thread-safe.
 public final class VoteGuard implements VoteGate, AutoCloseable {
   private final Path file;
   private final FileChannel channel;
@@ -34,11 +34,11 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     this.last = newest.map(GuardCell::vote);
   }
 
-  /// Opens the guard of a vote account, which starts without a vote when the folder has none.
+  /// Opens the guard of a vote account; it is empty if the directory has no file for it.
   ///
-  /// @param folder on a disk that keeps what it says it has written; made when it is not there
-  /// @throws IOException when another process has it, when it cannot be read, or when it holds
-  ///   something else: then nothing may be voted, since nobody knows what was
+  /// @param folder a directory on a disk that honors fsync; created if it is missing
+  /// @throws IOException if the file is locked, unreadable or corrupt. The last vote is then
+  ///   unknown, and none may be sent
   public static VoteGuard open(Path folder, Pubkey voteAccount) throws IOException {
     DurableFile.createDirectories(folder);
     Path file = folder.resolve(voteAccount + ".vote-guard");
@@ -58,7 +58,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
 
   private static void lock(FileChannel channel, Path file) throws IOException {
     try {
-      // Held until the channel closes, by whatever ends the process.
+      // Released when the channel is closed or the process exits.
       FileLock lock = channel.tryLock();
       if (lock != null) {
         return;
@@ -80,7 +80,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
       ByteBuffer bytes = ByteBuffer.allocate(GuardCell.LENGTH);
       long at = (long) index * GuardCell.LENGTH;
       while (bytes.hasRemaining() && channel.read(bytes, at + bytes.position()) >= 0) {
-        // A short file leaves zeros, which are no cell.
+        // A short file leaves zeros, which are not a valid cell.
       }
       isWritten |= !Arrays.equals(bytes.array(), new byte[GuardCell.LENGTH]);
       Optional<GuardCell> cell = GuardCell.parse(bytes.array(), voteAccount);
@@ -101,10 +101,10 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     return newest;
   }
 
-  /// Decides on a vote, and has it on disk when it is admitted.
+  /// Checks a vote, and syncs it to disk if it is admitted.
   ///
-  /// @throws IOException when the disk does not take it; the vote must not be sent then, and the
-  ///   guard must be opened anew
+  /// @throws IOException if the write fails; the vote must not be sent, and the guard must be
+  ///   reopened
   @Override
   public GuardVerdict admit(TowerSync tower) throws IOException {
     GuardVerdict verdict = VoteGate.judge(tower, last);
@@ -115,7 +115,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
   }
 
   private void record(LastVote vote) throws IOException {
-    // Known as voted for before it is written: a write that fails half way counts as one that came.
+    // Set before the write, because a failed write may still have reached the disk.
     last = Optional.of(vote);
     sequence++;
     ByteBuffer bytes = ByteBuffer.wrap(new GuardCell(sequence, vote).serialize(voteAccount));
@@ -131,12 +131,12 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     return last;
   }
 
-  /// Where it is kept.
+  /// The path of the guard's file.
   public Path file() {
     return file;
   }
 
-  /// Lets another process have the file.
+  /// Releases the file lock.
   @Override
   public void close() throws IOException {
     channel.close();

@@ -5,26 +5,24 @@ import java.util.Optional;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.leader.Trouble;
 
-/// What became of a vote that was to be sent.
+/// The result of [VoteSender#send].
 public sealed interface VoteOutcome {
-  /// It was recorded and left.
+  /// The vote was recorded and sent.
   ///
-  /// @param deliveries each leader and way
-  /// @param gossiped whether gossip took it
+  /// @param deliveries one for each leader and transport
+  /// @param gossiped whether it was published in gossip
   record Sent(Signature signature, long slot, List<VoteDelivery> deliveries, boolean gossiped)
       implements VoteOutcome {
-    /// Copies the list.
     public Sent {
       deliveries = List.copyOf(deliveries);
     }
   }
 
-  /// The guard refused it; nothing left.
+  /// The guard refused the vote, and nothing was sent.
   record Refused(GuardVerdict why, Optional<LastVote> last) implements VoteOutcome {}
 
-  /// Nobody to send it to is known; nothing was recorded, and it may be tried again.
+  /// No leader is reachable. The vote was not recorded, and may be sent again.
   record NobodyKnown(List<Trouble> troubles) implements VoteOutcome {
-    /// Copies the list.
     public NobodyKnown {
       troubles = List.copyOf(troubles);
     }

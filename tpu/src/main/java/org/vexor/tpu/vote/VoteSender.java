@@ -17,24 +17,23 @@ import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.vote.VoteDelivery.Way;
 
-/// Signs votes and sends them to the next leaders and into gossip, by each way that the caller
-/// wires. One thread.
+/// Signs Tower votes and sends them over the configured transports. Not thread-safe.
 public final class VoteSender {
   private final Voter voter;
   private final VoteGate guard;
   private final LongFunction<LeaderPlan> leaders;
   private final VoteWays ways;
 
-  /// Who votes.
+  /// The keys and the account of a voter.
   ///
-  /// @param payer pays the fee: a validator's identity
+  /// @param payer pays the fee; normally the validator identity
   /// @param authorizedVoter signs for the vote account; may be the payer
   public record Voter(
       TransactionSigner payer, TransactionSigner authorizedVoter, Pubkey voteAccount) {}
 
-  /// @param guard of the voter's vote account; stays the caller's
-  /// @param leaders the plan at a moment, in the time of the caller of [#send]
-  /// @param ways out; a leader gets the vote by each that reaches it
+  /// @param guard of the vote account; remains the caller's to close
+  /// @param leaders the plan at a given time, on the clock of the caller of [#send]
+  /// @param ways the transports; a leader receives the vote over each that it has an address for
   public VoteSender(Voter voter, VoteGate guard, LongFunction<LeaderPlan> leaders, VoteWays ways) {
     this.voter = voter;
     this.guard = guard;
@@ -42,10 +41,9 @@ public final class VoteSender {
     this.ways = ways;
   }
 
-  /// Signs the vote; sends it when the guard has it on disk.
+  /// Signs a vote, and sends it once the guard has recorded it.
   ///
-  /// @param vote what to say, as the caller found it
-  /// @throws IOException when the guard's disk fails; nothing was sent
+  /// @throws IOException if the guard cannot record it; nothing was sent
   public VoteOutcome send(VoteInstruction.Vote vote, Hash recentBlockhash, long nowNs)
       throws IOException {
     LeaderPlan plan = leaders.apply(nowNs);

@@ -4,11 +4,11 @@ import java.util.List;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
-/// Sends votes by QUIC. On the thread of its [VoteSender]; must not block.
+/// Sends votes over QUIC. It is called on the thread of the [VoteSender], and must not block.
 @FunctionalInterface
 public interface VoteStreams {
-  /// One stream to each target.
+  /// Sends one stream to each target.
   ///
-  /// @return false when it is not even taken for sending
+  /// @return false if the vote was not accepted for sending
   boolean send(Signature signature, byte[] transaction, List<TpuTarget> targets);
 }

@@ -3,22 +3,21 @@ package org.vexor.tpu.vote;
 import java.util.Optional;
 import org.vexor.tpu.leader.PlannedLeader;
 
-/// How votes leave.
+/// The transports for votes.
 ///
-/// @param datagrams to the next leaders by UDP, as a default of the field (agave
-///   core/src/voting_service.rs)
-/// @param streams to those that take votes by QUIC, from staked clients only
-/// @param gossip to everybody
+/// @param datagrams UDP to the next leaders, Agave's default (core/src/voting_service.rs)
+/// @param streams QUIC to the next leaders, who accept it only from staked clients
+/// @param gossip to the whole cluster
 public record VoteWays(
     Optional<VoteDatagrams> datagrams, Optional<VoteStreams> streams, Optional<VoteGossip> gossip) {
-  /// @throws IllegalArgumentException when there is no way at all
+  /// @throws IllegalArgumentException if there is no transport
   public VoteWays {
     if (datagrams.isEmpty() && streams.isEmpty() && gossip.isEmpty()) {
       throw new IllegalArgumentException("enable at least one vote transport: UDP, QUIC or gossip");
     }
   }
 
-  /// By UDP alone.
+  /// UDP only.
   public static VoteWays udp(VoteDatagrams datagrams) {
     return new VoteWays(Optional.of(datagrams), Optional.empty(), Optional.empty());
   }
@@ -31,7 +30,7 @@ public record VoteWays(
     return new VoteWays(datagrams, streams, Optional.of(by));
   }
 
-  /// Whether a vote can be sent to a leader itself.
+  /// Whether a transport has an address of this leader.
   boolean reach(PlannedLeader leader) {
     return (datagrams.isPresent() && leader.contact().vote().isPresent())
         || (streams.isPresent() && leader.contact().voteQuic().isPresent());

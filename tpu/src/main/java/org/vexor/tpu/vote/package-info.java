@@ -1,20 +1,15 @@
-/// Votes of Tower consensus to the leaders, at most one for a slot. Clusters of Alpenglow take none
-/// of them: there votes travel by `org.vexor.votor`.
+/// Sends Tower votes to the leaders, with double-vote protection. Alpenglow clusters do not accept
+/// them; see `org.vexor.votor`.
 ///
 /// ```
-/// TowerSync (the caller's) -> VoteSender -> signed transaction
-///                                |-> VoteGate: refused, or recorded before anything leaves
-///                                |      (VoteGuard: on disk)
-///                                `-> VoteWays, each where wanted:
-///                                      |-> UDP to tpu_vote of the next leaders
-///                                      |-> QUIC to tpu_vote_quic of the same
-///                                      `-> gossip: the same bytes as a CRDS vote
+/// TowerSync ─▶ VoteSender ─▶ VoteGate (VoteGuard: on disk) ─▶ VoteWays ┬▶ UDP to tpu_vote
+///                                                                      ├▶ QUIC to tpu_vote_quic
+///                                                                      └▶ gossip
 /// ```
 ///
-/// Invariants: what a vote says comes from the caller, nothing is made up here; no vote leaves
-/// before its slot is on disk; a slot that was recorded is never voted for again, whatever killed
-/// the process in between. Entry types: [VoteSender], [VoteGuard]. Whether a vote is wise, nobody
-/// here can tell.
+/// The caller supplies the content of a vote, which is not validated against any chain. No vote is
+/// sent before its slot is on disk, and a recorded slot is never voted for again, even after a crash.
+/// Entry types: [VoteSender], [VoteGuard].
 @NullMarked
 package org.vexor.tpu.vote;
 
