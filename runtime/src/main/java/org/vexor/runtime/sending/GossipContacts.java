@@ -15,8 +15,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.tpu.leader.LeaderContact;
 import org.vexor.tpu.leader.LeaderContacts;
 
-/// Leaders' addresses as they tell them by gossip, ports for votes by QUIC among them, which RPC
-/// does not tell. Any thread.
+/// Leader addresses from gossip, including the QUIC vote ports that RPC does not list. Thread-safe.
 public final class GossipContacts implements LeaderContacts {
   private final Supplier<List<KnownContact>> known;
   private final Predicate<Endpoint> mayContact;
@@ -24,19 +23,20 @@ public final class GossipContacts implements LeaderContacts {
 
   private record Index(List<KnownContact> of, Map<Pubkey, LeaderContact> byIdentity) {}
 
-  /// @param known the nodes that gossip knows now; the same list object as long as nothing changed
+  /// @param known the current gossip contacts; must return the same list instance while they are
+  ///   unchanged
   /// @param mayContact whether an advertised address may be used
   public GossipContacts(Supplier<List<KnownContact>> known, Predicate<Endpoint> mayContact) {
     this.mayContact = mayContact;
     this.known = known;
   }
 
-  @SuppressWarnings("ReferenceEquality") // another list object, and only that, is a newer state
+  @SuppressWarnings("ReferenceEquality") // a new list instance signals a change
   @Override
   public Optional<LeaderContact> contact(Pubkey identity) {
     List<KnownContact> now = known.get();
     Index current = index;
-    if (current.of() != now) { // two threads may make the same index; either will do
+    if (current.of() != now) { // a race only builds the same index twice
       current = index(now);
       index = current;
     }

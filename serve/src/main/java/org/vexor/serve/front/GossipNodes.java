@@ -14,13 +14,13 @@ import org.vexor.packet.Endpoint;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.solana.Pubkey;
 
-/// The nodes that gossip knows, as getClusterNodes lists them, this one first. Any thread.
+/// The result of `getClusterNodes`: this node first, then its gossip peers. Thread-safe.
 ///
 /// @param identity of this node
-/// @param own where this node is reached
+/// @param own this node's advertised addresses
 /// @param version of this program
 /// @param shredVersion of the cluster
-/// @param others that gossip knows now
+/// @param others the current gossip contacts
 public record GossipNodes(
     Pubkey identity,
     Map<SocketKey, Endpoint> own,

@@ -27,19 +27,19 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 import org.vexor.solana.rpc.WebSockets;
 
-/// Subscriptions at the node behind: one connection for all clients, one subscription for all who
-/// want the same. A connection that breaks is made again, and its subscriptions too, without the
-/// clients hearing of it. Any thread; notifications are told on the socket's.
+/// Relays subscriptions over one WebSocket to the upstream RPC node, and merges identical ones.
+/// After a disconnection it reconnects and resubscribes; clients miss the notifications in between.
+/// Thread-safe; listeners run on the WebSocket's thread.
 final class UpstreamFeed implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final long PATIENCE_SECONDS = 10;
   private static final long FIRST_PAUSE_MS = 500;
   private static final long LONGEST_PAUSE_MS = 30_000;
 
-  /// Nodes end a connection on which nothing is said.
+  /// RPC nodes close idle connections.
   private static final long PING_SECONDS = 20;
 
-  /// The largest account there is has 10 MiB, in base64 a third more.
+  /// An account has up to 10 MiB, and a third more in base64.
   private static final int LONGEST_MESSAGE = 32 << 20;
 
   private final RpcUrl url;
@@ -49,7 +49,7 @@ final class UpstreamFeed implements AutoCloseable {
   private final Map<Long, UpstreamSubscription> asked = new HashMap<>();
   private final Map<Long, UpstreamSubscription> byNumber = new HashMap<>();
 
-  /// Done when all that was said before is sent: the socket takes one message at a time.
+  /// Completes when all earlier messages are sent; the JDK's WebSocket allows one send at a time.
   private CompletableFuture<WebSocket> sending = new CompletableFuture<>();
 
   private @Nullable WebSocket open;
@@ -58,16 +58,16 @@ final class UpstreamFeed implements AutoCloseable {
   private long ids;
   private long pauseMs = FIRST_PAUSE_MS;
 
-  /// Connects when somebody subscribes.
+  /// Connects on the first subscription.
   UpstreamFeed(RpcUrl url) {
     this.url = url;
     http = Connector.SYSTEM.httpClient(url.webSocket().getScheme().equals("wss"), CONNECT_TIMEOUT);
   }
 
-  /// Subscribes, and waits until that is granted.
+  /// Subscribes, and waits for the upstream node's confirmation.
   ///
-  /// @return what ends it
-  /// @throws RpcException with the node's reason when it is refused, or when nobody answers
+  /// @return cancels the subscription
+  /// @throws RpcException if the node refuses it or does not respond
   Runnable subscribe(String method, JsonNode parameters, BiConsumer<String, JsonNode> listener)
       throws RpcException {
     var topic = new Topic(method, parameters.toString());
@@ -127,7 +127,7 @@ final class UpstreamFeed implements AutoCloseable {
   private void ask(UpstreamSubscription subscription) {
     if (open == null) {
       connect();
-      return; // asked when the connection is there
+      return; // requested once connected
     }
     ObjectNode request = request(subscription.topic.method());
     try {
@@ -143,7 +143,7 @@ final class UpstreamFeed implements AutoCloseable {
     WebSocket to = open;
     if (to != null) {
       String text = request.toString();
-      // A send that fails ends the connection, which the listener is told.
+      // A failed send closes the connection, which the listener handles.
       sending = sending.exceptionally(_ -> to).thenCompose(_ -> to.sendText(text, true));
     }
   }
@@ -171,7 +171,7 @@ final class UpstreamFeed implements AutoCloseable {
     later(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
   }
 
-  @SuppressWarnings("ReferenceEquality") // this very connection
+  @SuppressWarnings("ReferenceEquality") // compares connections by identity
   private synchronized void lost(WebSocket socket) {
     if (open == socket) {
       socket.abort();
@@ -198,7 +198,7 @@ final class UpstreamFeed implements AutoCloseable {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // this very connection
+  @SuppressWarnings("ReferenceEquality") // compares connections by identity
   private synchronized void ping(WebSocket socket) {
     if (open == socket) {
       sending =
@@ -235,7 +235,7 @@ final class UpstreamFeed implements AutoCloseable {
   private synchronized void answered(JsonNode message) {
     UpstreamSubscription subscription = asked.remove(message.path("id").asLong(-1));
     if (subscription == null) {
-      return; // the answer to an end
+      return; // the response to an unsubscribe
     }
     JsonNode error = message.path("error");
     if (!message.path("result").canConvertToLong() || error.isObject()) {
@@ -274,7 +274,7 @@ final class UpstreamFeed implements AutoCloseable {
         try {
           message(text);
         } catch (JacksonException e) {
-          lost(socket); // whoever talks like this is no node
+          lost(socket); // not JSON-RPC
           return null;
         }
       }

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/// One subscription at the node behind, for all who want the same. Its number there is the feed's.
+/// One upstream subscription, shared by all clients with the same method and parameters.
 final class UpstreamSubscription {
-  /// Which they are.
+  /// The key of a subscription.
   ///
   /// @param parameters as JSON
   record Topic(String method, String parameters) {}
@@ -17,7 +17,7 @@ final class UpstreamSubscription {
   final CompletableFuture<Void> granted = new CompletableFuture<>();
   final List<BiConsumer<String, JsonNode>> listeners = new CopyOnWriteArrayList<>();
 
-  /// At the node behind; negative while there is none. Guarded by the feed.
+  /// The upstream subscription id; negative while there is none. Guarded by the [UpstreamFeed].
   long number = -1;
 
   UpstreamSubscription(Topic topic) {

@@ -14,7 +14,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody who reads server-sent events until the connection ends (HTML standard §9.2).
+/// A connection that streams server-sent events until it closes (HTML standard §9.2).
 final class EventConnection extends ChannelInboundHandlerAdapter {
   private final HttpCall call;
   private final EventSource source;
@@ -45,7 +45,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
     source.joined(call, reader);
   }
 
-  /// It said already what it wanted.
+  /// No further request is allowed on this connection.
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ReferenceCountUtil.release(message);

@@ -1,13 +1,13 @@
 package org.vexor.serve.http;
 
-/// Tells readers of server-sent events.
+/// A source of server-sent events.
 public interface EventSource {
-  /// Somebody reads from now on.
+  /// Called when a client connects.
   ///
-  /// @param call by which it asked
-  /// @param reader takes whole events: their lines and the empty one that ends them
+  /// @param call its request
+  /// @param reader takes complete events, including their terminating empty line
   void joined(HttpCall call, SocketClient reader);
 
-  /// The reader is gone. Comes once.
+  /// Called once, when the client has disconnected.
   void left(SocketClient reader);
 }

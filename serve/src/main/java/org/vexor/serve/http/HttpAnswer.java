@@ -6,12 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// What is answered to a request. Immutable: one may answer many.
+/// An HTTP response. Immutable, and reusable unless it is streamed.
 public final class HttpAnswer {
-  /// No such path.
   public static final HttpAnswer NOT_FOUND = empty(404);
 
-  /// The path is there, but not for this method.
   static final HttpAnswer NO_SUCH_METHOD = empty(405);
 
   static final HttpAnswer FAILED = empty(500);
@@ -33,17 +31,17 @@ public final class HttpAnswer {
     this.body = body;
   }
 
-  /// A status alone.
+  /// A response without a body.
   public static HttpAnswer empty(int status) {
     return new HttpAnswer(status, Map.of(), new byte[0]);
   }
 
-  /// Text of a kind, as `text/plain`.
+  /// A text body with a content type, such as `text/plain`.
   public static HttpAnswer of(String type, String text) {
     return of(type, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Bytes of a kind, which are not changed afterwards.
+  /// A binary body, which must not be modified afterwards.
   public static HttpAnswer of(String type, byte[] body) {
     return new HttpAnswer(200, Map.of("Content-Type", type), body);
   }
@@ -54,12 +52,12 @@ public final class HttpAnswer {
     return new HttpAnswer(200, Map.of("Content-Type", type), new byte[0], Optional.of(body));
   }
 
-  /// The same with another status.
+  /// A copy with another status.
   public HttpAnswer withStatus(int other) {
     return new HttpAnswer(other, headers, body, stream);
   }
 
-  /// The same with one more header.
+  /// A copy with an additional header.
   public HttpAnswer with(String name, String value) {
     var more = new LinkedHashMap<>(headers);
     more.put(name, value);
@@ -70,7 +68,7 @@ public final class HttpAnswer {
     return status;
   }
 
-  /// Besides the one that says how long it is.
+  /// Excludes `Content-Length`.
   Map<String, String> headers() {
     return headers;
   }

@@ -4,7 +4,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.Optional;
 
-/// A request, whole.
+/// A complete HTTP request.
 public final class HttpCall {
   private final String method;
   private final String path;
@@ -21,27 +21,27 @@ public final class HttpCall {
     this.body = body;
   }
 
-  /// As `GET`.
+  /// The method, such as `GET`.
   public String method() {
     return method;
   }
 
-  /// Without what follows a question mark.
+  /// The path, without the query.
   public String path() {
     return path;
   }
 
-  /// What follows the question mark, as it came; empty without one.
+  /// The raw query; empty if there is none.
   public String query() {
     return query;
   }
 
-  /// The first header of that name, in any case.
+  /// The first value of a header; the name is case-insensitive.
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
   }
 
-  /// What came with it; not to be changed.
+  /// The body, which must not be modified.
   public byte[] body() {
     return body;
   }

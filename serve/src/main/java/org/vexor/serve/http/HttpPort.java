@@ -23,8 +23,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.vexor.quic.tls.TcpTlsContext;
 
-/// Serves a site by HTTP/1.1 at one or more addresses, on one thread and as many virtual ones as
-/// there are requests.
+/// An HTTP/1.1 server for a site, on one or more addresses. It has one event loop, and runs each
+/// request on a virtual thread.
 public final class HttpPort implements AutoCloseable {
   private static final int ACCEPT_BACKLOG = 512;
 
@@ -46,15 +46,15 @@ public final class HttpPort implements AutoCloseable {
     this.site = site;
   }
 
-  /// Starts to serve.
+  /// Starts the server.
   ///
-  /// @param binds at least one; port 0 takes any one
-  /// @throws IOException when one cannot be bound, which it names; none is then
+  /// @param binds at least one address; port 0 selects a free port
+  /// @throws IOException if an address cannot be bound; none remains bound
   public static HttpPort start(HttpSite site, InetSocketAddress... binds) throws IOException {
     return start(site, Optional.empty(), binds);
   }
 
-  /// Starts to serve, over TLS if a context is given.
+  /// Starts the server, over TLS if a context is given.
   public static HttpPort start(
       HttpSite site, Optional<TcpTlsContext> tls, InetSocketAddress... binds) throws IOException {
     return start(site, tls, HttpLimits.DEFAULT, binds);
@@ -123,7 +123,7 @@ public final class HttpPort implements AutoCloseable {
             new HttpConnection(site, limits, account));
   }
 
-  /// Where it listens first, with the port that the system chose for 0.
+  /// The first bound address.
   public InetSocketAddress address() {
     return (InetSocketAddress) listeners.getFirst().localAddress();
   }
@@ -133,7 +133,7 @@ public final class HttpPort implements AutoCloseable {
     return thread;
   }
 
-  /// Ends all connections.
+  /// Closes all connections.
   @Override
   public void close() {
     listeners.forEach(listener -> listener.close().awaitUninterruptibly());

@@ -5,8 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// What is where: responders by path and method, WebSockets and events by path. Filled by one
-/// thread, before a port serves it.
+/// Routes requests by path and method. It is configured by one thread, before a port serves it.
 public final class HttpSite {
   private final Map<String, Map<String, Responder>> responders = new HashMap<>();
   private final Map<String, SocketListener> sockets = new HashMap<>();
@@ -15,30 +14,30 @@ public final class HttpSite {
   private final Refusals refusals = new Refusals();
   private Function<HttpCall, Optional<HttpAnswer>> guard = _ -> Optional.empty();
 
-  /// Answers GET, and HEAD.
+  /// Adds a responder for GET and HEAD.
   public HttpSite get(String path, Responder responder) {
     return on("GET", path, responder);
   }
 
-  /// Answers a method.
+  /// Adds a responder for a method.
   public HttpSite on(String method, String path, Responder responder) {
     responders.computeIfAbsent(path, _ -> new HashMap<>()).put(method, responder);
     return this;
   }
 
-  /// Takes WebSockets; requests of the same path are answered besides.
+  /// Accepts WebSockets on a path, which may also have responders.
   public HttpSite socket(String path, SocketListener listener) {
     sockets.put(path, listener);
     return this;
   }
 
-  /// Gives server-sent events to who asks with GET.
+  /// Serves server-sent events for GET.
   public HttpSite events(String path, EventSource source) {
     events.put(path, source);
     return this;
   }
 
-  /// Asks this of each request before anything else: empty to let it pass, or what it is answered.
+  /// Sets a filter that runs before routing; it returns a response to refuse a request.
   public HttpSite guard(Function<HttpCall, Optional<HttpAnswer>> by) {
     guard = by;
     return this;

@@ -8,7 +8,8 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Ends a connection whose first request does not come, or whose body does not end.
+/// Closes a connection whose first request does not arrive, or whose request body does not end, in
+/// time.
 final class RequestDeadline extends ChannelInboundHandlerAdapter {
   private static final int SECONDS = 30;
 

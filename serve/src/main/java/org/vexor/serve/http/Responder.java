@@ -2,11 +2,11 @@ package org.vexor.serve.http;
 
 import java.io.IOException;
 
-/// Answers the requests of one path, each on a virtual thread of its own: it may wait.
+/// Handles the requests of one path. Each runs on its own virtual thread, and may block.
 @FunctionalInterface
 public interface Responder {
-  /// Does it.
+  /// Returns the response.
   ///
-  /// @throws IOException when it cannot; the caller gets status 500, the log the reason
+  /// @throws IOException is logged, and the client gets status 500
   HttpAnswer answer(HttpCall call) throws IOException;
 }

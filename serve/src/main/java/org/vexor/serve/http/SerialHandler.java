@@ -7,18 +7,18 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// The last handler of a connection: works on one message at a time, on whatever thread, and has
-/// nothing more read from the network meanwhile.
+/// The last handler of a pipeline. It processes one message at a time, on any thread, and does not
+/// read from the network meanwhile.
 abstract class SerialHandler extends ChannelInboundHandlerAdapter {
-  /// What came in the same packets as the message that is worked on.
+  /// Messages that were decoded from the same read as the current one.
   private final Deque<Object> waiting = new ArrayDeque<>();
 
   private boolean isBusy;
 
-  /// Works on a message, which is released when this returns, and says in the end [#done].
+  /// Processes a message, which is released on return. [#done] must be called afterwards.
   abstract void take(ChannelHandlerContext context, Object message);
 
-  /// The next one may come. Any thread.
+  /// Continues with the next message. Thread-safe.
   final void done(ChannelHandlerContext context) {
     context.executor().execute(() -> turn(context));
   }
@@ -51,7 +51,7 @@ abstract class SerialHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// What a client does to its connection is no news.
+  /// Resets and malformed input from clients are routine, and are not logged.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     var _ = context.close();

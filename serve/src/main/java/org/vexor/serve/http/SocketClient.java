@@ -1,10 +1,10 @@
 package org.vexor.serve.http;
 
-/// Somebody at the other end of a WebSocket, or who reads events. Any thread; never blocks.
+/// A client of a WebSocket or of an event stream. Thread-safe and non-blocking.
 public interface SocketClient {
-  /// Sends a message. Who has too many waiting is cut off.
+  /// Queues a message. A client that exceeds its buffer limit is disconnected.
   void send(String text);
 
-  /// Ends the connection.
+  /// Closes the connection.
   void close();
 }

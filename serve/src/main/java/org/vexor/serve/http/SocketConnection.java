@@ -11,7 +11,8 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler.Han
 import io.netty.handler.timeout.IdleStateEvent;
 import org.jspecify.annotations.Nullable;
 
-/// A WebSocket: the next message is read when its listener is done with the last.
+/// A WebSocket connection. The next message is read when the listener has processed the previous
+/// one.
 final class SocketConnection extends SerialHandler {
   /// The idle timeout in ping intervals.
   static final int PINGS_PER_TIMEOUT = 4;

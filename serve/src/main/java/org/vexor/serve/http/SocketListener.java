@@ -1,20 +1,20 @@
 package org.vexor.serve.http;
 
-/// Hears the WebSockets of one path.
+/// Handles the WebSockets of one path.
 public interface SocketListener {
-  /// The longest message that is taken; who sends a longer one is cut off.
+  /// The maximum message size; a client that exceeds it is disconnected.
   default int mostBytes() {
     return 64 << 10;
   }
 
-  /// Somebody connected; before its first message.
+  /// Called when a client has connected, before its first message.
   ///
-  /// @param call by which it did
+  /// @param call its upgrade request
   void joined(HttpCall call, SocketClient client);
 
-  /// A message, whole. One at a time of each client, on a virtual thread: it may wait.
+  /// Called for each complete message, one at a time per client, on a virtual thread. May block.
   void received(SocketClient client, String text);
 
-  /// The connection is over. Comes once, perhaps while a message is being worked on.
+  /// Called once, when the connection has closed, possibly during [#received].
   void left(SocketClient client);
 }

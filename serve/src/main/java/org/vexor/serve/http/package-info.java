@@ -1,14 +1,14 @@
-/// The one HTTP server of the program: JSON-RPC, metrics and the dashboard are paths of it.
+/// The HTTP server for JSON-RPC, metrics and the dashboard.
 ///
 /// ```
-/// HttpPort ─▶ HttpConnection ─▶ HttpSite ─▶ Responder        a request, an answer; on a virtual thread
-///                                        ├▶ SocketListener   a WebSocket, its messages one after another
-///                                        └▶ EventSource      server-sent events, as long as somebody reads
+/// HttpPort ─▶ HttpConnection ─▶ HttpSite ─▶ Responder        one request, on a virtual thread
+///                                        ├▶ SocketListener   a WebSocket, one message at a time
+///                                        └▶ EventSource      server-sent events
 /// ```
 ///
-/// Invariants: one request of a connection at a time, the next is not even read; a request is short
-/// and comes soon, or its connection ends; a reader that does not read costs a bounded number of
-/// messages. Entry types: [HttpPort], [HttpSite].
+/// A connection has one request in progress at a time. Request sizes, timeouts and buffered bytes
+/// are bounded by [HttpLimits], and [Refusals] counts each violation. Entry types: [HttpPort],
+/// [HttpSite].
 @NullMarked
 package org.vexor.serve.http;
 

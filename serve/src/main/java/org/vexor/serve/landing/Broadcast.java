@@ -28,17 +28,17 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// A client of a cluster of which it knows gossip alone, no node to ask. Where somebody said who
-/// leads it sends to those who lead next, else to whoever votes, as the leader is among them. Any
-/// thread, but [#close] for one.
+/// A transaction sender that uses only gossip, without an RPC node. With a leader schedule it sends
+/// to the next leaders; otherwise to all voting nodes, which include the leader. Thread-safe,
+/// except for [#close].
 public final class Broadcast implements AutoCloseable {
-  /// A vote for a slot is there when the slot is over, a shred while it goes on; leaders change
-  /// every four slots. From one slot before to two windows on.
+  /// The target leaders span from one slot before the newest known slot to two windows after it.
+  /// Votes reveal a slot only after it has ended.
   private static final int SLOTS_BACK = 1;
 
   private static final int SLOTS_AHEAD = 2 * Epochs.LEADER_WINDOW_SLOTS;
 
-  /// Voters that are not heard of for so long are not waited for: each votes every slot.
+  /// Discovery ends when no new voter has appeared for this long, since each votes every slot.
   private static final long SETTLED_NS = 1_500_000_000L;
 
   private static final long VOTELESS_NS = 4_000_000_000L;
@@ -58,12 +58,12 @@ public final class Broadcast implements AutoCloseable {
   private final QuicSender sender;
   private final boolean seesBlocks;
 
-  /// What it stands on.
+  /// The dependencies of a broadcast.
   ///
-  /// @param link not started yet; closed with the client, and when it does not come to be
-  /// @param leaders who leads, where somebody said so
-  /// @param most nodes that a transaction is sent to in one go
-  /// @param local from where
+  /// @param link not started yet; closed with the broadcast, or if it cannot be created
+  /// @param leaders the configured leader schedule, if any
+  /// @param most the maximum number of targets per transaction
+  /// @param local the address to send from
   public record Wiring(
       ClusterLink link,
       Optional<SlotLeaders> leaders,
@@ -72,7 +72,7 @@ public final class Broadcast implements AutoCloseable {
       Egress way,
       Keypair identity,
       HistoryListener listener) {
-    /// Who signs the shreds of a slot: as was said, or the only one who votes.
+    /// The leader of a slot: the configured one, or the only voter.
     private boolean leader(long slot, byte[] target) {
       if (leaders.isPresent()) {
         return leaders.get().leader(slot, target);
@@ -90,7 +90,7 @@ public final class Broadcast implements AutoCloseable {
     }
   }
 
-  /// Blocks may come before there is a client to tell of them.
+  /// Blocks may arrive before the broadcast exists.
   private static final class LateListener implements ClusterFeed.CompleteBlocks {
     private volatile ClusterFeed.CompleteBlocks listener = (slot, all) -> {};
 
@@ -126,10 +126,10 @@ public final class Broadcast implements AutoCloseable {
             CacheObserver.NONE);
   }
 
-  /// Joins the cluster, and waits until gossip has told who votes.
+  /// Joins the cluster, and waits until gossip has revealed the voters.
   ///
-  /// @throws org.vexor.packet.PortException when a port of the link cannot be bound
-  /// @throws IllegalStateException when the local address cannot be bound
+  /// @throws org.vexor.packet.PortException if the link cannot bind a port
+  /// @throws IllegalStateException if the local address cannot be bound
   public static Broadcast join(Wiring wiring, Duration patience) {
     var blocks = new LateListener();
     try {
@@ -144,8 +144,8 @@ public final class Broadcast implements AutoCloseable {
     }
   }
 
-  /// Who votes is heard of within some slots; where nobody does, as on Alpenglow, those who take
-  /// transactions have to do.
+  /// Voters appear within a few slots. If there are none, as on Alpenglow, nodes with a TPU port
+  /// are used instead.
   private static void awaitVoters(ClusterLink link, long minimumNs, Duration patience) {
     long startNs = System.nanoTime();
     long changedNs = startNs;
@@ -179,7 +179,7 @@ public final class Broadcast implements AutoCloseable {
     return Math.max(link.newestSlot(), link.voters().newestSlot());
   }
 
-  /// Whom a transaction goes to now: each once, at most as many as wanted.
+  /// The current distinct targets, up to the maximum.
   public List<TpuTarget> targets() {
     List<TpuTarget> next = reachable(nextLeaders());
     if (!next.isEmpty()) {
@@ -188,12 +188,12 @@ public final class Broadcast implements AutoCloseable {
     if (!link.voters().all().isEmpty()) {
       return reachable(link.voters().all());
     }
-    // Of more than that most would not lead for long, and nobody here knows who does.
+    // With more nodes than that, a sample would rarely contain the leader.
     List<Pubkey> takers = link.takers();
     return takers.size() <= most ? reachable(takers) : List.of();
   }
 
-  /// Nodes that take transactions, voting or not.
+  /// The number of nodes with a TPU port.
   public int takers() {
     return link.takers().size();
   }
@@ -228,27 +228,27 @@ public final class Broadcast implements AutoCloseable {
     return targets;
   }
 
-  /// Nodes that vote, reachable or not.
+  /// The number of voting nodes, reachable or not.
   public int voters() {
     return link.voters().all().size();
   }
 
-  /// Opens connections to all that a transaction would go to now.
+  /// Connects to the current targets.
   ///
-  /// @return whether there are some, all connected
+  /// @return whether there are targets, and all are connected
   public boolean connect() {
     List<TpuTarget> now = targets();
     sender.warm(now);
     return !now.isEmpty() && now.stream().allMatch(sender::isConnected);
   }
 
-  /// Whether our own turbine can tell what landed: then a transaction is sent again until a block
-  /// holds it, else each node gets it once.
+  /// Whether received blocks can confirm transactions. If so, they are retried until they land;
+  /// otherwise each target gets them once.
   public boolean seesBlocks() {
     return seesBlocks;
   }
 
-  /// Whether a whole block came.
+  /// Whether a complete block has arrived.
   public boolean bringsBlocks() {
     return link.bringsBlocks();
   }
@@ -264,12 +264,12 @@ public final class Broadcast implements AutoCloseable {
     return submission;
   }
 
-  /// What became of what was submitted.
+  /// The delivery history of submitted transactions.
   public TransactionHistory history() {
     return history;
   }
 
-  /// Transactions that are not over.
+  /// The number of pending transactions.
   public int open() {
     return sender.pending();
   }

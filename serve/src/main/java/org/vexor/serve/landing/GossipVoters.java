@@ -11,17 +11,17 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.vote.VoteReading;
 import org.vexor.solana.vote.VoteTransactions;
 
-/// Who votes, as gossip tells: the nodes that lead slots are among them, though it does not say
-/// which one leads now. One thread tells; any asks.
+/// The nodes whose votes arrive through gossip, which include the leaders. One thread adds votes;
+/// reads are thread-safe.
 public final class GossipVoters {
-  /// Ten times the validators of the largest cluster.
+  /// Well above the number of validators of any cluster.
   private static final int MOST = 16_384;
 
   private final Map<Pubkey, Long> lastSlots = new ConcurrentHashMap<>();
   private final TransactionView view = new TransactionView();
   private volatile long newest = -1;
 
-  /// A vote that its owner signed.
+  /// Records a vote whose CRDS signature is verified.
   public void heard(CrdsData.Vote vote) {
     byte[] bytes = vote.transaction().bytes();
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
@@ -35,7 +35,7 @@ public final class GossipVoters {
     newest = Math.max(newest, last);
   }
 
-  /// All of them, who voted for the highest slot first.
+  /// All voters, ordered by their last voted slot, highest first.
   public List<Pubkey> all() {
     return Map.copyOf(lastSlots).entrySet().stream()
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
@@ -43,8 +43,7 @@ public final class GossipVoters {
         .toList();
   }
 
-  /// The highest slot that anybody voted for; negative before the first. Whoever votes may name any
-  /// slot.
+  /// The highest voted slot; negative before the first vote. Any voter can claim any slot.
   public long newestSlot() {
     return newest;
   }

@@ -9,16 +9,14 @@ import java.util.stream.Collectors;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionStory;
 
-/// How many slots transactions took from the first sending to their block: what users count, since
-/// slots differ in length from cluster to cluster.
+/// The number of slots from the first attempt of a transaction to its block.
 final class LandedAfter {
-  /// More are told as one group.
+  /// Longer delays share one bucket.
   private static final long MOST = 8;
 
   private LandedAfter() {}
 
-  /// Empty where it did not land, or the slot of sending was not known. A leader that got it one
-  /// slot early may have put it into the block before: that is 0.
+  /// Empty if it did not land, or if the slot of its first attempt is unknown.
   static OptionalLong slots(TransactionStory story) {
     Optional<Sighting> seen = story.seen();
     if (seen.isEmpty() || story.attempts().isEmpty() || story.attempts().getFirst().slot() < 0) {
@@ -27,7 +25,7 @@ final class LandedAfter {
     return OptionalLong.of(Math.max(0, seen.get().slot() - story.attempts().getFirst().slot()));
   }
 
-  /// A line with the histogram; empty where nothing landed.
+  /// The histogram as one line; empty if there are no samples.
   static Optional<String> text(List<Optional<TransactionStory>> stories) {
     Map<Long, Integer> counts = new TreeMap<>();
     for (Optional<TransactionStory> story : stories) {

@@ -19,7 +19,7 @@ import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
 
-/// What became of transactions, for people and programs to read.
+/// The outcomes of transactions, as text or JSON.
 public final class LandingReport {
   private static final double NS_PER_MS = 1e6;
 
@@ -64,7 +64,7 @@ public final class LandingReport {
                     .isPresent());
   }
 
-  /// A JSON line for each transaction.
+  /// Prints one JSON line per transaction.
   public void json(PrintWriter out) {
     Set<Signature> told = new HashSet<>();
     for (Signature signature : signatures) {
@@ -117,7 +117,7 @@ public final class LandingReport {
     return json;
   }
 
-  /// A few lines: how many came how far, in which slots, and how the leaders served.
+  /// Prints a summary: counts by stage, the slots, and statistics by leader.
   public void text(PrintWriter out) {
     Map<Stage, Integer> stages = new EnumMap<>(Stage.class);
     long first = Long.MAX_VALUE;

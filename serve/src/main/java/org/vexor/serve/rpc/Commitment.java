@@ -3,13 +3,13 @@ package org.vexor.serve.rpc;
 import java.util.Locale;
 import java.util.Optional;
 
-/// How far the cluster has agreed to a block; the later one includes the earlier.
+/// A commitment level. Each includes the ones before it.
 public enum Commitment {
-  /// The node has the block.
+  /// The node has executed the block.
   PROCESSED,
-  /// Two thirds of the stake voted for it.
+  /// A supermajority of stake has voted for the block.
   CONFIRMED,
-  /// It is rooted: 32 votes stand on it.
+  /// The block is rooted.
   FINALIZED;
 
   /// The name in JSON.
@@ -17,7 +17,7 @@ public enum Commitment {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// By the name in JSON.
+  /// Parses the name in JSON.
   public static Optional<Commitment> of(String text) {
     for (Commitment commitment : values()) {
       if (commitment.text().equals(text)) {

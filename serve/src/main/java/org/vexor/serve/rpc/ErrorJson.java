@@ -6,13 +6,13 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
-/// Puts what a transaction failed with into an answer, as the node that knew it put it.
+/// Copies a transaction error into a response, in the form in which the executing node reported it.
 final class ErrorJson {
   private static final JsonMapper MAPPER = new JsonMapper();
 
   private ErrorJson() {}
 
-  /// JSON that a node gave; empty when it is none.
+  /// Parses JSON; empty if it is invalid.
   static Optional<JsonNode> read(String json) {
     try {
       return Optional.of(MAPPER.readTree(json));

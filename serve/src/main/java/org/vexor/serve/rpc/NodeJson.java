@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/// A node as getClusterNodes lists it.
+/// Formats an entry of `getClusterNodes`.
 final class NodeJson {
   private NodeJson() {}
 
@@ -14,7 +14,7 @@ final class NodeJson {
     json.put("pubkey", node.identity().toString());
     put(json, "gossip", node.gossip());
     put(json, "tvu", node.tvu());
-    // SDKs insist on the keys of ports that no node has any more.
+    // SDKs require the keys of these obsolete ports.
     json.putNull("tpu").putNull("tpuForwards");
     put(json, "tpuForwardsQuic", node.tpuForwardsQuic());
     put(json, "tpuQuic", node.tpuQuic());

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.solana.rpc.RpcException;
 
-/// What a method gives. Codes below -32000 are JSON-RPC 2.0 §5.1; the others are agave's
+/// The result of a call. The error codes are those of JSON-RPC 2.0 §5.1 and of Agave
 /// (rpc-client-api/src/custom_error.rs).
 sealed interface RpcAnswer {
   int PARSE_ERROR = -32700;
@@ -22,16 +22,16 @@ sealed interface RpcAnswer {
   int NO_HISTORY = -32011;
   int MIN_CONTEXT_SLOT = -32016;
 
-  /// HTTP's own, as providers put it into errors.
+  /// The HTTP status, which providers also use as an error code.
   int TOO_MANY_REQUESTS = 429;
 
-  /// Done.
+  /// A successful result.
   record Result(JsonNode value) implements RpcAnswer {}
 
   /// A long response, with its envelope, that is copied to the client without being parsed.
   record Streamed(InputStream body) implements RpcAnswer {}
 
-  /// Not done.
+  /// An error.
   record Refused(int code, String message, Optional<JsonNode> data) implements RpcAnswer {}
 
   static RpcAnswer of(long value) {
@@ -46,8 +46,8 @@ sealed interface RpcAnswer {
     return new Result(JsonNodeFactory.instance.booleanNode(value));
   }
 
-  /// SDKs cannot read that a node is unhealthy without how far it is behind, be it unknown (agave
-  /// NodeUnhealthyErrorData).
+  /// Adds `numSlotsBehind` to an unhealthy-node error, which SDKs cannot parse without it (Agave's
+  /// `NodeUnhealthyErrorData`).
   static RpcAnswer refused(int code, String message) {
     return new Refused(
         code,
@@ -57,7 +57,7 @@ sealed interface RpcAnswer {
             : Optional.empty());
   }
 
-  /// The node behind this one did not do it: its own error as it is, or that it did not answer.
+  /// The upstream node's own error, or the reason why it did not respond.
   static RpcAnswer behind(RpcException failure) {
     if (failure.retryAfter().isPresent()) {
       long seconds = failure.retryAfter().get().plusMillis(999).toSeconds();
@@ -71,7 +71,7 @@ sealed interface RpcAnswer {
         : new Refused(failure.code(), failure.said(), failure.data().flatMap(ErrorJson::read));
   }
 
-  /// For how many seconds the caller should wait; empty where it need not.
+  /// The seconds to wait after a rate limit; empty for other results.
   default OptionalLong retryAfter() {
     return this instanceof Refused(int code, _, Optional<JsonNode> data)
             && code == TOO_MANY_REQUESTS
@@ -79,12 +79,12 @@ sealed interface RpcAnswer {
         : OptionalLong.empty();
   }
 
-  /// What the source does not know cannot be answered.
+  /// The error for a value that the source does not know yet.
   static RpcAnswer unknown(String what) {
     return refused(NODE_UNHEALTHY, what + " is not known to this node yet");
   }
 
-  /// The response of JSON-RPC.
+  /// The JSON-RPC response object.
   default ObjectNode response(JsonNode id) {
     ObjectNode response = JsonNodeFactory.instance.objectNode().put("jsonrpc", "2.0");
     switch (this) {

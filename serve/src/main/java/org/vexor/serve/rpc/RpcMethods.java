@@ -20,14 +20,14 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RpcResponse;
 
-/// The methods over HTTP. Any thread.
+/// The JSON-RPC methods other than subscriptions. Thread-safe.
 final class RpcMethods implements RpcDispatcher.Methods {
-  /// As in agave (rpc-client-api/src/request.rs).
+  /// Agave's limits (rpc-client-api/src/request.rs).
   static final int MAX_SIGNATURES = 256;
 
   private static final int MOST_LEADERS = 5_000;
 
-  /// The default where a request names none (solana.com/docs/rpc).
+  /// Applies to a request without a commitment (solana.com/docs/rpc).
   private static final Commitment DEFAULT = Commitment.FINALIZED;
 
   private final RpcSource source;
@@ -103,8 +103,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
                 });
   }
 
-  /// The commitment in the options, whose newest block must have reached the slot that they name.
-  /// Clients of several nodes rely on that: the one that answers may lag.
+  /// Returns the commitment in the options, after checking their `minContextSlot`.
   private Commitment commitment(RpcParams params, int index) throws RpcParams.Invalid, IOException {
     Commitment commitment = params.commitment(index, DEFAULT);
     params.requireReached(index, commitment, source);
@@ -219,12 +218,12 @@ final class RpcMethods implements RpcDispatcher.Methods {
     return new RpcAnswer.Result(leaders);
   }
 
-  /// By leader, the indexes of its slots in the epoch of a slot; null where the epoch is not known.
-  /// The options may stand in place of the slot.
+  /// The slot indexes of each leader in the epoch of a slot; null if its schedule is unknown. The
+  /// options may take the place of the slot.
   private RpcAnswer leaderSchedule(RpcParams params) throws RpcParams.Invalid, IOException {
     JsonNode options = params.options(params.at(0).isObject() ? 0 : 1);
     if (options.path("keyByVoteAccount").asBoolean()) {
-      return elsewhere("getLeaderSchedule", params); // who votes for whom, only a bank knows
+      return elsewhere("getLeaderSchedule", params); // needs the vote accounts of a bank
     }
     Optional<Pubkey> only = Optional.empty();
     if (options.hasNonNull("identity")) {
@@ -296,7 +295,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
             .put("firstNormalSlot", epochs.firstNormalSlot()));
   }
 
-  /// SDKs take what they may use from the feature set: that of who keeps the accounts counts.
+  /// Prefers the upstream node's version, since SDKs derive from it which features they may use.
   private JsonNode version(RpcParams params) {
     ObjectNode own = object().put("solana-core", version).put("feature-set", 0);
     try {
@@ -309,7 +308,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
   }
 
-  /// Whether getHealth would say ok.
+  /// Whether `getHealth` would succeed.
   boolean isHealthy() {
     return source.trouble().isEmpty();
   }

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.solana.Pubkey;
 
-/// A node of the cluster, as getClusterNodes lists it.
+/// An entry of `getClusterNodes`.
 ///
-/// @param clientId the name of its implementation, as Agave writes it
-/// @param featureSet number of what its software supports
+/// @param clientId the name of its implementation, as Agave prints it
+/// @param featureSet the identifier of its supported features
 public record RpcNode(
     Pubkey identity,
     Optional<InetSocketAddress> gossip,
@@ -23,7 +23,7 @@ public record RpcNode(
     Optional<InetSocketAddress> pubsub,
     Optional<String> clientId,
     OptionalLong featureSet) {
-  /// Of which no more is known.
+  /// An entry without the optional addresses and software details.
   public RpcNode(
       Pubkey identity,
       Optional<InetSocketAddress> gossip,

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The parameters of a call, by position; the last may be an object of options.
+/// The positional parameters of a call. The last may be an object of options.
 ///
-/// @param list what came as `params`; anything else than an array counts as none
+/// @param list the `params` member; anything but an array counts as empty
 /// @param id of the call
 record RpcParams(JsonNode list, JsonNode id) {
-  /// What the caller did wrong, or wants and does not get.
+  /// The parameters are invalid or cannot be satisfied.
   static final class Invalid extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -22,7 +22,7 @@ record RpcParams(JsonNode list, JsonNode id) {
       answer = RpcAnswer.refused(RpcAnswer.INVALID_PARAMS, message);
     }
 
-    /// By an error of its own.
+    /// With a specific error instead of "invalid params".
     Invalid(RpcAnswer.Refused refused) {
       super(refused.message());
       answer = refused;
@@ -52,14 +52,14 @@ record RpcParams(JsonNode list, JsonNode id) {
         : OptionalLong.empty();
   }
 
-  /// The options at this position; empty ones when they are not there.
+  /// The options at this position; a missing node if there are none.
   JsonNode options(int index) {
     return at(index);
   }
 
-  /// Holds `minContextSlot` in the options against the newest block of a commitment.
+  /// Checks `minContextSlot` in the options against the source's slot at a commitment.
   ///
-  /// @throws Invalid when it is not reached
+  /// @throws Invalid if it is not reached
   void requireReached(int index, Commitment commitment, RpcSource source)
       throws Invalid, IOException {
     JsonNode least = at(index).path("minContextSlot");
@@ -76,7 +76,7 @@ record RpcParams(JsonNode list, JsonNode id) {
     }
   }
 
-  /// The commitment in the options; finalized where nothing is said, as with every Solana node.
+  /// The commitment in the options, or `otherwise` if there is none.
   Commitment commitment(int index, Commitment otherwise) throws Invalid {
     JsonNode named = at(index).path("commitment");
     if (named.isMissingNode() || named.isNull()) {

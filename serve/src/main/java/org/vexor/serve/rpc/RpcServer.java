@@ -12,8 +12,8 @@ import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.Refusals;
 
-/// JSON-RPC by HTTP and by WebSocket. Both are served on the port and on the one after it: SDKs
-/// derive the WebSocket's address from the HTTP one by adding one to its port.
+/// Serves JSON-RPC over HTTP and WebSocket, both on the given port and on the next, since SDKs
+/// derive the WebSocket port by adding one.
 public final class RpcServer implements AutoCloseable {
   private static final String PAGES_REMEMBER_SECONDS = "86400";
 
@@ -41,21 +41,20 @@ public final class RpcServer implements AutoCloseable {
     source.attach(pubSub);
   }
 
-  /// Starts to serve.
+  /// Starts the server.
   ///
-  /// @param bind loopback, unless everybody who reaches the address may send by this node; port 0
-  ///   takes any one, which serves both
-  /// @param version of this program, for getVersion
-  /// @throws IOException when an address cannot be bound
+  /// @param bind anyone who can reach it can send transactions; port 0 selects a single free port
+  /// @param version of this program, for `getVersion`
+  /// @throws IOException if an address cannot be bound
   public static RpcServer start(RpcSource source, InetSocketAddress bind, String version)
       throws IOException {
     return start(source, bind, version, new HttpSite());
   }
 
-  /// Starts to serve, and something else at the same address.
+  /// Starts the server on a site that has other routes too.
   ///
-  /// @param site gets the paths of JSON-RPC: `/health`, and of `/` all but GET
-  /// @throws IOException when an address cannot be bound
+  /// @param site gains `/health`, and POST, OPTIONS and WebSocket on `/`
+  /// @throws IOException if an address cannot be bound
   public static RpcServer start(
       RpcSource source, InetSocketAddress bind, String version, HttpSite site) throws IOException {
     try {
@@ -79,8 +78,8 @@ public final class RpcServer implements AutoCloseable {
         : answer.withStatus(429).with("Retry-After", Long.toString(reply.retryAfter().getAsLong()));
   }
 
-  /// Pages of any origin may ask, as a validator allows them (agave rpc/src/rpc_service.rs): what
-  /// moves money here is signed.
+  /// Allows any origin, as Agave does (rpc/src/rpc_service.rs). Transactions carry their own
+  /// signatures.
   private static HttpAnswer forPages(HttpAnswer answer) {
     return answer
         .with("Access-Control-Allow-Origin", "*")
@@ -105,7 +104,7 @@ public final class RpcServer implements AutoCloseable {
     return refusals;
   }
 
-  /// Where it serves.
+  /// The bound address.
   public InetSocketAddress address() {
     return port.address();
   }
@@ -115,7 +114,7 @@ public final class RpcServer implements AutoCloseable {
     return port.executor();
   }
 
-  /// Ends all connections.
+  /// Closes all connections.
   @Override
   public void close() {
     port.close();

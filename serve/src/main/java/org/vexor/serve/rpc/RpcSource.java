@@ -14,8 +14,8 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RpcResponse;
 
-/// What the RPC tells. Any thread; may block for the time of one question to another node, whose
-/// failure is an [IOException]. Empty means: not known here.
+/// The data behind the JSON-RPC methods. Thread-safe. A method may block for one upstream request,
+/// whose failure is an [IOException]. An empty result means that the value is unknown.
 public interface RpcSource {
   /// The highest slot with a block of this commitment.
   OptionalLong slot(Commitment commitment) throws IOException;
@@ -25,21 +25,21 @@ public interface RpcSource {
     return slot(commitment);
   }
 
-  /// How many blocks lie below that one.
+  /// The block height at this commitment.
   OptionalLong blockHeight(Commitment commitment) throws IOException;
 
-  /// A blockhash to sign with.
+  /// The blockhash of the newest block with this commitment.
   Optional<LatestBlockhash> latestBlockhash(Commitment commitment) throws IOException;
 
   /// Whether transactions with this blockhash can still land.
   Optional<Boolean> isBlockhashValid(Hash blockhash) throws IOException;
 
-  /// Takes a transaction whose form was checked.
+  /// Submits a transaction that has been sanitized.
   Submitted submit(Signature signature, byte[] transaction) throws IOException;
 
-  /// The same, for callers who send again by themselves.
+  /// Submits a transaction with `maxRetries`.
   ///
-  /// @param retries how often at most it is sent again; empty for as long as it may land
+  /// @param retries the maximum number of retries; empty to retry until it expires
   default Submitted submit(Signature signature, byte[] transaction, OptionalInt retries)
       throws IOException {
     return submit(signature, transaction);
@@ -61,21 +61,21 @@ public interface RpcSource {
     return new Statuses(slot, signatures.stream().map(this::seen).toList());
   }
 
-  /// Subscribes to what somebody else tells.
+  /// Relays a subscription to the upstream node.
   ///
-  /// @param method as `accountSubscribe`
-  /// @param told the `method` and the `result` of each notification; must not block
-  /// @return what ends it; empty when there is nobody to ask
-  /// @throws IOException with the reason when it is refused
+  /// @param method such as `accountSubscribe`
+  /// @param told receives the `method` and `result` of each notification; must not block
+  /// @return cancels the subscription; empty if there is no upstream node
+  /// @throws IOException if it is refused
   default Optional<Runnable> subscribe(
       String method, JsonNode params, BiConsumer<String, JsonNode> told) throws IOException {
     return Optional.empty();
   }
 
-  /// What somebody else answers to a method that this node does not know.
+  /// Calls a method that the server does not implement itself.
   ///
-  /// @param params as they came
-  /// @return empty when there is nobody to ask
+  /// @param params as the client sent them
+  /// @return its result; empty if the source does not have the method either
   default Optional<JsonNode> elsewhere(String method, JsonNode params) throws IOException {
     return Optional.empty();
   }
@@ -88,22 +88,22 @@ public interface RpcSource {
     return elsewhere(method, params).map(RpcResponse.Result::new);
   }
 
-  /// Who leads from a slot on; shorter where the schedule ends.
+  /// The leaders of consecutive slots; fewer than `count` where the known schedule ends.
   List<Pubkey> leaders(long firstSlot, int count) throws IOException;
 
   /// The cluster's nodes, this one included.
   List<RpcNode> nodes() throws IOException;
 
-  /// Why this node should not be asked.
+  /// Why the node is unhealthy; empty if it is healthy.
   Optional<String> trouble();
 
-  /// Who this node is.
+  /// This node's identity.
   Pubkey identity();
 
-  /// The cluster's genesis.
+  /// The cluster's genesis hash.
   Optional<Hash> genesis() throws IOException;
 
-  /// How the cluster's slots make epochs.
+  /// The cluster's epoch schedule.
   Epochs epochs() throws IOException;
 
   /// Called once, with the subscribers that the source notifies from its own threads.

@@ -2,11 +2,11 @@ package org.vexor.serve.rpc;
 
 import java.util.Optional;
 
-/// A transaction in a block, as the source knows it.
+/// The status of an executed transaction.
 ///
-/// @param slot of the block
-/// @param commitment of the block by now
-/// @param confirmations blocks on top of it; meaningless once finalized
-/// @param error JSON of what it failed with, where the source can tell
+/// @param slot of its block
+/// @param commitment of that block
+/// @param confirmations the number of blocks built on it; unused once finalized
+/// @param error the execution error as JSON; empty if it succeeded
 public record SeenTransaction(
     long slot, Commitment commitment, long confirmations, Optional<String> error) {}

@@ -1,7 +1,7 @@
 package org.vexor.serve.rpc;
 
-/// A slot whose block the source has, for slotSubscribe.
+/// The content of a `slotNotification`.
 ///
-/// @param parent slot of the block below
+/// @param parent the slot of the parent block
 /// @param root the highest finalized slot
 public record SlotTold(long slot, long parent, long root) {}

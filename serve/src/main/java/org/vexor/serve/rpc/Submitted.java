@@ -1,10 +1,10 @@
 package org.vexor.serve.rpc;
 
-/// What the source says to a transaction.
+/// The result of submitting a transaction.
 public sealed interface Submitted {
-  /// It will be sent, or has been before.
+  /// It will be sent, or is a duplicate.
   record Accepted() implements Submitted {}
 
-  /// It will not.
+  /// It will not be sent.
   record Refused(String why) implements Submitted {}
 }

@@ -3,8 +3,8 @@ package org.vexor.serve.rpc;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
-/// What a transaction failed with in the words that SDKs and their users know
-/// (solana-transaction-error and solana-instruction-error, Display).
+/// Formats a transaction error as Agave does (the `Display` of solana-transaction-error and
+/// solana-instruction-error).
 public final class TransactionErrorText {
   private static final Map<String, String> TRANSACTION =
       Map.ofEntries(
@@ -40,9 +40,9 @@ public final class TransactionErrorText {
 
   private TransactionErrorText() {}
 
-  /// The words for an error.
+  /// The message for an error.
   ///
-  /// @param error as `err` of a status has it
+  /// @param error the `err` member of a status
   public static String of(JsonNode error) {
     JsonNode instruction = error.path("InstructionError");
     if (instruction.isArray()) {

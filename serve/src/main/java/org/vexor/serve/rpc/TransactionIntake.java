@@ -18,17 +18,15 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// sendTransaction: decodes, checks, and hands over.
-///
-/// "Preflight" tries a transaction before it is sent: signatures and blockhash here, the rest by
-/// who keeps accounts. Any thread.
+/// Implements `sendTransaction`: decodes, sanitizes and submits a transaction. Preflight verifies
+/// the signatures here, and simulates on a node with account state. Thread-safe.
 final class TransactionIntake {
-  /// A version 1 transaction (SIMD-0385); others have at most 1,232 bytes.
+  /// The limit of a version 1 transaction (SIMD-0385).
   private static final int MOST_BYTES = 4_096;
 
   private static final int MOST_BYTES_BEFORE_V1 = 1_232;
 
-  /// Characters for them in base58, the wordier encoding: 1.366 for a byte.
+  /// The encoded limit in base58, which needs 1.366 characters per byte.
   private static final int MOST_CHARACTERS = 5_600;
 
   private final RpcSource source;
@@ -118,7 +116,8 @@ final class TransactionIntake {
         : Optional.of(failure("BlockhashNotFound"));
   }
 
-  /// Has the transaction tried by who keeps accounts. Where nobody can, it is sent untried.
+  /// Returns the simulation result; empty if no node can simulate, and the transaction is then sent
+  /// without one.
   private Optional<JsonNode> simulate(TransactionView view, JsonNode options) throws IOException {
     byte[] transaction =
         Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
@@ -142,7 +141,7 @@ final class TransactionIntake {
     }
   }
 
-  /// Without having been tried.
+  /// A preflight failure that was found without a simulation.
   private static RpcAnswer failure(String error) {
     ObjectNode outcome = JsonNodeFactory.instance.objectNode().put("err", error);
     outcome.putArray("logs");
@@ -150,7 +149,7 @@ final class TransactionIntake {
     return failure(outcome);
   }
 
-  /// @param outcome of the trial, with `err`
+  /// @param outcome a simulation result with `err`
   private static RpcAnswer failure(JsonNode outcome) {
     return new RpcAnswer.Refused(
         RpcAnswer.PREFLIGHT_FAILURE,

@@ -1,17 +1,14 @@
-/// Solana's JSON-RPC, as far as a node without a bank can answer it, and the WebSocket
-/// subscriptions by which SDKs wait for a confirmation.
+/// Solana's JSON-RPC and WebSocket subscriptions, for a node without a bank.
 ///
 /// ```
-/// POST /        -> RpcServer -> RpcDispatcher (single, batch) -> RpcMethods ---+
-/// WebSocket /   -> RpcServer -> PubSub (signature, slot; others by the source) +  v
-///                                     ^------ RpcSource.onChange ------- RpcSource
-///                                                    the localnet | a node with another's RPC behind it
+/// POST /      ─▶ RpcDispatcher ─▶ RpcMethods ─▶ RpcSource: a localnet, or a node's RPC proxy
+/// WebSocket / ─▶ PubSub ◀─ Subscribers ◀──────────┘
 /// ```
 ///
-/// Invariants: bodies, batches, connections and subscriptions are bounded; what this node does not
-/// know is answered as an error that says so, never made up. Methods and error codes:
-/// solana.com/docs/rpc, agave rpc-client-api/src/custom_error.rs. Entry types: [RpcServer] and, for
-/// who has something to tell, [RpcSource].
+/// Batches, concurrent calls and subscriptions are bounded, and long responses are streamed. A value
+/// that the source does not know is an error, never a guess. Methods and error codes follow
+/// solana.com/docs/rpc and Agave's rpc-client-api/src/custom_error.rs. Entry types: [RpcServer],
+/// [RpcSource].
 @NullMarked
 package org.vexor.serve.rpc;
 
