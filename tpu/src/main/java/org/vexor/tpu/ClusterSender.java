@@ -129,7 +129,8 @@ public final class ClusterSender implements AutoCloseable {
     return send(transaction.toByteArray());
   }
 
-  /// Sends a signed, serialized transaction. A duplicate is not sent again.
+  /// Sends a signed, serialized transaction. A duplicate of a pending, landed or expired one is not
+  /// sent again.
   ///
   /// @param transaction must not be modified afterwards
   /// @return the outcome, once the transaction is confirmed or can no longer land. It completes on
@@ -165,12 +166,12 @@ public final class ClusterSender implements AutoCloseable {
         .orElse(SendRequest.NO_LIMIT);
   }
 
-  /// A refused transaction may be submitted again.
+  /// A transaction that was refused, or whose outcome is unknown, may be submitted again.
   private static boolean isOver(TransactionStory story) {
     return switch (story.stage()) {
       case SEEN -> !story.commitment().isEmpty() && !story.commitment().equals("processed");
-      case EXPIRED, ENDED -> true;
-      case REFUSED, ACCEPTED, QUEUED, SENT, ACKNOWLEDGED -> false;
+      case EXPIRED -> true;
+      case REFUSED, ENDED, ACCEPTED, QUEUED, SENT, ACKNOWLEDGED -> false;
     };
   }
 

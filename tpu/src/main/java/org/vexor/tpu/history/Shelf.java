@@ -37,6 +37,10 @@ final class Shelf {
     return true;
   }
 
+  synchronized void removeIfEnded(Signature signature) {
+    stories.computeIfPresent(signature, (_, story) -> story.isEnded() ? null : story);
+  }
+
   /// Applies `action` to an entry, under the lock.
   ///
   /// @return its result; empty if there is no entry

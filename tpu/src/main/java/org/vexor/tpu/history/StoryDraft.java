@@ -140,6 +140,10 @@ final class StoryDraft {
     return stage.isOver();
   }
 
+  boolean isEnded() {
+    return stage == Stage.ENDED;
+  }
+
   boolean isRefused() {
     return stage == Stage.REFUSED;
   }

@@ -72,6 +72,11 @@ public final class TransactionHistory implements SendListener {
     return begin(signature, Stage.ACCEPTED, Step.ACCEPTED, "");
   }
 
+  /// Removes the entry of a transaction in [Stage#ENDED], so that a new submission starts afresh.
+  public void forgetIfEnded(Signature signature) {
+    shelf(signature).removeIfEnded(signature);
+  }
+
   /// Records that a transaction was not accepted.
   ///
   /// @return false if it already has an entry, which is kept

@@ -40,6 +40,9 @@ final class PooledTransaction {
   /// A confirmed slot after which it cannot land.
   long expiredAtSlot = UNKNOWN;
 
+  /// Retries do not end before this time, which would discard a first attempt that is still queued.
+  long firstAttemptUntilNs;
+
   boolean retriesEnded;
   long polledNs;
 

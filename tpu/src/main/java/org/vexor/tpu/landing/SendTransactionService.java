@@ -166,6 +166,7 @@ public final class SendTransactionService implements AutoCloseable {
             request.priority(),
             request.targets(),
             request.retries());
+    history().forgetIfEnded(signature); // its outcome was unknown, so it is sent again
     // Requests without retries are tracked only for their history, and must not displace others.
     int capacity = request.retries() == 0 ? maxPoolSize / 2 : maxPoolSize;
     if (pool.size() >= capacity && !pool.contains(signature)) {
@@ -175,7 +176,7 @@ public final class SendTransactionService implements AutoCloseable {
     if (submission == Submission.ACCEPTED) {
       pool.add(request, now.get(), nowNs);
     } else if (submission == Submission.DUPLICATE) {
-      pool.resubmitted(signature, now.get().slot());
+      pool.resubmitted(signature, now.get().slot(), nowNs);
     }
     return submission;
   }

@@ -43,6 +43,9 @@ final class TransactionPool {
   /// the RPC node's. RPC reports a transaction before its block is complete.
   private static final long TURBINE_GRACE_NS = 2_000_000_000L;
 
+  /// The time that a first attempt has for its handshake. It ends before the first retry is due.
+  private static final long FIRST_ATTEMPT_NS = 800_000_000;
+
   /// An RPC node may report a slot before it has replayed all of the block.
   private static final int REPLAY_SLOTS = 4;
 
@@ -83,12 +86,13 @@ final class TransactionPool {
     var entry = new PooledTransaction(request, now.latest() + lag, nowNs);
     synchronized (this) {
       respondedNs = entries.isEmpty() ? nowNs : respondedNs;
-      scheduleRetries(entry, now.slot());
+      scheduleRetries(entry, now.slot(), nowNs);
       entries.putLast(entry.signature, entry);
     }
   }
 
-  private void scheduleRetries(PooledTransaction entry, long slot) {
+  private void scheduleRetries(PooledTransaction entry, long slot, long nowNs) {
+    entry.firstAttemptUntilNs = nowNs + FIRST_ATTEMPT_NS;
     long limit = slot + Lifetime.MAX_PROCESSING_AGE;
     entry.submittedSlot = slot;
     entry.skippedAtSubmission = PooledTransaction.UNKNOWN;
@@ -101,14 +105,14 @@ final class TransactionPool {
   }
 
   /// Sends a transaction that was submitted again after its retries had ended, and restarts them.
-  synchronized void resubmitted(Signature signature, long slot) {
+  synchronized void resubmitted(Signature signature, long slot, long nowNs) {
     PooledTransaction entry = entries.get(signature);
     if (entry != null
         && entry.retriesEnded
         && entry.inclusion.isEmpty()
         && entry.expiredAtSlot == PooledTransaction.UNKNOWN) {
       entry.retriesEnded = false;
-      scheduleRetries(entry, slot);
+      scheduleRetries(entry, slot, nowNs);
       boolean _ = sender.resume(signature);
       boolean _ = sender.again(signature); // resume does not send without a retry left
     }
@@ -193,7 +197,7 @@ final class TransactionPool {
       long slotsPast = entry.slotsPastRetries(now.latest(), skippedSlots);
       boolean isUnlimited = entry.lastRetrySlot == PooledTransaction.UNKNOWN;
       boolean isIncluded = entry.inclusion.isPresent();
-      if (slotsPast > 0) {
+      if (slotsPast > 0 && (isIncluded || nowNs - entry.firstAttemptUntilNs >= 0)) {
         endRetries(entry);
       }
       if (!isIncluded && isOutage && entry.abandonSlot < now.earliest()) {

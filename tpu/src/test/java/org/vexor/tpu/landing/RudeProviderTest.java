@@ -1,14 +1,18 @@
 package org.vexor.tpu.landing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -25,8 +29,10 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.tpu.ClusterSender;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
+import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
@@ -91,6 +97,26 @@ final class RudeProviderTest {
       await("the provider tells that they landed", () -> landing.open() == 0);
       received.forEach(
           each -> assertEquals(Stage.SEEN, landing.history().find(each).orElseThrow().stage()));
+    }
+  }
+
+  @Test
+  void theDeathOfAThreadFailsEveryPendingFuture() throws Exception {
+    var unreachable = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+    try (var provider = new RudeProvider(new TpuTarget(Keypair.generate().publicKey(), unreachable));
+        var sender = ClusterSender.connect(provider.url().toString())) {
+      TransactionSigner payer = TransactionSigner.of(Keypair.generate());
+      CompletableFuture<TransactionStory> pending = sender.send(transfer(payer, 1));
+      var cause = new IllegalStateException("as planned");
+      Thread.getAllStackTraces().keySet().stream()
+          .filter(thread -> thread.getName().equals("landing-rpc") && !earlier.contains(thread))
+          .forEach(thread -> thread.getUncaughtExceptionHandler().uncaughtException(thread, cause));
+      for (var future : List.of(pending, sender.send(transfer(payer, 2)))) {
+        var failure = assertThrows(CompletionException.class, () -> future.getNow(null));
+        assertEquals(cause, Objects.requireNonNull(failure.getCause()).getCause());
+      }
+      assertEquals(0, sender.landing().open());
     }
   }
 

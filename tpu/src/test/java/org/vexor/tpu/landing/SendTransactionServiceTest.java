@@ -183,6 +183,16 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   }
 
   @Test
+  void aTransactionWithAnUnknownOutcomeStartsAfreshWhenResubmitted() {
+    isDown = true;
+    SendRequest request = request();
+    Signature one = submit(request);
+    pass(241);
+    submit(SendRequest.of(one, request.transaction(), SendRequest.NO_LIMIT));
+    assertEquals(Stage.QUEUED, story(one).stage());
+  }
+
+  @Test
   void aFullPoolStillSendsEachTransactionOnce() {
     for (int i = 0; i < POOL_SIZE; i++) {
       submit(request().withRetries(0));
