@@ -45,16 +45,16 @@ import org.vexor.tpu.send.Submission;
 /// `HttpClient`. Thread-safe. Use [Landing] to supply your own gossip, blocks or retry rules.
 public final class ClusterSender implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
-  private static final long PATIENCE_NS = 30_000_000_000L;
-  private static final long LOOK_NS = 5_000_000;
+  private static final long CONNECT_TIMEOUT_NS = 30_000_000_000L;
+  private static final long POLL_INTERVAL_NS = 5_000_000;
   private static final long SWEEP_INTERVAL_SECONDS = 10;
 
   /// A blockhash is valid for 150 blocks (Agave's `MAX_PROCESSING_AGE`), plus a margin for skipped
   /// slots.
-  private static final long LONGEST_LIFE_SLOTS = 200;
+  private static final long MAX_BLOCKHASH_SLOTS = 200;
 
   /// The steps that complete a transaction's future.
-  private static final Set<Step> LAST =
+  private static final Set<Step> FINAL_STEPS =
       EnumSet.of(Step.REFUSED, Step.CONFIRMED, Step.FINALIZED, Step.EXPIRED, Step.ENDED);
 
   private final ClusterRpc rpc;
@@ -73,7 +73,7 @@ public final class ClusterSender implements AutoCloseable {
             Optional.empty(),
             loops -> LeaderPaths.direct(loops, any, 1, identity),
             LandingRules.DEFAULT,
-            (signature, step, _) -> told(signature, step),
+            (signature, step, _) -> onStep(signature, step),
             _ -> {});
   }
 
@@ -110,14 +110,14 @@ public final class ClusterSender implements AutoCloseable {
     landing.start();
     long startNs = System.nanoTime();
     while (landing.plan().targets().isEmpty()) {
-      if (System.nanoTime() - startNs > PATIENCE_NS) {
+      if (System.nanoTime() - startNs > CONNECT_TIMEOUT_NS) {
         landing.close();
         throw new IOException(
             landing
                 .rpcTrouble()
                 .orElse("cannot get the upcoming leaders from " + url + ": " + landing.plan()));
       }
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     sweep(Set.of());
   }
@@ -145,16 +145,16 @@ public final class ClusterSender implements AutoCloseable {
           "invalid transaction (%d bytes): %s".formatted(transaction.length, refusal));
     }
     Signature signature = Signature.of(transaction, view.signatureOffset(0));
-    var ending = new CompletableFuture<TransactionStory>();
-    var before = open.putIfAbsent(signature, ending);
+    var future = new CompletableFuture<TransactionStory>();
+    var before = open.putIfAbsent(signature, future);
     if (before != null) {
       return before.copy();
     }
-    if (landing.history().find(signature).filter(ClusterSender::isOver).isPresent()
+    if (landing.history().find(signature).filter(ClusterSender::isFinished).isPresent()
         || landing.submit(signature, transaction, lastSlot()) == Submission.CLOSED) {
       end(signature);
     }
-    return ending.copy();
+    return future.copy();
   }
 
   private long lastSlot() {
@@ -162,12 +162,12 @@ public final class ClusterSender implements AutoCloseable {
         .plan()
         .estimate()
         .map(SlotEstimate::slot)
-        .map(slot -> slot + LONGEST_LIFE_SLOTS)
+        .map(slot -> slot + MAX_BLOCKHASH_SLOTS)
         .orElse(SendRequest.NO_LIMIT);
   }
 
   /// A transaction that was refused, or whose outcome is unknown, may be submitted again.
-  private static boolean isOver(TransactionStory story) {
+  private static boolean isFinished(TransactionStory story) {
     return switch (story.stage()) {
       case SEEN -> !story.commitment().isEmpty() && !story.commitment().equals("processed");
       case EXPIRED -> true;
@@ -175,8 +175,8 @@ public final class ClusterSender implements AutoCloseable {
     };
   }
 
-  private void told(Signature signature, Step step) {
-    if (LAST.contains(step)) {
+  private void onStep(Signature signature, Step step) {
+    if (FINAL_STEPS.contains(step)) {
       end(signature);
     }
   }

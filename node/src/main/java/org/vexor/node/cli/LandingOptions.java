@@ -204,7 +204,7 @@ final class LandingOptions {
     boolean _ = awaited(broadcast::connect, CONNECT_NS);
     if (broadcast.targets().isEmpty()) {
       broadcast.close();
-      throw new UserException(nobody(broadcast.voters(), broadcast.takers()));
+      throw new UserException(nobody(broadcast.voters(), broadcast.tpuNodes()));
     }
     return broadcast;
   }

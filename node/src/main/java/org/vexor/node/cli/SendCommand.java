@@ -120,14 +120,14 @@ final class SendCommand implements Callable<Integer> {
       }
       LandingReport report = new LandingReport(broadcast.history(), signatures);
       report(report, signatures, out);
-      if (broadcast.seesBlocks() && !broadcast.bringsBlocks()) {
+      if (broadcast.seesBlocks() && !broadcast.hasReceivedBlock()) {
         messages.println(
             "no complete block arrived from turbine; the transactions may still have landed");
       } else if (!broadcast.seesBlocks()) {
         messages.println(
             "cannot confirm the transactions: set --rpc URL, or --leader-schedule FILE with a reachable --tvu-bind");
       }
-      return report.isGood() ? 0 : 1;
+      return report.isSuccess() ? 0 : 1;
     }
   }
 
@@ -170,7 +170,7 @@ final class SendCommand implements Callable<Integer> {
     }
     LandingReport report = new LandingReport(landing, signatures, rules);
     report(report, signatures, out);
-    return report.isGood() ? 0 : 1;
+    return report.isSuccess() ? 0 : 1;
   }
 
   /// However long ago, where the node keeps the history.

@@ -199,7 +199,7 @@ final class TransferCommand implements Callable<Integer>, Validated {
       }
       report.text(out);
     }
-    return report.isGood() ? 0 : 1;
+    return report.isSuccess() ? 0 : 1;
   }
 
   /// Asks for a new blockhash every few seconds.

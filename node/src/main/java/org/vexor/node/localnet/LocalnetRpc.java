@@ -19,10 +19,10 @@ import org.vexor.packet.Endpoint;
 import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.RpcSource;
-import org.vexor.serve.rpc.SeenTransaction;
-import org.vexor.serve.rpc.SlotTold;
+import org.vexor.serve.rpc.SlotNotification;
 import org.vexor.serve.rpc.Submitted;
 import org.vexor.serve.rpc.Subscribers;
+import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -84,7 +84,7 @@ public final class LocalnetRpc implements RpcSource {
   }
 
   @Override
-  public Optional<SeenTransaction> seen(Signature signature) {
+  public Optional<TransactionStatus> seen(Signature signature) {
     OptionalLong slot = view.slotOf(signature);
     if (slot.isEmpty()) {
       return Optional.empty();
@@ -98,11 +98,11 @@ public final class LocalnetRpc implements RpcSource {
     }
     long above = view.blocks().latest().height() - view.blocks().at(in).height();
     Optional<String> error = localnet.banks().flatMap(banks -> banks.at(in).error(signature));
-    return Optional.of(new SeenTransaction(in, reached, above, error));
+    return Optional.of(new TransactionStatus(in, reached, above, error));
   }
 
   @Override
-  public Optional<JsonNode> elsewhere(String method, JsonNode params) throws RpcException {
+  public Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
     switch (method) {
       case "getVoteAccounts" -> {
         return Optional.of(VoteAccountsJson.of(localnet.cluster(), view, params.path(0)));
@@ -210,7 +210,7 @@ public final class LocalnetRpc implements RpcSource {
   private void publish(Subscribers subscribers) {
     synchronized (subscribers) {
       RecentBlocks.Block latest = view.blocks().latest();
-      subscribers.onSlot(new SlotTold(latest.slot(), latest.parent(), view.rootedSlot()));
+      subscribers.onSlot(new SlotNotification(latest.slot(), latest.parent(), view.rootedSlot()));
       try {
         subscribers.pollSignatures();
       } catch (IOException e) {

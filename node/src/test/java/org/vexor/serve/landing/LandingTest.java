@@ -98,7 +98,7 @@ final class LandingTest {
             localnet.view().slotOf(signature).orElseThrow(), story.seen().orElseThrow().slot());
       }
       LandingReport report = new LandingReport(landing, signatures, LandingRules.DEFAULT);
-      assertTrue(report.isGood());
+      assertTrue(report.isSuccess());
       assertTrue(text(report).startsWith("20 transactions: 20 landed"), text(report));
       assertTrue(landing.slotsHeard() > 0);
       assertADoubleIsToldAsSuch(signatures.getFirst());
@@ -110,7 +110,7 @@ final class LandingTest {
       landing.landedBefore(landed, rpc.signatureStatuses(List.of(landed)).getFirst().orElseThrow());
       LandingReport report =
           new LandingReport(landing, List.of(landed, landed), LandingRules.DEFAULT);
-      assertTrue(report.isGood());
+      assertTrue(report.isSuccess());
       assertTrue(text(report).contains("2 duplicates not sent"), text(report));
     }
   }

@@ -109,7 +109,7 @@ public final class Aggregator {
     private final Map<SocketClient, NodeView> reporting = new ConcurrentHashMap<>();
 
     @Override
-    public int mostBytes() {
+    public int maxMessageBytes() {
       return MOST_MESSAGE_BYTES;
     }
 

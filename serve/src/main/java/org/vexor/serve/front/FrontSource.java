@@ -19,10 +19,10 @@ import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.RpcSource;
-import org.vexor.serve.rpc.SeenTransaction;
-import org.vexor.serve.rpc.SlotTold;
+import org.vexor.serve.rpc.SlotNotification;
 import org.vexor.serve.rpc.Submitted;
 import org.vexor.serve.rpc.Subscribers;
+import org.vexor.serve.rpc.TransactionStatus;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -97,7 +97,7 @@ final class FrontSource implements RpcSource, AutoCloseable {
     }
     subscribers.ifPresent(
         all -> {
-          all.onSlot(new SlotTold(slot, parentSlot, root(slot)));
+          all.onSlot(new SlotNotification(slot, parentSlot, root(slot)));
           all.onReceived(slot, signatures);
         });
   }
@@ -144,7 +144,7 @@ final class FrontSource implements RpcSource, AutoCloseable {
       long previous = Math.max(upstreamSlot, newestBlock.slot());
       upstreamSlot = rpc.slot();
       if (upstreamSlot > previous && previous >= 0) {
-        all.onSlot(new SlotTold(upstreamSlot, previous, root(upstreamSlot)));
+        all.onSlot(new SlotNotification(upstreamSlot, previous, root(upstreamSlot)));
       }
     }
     if (nowNs - rootDueNs >= 0) {
@@ -225,7 +225,7 @@ final class FrontSource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public Optional<SeenTransaction> seen(Signature signature) {
+  public Optional<TransactionStatus> seen(Signature signature) {
     return transactions.cachedStatus(signature).map(FrontSource::seen);
   }
 
@@ -240,8 +240,8 @@ final class FrontSource implements RpcSource, AutoCloseable {
         statuses.each().stream().map(each -> each.map(FrontSource::seen)).toList());
   }
 
-  private static SeenTransaction seen(SignatureStatus status) {
-    return new SeenTransaction(
+  private static TransactionStatus seen(SignatureStatus status) {
+    return new TransactionStatus(
         status.slot(),
         Commitment.of(status.commitment()).orElse(Commitment.PROCESSED),
         status.confirmations(),
@@ -255,7 +255,7 @@ final class FrontSource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public Optional<JsonNode> elsewhere(String method, JsonNode params) throws IOException {
+  public Optional<JsonNode> call(String method, JsonNode params) throws IOException {
     return Optional.of(
         isRankMap(method)
             ? rankMaps.call(array(params))

@@ -32,21 +32,21 @@ import org.vexor.solana.rpc.WebSockets;
 /// Thread-safe; listeners run on the WebSocket's thread.
 final class UpstreamFeed implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-  private static final long PATIENCE_SECONDS = 10;
-  private static final long FIRST_PAUSE_MS = 500;
-  private static final long LONGEST_PAUSE_MS = 30_000;
+  private static final long SUBSCRIBE_TIMEOUT_SECONDS = 10;
+  private static final long MIN_BACKOFF_MS = 500;
+  private static final long MAX_BACKOFF_MS = 30_000;
 
   /// RPC nodes close idle connections.
   private static final long PING_SECONDS = 20;
 
   /// An account has up to 10 MiB, and a third more in base64.
-  private static final int LONGEST_MESSAGE = 32 << 20;
+  private static final int MAX_MESSAGE_CHARS = 32 << 20;
 
   private final RpcUrl url;
   private final HttpClient http;
   private final JsonMapper mapper = new JsonMapper();
   private final Map<Topic, UpstreamSubscription> topics = new HashMap<>();
-  private final Map<Long, UpstreamSubscription> asked = new HashMap<>();
+  private final Map<Long, UpstreamSubscription> requested = new HashMap<>();
   private final Map<Long, UpstreamSubscription> byNumber = new HashMap<>();
 
   /// Completes when all earlier messages are sent; the JDK's WebSocket allows one send at a time.
@@ -56,7 +56,7 @@ final class UpstreamFeed implements AutoCloseable {
   private boolean isConnecting;
   private boolean isClosed;
   private long ids;
-  private long pauseMs = FIRST_PAUSE_MS;
+  private long backoffMs = MIN_BACKOFF_MS;
 
   /// Connects on the first subscription.
   UpstreamFeed(RpcUrl url) {
@@ -77,13 +77,13 @@ final class UpstreamFeed implements AutoCloseable {
       subscription = topics.computeIfAbsent(topic, UpstreamSubscription::new);
       subscription.listeners.add(listener);
       if (isNew) {
-        ask(subscription);
+        requestSubscription(subscription);
       }
     }
     UpstreamSubscription of = subscription;
     Runnable end = () -> leave(of, listener);
     try {
-      subscription.granted.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      subscription.granted.get(SUBSCRIBE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return end;
     } catch (ExecutionException e) {
       end.run();
@@ -124,7 +124,7 @@ final class UpstreamFeed implements AutoCloseable {
         .put("method", method);
   }
 
-  private void ask(UpstreamSubscription subscription) {
+  private void requestSubscription(UpstreamSubscription subscription) {
     if (open == null) {
       connect();
       return; // requested once connected
@@ -135,7 +135,7 @@ final class UpstreamFeed implements AutoCloseable {
     } catch (JacksonException e) {
       throw new IllegalStateException("cannot parse generated JSON", e);
     }
-    asked.put(ids, subscription);
+    requested.put(ids, subscription);
     send(request);
   }
 
@@ -161,13 +161,13 @@ final class UpstreamFeed implements AutoCloseable {
   private synchronized void connected(@Nullable WebSocket socket, @Nullable Throwable failure) {
     isConnecting = false;
     if (socket == null || isClosed) {
-      again();
+      scheduleReconnect();
       return;
     }
     open = socket;
     sending = CompletableFuture.completedFuture(socket);
-    pauseMs = FIRST_PAUSE_MS;
-    List.copyOf(topics.values()).forEach(this::ask);
+    backoffMs = MIN_BACKOFF_MS;
+    List.copyOf(topics.values()).forEach(this::requestSubscription);
     later(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
   }
 
@@ -176,25 +176,25 @@ final class UpstreamFeed implements AutoCloseable {
     if (open == socket) {
       socket.abort();
       open = null;
-      asked.clear();
+      requested.clear();
       byNumber.clear();
       topics.values().forEach(each -> each.number = -1);
-      again();
+      scheduleReconnect();
     }
   }
 
-  private void again() {
+  private void scheduleReconnect() {
     if (!isClosed && !topics.isEmpty()) {
       isConnecting = true;
       later(
-          pauseMs,
+          backoffMs,
           () -> {
             synchronized (this) {
               isConnecting = false;
               connect();
             }
           });
-      pauseMs = ExponentialBackoff.next(pauseMs, LONGEST_PAUSE_MS);
+      backoffMs = ExponentialBackoff.next(backoffMs, MAX_BACKOFF_MS);
     }
   }
 
@@ -224,7 +224,7 @@ final class UpstreamFeed implements AutoCloseable {
                   listener ->
                       listener.accept(message.path("method").asText(), parameters.path("result"))));
     } else {
-      answered(message);
+      onResponse(message);
     }
   }
 
@@ -232,8 +232,8 @@ final class UpstreamFeed implements AutoCloseable {
     return Optional.ofNullable(byNumber.get(number));
   }
 
-  private synchronized void answered(JsonNode message) {
-    UpstreamSubscription subscription = asked.remove(message.path("id").asLong(-1));
+  private synchronized void onResponse(JsonNode message) {
+    UpstreamSubscription subscription = requested.remove(message.path("id").asLong(-1));
     if (subscription == null) {
       return; // the response to an unsubscribe
     }
@@ -263,7 +263,7 @@ final class UpstreamFeed implements AutoCloseable {
 
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
-      if (parts.length() + data.length() > LONGEST_MESSAGE) {
+      if (parts.length() + data.length() > MAX_MESSAGE_CHARS) {
         lost(socket);
         return null;
       }

@@ -10,9 +10,9 @@ import java.util.Optional;
 public final class HttpAnswer {
   public static final HttpAnswer NOT_FOUND = empty(404);
 
-  static final HttpAnswer NO_SUCH_METHOD = empty(405);
+  static final HttpAnswer METHOD_NOT_ALLOWED = empty(405);
 
-  static final HttpAnswer FAILED = empty(500);
+  static final HttpAnswer INTERNAL_ERROR = empty(500);
 
   private final int status;
   private final Map<String, String> headers;

@@ -43,7 +43,7 @@ final class HttpConnection extends SerialHandler {
   }
 
   @Override
-  void take(ChannelHandlerContext context, Object message) {
+  void process(ChannelHandlerContext context, Object message) {
     if (!(message instanceof FullHttpRequest request)) {
       done(context);
       return;
@@ -96,7 +96,7 @@ final class HttpConnection extends SerialHandler {
       answer = site.responder(call.method(), call.path()).answer(call);
     } catch (IOException | RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot handle " + call.method() + ' ' + call.path(), e);
-      answer = HttpAnswer.FAILED;
+      answer = HttpAnswer.INTERNAL_ERROR;
     }
     if (answer.stream().isPresent()) {
       stream(context, answer, answer.stream().get(), canChunk);
@@ -177,7 +177,7 @@ final class HttpConnection extends SerialHandler {
     var config =
         WebSocketServerProtocolConfig.newBuilder()
             .websocketPath(request.uri())
-            .maxFramePayloadLength(connection.mostBytes())
+            .maxFramePayloadLength(connection.maxMessageBytes())
             .build();
     long pingIntervalMs = limits.idleTimeout().toMillis() / SocketConnection.PINGS_PER_TIMEOUT;
     var _ =
@@ -191,7 +191,7 @@ final class HttpConnection extends SerialHandler {
         .pipeline()
         .addLast(
             new WebSocketServerProtocolHandler(config),
-            new WebSocketFrameAggregator(connection.mostBytes()),
+            new WebSocketFrameAggregator(connection.maxMessageBytes()),
             connection);
     context.fireChannelRead(request);
     context.pipeline().remove(this);

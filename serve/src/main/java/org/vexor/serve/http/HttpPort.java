@@ -28,10 +28,10 @@ import org.vexor.quic.tls.TcpTlsContext;
 public final class HttpPort implements AutoCloseable {
   private static final int ACCEPT_BACKLOG = 512;
 
-  private final EventLoopGroup thread =
+  private final EventLoopGroup eventLoop =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("vexor-http", true), NioIoHandler.newFactory());
-  private final ChannelGroup connections = new DefaultChannelGroup(thread.next());
+  private final ChannelGroup connections = new DefaultChannelGroup(eventLoop.next());
   private final List<Channel> listeners = new ArrayList<>();
   private final HttpSite site;
   private final HttpLimits limits;
@@ -81,7 +81,7 @@ public final class HttpPort implements AutoCloseable {
 
   private ChannelFuture bind(InetSocketAddress address) {
     return new ServerBootstrap()
-        .group(thread)
+        .group(eventLoop)
         .channel(NioServerSocketChannel.class)
         .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
         .childHandler(
@@ -130,7 +130,7 @@ public final class HttpPort implements AutoCloseable {
 
   /// The event loop, for a supervisor to watch.
   public Executor executor() {
-    return thread;
+    return eventLoop;
   }
 
   /// Closes all connections.
@@ -138,6 +138,6 @@ public final class HttpPort implements AutoCloseable {
   public void close() {
     listeners.forEach(listener -> listener.close().awaitUninterruptibly());
     var _ = connections.close().awaitUninterruptibly();
-    var _ = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
+    var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
   }
 }

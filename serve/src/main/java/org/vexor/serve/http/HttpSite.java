@@ -66,6 +66,6 @@ public final class HttpSite {
       return _ -> HttpAnswer.NOT_FOUND;
     }
     return methods.getOrDefault(
-        method.equals("HEAD") ? "GET" : method, _ -> HttpAnswer.NO_SUCH_METHOD);
+        method.equals("HEAD") ? "GET" : method, _ -> HttpAnswer.METHOD_NOT_ALLOWED);
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Closes a connection whose first request does not arrive, or whose request body does not end, in
 /// time.
 final class RequestDeadline extends ChannelInboundHandlerAdapter {
-  private static final int SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private final Refusals refusals;
   private @Nullable Future<?> deadline;
@@ -49,7 +49,7 @@ final class RequestDeadline extends ChannelInboundHandlerAdapter {
           refusals.add(Refusals.Limit.REQUEST_TIMEOUT);
           var _ = context.close();
         };
-    deadline = context.executor().schedule(end, SECONDS, TimeUnit.SECONDS);
+    deadline = context.executor().schedule(end, TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private void end() {

@@ -16,28 +16,28 @@ abstract class SerialHandler extends ChannelInboundHandlerAdapter {
   private boolean isBusy;
 
   /// Processes a message, which is released on return. [#done] must be called afterwards.
-  abstract void take(ChannelHandlerContext context, Object message);
+  abstract void process(ChannelHandlerContext context, Object message);
 
   /// Continues with the next message. Thread-safe.
   final void done(ChannelHandlerContext context) {
-    context.executor().execute(() -> turn(context));
+    context.executor().execute(() -> processNext(context));
   }
 
   @Override
   public final void channelRead(ChannelHandlerContext context, Object message) {
     waiting.add(message);
     if (!isBusy) {
-      turn(context);
+      processNext(context);
     }
   }
 
-  private void turn(ChannelHandlerContext context) {
+  private void processNext(ChannelHandlerContext context) {
     Object next = waiting.poll();
     isBusy = next != null;
     context.channel().config().setAutoRead(!isBusy);
     if (next != null) {
       try {
-        take(context, next);
+        process(context, next);
       } finally {
         ReferenceCountUtil.release(next);
       }

@@ -32,8 +32,8 @@ final class SocketConnection extends SerialHandler {
     this.listener = listener;
   }
 
-  int mostBytes() {
-    return listener.mostBytes();
+  int maxMessageBytes() {
+    return listener.maxMessageBytes();
   }
 
   @Override
@@ -63,7 +63,7 @@ final class SocketConnection extends SerialHandler {
           context.writeAndFlush(
               new CloseWebSocketFrame(
                   WebSocketCloseStatus.MESSAGE_TOO_BIG,
-                  "the message exceeds the limit of " + mostBytes() + " bytes"));
+                  "the message exceeds the limit of " + maxMessageBytes() + " bytes"));
     } else if (cause instanceof CorruptedWebSocketFrameException corrupted
         && corrupted.closeStatus().equals(WebSocketCloseStatus.MESSAGE_TOO_BIG)) {
       refusals.add(Refusals.Limit.MESSAGE_SIZE);
@@ -72,7 +72,7 @@ final class SocketConnection extends SerialHandler {
   }
 
   @Override
-  void take(ChannelHandlerContext context, Object frame) {
+  void process(ChannelHandlerContext context, Object frame) {
     SocketClient from = client;
     if (from == null || !(frame instanceof TextWebSocketFrame message)) {
       done(context);

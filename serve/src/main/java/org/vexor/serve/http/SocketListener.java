@@ -3,7 +3,7 @@ package org.vexor.serve.http;
 /// Handles the WebSockets of one path.
 public interface SocketListener {
   /// The maximum message size; a client that exceeds it is disconnected.
-  default int mostBytes() {
+  default int maxMessageBytes() {
     return 64 << 10;
   }
 

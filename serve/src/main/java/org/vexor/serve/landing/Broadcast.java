@@ -47,11 +47,11 @@ public final class Broadcast implements AutoCloseable {
   /// entrypoint, and would take it for the only leader.
   private static final long DISCOVERY_NS = 9_000_000_000L;
 
-  private static final long LOOK_NS = 20_000_000;
+  private static final long POLL_INTERVAL_NS = 20_000_000;
 
   private final ClusterLink link;
   private final Optional<SlotLeaders> leaders;
-  private final int most;
+  private final int maxTargets;
   private final TransactionHistory history;
   private final PortLoops loops;
   private final LeaderRoutes routes;
@@ -62,12 +62,12 @@ public final class Broadcast implements AutoCloseable {
   ///
   /// @param link not started yet; closed with the broadcast, or if it cannot be created
   /// @param leaders the configured leader schedule, if any
-  /// @param most the maximum number of targets per transaction
+  /// @param maxTargets the maximum number of targets per transaction
   /// @param local the address to send from
   public record Wiring(
       ClusterLink link,
       Optional<SlotLeaders> leaders,
-      int most,
+      int maxTargets,
       InetSocketAddress local,
       Egress way,
       Keypair identity,
@@ -103,7 +103,7 @@ public final class Broadcast implements AutoCloseable {
   private Broadcast(Wiring wiring) {
     link = wiring.link();
     leaders = wiring.leaders();
-    most = wiring.most();
+    maxTargets = wiring.maxTargets();
     seesBlocks = link.receivesBlocks() && wiring.knowsLeaders();
     history =
         new TransactionHistory(
@@ -130,11 +130,11 @@ public final class Broadcast implements AutoCloseable {
   ///
   /// @throws org.vexor.packet.PortException if the link cannot bind a port
   /// @throws IllegalStateException if the local address cannot be bound
-  public static Broadcast join(Wiring wiring, Duration patience) {
+  public static Broadcast join(Wiring wiring, Duration timeout) {
     var blocks = new LateListener();
     try {
       wiring.link().start(wiring::leader, blocks);
-      awaitVoters(wiring.link(), wiring.leaders().isPresent() ? 0 : DISCOVERY_NS, patience);
+      awaitVoters(wiring.link(), wiring.leaders().isPresent() ? 0 : DISCOVERY_NS, timeout);
       var broadcast = new Broadcast(wiring);
       blocks.listener = broadcast::complete;
       return broadcast;
@@ -146,16 +146,16 @@ public final class Broadcast implements AutoCloseable {
 
   /// Voters appear within a few slots. If there are none, as on Alpenglow, nodes with a TPU port
   /// are used instead.
-  private static void awaitVoters(ClusterLink link, long minimumNs, Duration patience) {
+  private static void awaitVoters(ClusterLink link, long minimumNs, Duration timeout) {
     long startNs = System.nanoTime();
     long changedNs = startNs;
     int known = 0;
     boolean votes = false;
-    while (System.nanoTime() - startNs < patience.toNanos()
+    while (System.nanoTime() - startNs < timeout.toNanos()
         && (known == 0
             || System.nanoTime() - startNs < minimumNs
             || System.nanoTime() - changedNs < (votes ? SETTLED_NS : VOTELESS_NS))) {
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
       votes = !link.voters().all().isEmpty();
       int now = votes ? link.voters().all().size() : link.takers().size();
       if (now != known) {
@@ -189,12 +189,12 @@ public final class Broadcast implements AutoCloseable {
       return reachable(link.voters().all());
     }
     // With more nodes than that, a sample would rarely contain the leader.
-    List<Pubkey> takers = link.takers();
-    return takers.size() <= most ? reachable(takers) : List.of();
+    List<Pubkey> tpuNodes = link.takers();
+    return tpuNodes.size() <= maxTargets ? reachable(tpuNodes) : List.of();
   }
 
   /// The number of nodes with a TPU port.
-  public int takers() {
+  public int tpuNodes() {
     return link.takers().size();
   }
 
@@ -217,7 +217,7 @@ public final class Broadcast implements AutoCloseable {
   private List<TpuTarget> reachable(List<Pubkey> nodes) {
     List<TpuTarget> targets = new ArrayList<>();
     for (Pubkey node : nodes) {
-      if (targets.size() == most) {
+      if (targets.size() == maxTargets) {
         break;
       }
       link.contacts()
@@ -249,7 +249,7 @@ public final class Broadcast implements AutoCloseable {
   }
 
   /// Whether a complete block has arrived.
-  public boolean bringsBlocks() {
+  public boolean hasReceivedBlock() {
     return link.bringsBlocks();
   }
 

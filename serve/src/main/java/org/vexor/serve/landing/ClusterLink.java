@@ -92,7 +92,7 @@ public final class ClusterLink implements ClusterFeed {
       membership =
           Optional.of(
               Membership.join(
-                  plan, Map.of(), Map::of, NodeLog.to(messages), () -> {}, voters::heard));
+                  plan, Map.of(), Map::of, NodeLog.to(messages), () -> {}, voters::onVote));
       return;
     }
     feed.start(leaders, blocks);
@@ -136,7 +136,7 @@ public final class ClusterLink implements ClusterFeed {
                   new Service() {
                     @Override
                     public void prepare(NodeContext context) {
-                      context.subscribe().gossipVotes(voters::heard);
+                      context.subscribe().gossipVotes(voters::onVote);
                     }
                   })
               .build());

@@ -15,19 +15,19 @@ import org.vexor.solana.vote.VoteTransactions;
 /// reads are thread-safe.
 public final class GossipVoters {
   /// Well above the number of validators of any cluster.
-  private static final int MOST = 16_384;
+  private static final int MAX_VOTERS = 16_384;
 
   private final Map<Pubkey, Long> lastSlots = new ConcurrentHashMap<>();
   private final TransactionView view = new TransactionView();
   private volatile long newest = -1;
 
   /// Records a vote whose CRDS signature is verified.
-  public void heard(CrdsData.Vote vote) {
+  public void onVote(CrdsData.Vote vote) {
     byte[] bytes = vote.transaction().bytes();
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
         || !(VoteTransactions.read(view) instanceof VoteReading.Vote read)
         || read.vote().tower().lockouts().isEmpty()
-        || (lastSlots.size() >= MOST && !lastSlots.containsKey(vote.owner()))) {
+        || (lastSlots.size() >= MAX_VOTERS && !lastSlots.containsKey(vote.owner()))) {
       return;
     }
     long slot = read.vote().tower().lockouts().getLast().slot();

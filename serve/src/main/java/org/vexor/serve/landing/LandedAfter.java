@@ -12,7 +12,7 @@ import org.vexor.tpu.history.TransactionStory;
 /// The number of slots from the first attempt of a transaction to its block.
 final class LandedAfter {
   /// Longer delays share one bucket.
-  private static final long MOST = 8;
+  private static final long MAX_SLOTS = 8;
 
   private LandedAfter() {}
 
@@ -32,7 +32,7 @@ final class LandedAfter {
       story
           .map(LandedAfter::slots)
           .orElse(OptionalLong.empty())
-          .ifPresent(slots -> counts.merge(Math.min(MOST, slots), 1, Integer::sum));
+          .ifPresent(slots -> counts.merge(Math.min(MAX_SLOTS, slots), 1, Integer::sum));
     }
     return counts.isEmpty()
         ? Optional.empty()
@@ -43,6 +43,6 @@ final class LandedAfter {
   }
 
   private static String label(long slots) {
-    return slots == MOST ? MOST + " or more" : Long.toString(slots);
+    return slots == MAX_SLOTS ? MAX_SLOTS + " or more" : Long.toString(slots);
   }
 }

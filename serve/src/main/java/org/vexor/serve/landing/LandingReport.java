@@ -25,7 +25,7 @@ public final class LandingReport {
 
   private final TransactionHistory history;
   private final List<Signature> signatures;
-  private final Predicate<Signature> isDouble;
+  private final Predicate<Signature> isDuplicate;
   private final Predicate<String> isCommitted;
 
   /// A report for a sender without an RPC node, for which inclusion in a block counts as success.
@@ -47,12 +47,12 @@ public final class LandingReport {
       Predicate<String> isCommitted) {
     this.history = history;
     this.signatures = List.copyOf(signatures);
-    isDouble = landedBefore;
+    isDuplicate = landedBefore;
     this.isCommitted = isCommitted;
   }
 
   /// Whether every transaction has landed without an execution error.
-  public boolean isGood() {
+  public boolean isSuccess() {
     return signatures.stream()
         .allMatch(
             signature ->
@@ -66,15 +66,15 @@ public final class LandingReport {
 
   /// Prints one JSON line per transaction.
   public void json(PrintWriter out) {
-    Set<Signature> told = new HashSet<>();
+    Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
-      boolean again = !told.add(signature) || isDouble.test(signature);
+      boolean again = !reported.add(signature) || isDuplicate.test(signature);
       history.find(signature).ifPresent(story -> out.println(json(story, again)));
     }
     out.flush();
   }
 
-  private static ObjectNode json(TransactionStory story, boolean isDouble) {
+  private static ObjectNode json(TransactionStory story, boolean isDuplicate) {
     ObjectNode json =
         JsonNodeFactory.instance
             .objectNode()
@@ -96,7 +96,7 @@ public final class LandingReport {
     if (!story.dropped().isEmpty()) {
       story.dropped().forEach(json.putArray("dropped")::add);
     }
-    if (isDouble) {
+    if (isDuplicate) {
       json.put("double", true);
     }
     if (!story.reason().isEmpty()) {
@@ -123,13 +123,13 @@ public final class LandingReport {
     long first = Long.MAX_VALUE;
     long last = 0;
     int failed = 0;
-    int doubles = 0;
+    int duplicates = 0;
     int unconfirmed = 0;
-    Set<Signature> told = new HashSet<>();
+    Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
-      boolean again = !told.add(signature);
-      if (again || isDouble.test(signature)) {
-        doubles++;
+      boolean again = !reported.add(signature);
+      if (again || isDuplicate.test(signature)) {
+        duplicates++;
       }
       if (again) {
         continue;
@@ -158,12 +158,12 @@ public final class LandingReport {
               + unconfirmed
               + " in a block, but with an UNKNOWN result: no RPC node confirmed them");
     }
-    if (doubles > 0) {
+    if (duplicates > 0) {
       out.println(
-          "  " + doubles + " duplicates not sent: already in a block, or repeated in the input");
+          "  " + duplicates + " duplicates not sent: already in a block, or repeated in the input");
     }
     long dropped =
-        told.stream()
+        reported.stream()
             .filter(each -> history.find(each).filter(s -> !s.dropped().isEmpty()).isPresent())
             .count();
     if (dropped > 0) {

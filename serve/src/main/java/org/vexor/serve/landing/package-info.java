@@ -1,7 +1,7 @@
 /// What the `send`, `transfer` and `vote send` commands need besides the TPU library.
 ///
-/// [ClusterLink] joins gossip and optionally receives blocks, [Broadcast] sends without an RPC node,
-/// and [LandingReport] prints the outcomes.
+/// [ClusterLink] joins gossip and optionally receives blocks, [Broadcast] sends without an RPC
+/// node, and [LandingReport] prints the outcomes.
 @NullMarked
 package org.vexor.serve.landing;
 

@@ -166,7 +166,7 @@ final class PubSub implements SocketListener, Subscribers {
   }
 
   @Override
-  public void onSlot(SlotTold slot) {
+  public void onSlot(SlotNotification slot) {
     if (newestSlot.getAndAccumulate(slot.slot(), Math::max) < slot.slot()) {
       ObjectNode result = JsonNodeFactory.instance.objectNode();
       result.put("parent", slot.parent()).put("root", slot.root()).put("slot", slot.slot());
@@ -203,7 +203,7 @@ final class PubSub implements SocketListener, Subscribers {
     for (int from = 0; from < due.size(); from += RpcMethods.MAX_SIGNATURES) {
       List<SignatureSubscription> batch =
           due.subList(from, Math.min(due.size(), from + RpcMethods.MAX_SIGNATURES));
-      List<Optional<SeenTransaction>> statuses =
+      List<Optional<TransactionStatus>> statuses =
           source
               .statuses(batch.stream().map(SignatureSubscription::signature).toList(), false)
               .each();
@@ -214,7 +214,7 @@ final class PubSub implements SocketListener, Subscribers {
     }
   }
 
-  private static void onStatus(SignatureSubscription subscription, SeenTransaction seen) {
+  private static void onStatus(SignatureSubscription subscription, TransactionStatus seen) {
     if (seen.commitment().compareTo(subscription.commitment()) >= 0
         && subscription.client().remove(subscription.id())) {
       ObjectNode result = withContext(seen.slot());

@@ -58,7 +58,7 @@ sealed interface RpcAnswer {
   }
 
   /// The upstream node's own error, or the reason why it did not respond.
-  static RpcAnswer behind(RpcException failure) {
+  static RpcAnswer upstreamError(RpcException failure) {
     if (failure.retryAfter().isPresent()) {
       long seconds = failure.retryAfter().get().plusMillis(999).toSeconds();
       return new Refused(

@@ -249,7 +249,7 @@ final class RpcDispatcher {
     } catch (RpcParams.Invalid e) {
       return e.answer();
     } catch (RpcException e) {
-      return RpcAnswer.behind(e);
+      return RpcAnswer.upstreamError(e);
     } catch (IOException e) {
       return RpcAnswer.refused(RpcAnswer.INTERNAL, String.valueOf(e.getMessage()));
     }

@@ -25,7 +25,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
   /// Agave's limits (rpc-client-api/src/request.rs).
   static final int MAX_SIGNATURES = 256;
 
-  private static final int MOST_LEADERS = 5_000;
+  private static final int MAX_LEADERS = 5_000;
 
   /// Applies to a request without a commitment (solana.com/docs/rpc).
   private static final Commitment DEFAULT = Commitment.FINALIZED;
@@ -69,11 +69,11 @@ final class RpcMethods implements RpcDispatcher.Methods {
               .trouble()
               .map(why -> RpcAnswer.refused(RpcAnswer.NODE_UNHEALTHY, "Node is unhealthy: " + why))
               .orElseGet(() -> RpcAnswer.of("ok"));
-      default -> elsewhere(method, params);
+      default -> forwardOrRefuse(method, params);
     };
   }
 
-  private RpcAnswer elsewhere(String method, RpcParams params) throws IOException {
+  private RpcAnswer forwardOrRefuse(String method, RpcParams params) throws IOException {
     if (method.endsWith("Subscribe") || method.endsWith("Unsubscribe")) {
       return RpcAnswer.refused(
           RpcAnswer.METHOD_NOT_FOUND,
@@ -120,10 +120,10 @@ final class RpcMethods implements RpcDispatcher.Methods {
     for (var text : params.at(0)) {
       signatures.add(signature(text.asText()));
     }
-    boolean ever = params.options(1).path("searchTransactionHistory").asBoolean();
+    boolean searchesHistory = params.options(1).path("searchTransactionHistory").asBoolean();
     ArrayNode statuses = JsonNodeFactory.instance.arrayNode();
-    RpcSource.Statuses reported = source.statuses(signatures, ever);
-    for (Optional<SeenTransaction> seen : reported.each()) {
+    RpcSource.Statuses reported = source.statuses(signatures, searchesHistory);
+    for (Optional<TransactionStatus> seen : reported.each()) {
       seen.ifPresentOrElse(found -> statuses.add(status(found)), statuses::addNull);
     }
     return withContext(reported.slot(), statuses);
@@ -137,7 +137,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
   }
 
-  private static ObjectNode status(SeenTransaction seen) {
+  private static ObjectNode status(TransactionStatus seen) {
     ObjectNode status = object().put("slot", seen.slot());
     if (seen.commitment() == Commitment.FINALIZED) {
       status.putNull("confirmations");
@@ -202,9 +202,9 @@ final class RpcMethods implements RpcDispatcher.Methods {
         || first.getAsLong() < 0
         || count.isEmpty()
         || count.getAsLong() < 1
-        || count.getAsLong() > MOST_LEADERS) {
+        || count.getAsLong() > MAX_LEADERS) {
       throw new RpcParams.Invalid(
-          "Invalid params: need a start slot and a limit of 1 to " + MOST_LEADERS);
+          "Invalid params: need a start slot and a limit of 1 to " + MAX_LEADERS);
     }
     List<Pubkey> known = source.leaders(first.getAsLong(), (int) count.getAsLong());
     if (known.size() < count.getAsLong()) {
@@ -223,7 +223,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
   private RpcAnswer leaderSchedule(RpcParams params) throws RpcParams.Invalid, IOException {
     JsonNode options = params.options(params.at(0).isObject() ? 0 : 1);
     if (options.path("keyByVoteAccount").asBoolean()) {
-      return elsewhere("getLeaderSchedule", params); // needs the vote accounts of a bank
+      return forwardOrRefuse("getLeaderSchedule", params); // needs the vote accounts of a bank
     }
     Optional<Pubkey> only = Optional.empty();
     if (options.hasNonNull("identity")) {
@@ -300,7 +300,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     ObjectNode own = object().put("solana-core", version).put("feature-set", 0);
     try {
       return source
-          .elsewhere("getVersion", params.list())
+          .call("getVersion", params.list())
           .filter(answer -> answer.has("solana-core"))
           .orElse(own);
     } catch (IOException e) {

@@ -62,12 +62,12 @@ record RpcParams(JsonNode list, JsonNode id) {
   /// @throws Invalid if it is not reached
   void requireReached(int index, Commitment commitment, RpcSource source)
       throws Invalid, IOException {
-    JsonNode least = at(index).path("minContextSlot");
-    if (!least.isIntegralNumber()) {
+    JsonNode minimum = at(index).path("minContextSlot");
+    if (!minimum.isIntegralNumber()) {
       return;
     }
-    long slot = source.slot(commitment, least.longValue()).orElse(0);
-    if (slot < least.longValue()) {
+    long slot = source.slot(commitment, minimum.longValue()).orElse(0);
+    if (slot < minimum.longValue()) {
       throw new Invalid(
           new RpcAnswer.Refused(
               RpcAnswer.MIN_CONTEXT_SLOT,

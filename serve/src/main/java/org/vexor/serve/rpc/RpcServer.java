@@ -15,7 +15,7 @@ import org.vexor.serve.http.Refusals;
 /// Serves JSON-RPC over HTTP and WebSocket, both on the given port and on the next, since SDKs
 /// derive the WebSocket port by adding one.
 public final class RpcServer implements AutoCloseable {
-  private static final String PAGES_REMEMBER_SECONDS = "86400";
+  private static final String CORS_MAX_AGE_SECONDS = "86400";
 
   private final RpcDispatcher dispatcher;
   private final Refusals refusals;
@@ -29,8 +29,8 @@ public final class RpcServer implements AutoCloseable {
     dispatcher = new RpcDispatcher(refusals);
     var pubSub = new PubSub(source, methods, dispatcher, refusals);
     site.on("POST", "/", this::answer)
-        .on("OPTIONS", "/", RpcServer::answerPages)
-        .get("/health", _ -> forPages(HttpAnswer.of("text/plain", health())))
+        .on("OPTIONS", "/", RpcServer::corsPreflight)
+        .get("/health", _ -> withCors(HttpAnswer.of("text/plain", health())))
         .socket("/", pubSub);
     port =
         HttpPort.start(
@@ -68,11 +68,11 @@ public final class RpcServer implements AutoCloseable {
     RpcDispatcher.Reply reply = dispatcher.reply(call.body(), methods);
     if (reply.rest().isPresent()) {
       var start = new ByteArrayInputStream(reply.start());
-      return forPages(
+      return withCors(
           HttpAnswer.streamed(
               "application/json", new SequenceInputStream(start, reply.rest().get())));
     }
-    HttpAnswer answer = forPages(HttpAnswer.of("application/json", reply.start()));
+    HttpAnswer answer = withCors(HttpAnswer.of("application/json", reply.start()));
     return reply.retryAfter().isEmpty()
         ? answer
         : answer.withStatus(429).with("Retry-After", Long.toString(reply.retryAfter().getAsLong()));
@@ -80,19 +80,19 @@ public final class RpcServer implements AutoCloseable {
 
   /// Allows any origin, as Agave does (rpc/src/rpc_service.rs). Transactions carry their own
   /// signatures.
-  private static HttpAnswer forPages(HttpAnswer answer) {
+  private static HttpAnswer withCors(HttpAnswer answer) {
     return answer
         .with("Access-Control-Allow-Origin", "*")
         .with("Access-Control-Expose-Headers", "Retry-After");
   }
 
-  private static HttpAnswer answerPages(HttpCall call) {
-    return forPages(HttpAnswer.empty(204))
+  private static HttpAnswer corsPreflight(HttpCall call) {
+    return withCors(HttpAnswer.empty(204))
         .with("Access-Control-Allow-Methods", "POST, GET, OPTIONS")
         .with(
             "Access-Control-Allow-Headers",
             call.header("Access-Control-Request-Headers").orElse("content-type"))
-        .with("Access-Control-Max-Age", PAGES_REMEMBER_SECONDS);
+        .with("Access-Control-Max-Age", CORS_MAX_AGE_SECONDS);
   }
 
   private String health() {

@@ -46,12 +46,12 @@ public interface RpcSource {
   }
 
   /// The status of a transaction as far as it is known without an upstream request.
-  Optional<SeenTransaction> seen(Signature signature);
+  Optional<TransactionStatus> seen(Signature signature);
 
   /// The statuses of transactions, in the order of the request.
   ///
   /// @param slot the processed slot of the node that reported them
-  record Statuses(long slot, List<Optional<SeenTransaction>> each) {}
+  record Statuses(long slot, List<Optional<TransactionStatus>> each) {}
 
   /// The current statuses of at most 256 transactions.
   ///
@@ -64,11 +64,11 @@ public interface RpcSource {
   /// Relays a subscription to the upstream node.
   ///
   /// @param method such as `accountSubscribe`
-  /// @param told receives the `method` and `result` of each notification; must not block
+  /// @param listener receives the `method` and `result` of each notification; must not block
   /// @return cancels the subscription; empty if there is no upstream node
   /// @throws IOException if it is refused
   default Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> told) throws IOException {
+      String method, JsonNode params, BiConsumer<String, JsonNode> listener) throws IOException {
     return Optional.empty();
   }
 
@@ -76,16 +76,16 @@ public interface RpcSource {
   ///
   /// @param params as the client sent them
   /// @return its result; empty if the source does not have the method either
-  default Optional<JsonNode> elsewhere(String method, JsonNode params) throws IOException {
+  default Optional<JsonNode> call(String method, JsonNode params) throws IOException {
     return Optional.empty();
   }
 
-  /// Like [#elsewhere], for a response that is passed on unchanged and may be of any size.
+  /// Like [#call], for a response that is passed on unchanged and may be of any size.
   ///
   /// @param id the client's, which a streamed response must carry
   default Optional<RpcResponse> forward(String method, JsonNode params, JsonNode id)
       throws IOException {
-    return elsewhere(method, params).map(RpcResponse.Result::new);
+    return call(method, params).map(RpcResponse.Result::new);
   }
 
   /// The leaders of consecutive slots; fewer than `count` where the known schedule ends.

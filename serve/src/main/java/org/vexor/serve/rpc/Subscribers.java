@@ -7,7 +7,7 @@ import org.vexor.solana.Signature;
 /// The WebSocket subscribers, as an [RpcSource] notifies them. Thread-safe.
 public interface Subscribers {
   /// Notifies `slotSubscribe`, unless a higher slot was reported before. Does not block.
-  void onSlot(SlotTold slot);
+  void onSlot(SlotNotification slot);
 
   /// Whether any client has subscribed to slots.
   boolean wantSlots();

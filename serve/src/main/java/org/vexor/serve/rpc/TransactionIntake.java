@@ -22,12 +22,12 @@ import org.vexor.solana.transaction.TransactionView;
 /// the signatures here, and simulates on a node with account state. Thread-safe.
 final class TransactionIntake {
   /// The limit of a version 1 transaction (SIMD-0385).
-  private static final int MOST_BYTES = 4_096;
+  private static final int MAX_BYTES = 4_096;
 
-  private static final int MOST_BYTES_BEFORE_V1 = 1_232;
+  private static final int MAX_BYTES_BEFORE_V1 = 1_232;
 
   /// The encoded limit in base58, which needs 1.366 characters per byte.
-  private static final int MOST_CHARACTERS = 5_600;
+  private static final int MAX_CHARACTERS = 5_600;
 
   private final RpcSource source;
 
@@ -47,10 +47,10 @@ final class TransactionIntake {
       return RpcAnswer.refused(
           RpcAnswer.INVALID_PARAMS, "invalid transaction: failed to sanitize: " + refusal);
     }
-    if (view.version() != 1 && bytes.length > MOST_BYTES_BEFORE_V1) {
+    if (view.version() != 1 && bytes.length > MAX_BYTES_BEFORE_V1) {
       return RpcAnswer.refused(
           RpcAnswer.INVALID_PARAMS,
-          "transaction too large: " + bytes.length + " bytes (max: " + MOST_BYTES_BEFORE_V1 + ")");
+          "transaction too large: " + bytes.length + " bytes (max: " + MAX_BYTES_BEFORE_V1 + ")");
     }
     params.requireReached(1, Commitment.PROCESSED, source);
     if (!options.path("skipPreflight").asBoolean()) {
@@ -60,10 +60,10 @@ final class TransactionIntake {
       }
     }
     Signature signature = Signature.of(bytes, view.signatureOffset(0));
-    JsonNode most = options.path("maxRetries");
+    JsonNode maxRetries = options.path("maxRetries");
     OptionalInt retries =
-        most.canConvertToInt() && most.intValue() >= 0
-            ? OptionalInt.of(most.intValue())
+        maxRetries.canConvertToInt() && maxRetries.intValue() >= 0
+            ? OptionalInt.of(maxRetries.intValue())
             : OptionalInt.empty();
     return switch (source.submit(signature, bytes, retries)) {
       case Submitted.Accepted() -> RpcAnswer.of(signature.toString());
@@ -73,7 +73,7 @@ final class TransactionIntake {
   }
 
   private static byte[] decode(String text, String encoding) throws RpcParams.Invalid {
-    if (text.length() > MOST_CHARACTERS) {
+    if (text.length() > MAX_CHARACTERS) {
       throw new RpcParams.Invalid(
           encoding + " encoded transaction too large: " + text.length() + " characters");
     }
@@ -90,9 +90,9 @@ final class TransactionIntake {
     } catch (IllegalArgumentException e) {
       throw new RpcParams.Invalid("invalid " + encoding + " encoding: " + e.getMessage());
     }
-    if (bytes.length > MOST_BYTES) {
+    if (bytes.length > MAX_BYTES) {
       throw new RpcParams.Invalid(
-          "transaction too large: " + bytes.length + " bytes (max: " + MOST_BYTES + ")");
+          "transaction too large: " + bytes.length + " bytes (max: " + MAX_BYTES + ")");
     }
     return bytes;
   }
@@ -108,7 +108,7 @@ final class TransactionIntake {
     }
     Optional<JsonNode> outcome = simulate(view, options);
     if (outcome.isPresent()) {
-      return outcome.filter(tried -> tried.hasNonNull("err")).map(TransactionIntake::failure);
+      return outcome.filter(result -> result.hasNonNull("err")).map(TransactionIntake::failure);
     }
     Hash blockhash = Hash.of(view.bytes(), view.blockhashOffset());
     return SystemProgram.advancesNonce(view) || source.isBlockhashValid(blockhash).orElse(true)
@@ -123,13 +123,13 @@ final class TransactionIntake {
         Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
     ArrayNode call = JsonNodeFactory.instance.arrayNode();
     call.add(Base64.getEncoder().encodeToString(transaction));
-    ObjectNode how = call.addObject().put("encoding", "base64");
-    how.put("commitment", options.path("preflightCommitment").asText("finalized"));
+    ObjectNode config = call.addObject().put("encoding", "base64");
+    config.put("commitment", options.path("preflightCommitment").asText("finalized"));
     if (options.has("minContextSlot")) {
-      how.set("minContextSlot", options.get("minContextSlot"));
+      config.set("minContextSlot", options.get("minContextSlot"));
     }
     try {
-      return source.elsewhere("simulateTransaction", call).map(answer -> answer.path("value"));
+      return source.call("simulateTransaction", call).map(answer -> answer.path("value"));
     } catch (RpcException e) {
       boolean isRefusal =
           e.retryAfter().isPresent()

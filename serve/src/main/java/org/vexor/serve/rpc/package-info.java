@@ -5,8 +5,8 @@
 /// WebSocket / ─▶ PubSub ◀─ Subscribers ◀──────────┘
 /// ```
 ///
-/// Batches, concurrent calls and subscriptions are bounded, and long responses are streamed. A value
-/// that the source does not know is an error, never a guess. Methods and error codes follow
+/// Batches, concurrent calls and subscriptions are bounded, and long responses are streamed. A
+/// value that the source does not know is an error, never a guess. Methods and error codes follow
 /// solana.com/docs/rpc and Agave's rpc-client-api/src/custom_error.rs. Entry types: [RpcServer],
 /// [RpcSource].
 @NullMarked

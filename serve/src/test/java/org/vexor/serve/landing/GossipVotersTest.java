@@ -48,20 +48,20 @@ final class GossipVotersTest {
 
   @Test
   void whoVotedLastComesFirst() {
-    voters.heard(vote(first, 7));
-    voters.heard(vote(second, 9));
-    voters.heard(vote(first, 8));
+    voters.onVote(vote(first, 7));
+    voters.onVote(vote(second, 9));
+    voters.onVote(vote(first, 8));
     assertEquals(List.of(second, first), voters.all());
     assertEquals(9, voters.newestSlot());
-    voters.heard(vote(first, 12));
-    voters.heard(vote(first, 3));
+    voters.onVote(vote(first, 12));
+    voters.onVote(vote(first, 3));
     assertEquals(List.of(first, second), voters.all());
     assertEquals(12, voters.newestSlot());
   }
 
   @Property(tries = 200)
   void whatIsNoVoteMakesNobodyAVoter(@ForAll byte[] bytes) {
-    voters.heard(new CrdsData.Vote(0, first, Octets.of(bytes), 1));
+    voters.onVote(new CrdsData.Vote(0, first, Octets.of(bytes), 1));
     assertEquals(List.of(), voters.all());
     assertEquals(-1, voters.newestSlot());
   }

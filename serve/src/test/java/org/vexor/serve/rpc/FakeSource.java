@@ -25,7 +25,7 @@ final class FakeSource implements RpcSource {
   /// Of which the leader is known.
   static final long LAST_KNOWN = 2 * 432_000;
 
-  final Map<Signature, SeenTransaction> seen = new ConcurrentHashMap<>();
+  final Map<Signature, TransactionStatus> seen = new ConcurrentHashMap<>();
   final Map<Signature, byte[]> submitted = new ConcurrentHashMap<>();
   final AtomicInteger ended = new AtomicInteger();
   volatile Submitted answer = new Submitted.Accepted();
@@ -34,7 +34,7 @@ final class FakeSource implements RpcSource {
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
   void changed(long slot) throws IOException {
-    subscribers.orElseThrow().onSlot(new SlotTold(slot, slot - 1, slot - 32));
+    subscribers.orElseThrow().onSlot(new SlotNotification(slot, slot - 1, slot - 32));
     subscribers.orElseThrow().pollSignatures();
   }
 
@@ -65,7 +65,7 @@ final class FakeSource implements RpcSource {
   }
 
   @Override
-  public Optional<SeenTransaction> seen(Signature signature) {
+  public Optional<TransactionStatus> seen(Signature signature) {
     return Optional.ofNullable(seen.get(signature));
   }
 
@@ -77,7 +77,7 @@ final class FakeSource implements RpcSource {
   }
 
   @Override
-  public Optional<JsonNode> elsewhere(String method, JsonNode params) {
+  public Optional<JsonNode> call(String method, JsonNode params) {
     return Optional.of(elsewhere).filter(answer -> !answer.isMissingNode());
   }
 

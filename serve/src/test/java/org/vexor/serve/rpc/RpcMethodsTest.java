@@ -118,10 +118,10 @@ final class RpcMethodsTest {
     Signature landed = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     Signature failed = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     Signature unknown = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
-    source.seen.put(landed, new SeenTransaction(9, Commitment.FINALIZED, 31, Optional.empty()));
+    source.seen.put(landed, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
     source.seen.put(
         failed,
-        new SeenTransaction(
+        new TransactionStatus(
             38, Commitment.CONFIRMED, 2, Optional.of("{\"InstructionError\":[0,{\"Custom\":1}]}")));
     JsonNode value =
         call("getSignatureStatuses", "[[\"%s\",\"%s\",\"%s\"]]".formatted(landed, failed, unknown))

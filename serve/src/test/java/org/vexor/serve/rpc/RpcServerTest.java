@@ -105,9 +105,11 @@ final class RpcServerTest {
             true)
         .join();
     long id = next().path("result").asLong();
-    source.seen.put(signature, new SeenTransaction(40, Commitment.PROCESSED, 0, Optional.empty()));
+    source.seen.put(
+        signature, new TransactionStatus(40, Commitment.PROCESSED, 0, Optional.empty()));
     source.changed(40);
-    source.seen.put(signature, new SeenTransaction(40, Commitment.CONFIRMED, 1, Optional.empty()));
+    source.seen.put(
+        signature, new TransactionStatus(40, Commitment.CONFIRMED, 1, Optional.empty()));
     source.changed(41);
     JsonNode notification = next();
     assertEquals("signatureNotification", notification.path("method").asText());
@@ -168,7 +170,8 @@ final class RpcServerTest {
   @Test
   void tellsAtOnceWhatIsSeenAlready() throws Exception {
     Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
-    source.seen.put(signature, new SeenTransaction(9, Commitment.FINALIZED, 31, Optional.empty()));
+    source.seen.put(
+        signature, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
     WebSocket socket = connect();
     socket
         .sendText(

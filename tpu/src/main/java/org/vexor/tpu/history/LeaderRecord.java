@@ -9,26 +9,26 @@ final class LeaderRecord {
   private static final int DIGITS = 2;
 
   private static final long UNIT_NS = 1_000;
-  private static final long LONGEST_UNITS = 600_000_000;
+  private static final long MAX_UNITS = 600_000_000;
 
-  private final Histogram acknowledge = new Histogram(LONGEST_UNITS, DIGITS);
-  private final Histogram land = new Histogram(LONGEST_UNITS, DIGITS);
+  private final Histogram acknowledge = new Histogram(MAX_UNITS, DIGITS);
+  private final Histogram land = new Histogram(MAX_UNITS, DIGITS);
   private long sent;
 
   void sent() {
     sent++;
   }
 
-  void acknowledged(long tookNs) {
-    acknowledge.recordValue(units(tookNs));
+  void acknowledged(long latencyNs) {
+    acknowledge.recordValue(units(latencyNs));
   }
 
-  void landed(long tookNs) {
-    land.recordValue(units(tookNs));
+  void landed(long latencyNs) {
+    land.recordValue(units(latencyNs));
   }
 
   private static long units(long ns) {
-    return Math.clamp(ns / UNIT_NS, 0, LONGEST_UNITS);
+    return Math.clamp(ns / UNIT_NS, 0, MAX_UNITS);
   }
 
   LeaderStatistics statistics(Pubkey leader) {

@@ -9,20 +9,20 @@ import org.vexor.solana.Pubkey;
 final class LeaderTable {
   private final Map<Pubkey, LeaderRecord> records;
 
-  LeaderTable(int most) {
-    records = BoundedMaps.lru(most);
+  LeaderTable(int capacity) {
+    records = BoundedMaps.lru(capacity);
   }
 
   synchronized void sent(Pubkey leader) {
     record(leader).sent();
   }
 
-  synchronized void acknowledged(Pubkey leader, long tookNs) {
-    record(leader).acknowledged(tookNs);
+  synchronized void acknowledged(Pubkey leader, long latencyNs) {
+    record(leader).acknowledged(latencyNs);
   }
 
-  synchronized void landed(Pubkey leader, long tookNs) {
-    record(leader).landed(tookNs);
+  synchronized void landed(Pubkey leader, long latencyNs) {
+    record(leader).landed(latencyNs);
   }
 
   synchronized List<LeaderStatistics> all() {

@@ -27,12 +27,12 @@ public final class TransactionHistory implements SendListener {
   public static final int DEFAULT_STORIES = 1 << 16;
 
   /// The size of a sender's connection cache.
-  private static final int MOST_LEADERS = 1_024;
+  private static final int MAX_LEADERS = 1_024;
 
-  private static final int SHELVES = 16;
+  private static final int STRIPES = 16;
 
-  private final Shelf[] shelves = new Shelf[SHELVES];
-  private final LeaderTable leaders = new LeaderTable(MOST_LEADERS);
+  private final HistoryStripe[] stripes = new HistoryStripe[STRIPES];
+  private final LeaderTable leaders = new LeaderTable(MAX_LEADERS);
   private final LongAdder[] counts = new LongAdder[Step.values().length];
   private final LongSupplier clockNs;
   private final LongSupplier slotNow;
@@ -49,12 +49,12 @@ public final class TransactionHistory implements SendListener {
       LongSupplier slotNow,
       LongFunction<Optional<Pubkey>> leaderOfSlot,
       HistoryListener listener) {
-    if (stories < SHELVES) {
+    if (stories < STRIPES) {
       throw new IllegalArgumentException(
-          "the history capacity must be at least " + SHELVES + ", got " + stories);
+          "the history capacity must be at least " + STRIPES + ", got " + stories);
     }
-    for (int i = 0; i < SHELVES; i++) {
-      shelves[i] = new Shelf(stories / SHELVES);
+    for (int i = 0; i < STRIPES; i++) {
+      stripes[i] = new HistoryStripe(stories / STRIPES);
     }
     for (int i = 0; i < counts.length; i++) {
       counts[i] = new LongAdder();
@@ -74,7 +74,7 @@ public final class TransactionHistory implements SendListener {
 
   /// Removes the entry of a transaction in [Stage#ENDED], so that a new submission starts afresh.
   public void forgetIfEnded(Signature signature) {
-    shelf(signature).removeIfEnded(signature);
+    stripe(signature).removeIfEnded(signature);
   }
 
   /// Records that a transaction was not accepted.
@@ -85,10 +85,10 @@ public final class TransactionHistory implements SendListener {
   }
 
   private boolean begin(Signature signature, Stage stage, Step step, String why) {
-    StoryDraft story = new StoryDraft(signature, stage, why, clockNs.getAsLong());
-    boolean isNew = shelf(signature).begin(signature, story);
+    HistoryEntry story = new HistoryEntry(signature, stage, why, clockNs.getAsLong());
+    boolean isNew = stripe(signature).begin(signature, story);
     if (isNew) {
-      tell(signature, step, why);
+      emit(signature, step, why);
     }
     return isNew;
   }
@@ -103,7 +103,7 @@ public final class TransactionHistory implements SendListener {
   /// @return true if it has an entry and was not in a block before
   public boolean seen(Signature signature, Sighting sighting) {
     Optional<Boolean> isFirst =
-        shelf(signature)
+        stripe(signature)
             .with(
                 signature,
                 story -> {
@@ -116,7 +116,7 @@ public final class TransactionHistory implements SendListener {
     if (!isFirst.orElse(false)) {
       return false;
     }
-    tell(
+    emit(
         signature,
         Step.SEEN,
         "slot "
@@ -125,7 +125,7 @@ public final class TransactionHistory implements SendListener {
     return true;
   }
 
-  private void credit(StoryDraft story, Sighting sighting) {
+  private void credit(HistoryEntry story, Sighting sighting) {
     leaderOfSlot
         .apply(sighting.slot())
         .filter(story::wasSentTo)
@@ -149,25 +149,25 @@ public final class TransactionHistory implements SendListener {
   @Override
   public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
     long nowNs = clockNs.getAsLong();
-    ToLongFunction<StoryDraft> acknowledge = story -> story.acknowledged(target, nowNs);
-    shelf(signature)
+    ToLongFunction<HistoryEntry> acknowledge = story -> story.acknowledged(target, nowNs);
+    stripe(signature)
         .with(signature, acknowledge::applyAsLong)
         .filter(ns -> ns >= 0)
         .ifPresent(ns -> leaders.acknowledged(target.identity(), ns));
-    tell(signature, Step.ACKNOWLEDGED, target.toString());
+    emit(signature, Step.ACKNOWLEDGED, target.toString());
   }
 
   @Override
   public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
     String why = detail.isEmpty() ? reason.name() : reason + ": " + detail;
-    shelf(signature)
+    stripe(signature)
         .with(
             signature,
             story -> {
               story.lost(target, why);
               return true;
             });
-    tell(signature, Step.LOST, target + ": " + why);
+    emit(signature, Step.LOST, target + ": " + why);
   }
 
   @Override
@@ -182,8 +182,8 @@ public final class TransactionHistory implements SendListener {
 
   /// Emits no event for a transaction that has ended or was evicted.
   private void end(Signature signature, Stage stage, Step step, String why) {
-    if (shelf(signature).with(signature, story -> story.end(stage, why)).orElse(false)) {
-      tell(signature, step, why);
+    if (stripe(signature).with(signature, story -> story.end(stage, why)).orElse(false)) {
+      emit(signature, step, why);
     }
   }
 
@@ -192,16 +192,16 @@ public final class TransactionHistory implements SendListener {
   /// @param commitment `processed`, `confirmed` or `finalized`
   public void reached(Signature signature, String commitment) {
     boolean isNew =
-        shelf(signature).with(signature, story -> story.reached(commitment)).orElse(false);
+        stripe(signature).with(signature, story -> story.reached(commitment)).orElse(false);
     if (isNew && !commitment.equals("processed")) {
-      tell(signature, commitment.equals("finalized") ? Step.FINALIZED : Step.CONFIRMED, "");
+      emit(signature, commitment.equals("finalized") ? Step.FINALIZED : Step.CONFIRMED, "");
     }
   }
 
   /// Records that the transaction's block was on a dead fork.
   public void dropped(Signature signature, String why) {
-    if (shelf(signature).with(signature, StoryDraft::dropped).orElse(false)) {
-      tell(signature, Step.DROPPED, why);
+    if (stripe(signature).with(signature, HistoryEntry::dropped).orElse(false)) {
+      emit(signature, Step.DROPPED, why);
     }
   }
 
@@ -215,33 +215,33 @@ public final class TransactionHistory implements SendListener {
     end(signature, Stage.ENDED, Step.ENDED, why);
   }
 
-  private void step(Signature signature, Step step, TpuTarget target, Consumer<StoryDraft> to) {
-    shelf(signature)
+  private void step(Signature signature, Step step, TpuTarget target, Consumer<HistoryEntry> to) {
+    stripe(signature)
         .with(
             signature,
             story -> {
               to.accept(story);
               return true;
             });
-    tell(signature, step, target.toString());
+    emit(signature, step, target.toString());
   }
 
-  private void tell(Signature signature, Step step, String detail) {
+  private void emit(Signature signature, Step step, String detail) {
     counts[step.ordinal()].increment();
     listener.step(signature, step, detail);
   }
 
   /// The history of a transaction; empty if it is unknown or was evicted.
   public Optional<TransactionStory> find(Signature signature) {
-    return shelf(signature).with(signature, StoryDraft::story);
+    return stripe(signature).with(signature, HistoryEntry::story);
   }
 
   /// The most recently submitted transactions, newest first.
-  public List<TransactionStory> latest(int most) {
-    return Stream.of(shelves)
-        .flatMap(shelf -> shelf.latest(most).stream())
+  public List<TransactionStory> latest(int limit) {
+    return Stream.of(stripes)
+        .flatMap(stripe -> stripe.latest(limit).stream())
         .sorted(Comparator.comparingLong(TransactionStory::acceptedNs).reversed())
-        .limit(most)
+        .limit(limit)
         .toList();
   }
 
@@ -260,17 +260,17 @@ public final class TransactionHistory implements SendListener {
     long kept = 0;
     long forgotten = 0;
     long forgottenOpen = 0;
-    for (Shelf shelf : shelves) {
-      open += shelf.open();
-      kept += shelf.kept();
-      forgotten += shelf.forgotten();
-      forgottenOpen += shelf.forgottenOpen();
+    for (HistoryStripe stripe : stripes) {
+      open += stripe.open();
+      kept += stripe.kept();
+      forgotten += stripe.forgotten();
+      forgottenOpen += stripe.forgottenOpen();
     }
     return new HistoryCounts(steps, open, kept, forgotten, forgottenOpen);
   }
 
   /// Signatures are uniformly distributed, so the first byte selects the stripe.
-  private Shelf shelf(Signature signature) {
-    return shelves[signature.byteAt(0) & (SHELVES - 1)];
+  private HistoryStripe stripe(Signature signature) {
+    return stripes[signature.byteAt(0) & (STRIPES - 1)];
   }
 }

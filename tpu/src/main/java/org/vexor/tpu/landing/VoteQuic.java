@@ -30,7 +30,7 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
             paths,
             SenderOptions.DEFAULT.withResendEvery(Duration.ZERO),
             List::of,
-            new Lines(lines),
+            new DeliveryLog(lines),
             paths.timer(),
             new SplittableRandom(),
             CacheObserver.NONE);
@@ -48,7 +48,7 @@ public final class VoteQuic implements VoteStreams, AutoCloseable {
     sender.close();
   }
 
-  private record Lines(Consumer<String> lines) implements SendListener {
+  private record DeliveryLog(Consumer<String> lines) implements SendListener {
     @Override
     public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
       lines.accept("vote port " + target + " acknowledged after " + tookNs / 1_000_000 + " ms");

@@ -21,10 +21,10 @@ public record FanOut(int leaders, int overlapSlots, int warmWindows) {
     require("warmWindows", warmWindows, 0, MOST_LEADERS);
   }
 
-  private static void require(String name, int value, int least, int most) {
-    if (value < least || value > most) {
+  private static void require(String name, int value, int min, int max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
-          name + " must be " + least + " to " + most + ", got " + value);
+          name + " must be " + min + " to " + max + ", got " + value);
     }
   }
 

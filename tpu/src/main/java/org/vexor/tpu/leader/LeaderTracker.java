@@ -15,7 +15,7 @@ import org.vexor.solana.Pubkey;
 /// Thread-safe.
 public final class LeaderTracker {
   /// How many leader windows are searched for reachable leaders.
-  private static final int MOST_WINDOWS = 2 * FanOut.MOST_LEADERS;
+  private static final int MAX_WINDOWS = 2 * FanOut.MOST_LEADERS;
 
   private final SlotClock clock;
   private final LongFunction<Optional<Pubkey>> leaders;
@@ -51,31 +51,31 @@ public final class LeaderTracker {
   private LeaderPlan plan(SlotEstimate estimate) {
     // The search goes beyond these windows only if leaders repeat or are unreachable.
     int wanted = fanOut.leaders() + fanOut.warmWindows();
-    var draft = new Draft(estimate.latest() + (long) wanted * LEADER_WINDOW_SLOTS);
+    var builder = new PlanBuilder(estimate.latest() + (long) wanted * LEADER_WINDOW_SLOTS);
     if (estimate.basis() == SlotEstimate.Basis.COASTING) {
-      draft.troubles.add(new Trouble.Coasting(estimate.ageNs()));
+      builder.troubles.add(new Trouble.Coasting(estimate.ageNs()));
     }
     // The possible current leaders, most likely first: forwards from the estimate, then backwards.
     long latest = estimate.latest() + fanOut.overlapSlots();
     for (long slot = estimate.slot(); slot <= latest; slot++) {
-      draft.target(slot);
+      builder.target(slot);
     }
     for (long slot = estimate.slot() - 1; slot >= Math.max(0, estimate.earliest()); slot--) {
-      draft.target(slot);
+      builder.target(slot);
     }
     long next = Epochs.leaderWindowStart(latest) + LEADER_WINDOW_SLOTS;
-    for (int i = 0; i < MOST_WINDOWS && draft.targets.size() < fanOut.leaders(); i++) {
-      draft.target(next);
+    for (int i = 0; i < MAX_WINDOWS && builder.targets.size() < fanOut.leaders(); i++) {
+      builder.target(next);
       next += LEADER_WINDOW_SLOTS;
     }
     for (int i = 0; i < fanOut.warmWindows(); i++) {
-      draft.warm(next);
+      builder.warm(next);
       next += LEADER_WINDOW_SLOTS;
     }
-    return draft.plan(estimate);
+    return builder.plan(estimate);
   }
 
-  private final class Draft {
+  private final class PlanBuilder {
     private final SequencedMap<Pubkey, PlannedLeader> targets = new LinkedHashMap<>();
     private final SequencedMap<Pubkey, PlannedLeader> warm = new LinkedHashMap<>();
     private final SequencedMap<Pubkey, Trouble> unreachable = new LinkedHashMap<>();
@@ -84,7 +84,7 @@ public final class LeaderTracker {
     private boolean lacksSchedule;
 
     /// @param lastNeeded a missing schedule beyond this slot is not reported
-    Draft(long lastNeeded) {
+    PlanBuilder(long lastNeeded) {
       this.lastNeeded = lastNeeded;
     }
 

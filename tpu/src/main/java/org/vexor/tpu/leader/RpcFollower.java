@@ -16,8 +16,8 @@ import org.vexor.solana.rpc.RpcException;
 /// outage. Thread-safe, except for [#doWork], which blocks for up to the RPC timeout.
 public final class RpcFollower implements LeaderContacts {
   private static final long CONTACTS_PERIOD_NS = 30_000_000_000L;
-  private static final long TOLD_NS = 2_000_000_000L;
-  private static final long LONGEST_PAUSE_NS = 15_000_000_000L;
+  private static final long SUSPEND_NS = 2_000_000_000L;
+  private static final long MAX_BACKOFF_NS = 15_000_000_000L;
 
   private final ClusterRpc rpc;
   private final SlotClock clock;
@@ -26,9 +26,9 @@ public final class RpcFollower implements LeaderContacts {
   private long nextSlotNs;
   private long nextContactsNs;
   private boolean started;
-  private volatile long toldNs;
-  private volatile boolean isTold;
-  private boolean knowsPace;
+  private volatile long notifiedNs;
+  private volatile boolean isNotified;
+  private boolean hasSlotDuration;
   private volatile Map<Pubkey, LeaderContact> contacts = Map.of();
   private volatile Optional<String> trouble = Optional.empty();
 
@@ -51,8 +51,8 @@ public final class RpcFollower implements LeaderContacts {
 
   /// Reports that another source has just delivered a slot, which suspends slot polling for 2 s.
   public void told(long nowNs) {
-    toldNs = nowNs;
-    isTold = true;
+    notifiedNs = nowNs;
+    isNotified = true;
   }
 
   /// Makes the requests that are due.
@@ -69,37 +69,40 @@ public final class RpcFollower implements LeaderContacts {
     if (nowNs - nextSlotNs < 0) {
       return 0;
     }
-    if (knowsPace && isTold && nowNs - toldNs < TOLD_NS && nowNs - nextContactsNs < 0) {
+    if (hasSlotDuration
+        && isNotified
+        && nowNs - notifiedNs < SUSPEND_NS
+        && nowNs - nextContactsNs < 0) {
       nextSlotNs = nowNs + pauseNs;
       return 0;
     }
     try {
       long slot = rpc.slot();
       clock.observe(SlotSource.RPC, slot, clockNs.getAsLong());
-      int answered = 1;
+      int responses = 1;
       if (nowNs - nextContactsNs >= 0) {
         contacts = read();
         nextContactsNs = nowNs + CONTACTS_PERIOD_NS;
-        answered++;
-      } else if (!knowsPace) {
+        responses++;
+      } else if (!hasSlotDuration) {
         // Only after the contacts, which the first transaction waits for.
-        knowsPace = true;
-        learnPace(slot);
+        hasSlotDuration = true;
+        fetchSlotDuration(slot);
       }
       trouble = Optional.empty();
       pauseNs = clock.slotNs(nowNs); // the slot changes no faster
       nextSlotNs = nowNs + pauseNs;
-      return answered;
+      return responses;
     } catch (RpcException e) {
       trouble = Optional.of(String.valueOf(e.getMessage()));
-      pauseNs = ExponentialBackoff.next(pauseNs, LONGEST_PAUSE_NS);
+      pauseNs = ExponentialBackoff.next(pauseNs, MAX_BACKOFF_NS);
       nextSlotNs = clockNs.getAsLong() + pauseNs;
       return 0;
     }
   }
 
   /// Sets the slot duration, which the clock would otherwise have to measure first.
-  private void learnPace(long slot) {
+  private void fetchSlotDuration(long slot) {
     try {
       OptionalLong slotNs = epochs.isPresent() ? rpc.slotNs(slot, epochs.get()) : rpc.slotNs();
       slotNs.ifPresent(clock::assume);

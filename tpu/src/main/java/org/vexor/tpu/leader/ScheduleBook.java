@@ -11,7 +11,7 @@ import org.vexor.solana.cluster.LeaderSchedule;
 /// The leader schedules of a few consecutive epochs. Thread-safe; reads are lock-free.
 public final class ScheduleBook {
   /// The previous, the current and the next epoch.
-  private static final int MOST = 3;
+  private static final int MAX_SCHEDULES = 3;
 
   private final Epochs epochs;
   private volatile List<LeaderSchedule> schedules = List.of();
@@ -32,7 +32,7 @@ public final class ScheduleBook {
                 Stream.of(schedule),
                 schedules.stream().filter(known -> known.firstSlot() != schedule.firstSlot()))
             .sorted(Comparator.comparingLong(LeaderSchedule::firstSlot).reversed())
-            .limit(MOST)
+            .limit(MAX_SCHEDULES)
             .toList();
   }
 

@@ -13,16 +13,16 @@ public final class ScheduleKeeper {
   /// in advance.
   private static final long AHEAD_SLOTS = 9_000;
 
-  private static final long FIRST_PAUSE_NS = 1_000_000_000L;
-  private static final long LONGEST_PAUSE_NS = 60_000_000_000L;
+  private static final long MIN_BACKOFF_NS = 1_000_000_000L;
+  private static final long MAX_BACKOFF_NS = 60_000_000_000L;
 
   private static final long NONE = -1;
 
   private final ScheduleBook book;
   private final ScheduleSource source;
-  private long pauseNs = FIRST_PAUSE_NS;
+  private long backoffNs = MIN_BACKOFF_NS;
   private long notBeforeNs;
-  private boolean hasPause;
+  private boolean isBackingOff;
   private long epochWithGaps = NONE;
   private volatile Optional<String> trouble = Optional.empty();
 
@@ -36,7 +36,7 @@ public final class ScheduleKeeper {
   ///
   /// @return the number of schedules loaded
   public int doWork(long slot, long nowNs) {
-    if (hasPause && nowNs - notBeforeNs < 0) {
+    if (isBackingOff && nowNs - notBeforeNs < 0) {
       return 0;
     }
     long epoch = book.epochs().epoch(slot);
@@ -62,8 +62,8 @@ public final class ScheduleKeeper {
         }
         epochWithGaps = NONE;
         trouble = Optional.empty();
-        hasPause = false;
-        pauseNs = FIRST_PAUSE_NS;
+        isBackingOff = false;
+        backoffNs = MIN_BACKOFF_NS;
         return 1;
       }
       failed("the leader schedule of epoch " + epoch + " is not available yet", nowNs);
@@ -86,9 +86,9 @@ public final class ScheduleKeeper {
 
   private void failed(String why, long nowNs) {
     trouble = Optional.of(why);
-    hasPause = true;
-    notBeforeNs = nowNs + pauseNs;
-    pauseNs = ExponentialBackoff.next(pauseNs, LONGEST_PAUSE_NS);
+    isBackingOff = true;
+    notBeforeNs = nowNs + backoffNs;
+    backoffNs = ExponentialBackoff.next(backoffNs, MAX_BACKOFF_NS);
   }
 
   /// Why a needed schedule is missing. Thread-safe.

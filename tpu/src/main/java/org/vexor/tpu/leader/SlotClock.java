@@ -11,7 +11,7 @@ public final class SlotClock {
   public static final long DEFAULT_SLOT_NS = 250_000_000L;
 
   /// A source is inactive after this many slots without progress: two skipped leader windows.
-  private static final long SILENT_SLOTS = 8;
+  private static final long TIMEOUT_SLOTS = 8;
 
   /// A shred is delivered and verified within one slot.
   private static final long SHREDS_MARGIN = 1;
@@ -20,10 +20,10 @@ public final class SlotClock {
   private static final long RPC_MARGIN = 2;
 
   /// While extrapolating, the uncertainty grows by one slot in this many.
-  private static final long DRIFT_PART = 20;
+  private static final long DRIFT_DIVISOR = 20;
 
   /// A wider range would be of no use for selecting leaders.
-  private static final long MOST_UNCERTAINTY = 64;
+  private static final long MAX_UNCERTAINTY_SLOTS = 64;
 
   private final SlotTrack shreds;
   private final SlotTrack rpc;
@@ -32,8 +32,8 @@ public final class SlotClock {
   ///
   /// @param assumedSlotNs the slot duration until it is measured
   public SlotClock(long assumedSlotNs) {
-    shreds = new SlotTrack(new SlotPace(assumedSlotNs));
-    rpc = new SlotTrack(new SlotPace(assumedSlotNs));
+    shreds = new SlotTrack(new SlotDuration(assumedSlotNs));
+    rpc = new SlotTrack(new SlotDuration(assumedSlotNs));
   }
 
   /// Sets the slot duration to assume until it is measured.
@@ -80,7 +80,7 @@ public final class SlotClock {
   }
 
   private static boolean isLive(SlotTrack track, long nowNs) {
-    return track.isKnown() && track.ageNs(nowNs) <= SILENT_SLOTS * track.slotNs();
+    return track.isKnown() && track.ageNs(nowNs) <= TIMEOUT_SLOTS * track.slotNs();
   }
 
   private static SlotEstimate estimate(SlotTrack track, long margin, Basis basis, long nowNs) {
@@ -93,16 +93,16 @@ public final class SlotClock {
     long slot = estimate.slot();
     return new SlotEstimate(
         slot,
-        Math.max(slot - MOST_UNCERTAINTY, Math.min(estimate.earliest(), other)),
-        Math.min(slot + MOST_UNCERTAINTY, Math.max(estimate.latest(), other)),
+        Math.max(slot - MAX_UNCERTAINTY_SLOTS, Math.min(estimate.earliest(), other)),
+        Math.min(slot + MAX_UNCERTAINTY_SLOTS, Math.max(estimate.latest(), other)),
         estimate.basis(),
         estimate.ageNs());
   }
 
   private static SlotEstimate coasting(SlotTrack track, long nowNs) {
     long slot = track.slotAt(nowNs);
-    long drift = (slot - track.slot()) / DRIFT_PART;
-    long margin = Math.min(MOST_UNCERTAINTY, RPC_MARGIN + drift);
+    long drift = (slot - track.slot()) / DRIFT_DIVISOR;
+    long margin = Math.min(MAX_UNCERTAINTY_SLOTS, RPC_MARGIN + drift);
     return new SlotEstimate(slot, slot - margin, slot + margin, Basis.COASTING, track.ageNs(nowNs));
   }
 }

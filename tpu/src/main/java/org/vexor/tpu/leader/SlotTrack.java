@@ -12,19 +12,19 @@ final class SlotTrack {
 
   /// The tolerance grows by one slot in this many elapsed, because leaders' clocks differ by a few
   /// percent.
-  private static final long DRIFT_PART = 10;
+  private static final long DRIFT_DIVISOR = 10;
 
-  private final SlotPace pace;
+  private final SlotDuration duration;
   private boolean known;
   private long slot;
   private long sinceNs;
   private int agreeing;
-  private long otherFirstNs;
-  private long otherSlot;
-  private long otherNs;
+  private long firstOutlierNs;
+  private long outlierSlot;
+  private long outlierNs;
 
-  SlotTrack(SlotPace pace) {
-    this.pace = pace;
+  SlotTrack(SlotDuration duration) {
+    this.duration = duration;
   }
 
   /// The effect of a reported slot.
@@ -41,10 +41,10 @@ final class SlotTrack {
     if (!known) {
       return set(observed, nowNs);
     }
-    long elapsed = (nowNs - sinceNs) / pace.slotNs();
+    long elapsed = (nowNs - sinceNs) / duration.slotNs();
     long offBy = observed - (slot + elapsed);
-    if (Math.abs(offBy) > TOLERATED_SLOTS + elapsed / DRIFT_PART) {
-      return observeOther(observed, nowNs);
+    if (Math.abs(offBy) > TOLERATED_SLOTS + elapsed / DRIFT_DIVISOR) {
+      return observeOutlier(observed, nowNs);
     }
     agreeing = 0;
     if (observed <= slot) {
@@ -52,28 +52,28 @@ final class SlotTrack {
     }
     slot = observed;
     sinceNs = nowNs;
-    pace.advanced(observed, nowNs);
+    duration.advanced(observed, nowNs);
     return Change.ADVANCED;
   }
 
-  private Change observeOther(long observed, long nowNs) {
+  private Change observeOutlier(long observed, long nowNs) {
     if (agreeing > 0) {
-      if (observed == otherSlot) {
+      if (observed == outlierSlot) {
         return Change.NONE;
       }
-      long offBy = observed - (otherSlot + (nowNs - otherNs) / pace.slotNs());
-      if (observed < otherSlot || Math.abs(offBy) > 2) {
+      long offBy = observed - (outlierSlot + (nowNs - outlierNs) / duration.slotNs());
+      if (observed < outlierSlot || Math.abs(offBy) > 2) {
         agreeing = 0;
       }
     }
     if (agreeing == 0) {
-      otherFirstNs = nowNs;
+      firstOutlierNs = nowNs;
     }
     agreeing++;
-    otherSlot = observed;
-    otherNs = nowNs;
+    outlierSlot = observed;
+    outlierNs = nowNs;
     // Repair replays old slots faster than real time, which must not count as a correction.
-    boolean isLive = nowNs - otherFirstNs >= (CONFIRMATIONS - 1) * pace.slotNs() / 2;
+    boolean isLive = nowNs - firstOutlierNs >= (CONFIRMATIONS - 1) * duration.slotNs() / 2;
     return agreeing >= CONFIRMATIONS && isLive ? set(observed, nowNs) : Change.NONE;
   }
 
@@ -82,13 +82,13 @@ final class SlotTrack {
     agreeing = 0;
     slot = observed;
     sinceNs = nowNs;
-    pace.restarted();
-    pace.advanced(observed, nowNs);
+    duration.restarted();
+    duration.advanced(observed, nowNs);
     return Change.SET;
   }
 
   void assume(long slotNs) {
-    pace.assume(slotNs);
+    duration.assume(slotNs);
   }
 
   boolean isKnown() {
@@ -96,7 +96,7 @@ final class SlotTrack {
   }
 
   long slotNs() {
-    return pace.slotNs();
+    return duration.slotNs();
   }
 
   /// The highest accepted slot.
@@ -106,7 +106,7 @@ final class SlotTrack {
 
   /// That slot, extrapolated to `nowNs`.
   long slotAt(long nowNs) {
-    return slot + Math.max(0, nowNs - sinceNs) / pace.slotNs();
+    return slot + Math.max(0, nowNs - sinceNs) / duration.slotNs();
   }
 
   /// The time since that slot was first reported.

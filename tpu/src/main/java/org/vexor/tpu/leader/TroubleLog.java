@@ -13,7 +13,7 @@ public final class TroubleLog {
   /// Extracts the URL from "METHOD of URL: REASON", so that each RPC node is tracked separately.
   private static final Pattern NODE = Pattern.compile("^.*? of (\\S+): .*$", Pattern.DOTALL);
 
-  private static final int MOST_OPEN = 1024;
+  private static final int MAX_OPEN = 1024;
 
   private final Consumer<String> lines;
   private final Map<String, String> open = new LinkedHashMap<>();
@@ -28,22 +28,22 @@ public final class TroubleLog {
   /// @return the number of messages
   public int update(List<Trouble> troubles) {
     Set<String> seen = new HashSet<>();
-    int said = 0;
+    int logged = 0;
     for (Trouble trouble : troubles) {
       String key = key(trouble);
       seen.add(key);
-      if (open.size() < MOST_OPEN && open.putIfAbsent(key, trouble.toString()) == null) {
+      if (open.size() < MAX_OPEN && open.putIfAbsent(key, trouble.toString()) == null) {
         lines.accept(trouble.toString());
-        said++;
+        logged++;
       }
     }
     for (String key : List.copyOf(open.keySet())) {
       if (!seen.contains(key)) {
         lines.accept("resolved: " + open.remove(key));
-        said++;
+        logged++;
       }
     }
-    return said;
+    return logged;
   }
 
   private static String key(Trouble trouble) {

@@ -7,8 +7,8 @@
 /// ```
 ///
 /// A slot estimate carries its uncertainty, which grows while no source confirms it. A plan uses
-/// whatever is still known, and lists what is missing. Times are nanoseconds of one monotonic clock.
-/// Only [ScheduleKeeper] and [RpcFollower] block. Entry type: [LeaderTracker].
+/// whatever is still known, and lists what is missing. Times are nanoseconds of one monotonic
+/// clock. Only [ScheduleKeeper] and [RpcFollower] block. Entry type: [LeaderTracker].
 @NullMarked
 package org.vexor.tpu.leader;
 

@@ -17,11 +17,11 @@ public final class DatagramVotes {
   public static final int MAX_BYTES = 1_232;
 
   /// Enough for the votes of several slots to all target leaders.
-  private static final int WAITING = 256;
+  private static final int QUEUE_CAPACITY = 256;
 
   private final PacketEngine engine;
   private final PacketPort port;
-  private final MpscAtomicArrayQueue<Vote> queue = new MpscAtomicArrayQueue<>(WAITING);
+  private final MpscAtomicArrayQueue<Vote> queue = new MpscAtomicArrayQueue<>(QUEUE_CAPACITY);
   private final LongAdder refused = new LongAdder();
   private @Nullable Vote held;
 
@@ -69,11 +69,11 @@ public final class DatagramVotes {
   }
 
   private boolean send(Vote vote) {
-    long room = port.reserve(vote.transaction().length);
-    if (room == PacketPort.FULL) {
+    long offset = port.reserve(vote.transaction().length);
+    if (offset == PacketPort.FULL) {
       return false;
     }
-    if (room < 0) {
+    if (offset < 0) {
       refused.increment();
       return true;
     }
@@ -81,7 +81,7 @@ public final class DatagramVotes {
         MemorySegment.ofArray(vote.transaction()),
         0,
         port.sendSegment(),
-        room,
+        offset,
         vote.transaction().length);
     port.commit(vote.transaction().length, vote.to().high(), vote.to().low(), vote.to().port());
     return true;

@@ -11,8 +11,8 @@
 /// present any TLS key, as Firedancer does.
 ///
 /// The caller supplies the leaders and reports what has landed. Each transaction is one
-/// client-initiated unidirectional stream without a response (Agave's streamer and tpu-client-next).
-/// Entry type: [TransactionSender].
+/// client-initiated unidirectional stream without a response (Agave's streamer and
+/// tpu-client-next). Entry type: [TransactionSender].
 @NullMarked
 package org.vexor.tpu.send;
 

@@ -28,10 +28,10 @@ public interface VoteGate {
       return order < 0 ? GuardVerdict.LOWER_SLOT : GuardVerdict.SAME_SLOT;
     }
     OptionalLong root = tower.root();
-    OptionalLong than = last.get().root();
+    OptionalLong lastRoot = last.get().root();
     boolean isLower =
-        than.isPresent()
-            && (root.isEmpty() || Long.compareUnsigned(root.getAsLong(), than.getAsLong()) < 0);
+        lastRoot.isPresent()
+            && (root.isEmpty() || Long.compareUnsigned(root.getAsLong(), lastRoot.getAsLong()) < 0);
     return isLower ? GuardVerdict.LOWER_ROOT : GuardVerdict.ADMITTED;
   }
 

@@ -36,19 +36,19 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
 
   /// Opens the guard of a vote account; it is empty if the directory has no file for it.
   ///
-  /// @param folder a directory on a disk that honors fsync; created if it is missing
+  /// @param directory a directory on a disk that honors fsync; created if it is missing
   /// @throws IOException if the file is locked, unreadable or corrupt. The last vote is then
   ///   unknown, and none may be sent
-  public static VoteGuard open(Path folder, Pubkey voteAccount) throws IOException {
-    DurableFile.createDirectories(folder);
-    Path file = folder.resolve(voteAccount + ".vote-guard");
+  public static VoteGuard open(Path directory, Pubkey voteAccount) throws IOException {
+    DurableFile.createDirectories(directory);
+    Path file = directory.resolve(voteAccount + ".vote-guard");
     FileChannel channel =
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       lock(channel, file);
       Optional<GuardCell> newest = read(channel, file, voteAccount);
-      DurableFile.syncDirectory(folder);
+      DurableFile.syncDirectory(directory);
       return new VoteGuard(file, channel, voteAccount, newest);
     } catch (IOException | RuntimeException e) {
       channel.close();

@@ -47,7 +47,7 @@ public final class VoteSender {
   public VoteOutcome send(VoteInstruction.Vote vote, Hash recentBlockhash, long nowNs)
       throws IOException {
     LeaderPlan plan = leaders.apply(nowNs);
-    if (ways.gossip().isEmpty() && plan.targets().stream().noneMatch(ways::reach)) {
+    if (ways.gossip().isEmpty() && plan.targets().stream().noneMatch(ways::canReach)) {
       return new VoteOutcome.NobodyKnown(plan.troubles());
     }
     Transaction transaction = sign(vote, recentBlockhash);
@@ -62,8 +62,8 @@ public final class VoteSender {
         .ifPresent(udp -> plan.targets().forEach(to -> deliver(udp, bytes, to, deliveries)));
     ways.streams().ifPresent(quic -> deliver(quic, signature, bytes, plan.targets(), deliveries));
     long slot = vote.tower().lockouts().getLast().slot();
-    boolean told = ways.gossip().filter(gossip -> gossip.publish(bytes, slot)).isPresent();
-    return new VoteOutcome.Sent(signature, slot, deliveries, told);
+    boolean gossiped = ways.gossip().filter(gossip -> gossip.publish(bytes, slot)).isPresent();
+    return new VoteOutcome.Sent(signature, slot, deliveries, gossiped);
   }
 
   private Transaction sign(VoteInstruction.Vote vote, Hash recentBlockhash) {

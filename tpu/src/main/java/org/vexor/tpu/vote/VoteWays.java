@@ -31,7 +31,7 @@ public record VoteWays(
   }
 
   /// Whether a transport has an address of this leader.
-  boolean reach(PlannedLeader leader) {
+  boolean canReach(PlannedLeader leader) {
     return (datagrams.isPresent() && leader.contact().vote().isPresent())
         || (streams.isPresent() && leader.contact().voteQuic().isPresent());
   }

@@ -8,8 +8,8 @@
 /// ```
 ///
 /// The caller supplies the content of a vote, which is not validated against any chain. No vote is
-/// sent before its slot is on disk, and a recorded slot is never voted for again, even after a crash.
-/// Entry types: [VoteSender], [VoteGuard].
+/// sent before its slot is on disk, and a recorded slot is never voted for again, even after a
+/// crash. Entry types: [VoteSender], [VoteGuard].
 @NullMarked
 package org.vexor.tpu.vote;
 

@@ -104,7 +104,8 @@ final class RudeProviderTest {
   void theDeathOfAThreadFailsEveryPendingFuture() throws Exception {
     var unreachable = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     Set<Thread> earlier = Thread.getAllStackTraces().keySet();
-    try (var provider = new RudeProvider(new TpuTarget(Keypair.generate().publicKey(), unreachable));
+    try (var provider =
+            new RudeProvider(new TpuTarget(Keypair.generate().publicKey(), unreachable));
         var sender = ClusterSender.connect(provider.url().toString())) {
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
       CompletableFuture<TransactionStory> pending = sender.send(transfer(payer, 1));

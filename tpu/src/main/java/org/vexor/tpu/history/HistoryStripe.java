@@ -8,61 +8,61 @@ import java.util.function.Function;
 import org.vexor.solana.Signature;
 
 /// One lock stripe of a [TransactionHistory]. Thread-safe.
-final class Shelf {
-  private final int most;
-  private final SequencedMap<Signature, StoryDraft> stories = new LinkedHashMap<>();
+final class HistoryStripe {
+  private final int limit;
+  private final SequencedMap<Signature, HistoryEntry> entries = new LinkedHashMap<>();
   private long forgotten;
   private long forgottenOpen;
 
-  Shelf(int most) {
-    this.most = most;
+  HistoryStripe(int limit) {
+    this.limit = limit;
   }
 
   /// Adds an entry, and evicts the oldest if the stripe is full. An acceptance replaces a refusal.
   ///
   /// @return false if the signature already has an entry
-  synchronized boolean begin(Signature signature, StoryDraft story) {
-    StoryDraft before = stories.get(signature);
+  synchronized boolean begin(Signature signature, HistoryEntry story) {
+    HistoryEntry before = entries.get(signature);
     if (before != null && (!before.isRefused() || story.isRefused())) {
       return false;
     }
-    stories.remove(signature);
-    if (stories.size() >= most) {
+    entries.remove(signature);
+    if (entries.size() >= limit) {
       forgotten++;
-      if (!stories.pollFirstEntry().getValue().isOver()) {
+      if (!entries.pollFirstEntry().getValue().isOver()) {
         forgottenOpen++;
       }
     }
-    stories.put(signature, story);
+    entries.put(signature, story);
     return true;
   }
 
   synchronized void removeIfEnded(Signature signature) {
-    stories.computeIfPresent(signature, (_, story) -> story.isEnded() ? null : story);
+    entries.computeIfPresent(signature, (_, story) -> story.isEnded() ? null : story);
   }
 
   /// Applies `action` to an entry, under the lock.
   ///
   /// @return its result; empty if there is no entry
-  synchronized <T> Optional<T> with(Signature signature, Function<StoryDraft, T> action) {
-    StoryDraft story = stories.get(signature);
+  synchronized <T> Optional<T> with(Signature signature, Function<HistoryEntry, T> action) {
+    HistoryEntry story = entries.get(signature);
     return story == null ? Optional.empty() : Optional.of(action.apply(story));
   }
 
   /// The most recently added entries, newest first.
-  synchronized List<TransactionStory> latest(int most) {
-    return stories.sequencedValues().reversed().stream()
-        .limit(most)
-        .map(StoryDraft::story)
+  synchronized List<TransactionStory> latest(int limit) {
+    return entries.sequencedValues().reversed().stream()
+        .limit(limit)
+        .map(HistoryEntry::story)
         .toList();
   }
 
   synchronized long kept() {
-    return stories.size();
+    return entries.size();
   }
 
   synchronized long open() {
-    return stories.values().stream().filter(story -> !story.isOver()).count();
+    return entries.values().stream().filter(story -> !story.isOver()).count();
   }
 
   synchronized long forgotten() {

@@ -4,4 +4,4 @@ package org.vexor.serve.rpc;
 ///
 /// @param parent the slot of the parent block
 /// @param root the highest finalized slot
-public record SlotTold(long slot, long parent, long root) {}
+public record SlotNotification(long slot, long parent, long root) {}

@@ -8,5 +8,5 @@ import java.util.Optional;
 /// @param commitment of that block
 /// @param confirmations the number of blocks built on it; unused once finalized
 /// @param error the execution error as JSON; empty if it succeeded
-public record SeenTransaction(
+public record TransactionStatus(
     long slot, Commitment commitment, long confirmations, Optional<String> error) {}

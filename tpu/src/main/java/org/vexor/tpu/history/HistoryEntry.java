@@ -8,21 +8,21 @@ import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
 /// The mutable form of a [TransactionStory]. Guarded by the lock of its stripe.
-final class StoryDraft {
+final class HistoryEntry {
   /// Only the latest attempts are kept.
-  private static final int MOST_ATTEMPTS = 16;
+  private static final int MAX_ATTEMPTS = 16;
 
   private final Signature signature;
   private final long acceptedNs;
   private final List<Attempt> attempts = new ArrayList<>(2);
   private Stage stage;
-  private Stage way = Stage.ACCEPTED;
+  private Stage deliveryStage = Stage.ACCEPTED;
   private String reason = "";
   private String commitment = "";
   private Optional<Sighting> seen = Optional.empty();
   private final List<Long> dropped = new ArrayList<>(0);
 
-  StoryDraft(Signature signature, Stage stage, String reason, long nowNs) {
+  HistoryEntry(Signature signature, Stage stage, String reason, long nowNs) {
     this.signature = signature;
     this.stage = stage;
     this.reason = reason;
@@ -30,7 +30,7 @@ final class StoryDraft {
   }
 
   void queued(TpuTarget target, long slot, long nowNs) {
-    if (attempts.size() == MOST_ATTEMPTS) {
+    if (attempts.size() == MAX_ATTEMPTS) {
       attempts.removeFirst();
     }
     attempts.add(Attempt.queued(target, slot, nowNs));
@@ -77,9 +77,9 @@ final class StoryDraft {
   /// Records the commitment of its block.
   ///
   /// @return false if that is unchanged
-  boolean reached(String agreed) {
-    boolean isNew = seen.isPresent() && !commitment.equals(agreed);
-    commitment = isNew ? agreed : commitment;
+  boolean reached(String level) {
+    boolean isNew = seen.isPresent() && !commitment.equals(level);
+    commitment = isNew ? level : commitment;
     return isNew;
   }
 
@@ -90,12 +90,12 @@ final class StoryDraft {
     if (seen.isEmpty()) {
       return false;
     }
-    if (dropped.size() == MOST_ATTEMPTS) {
+    if (dropped.size() == MAX_ATTEMPTS) {
       dropped.removeFirst();
     }
     dropped.add(seen.get().slot());
     seen = Optional.empty();
-    stage = way;
+    stage = deliveryStage;
     reason = "";
     commitment = "";
     return true;
@@ -121,7 +121,7 @@ final class StoryDraft {
 
   /// Stages never move backwards, although a retry is queued again.
   private void moveTo(Stage next) {
-    way = next.ordinal() > way.ordinal() ? next : way;
+    deliveryStage = next.ordinal() > deliveryStage.ordinal() ? next : deliveryStage;
     if (!stage.isOver() && next.ordinal() > stage.ordinal()) {
       stage = next;
     }

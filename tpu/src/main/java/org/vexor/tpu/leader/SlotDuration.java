@@ -1,18 +1,18 @@
 package org.vexor.tpu.leader;
 
 /// Measures the slot duration over the most recent slots. Not thread-safe.
-final class SlotPace {
+final class SlotDuration {
   /// Long enough to average out bursts and skipped windows.
   private static final int WINDOW = 64;
 
   /// With fewer slots, the assumed duration is more accurate than the measured one.
-  private static final int LEAST_SLOTS = 16;
+  private static final int MIN_SLOTS = 16;
 
   /// Clusters use 200 to 400 ms (SIMD-0525). A measurement outside these bounds indicates an
   /// outage.
-  private static final long SHORTEST_NS = 100_000_000L;
+  private static final long MIN_NS = 100_000_000L;
 
-  private static final long LONGEST_NS = 1_000_000_000L;
+  private static final long MAX_NS = 1_000_000_000L;
 
   private final long[] slots = new long[WINDOW];
   private final long[] timesNs = new long[WINDOW];
@@ -20,7 +20,7 @@ final class SlotPace {
   private long slotNs;
   private boolean isMeasured;
 
-  SlotPace(long assumedNs) {
+  SlotDuration(long assumedNs) {
     slotNs = assumedNs;
   }
 
@@ -30,16 +30,16 @@ final class SlotPace {
     count++;
     int first = count > WINDOW ? count % WINDOW : 0;
     long span = slot - slots[first];
-    if (span >= LEAST_SLOTS) {
+    if (span >= MIN_SLOTS) {
       isMeasured = true;
-      slotNs = Math.clamp((nowNs - timesNs[first]) / span, SHORTEST_NS, LONGEST_NS);
+      slotNs = Math.clamp((nowNs - timesNs[first]) / span, MIN_NS, MAX_NS);
     }
   }
 
   /// Sets the duration, unless it has been measured.
   void assume(long assumedNs) {
     if (!isMeasured) {
-      slotNs = Math.clamp(assumedNs, SHORTEST_NS, LONGEST_NS);
+      slotNs = Math.clamp(assumedNs, MIN_NS, MAX_NS);
     }
   }
 
