@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.sending.SendingService;
-import org.vexor.serve.front.RpcProxyService;
+import org.vexor.serve.rpc.proxy.RpcProxyService;
 import picocli.CommandLine.Option;
 
 /// Where a node answers JSON-RPC, if at all.

@@ -11,7 +11,6 @@ import org.vexor.runtime.finality.FinalityFigures;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.serve.front.RpcProxyService;
 import org.vexor.serve.metrics.ChainPosition;
 import org.vexor.serve.metrics.NodeMetrics;
 import org.vexor.serve.page.ChainJson;
@@ -23,6 +22,7 @@ import org.vexor.serve.page.SlotsJson;
 import org.vexor.serve.page.TrafficJson;
 import org.vexor.serve.page.TransactionsJson;
 import org.vexor.serve.page.Watched;
+import org.vexor.serve.rpc.proxy.RpcProxyService;
 import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Publishes a node's state: dashboard, metrics, health checks and the status socket.

@@ -12,7 +12,7 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.serve.front.RpcProxyService;
+import org.vexor.serve.rpc.proxy.RpcProxyService;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

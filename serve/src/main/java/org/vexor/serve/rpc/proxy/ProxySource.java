@@ -1,4 +1,4 @@
-package org.vexor.serve.front;
+package org.vexor.serve.rpc.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -42,14 +42,14 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// Answers JSON-RPC from a running node and its upstream RPC node. Execution results come only from
 /// upstream; the node's own blocks provide earlier slots and `receivedSignature` notifications.
 /// Thread-safe.
-final class FrontSource implements RpcSource, AutoCloseable {
+final class ProxySource implements RpcSource, AutoCloseable {
   /// The life of a blockhash in blocks, plus a tenth for skipped slots.
   private static final long BLOCKHASH_LIFE_SLOTS = 165;
 
   /// After this many slots without a new complete block, the slot comes from upstream.
   private static final long BLOCK_TIMEOUT_SLOTS = 6;
 
-  private static final System.Logger LOG = System.getLogger(FrontSource.class.getName());
+  private static final System.Logger LOG = System.getLogger(ProxySource.class.getName());
   private static final long IDLE_NS = 50_000_000;
   private static final long ROOT_POLL_INTERVAL_NS = 1_000_000_000L;
 
@@ -73,7 +73,7 @@ final class FrontSource implements RpcSource, AutoCloseable {
 
   private record OwnBlock(long slot, long receivedNs) {}
 
-  FrontSource(NodeContext node, SendingService sending, Supplier<List<RpcNode>> nodes) {
+  ProxySource(NodeContext node, SendingService sending, Supplier<List<RpcNode>> nodes) {
     this.node = node;
     this.sending = sending;
     this.nodes = nodes;
@@ -226,7 +226,7 @@ final class FrontSource implements RpcSource, AutoCloseable {
 
   @Override
   public Optional<TransactionStatus> seen(Signature signature) {
-    return transactions.cachedStatus(signature).map(FrontSource::seen);
+    return transactions.cachedStatus(signature).map(ProxySource::seen);
   }
 
   @Override
@@ -237,7 +237,7 @@ final class FrontSource implements RpcSource, AutoCloseable {
     ClusterRpc.Statuses statuses = transactions.statuses(signatures, searchHistory);
     return new Statuses(
         statuses.slot(),
-        statuses.each().stream().map(each -> each.map(FrontSource::seen)).toList());
+        statuses.each().stream().map(each -> each.map(ProxySource::seen)).toList());
   }
 
   private static TransactionStatus seen(SignatureStatus status) {

@@ -1,4 +1,4 @@
-package org.vexor.serve.front;
+package org.vexor.serve.rpc.proxy;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.base.net.Connector;
-import org.vexor.serve.front.UpstreamSubscription.Topic;
+import org.vexor.serve.rpc.proxy.UpstreamSubscription.Topic;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 import org.vexor.solana.rpc.WebSockets;

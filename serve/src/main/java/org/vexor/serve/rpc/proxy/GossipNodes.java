@@ -1,4 +1,4 @@
-package org.vexor.serve.front;
+package org.vexor.serve.rpc.proxy;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

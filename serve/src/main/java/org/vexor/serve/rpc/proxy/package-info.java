@@ -9,6 +9,6 @@
 /// An execution result is reported only if the upstream node has reported it. Entry type:
 /// [RpcProxyService].
 @NullMarked
-package org.vexor.serve.front;
+package org.vexor.serve.rpc.proxy;
 
 import org.jspecify.annotations.NullMarked;

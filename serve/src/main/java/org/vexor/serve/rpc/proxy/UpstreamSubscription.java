@@ -1,4 +1,4 @@
-package org.vexor.serve.front;
+package org.vexor.serve.rpc.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;

@@ -1,4 +1,4 @@
-package org.vexor.serve.front;
+package org.vexor.serve.rpc.proxy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

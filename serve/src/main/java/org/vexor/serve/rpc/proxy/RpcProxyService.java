@@ -1,4 +1,4 @@
-package org.vexor.serve.front;
+package org.vexor.serve.rpc.proxy;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,7 +21,7 @@ public final class RpcProxyService implements Service {
   private final InetSocketAddress address;
   private final String version;
   private final SendingService sending;
-  private Optional<FrontSource> source = Optional.empty();
+  private Optional<ProxySource> source = Optional.empty();
   private volatile Optional<RpcServer> server = Optional.empty();
 
   public RpcProxyService(InetSocketAddress address, String version, SendingService.Routes routes) {
@@ -51,7 +51,7 @@ public final class RpcProxyService implements Service {
             version,
             node.shredVersion(),
             () -> gossip.node().contacts());
-    var opened = new FrontSource(node, sending, nodes);
+    var opened = new ProxySource(node, sending, nodes);
     source = Optional.of(opened);
     RpcServer started;
     try {
@@ -93,7 +93,7 @@ public final class RpcProxyService implements Service {
   @Override
   public void close() {
     server.ifPresent(RpcServer::close);
-    source.ifPresent(FrontSource::close);
+    source.ifPresent(ProxySource::close);
     sending.close();
   }
 }
