@@ -29,6 +29,7 @@ import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.runtime.tvu.TvuWatch;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.RpcClient;
+import org.vexor.turbine.repair.RepairClient;
 import org.vexor.turbine.repair.RepairDesk;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
@@ -42,6 +43,7 @@ public final class NodeContext {
   final ShredSenders senders = new ShredSenders();
   Optional<Ledger> ledger = Optional.empty();
   Optional<RepairDesk> repair = Optional.empty();
+  Optional<RepairClient> repairClient = Optional.empty();
   Optional<Membership> membership = Optional.empty();
   @Nullable FinalityTracker finality;
   @Nullable TvuReceiver receiver;
@@ -159,6 +161,11 @@ public final class NodeContext {
   /// Advertises a local port in gossip. The supplier is polled once a second.
   public void advertise(SocketKey key, Supplier<Endpoint> local) {
     sockets.put(key, local);
+  }
+
+  /// The repair client; empty if the node does not repair, and before [Service#start].
+  public Optional<RepairClient> repairClient() {
+    return repairClient;
   }
 
   /// Gossip; empty without entrypoints, and before [Service#start].

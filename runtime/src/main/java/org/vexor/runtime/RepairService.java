@@ -48,6 +48,7 @@ final class RepairService extends ReportingService {
                           host::nanoTime,
                           host::currentTimeMillis,
                           new SplittableRandom(host.random().nextLong()))));
+      node.repairClient = Optional.of(client);
       node.supervisor().add(Worker.onEngine(client, engine, client::idleNs));
       rows.add(() -> List.of(row(client)));
     } catch (PortException e) {

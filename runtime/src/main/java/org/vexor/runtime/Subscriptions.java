@@ -36,6 +36,11 @@ public final class Subscriptions {
     shreds = sink.and(shreds);
   }
 
+  /// The verified shreds that may be retransmitted: those from turbine, and those recovered.
+  public void turbineShreds(ShredSink sink) {
+    retransmit = sink.and(retransmit);
+  }
+
   /// The outcome of every slot, before the finalized chain sees it. The last subscriber is called
   /// first.
   public void blocks(BlockListener listener) {

@@ -2,6 +2,7 @@ package org.vexor.node.doctor;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import org.vexor.solana.bls.BlsSignature;
 import org.vexor.solana.certificate.Certificate;
@@ -16,13 +17,13 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Verifies finalization certificates in block footers until one is valid. Not thread-safe.
+/// Verifies finalization certificates in block footers until one is valid. One thread delivers blocks; the results are thread-safe.
 final class CertificateProbe implements BlockListener {
   private final LongFunction<Optional<RankMap>> ranks;
   private final int shredVersion;
-  private OptionalLong verifiedSlot = OptionalLong.empty();
-  private Optional<String> rejection = Optional.empty();
-  private long blocks;
+  private volatile OptionalLong verifiedSlot = OptionalLong.empty();
+  private volatile Optional<String> rejection = Optional.empty();
+  private final LongAdder blocks = new LongAdder();
 
   CertificateProbe(LongFunction<Optional<RankMap>> ranks, int shredVersion) {
     this.ranks = ranks;
@@ -31,7 +32,7 @@ final class CertificateProbe implements BlockListener {
 
   @Override
   public void finished(BlockSummary block) {
-    blocks++;
+    blocks.increment();
     for (BlockComponent component : block.content().components()) {
       if (!isVerified() && component instanceof BlockComponent.Footer footer) {
         footer.finality().ifPresent(this::verify);
@@ -92,7 +93,7 @@ final class CertificateProbe implements BlockListener {
     } else {
       report.problem(
           "certificate",
-          rejection.orElse("no certificate in " + blocks + " complete blocks"),
+          rejection.orElse("no certificate in " + blocks.sum() + " complete blocks"),
           "fix the problems above, and check that --rpc and --entrypoint belong to the same cluster");
     }
   }

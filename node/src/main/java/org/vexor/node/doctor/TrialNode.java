@@ -1,39 +1,32 @@
 package org.vexor.node.doctor;
 
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
-import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.EngineOptions;
-import org.vexor.packet.PacketEngine;
-import org.vexor.packet.PortOptions;
-import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.status.ReceiveHealth;
-import org.vexor.solana.crypto.Ed25519Signer;
-import org.vexor.solana.crypto.Ed25519Verifier;
-import org.vexor.turbine.block.AssemblerOptions;
-import org.vexor.turbine.block.BlockChecks;
-import org.vexor.turbine.fec.ShredSink;
+import org.vexor.serve.landing.TemporaryNode;
 import org.vexor.turbine.repair.MissingShred;
 import org.vexor.turbine.repair.RepairClient;
-import org.vexor.turbine.repair.RepairDesk;
-import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.TvuReceiver;
 
 /// A short-lived unstaked node that joins gossip, receives shreds, requests a repair and verifies a
-/// certificate. TVU and repair run on the calling thread, on sockets. Not thread-safe.
-final class TrialNode {
-  private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+/// certificate. Not thread-safe.
+final class TrialNode implements Service {
+  private static final Duration TICK = Duration.ofMillis(250);
 
   /// After this time, a cluster in which no peer serves repair is taken as such.
   private static final long DISCOVERY_NS = TimeUnit.SECONDS.toNanos(20);
@@ -44,10 +37,9 @@ final class TrialNode {
   private final JoinPlan plan;
   private final Optional<EpochFollower> follower;
   private final LongSupplier clockNs;
-  private final RepairDesk desk = new RepairDesk();
   private final CertificateProbe certificates;
   private final boolean hasValidatorSet;
-  private long turbineShreds;
+  private final LongAdder turbineShreds = new LongAdder();
   private boolean hasRepairPeers = true;
 
   TrialNode(JoinPlan plan, Optional<EpochFollower> follower, LongSupplier clockNs) {
@@ -63,81 +55,47 @@ final class TrialNode {
   ///
   /// @throws org.vexor.packet.PortException if a port cannot be bound
   void run(Endpoint tvu, Duration timeout, ClusterReport report) throws InterruptedException {
-    try (PacketEngine tvuEngine =
-            PacketEngines.local(TvuReceiver.engineOptions(ThreadingMode.SHARED));
-        PacketEngine repairEngine = PacketEngines.local(EngineOptions.DEFAULT)) {
-      TvuReceiver receiver = receiver(tvuEngine, tvu);
-      try (Membership membership =
-          Membership.join(
-              plan,
-              Map.of(SocketKey.TVU, receiver.port().localEndpoint()),
-              () -> follower.map(EpochFollower::stakes).orElse(Map.of()),
-              (_, _) -> {},
-              () -> {})) {
-        var repair =
-            new RepairClient(
-                new RepairClient.Wiring(
-                    repairEngine,
-                    PortOptions.bind(tvu.withPort(0)),
-                    new Ed25519Signer(plan.identity()),
-                    new Ed25519Verifier(),
-                    desk,
-                    membership::repairPeers,
-                    clockNs,
-                    System::currentTimeMillis,
-                    new SecureRandom()));
-        drive(membership, receiver, repair, timeout);
-        report(membership, receiver, repair, report);
-      } finally {
-        receiver.onClose();
-      }
+    NodeConfig.Builder config =
+        NodeConfig.builder()
+            .leaders(follower.map(EpochFollower::leaders).orElse((_, _) -> false))
+            .stakes(follower.map(EpochFollower::stakes).orElse(Map.of()))
+            .service(this);
+    try (VexorNode node = TemporaryNode.start(config, plan, tvu)) {
+      Membership membership = node.context().membership().orElseThrow();
+      RepairClient repair = node.context().repairClient().orElseThrow();
+      await(membership, repair, timeout);
+      node.termination().getNow(null); // throws if the node has failed
+      report(membership, node.context().receiver(), repair, report);
     }
   }
 
-  private TvuReceiver receiver(PacketEngine engine, Endpoint tvu) {
-    return new TvuReceiver(
-        new TvuReceiver.Wiring(
-            engine,
-            PortOptions.bind(tvu),
-            plan.shredVersion(),
-            follower.map(EpochFollower::leaders).orElse((_, _) -> false),
-            new Ed25519Verifier(),
-            AssemblerOptions.live(BlockChecks.NONE),
-            clockNs,
-            certificates,
-            ShredSink.NONE,
-            ShredSink.NONE,
-            Optional.of(desk),
-            (_, _, _) -> turbineShreds++));
+  @Override
+  public void prepare(NodeContext node) {
+    node.subscribe().blocks(certificates);
+    node.subscribe().turbineShreds((_, _, _) -> turbineShreds.increment());
   }
 
-  private void drive(
-      Membership membership, TvuReceiver receiver, RepairClient repair, Duration timeout)
+  private void await(Membership membership, RepairClient repair, Duration timeout)
       throws InterruptedException {
     long startNs = clockNs.getAsLong();
-    long ticks = 0;
-    for (long nowNs = startNs;
-        nowNs - startNs < timeout.toNanos() && !isDone(membership, repair);
-        nowNs = clockNs.getAsLong()) {
-      if (nowNs - startNs >= ticks * TICK_NS) {
-        ticks++;
-        membership.tick(nowNs);
-        hasRepairPeers = nowNs - startNs < DISCOVERY_NS || !membership.repairPeers().isEmpty();
-        if (follower.isPresent() && repair.answered() == 0) {
-          long slot = Math.max(1, follower.get().known().slot() - ticks % PROBED_SLOTS);
-          boolean _ = desk.report(new MissingShred(slot, 0, true));
-        }
+    for (long ticks = 1; !isDone(membership, repair); ticks++) {
+      long elapsedNs = clockNs.getAsLong() - startNs;
+      if (elapsedNs >= timeout.toNanos()) {
+        return;
       }
-      if (receiver.doWork() + repair.doWork() == 0) {
-        Thread.sleep(1);
+      hasRepairPeers = elapsedNs < DISCOVERY_NS || !membership.repairPeers().isEmpty();
+      if (follower.isPresent() && repair.answered() == 0) {
+        long slot = Math.max(1, follower.get().known().slot() - ticks % PROBED_SLOTS);
+        boolean _ = repair.request(new MissingShred(slot, 0, true));
       }
+      Thread.sleep(TICK);
     }
   }
 
   private boolean isDone(Membership membership, RepairClient repair) {
     boolean receives =
         (membership.sharedAddress().isPresent()
-                || (turbineShreds > 0 && (certificates.isVerified() || !hasValidatorSet)))
+                || (turbineShreds.sum() > 0 && (certificates.isVerified() || !hasValidatorSet)))
             && (repair.answered() > 0 || !hasRepairPeers);
     return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receives);
   }
@@ -164,13 +122,13 @@ final class TrialNode {
     Map<String, Long> drops = new TreeMap<>(receiver.counters().drops());
     drops.values().removeIf(count -> count == 0);
     String shreds =
-        turbineShreds
+        turbineShreds.sum()
             + " verified shreds from turbine"
             + (drops.isEmpty() ? "" : "; dropped " + drops);
     Optional<ReceiveHealth.Trouble> shared = membership.sharedAddress();
     if (shared.isPresent()) {
       report.problem("shreds", shared.get().why(), shared.get().action());
-    } else if (turbineShreds > 0) {
+    } else if (turbineShreds.sum() > 0) {
       report.ok("shreds", shreds);
     } else {
       report.problem(

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -46,14 +45,6 @@ final class HttpConnection extends SerialHandler {
   void process(ChannelHandlerContext context, Object message) {
     if (!(message instanceof FullHttpRequest request)) {
       done(context);
-      return;
-    }
-    if (request.decoderResult().isFailure()) {
-      var _ =
-          context
-              .writeAndFlush(
-                  HttpLimits.rejectUndecodable(request.decoderResult().cause(), site.refusals()))
-              .addListener(ChannelFutureListener.CLOSE);
       return;
     }
     var call =

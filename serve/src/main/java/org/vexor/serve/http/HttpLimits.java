@@ -9,8 +9,6 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
@@ -54,23 +52,8 @@ public record HttpLimits(
             .setMaxHeaderSize(MAX_HEADER_BYTES));
   }
 
-  /// The response to a request that a [#codec] could not decode. It closes the connection.
-  public static FullHttpResponse rejectUndecodable(Throwable cause, Refusals refusals) {
-    if (cause instanceof TooLongHttpLineException) {
-      refusals.add(Refusals.Limit.URL_LENGTH);
-      return rejection(
-          414, "the request line exceeds the limit of " + MAX_REQUEST_LINE_BYTES + " bytes");
-    }
-    if (cause instanceof TooLongHttpHeaderException) {
-      refusals.add(Refusals.Limit.HEADER_SIZE);
-      return rejection(
-          431, "the request headers exceed the limit of " + MAX_HEADER_BYTES + " bytes");
-    }
-    return rejection(400, "malformed HTTP request");
-  }
-
   /// The response on a connection beyond the limit. It closes the connection.
-  public static FullHttpResponse rejectConnection(int limit) {
+  static FullHttpResponse rejectConnection(int limit) {
     FullHttpResponse response = rejection(503, "the limit of " + limit + " connections is reached");
     response.headers().set(HttpHeaderNames.RETRY_AFTER, 1);
     return response;

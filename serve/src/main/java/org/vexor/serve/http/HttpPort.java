@@ -117,6 +117,7 @@ public final class HttpPort implements AutoCloseable {
             new IdleStateHandler(
                 true, 0, 0, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
             HttpLimits.codec(),
+            new UndecodableRequests(site.refusals()::add),
             new RequestDeadline(site.refusals()),
             new HttpServerKeepAliveHandler(),
             new RequestAggregator(account, site.refusals()),

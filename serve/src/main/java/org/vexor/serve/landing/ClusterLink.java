@@ -2,7 +2,6 @@ package org.vexor.serve.landing;
 
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,23 +11,15 @@ import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.PacketEngine;
-import org.vexor.packet.PortException;
-import org.vexor.packet.select.PacketEngines;
-import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
-import org.vexor.runtime.NodeEnvironment;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.VexorNode;
-import org.vexor.runtime.cluster.ClusterConfig;
-import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.finality.ChainLimits;
 import org.vexor.runtime.sending.GossipContacts;
 import org.vexor.runtime.sending.NodeFeed;
-import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
@@ -42,20 +33,6 @@ import org.vexor.tpu.vote.VoteGossip;
 public final class ClusterLink implements ClusterFeed {
   /// The number of votes per identity in gossip (Agave's `MAX_VOTES`).
   private static final int GOSSIP_VOTES = 12;
-
-  /// Kernel sockets, and no waiting for entrypoints: they have just responded.
-  private static final NodeEnvironment ENVIRONMENT =
-      new NodeEnvironment() {
-        @Override
-        public PacketEngine tvuEngine(Selection selection) {
-          return PacketEngines.local(selection.engine());
-        }
-
-        @Override
-        public void sleep(Duration duration) {
-          throw new PortException("the entrypoints have stopped responding", "check --entrypoint");
-        }
-      };
 
   private final JoinPlan plan;
   private final Optional<Endpoint> tvu;
@@ -117,35 +94,21 @@ public final class ClusterLink implements ClusterFeed {
   }
 
   private VexorNode startNode(Endpoint bind, SlotKeys leaders) {
-    var entrypoints = new Entrypoints(plan.entrypoints().stream().map(Endpoint::toString).toList());
-    try {
-      return VexorNode.start(
-          NodeConfig.builder()
-              .environment(ENVIRONMENT)
-              .cluster(
-                  new ClusterConfig(
-                      entrypoints, List.of(), Optional.empty(), Optional.of(plan.bind())))
-              .shredVersion(plan.shredVersion())
-              .identity(plan.identity())
-              .leaders(leaders::leader)
-              .tvu(Selection.automatic(bind))
-              .repair(ChainLimits.WITHOUT_REPAIR)
-              .warmUp(Optional.empty())
-              .service(feed)
-              .service(
-                  new Service() {
-                    @Override
-                    public void prepare(NodeContext context) {
-                      context.subscribe().gossipVotes(voters::onVote);
-                    }
-                  })
-              .build());
-    } catch (ConfigException e) {
-      throw new PortException(String.valueOf(e.getMessage()), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new PortException("interrupted while joining the cluster", e);
-    }
+    var votes =
+        new Service() {
+          @Override
+          public void prepare(NodeContext context) {
+            context.subscribe().gossipVotes(voters::onVote);
+          }
+        };
+    return TemporaryNode.start(
+        NodeConfig.builder()
+            .leaders(leaders::leader)
+            .repair(ChainLimits.WITHOUT_REPAIR)
+            .service(feed)
+            .service(votes),
+        plan,
+        bind);
   }
 
   @Override

@@ -309,6 +309,13 @@ public final class RepairClient implements Agent {
     wiring.engine().close();
   }
 
+  /// Requests one shred. Thread-safe.
+  ///
+  /// @return false if the queue is full
+  public boolean request(MissingShred shred) {
+    return wiring.desk().report(shred);
+  }
+
   @Override
   public String roleName() {
     return "repair";

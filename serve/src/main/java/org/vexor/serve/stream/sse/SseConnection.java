@@ -55,7 +55,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpRequest request) {
-    if (permit != null || request.decoderResult().isFailure()) {
+    if (permit != null) {
       close();
       return;
     }

@@ -7,7 +7,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.cors.CorsConfig;
 import io.netty.handler.codec.http.cors.CorsConfigBuilder;
 import io.netty.handler.codec.http.cors.CorsHandler;
@@ -18,11 +17,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.packet.Endpoint;
+import org.vexor.serve.http.ExcessConnection;
+import org.vexor.serve.http.HttpLimits;
+import org.vexor.serve.http.UndecodableRequests;
 
 /// The server-sent events port. It closes with its event loop.
 public final class SseServer {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicLong refused = new AtomicLong();
+  private int excessConnections;
   private final InetSocketAddress address;
 
   /// Binds the port.
@@ -44,12 +47,12 @@ public final class SseServer {
             var connection = feed.connection(channel);
             if (connections.size() >= maxConnections) {
               refused.incrementAndGet();
-              connection.close();
+              refuse(channel, maxConnections);
               return;
             }
             connections.add(connection);
             var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
-            channel.pipeline().addLast(new HttpServerCodec(), new CorsHandler(cors), connection);
+            channel.pipeline().addLast(HttpLimits.codec(), new UndecodableRequests(_ -> refused.incrementAndGet()), new CorsHandler(cors), connection);
           }
         };
     ChannelFuture bound =
@@ -71,12 +74,22 @@ public final class SseServer {
             () -> connections.forEach(SseConnection::everySecond), 1, 1, TimeUnit.SECONDS);
   }
 
+  private void refuse(Channel channel, int maxConnections) {
+    if (excessConnections >= ExcessConnection.MAX) {
+      var _ = channel.close();
+      return;
+    }
+    excessConnections++;
+    var _ = channel.closeFuture().addListener(_ -> excessConnections--);
+    channel.pipeline().addLast(HttpLimits.codec(), new ExcessConnection(maxConnections));
+  }
+
   /// The bound address.
   public InetSocketAddress address() {
     return address;
   }
 
-  /// Connections closed at the connection limit. Thread-safe.
+  /// Connections refused at the limit on connections, URLs or headers. Thread-safe.
   public long refusedConnections() {
     return refused.get();
   }

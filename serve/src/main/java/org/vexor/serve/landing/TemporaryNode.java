@@ -1,0 +1,62 @@
+package org.vexor.serve.landing;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortException;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.status.ConfigException;
+
+/// Starts the short-lived node of a command, on kernel sockets and without an RPC node of its own.
+public final class TemporaryNode {
+  /// Does not wait for entrypoints, since they have just responded to the command.
+  private static final NodeEnvironment ENVIRONMENT =
+      new NodeEnvironment() {
+        @Override
+        public PacketEngine tvuEngine(Selection selection) {
+          return PacketEngines.local(selection.engine());
+        }
+
+        @Override
+        public void sleep(Duration duration) {
+          throw new PortException("the entrypoints have stopped responding", "check --entrypoint");
+        }
+      };
+
+  private TemporaryNode() {}
+
+  /// Starts a node that joins as `plan` says.
+  ///
+  /// @param config with the leader schedule and the services that the command needs
+  /// @throws PortException if a port cannot be bound, or the entrypoints do not respond
+  public static VexorNode start(NodeConfig.Builder config, JoinPlan plan, Endpoint tvu) {
+    var entrypoints = new Entrypoints(plan.entrypoints().stream().map(Endpoint::toString).toList());
+    try {
+      return VexorNode.start(
+          config
+              .environment(ENVIRONMENT)
+              .cluster(
+                  new ClusterConfig(
+                      entrypoints, List.of(), Optional.empty(), Optional.of(plan.bind())))
+              .shredVersion(plan.shredVersion())
+              .identity(plan.identity())
+              .tvu(Selection.automatic(tvu))
+              .warmUp(Optional.empty())
+              .build());
+    } catch (ConfigException e) {
+      throw new PortException(String.valueOf(e.getMessage()), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new PortException("interrupted while joining the cluster", e);
+    }
+  }
+}
