@@ -36,8 +36,7 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// The node that is asked leads on a fork of its own every two seconds; the cluster drops those
-/// blocks.
+/// The RPC node's validator builds its own fork every two seconds, which the cluster drops.
 final class DroppedForkTest {
   private static final int LEAST_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
   private static final int AT_ONCE = 20;
@@ -60,7 +59,7 @@ final class DroppedForkTest {
                           .<Fault>mapToObj(i -> new Fault.Forked(0, i * 2_000_000_000L))
                           .toList()));
 
-  /// All that anybody made, also those that are dropped.
+  /// All produced blocks, including those of dead forks.
   private final Map<Long, SeenBlock> blocks = new ConcurrentHashMap<>();
 
   @Test
@@ -94,7 +93,7 @@ final class DroppedForkTest {
     }
   }
 
-  /// From a final block back to the first one.
+  /// The chain from a finalized block back to genesis.
   private List<SeenBlock> chain(long last) {
     List<SeenBlock> chain = new ArrayList<>();
     for (SeenBlock block = blocks.get(last); block != null; block = blocks.get(block.parent())) {
@@ -103,7 +102,7 @@ final class DroppedForkTest {
     return chain;
   }
 
-  /// Every other one with the blockhash of the newest block, which may be one that is dropped.
+  /// Every second transfer uses the processed blockhash, which may be of a dead fork.
   private static List<Signature> send(Landing landing, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();

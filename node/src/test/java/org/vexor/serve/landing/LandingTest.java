@@ -40,7 +40,7 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// A client that knows nothing but one node's RPC, against a localnet with its QUIC ports.
+/// An RPC-only sender against a localnet, over QUIC.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LandingTest {
   private static final long PATIENCE_NS = 20_000_000_000L;

@@ -17,12 +17,12 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
 
-/// A cluster that is at slot 40, with whatever transactions the test puts into it.
+/// A cluster at slot 40, with the statuses that the test sets.
 final class FakeSource implements RpcSource {
   static final Hash BLOCKHASH = Hash.of(new byte[Hash.LENGTH]);
   static final Pubkey IDENTITY = Pubkey.fromBase58("9QzsJf7LPLj8GkXbYT3LFDKqsj2hHG7TA3xinJHu8epQ");
 
-  /// Of which the leader is known.
+  /// The end of the known leader schedule.
   static final long LAST_KNOWN = 2 * 432_000;
 
   final Map<Signature, TransactionStatus> seen = new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ final class FakeSource implements RpcSource {
   @Override
   public Optional<Runnable> subscribe(
       String method, JsonNode params, BiConsumer<String, JsonNode> told) {
-    told.accept("rootNotification", params); // sooner than the client knows its subscription
+    told.accept("rootNotification", params); // before the client has its subscription id
     return Optional.of(ended::incrementAndGet);
   }
 

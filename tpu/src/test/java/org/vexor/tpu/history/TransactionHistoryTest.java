@@ -40,7 +40,7 @@ final class TransactionHistoryTest {
         Pubkey.of(key), new InetSocketAddress(InetAddress.getLoopbackAddress(), number));
   }
 
-  /// All on one shelf, as shelves go by the low bits of the first byte.
+  /// All in one stripe, which the low bits of the first byte select.
   private static Signature signature(int number) {
     byte[] bytes = new byte[Signature.LENGTH];
     bytes[1] = (byte) number;

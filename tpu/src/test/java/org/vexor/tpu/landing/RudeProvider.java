@@ -19,8 +19,8 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
-/// The RPC of a cluster of one leader, by a provider that answers every other question in one of
-/// the ways in which providers fail.
+/// The RPC node of a one-leader cluster. Half of its responses have one of the faults of real
+/// providers.
 final class RudeProvider implements AutoCloseable {
   private static final int SLOTS_PER_EPOCH = 8_192;
   private static final long SLOT_MS = 250;
@@ -33,7 +33,7 @@ final class RudeProvider implements AutoCloseable {
   private final Map<Signature, Long> blocks = new ConcurrentHashMap<>();
   private final Map<Manner, Integer> shown = new EnumMap<>(Manner.class);
 
-  /// How it answers.
+  /// The faults.
   enum Manner {
     TOO_MANY_REQUESTS,
     TOO_MANY_REQUESTS_IN_JSON,
@@ -58,7 +58,7 @@ final class RudeProvider implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
-  /// The leader puts it into the block of now.
+  /// Includes the transaction in the current slot.
   void landed(Signature signature) {
     blocks.putIfAbsent(signature, slot());
   }

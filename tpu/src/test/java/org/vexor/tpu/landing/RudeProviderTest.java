@@ -40,7 +40,7 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// Sending goes on whatever the provider does.
+/// Sending against a faulty RPC provider.
 final class RudeProviderTest {
   private static final long PATIENCE_NS = 120_000_000_000L;
   private static final InetSocketAddress ANY_PORT =

@@ -26,7 +26,7 @@ import org.vexor.serve.http.SocketListener;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// Against a node that grants every subscription but one, and is lost in between.
+/// Against an upstream node that refuses one kind of subscription, and can drop the connection.
 final class UpstreamFeedTest {
   private static final JsonNode KEY = JsonNodeFactory.instance.arrayNode().add("key");
 
