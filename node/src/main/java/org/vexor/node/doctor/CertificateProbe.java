@@ -17,7 +17,8 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Verifies finalization certificates in block footers until one is valid. One thread delivers blocks; the results are thread-safe.
+/// Verifies finalization certificates in block footers until one is valid. One thread delivers
+/// blocks; the results are thread-safe.
 final class CertificateProbe implements BlockListener {
   private final LongFunction<Optional<RankMap>> ranks;
   private final int shredVersion;

@@ -79,7 +79,7 @@ final class VoteCastTest {
   }
 
   @Test
-  void aVoteReachesThoseWhoVoteAndNoneAgainstItLeaves() throws Exception {
+  void sendsAVoteAndRefusesAConflictingOne() throws Exception {
     VoteHistory history = VoteHistory.inMemory();
     VoteCast.Outcome.Sent sent =
         assertInstanceOf(VoteCast.Outcome.Sent.class, send(voter, history, NOTARIZE));
@@ -147,7 +147,7 @@ final class VoteCastTest {
   }
 
   @Test
-  void whoHasAnotherKeyOrNoStakeSendsNothing() throws IOException {
+  void refusesAWrongBlsKeyAndAnUnstakedIdentity() throws IOException {
     VoteHistory history = VoteHistory.inMemory();
     assertInstanceOf(VoteCast.Outcome.Refused.class, send(self, history, NOTARIZE));
     var stranger = new VoteCast(Keypair.generate(), voter, history, SHRED_VERSION, ranks);

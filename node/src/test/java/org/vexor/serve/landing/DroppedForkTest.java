@@ -38,12 +38,12 @@ import org.vexor.tpu.send.Submission;
 
 /// The RPC node's validator builds its own fork every two seconds, which the cluster drops.
 final class DroppedForkTest {
-  private static final int LEAST_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
-  private static final int AT_ONCE = 20;
+  private static final int MIN_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
+  private static final int BATCH_SIZE = 20;
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final long PAUSE_NS = 100_000_000;
-  private static final long PATIENCE_NS = 400_000_000_000L;
+  private static final long TIMEOUT_NS = 400_000_000_000L;
 
   /// With this seed the first node has a fifth of the stake.
   private static final LocalnetOptions OPTIONS =
@@ -83,10 +83,10 @@ final class DroppedForkTest {
           LockSupport.parkNanos(1_000_000);
         }
         List<Signature> signatures = send(landing, rpc);
-        while (landing.open() > 0 && System.nanoTime() - startNs < PATIENCE_NS) {
+        while (landing.open() > 0 && System.nanoTime() - startNs < TIMEOUT_NS) {
           LockSupport.parkNanos(10_000_000);
         }
-        judge(
+        assertOutcomes(
             signatures.stream().map(each -> landing.history().find(each).orElseThrow()).toList(),
             chain(rpc.slot("finalized")));
       }
@@ -107,29 +107,29 @@ final class DroppedForkTest {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();
     long startNs = System.nanoTime();
-    while (signatures.size() < LEAST_TRANSFERS
+    while (signatures.size() < MIN_TRANSFERS
         || (landing.history().counts().of(HistoryListener.Step.DROPPED) == 0
-            && System.nanoTime() - startNs < PATIENCE_NS)) {
-      var agreed = rpc.latestBlockhash("confirmed");
+            && System.nanoTime() - startNs < TIMEOUT_NS)) {
+      var confirmed = rpc.latestBlockhash("confirmed");
       var newest = rpc.latestBlockhash("processed");
-      for (int i = 0; i < AT_ONCE; i++) {
+      for (int i = 0; i < BATCH_SIZE; i++) {
         Transaction transfer =
             Transaction.sign(
                 new MessageBuilder(payer.pubkey())
                     .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), signatures.size()))
-                    .buildLegacy((i % 2 == 0 ? agreed : newest).blockhash()),
+                    .buildLegacy((i % 2 == 0 ? confirmed : newest).blockhash()),
                 List.of(payer));
         signatures.add(transfer.signatures().getFirst());
         assertEquals(
             Submission.ACCEPTED,
-            landing.submit(signatures.getLast(), transfer.toByteArray(), agreed.slot() + 150));
+            landing.submit(signatures.getLast(), transfer.toByteArray(), confirmed.slot() + 150));
       }
       LockSupport.parkNanos(PAUSE_NS);
     }
     return signatures;
   }
 
-  private static void judge(List<TransactionStory> stories, List<SeenBlock> chain) {
+  private static void assertOutcomes(List<TransactionStory> stories, List<SeenBlock> chain) {
     int dropped = 0;
     for (TransactionStory story : stories) {
       List<Long> slots =

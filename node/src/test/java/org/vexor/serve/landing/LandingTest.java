@@ -43,13 +43,13 @@ import org.vexor.tpu.send.Submission;
 /// An RPC-only sender against a localnet, over QUIC.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LandingTest {
-  private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final long TIMEOUT_NS = 20_000_000_000L;
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private static void await(BooleanSupplier condition) {
     long startNs = System.nanoTime();
-    while (!condition.getAsBoolean() && System.nanoTime() - startNs < PATIENCE_NS) {
+    while (!condition.getAsBoolean() && System.nanoTime() - startNs < TIMEOUT_NS) {
       LockSupport.parkNanos(5_000_000);
     }
     assertTrue(condition.getAsBoolean(), "in time");
@@ -87,7 +87,7 @@ final class LandingTest {
   }
 
   @Test
-  void whatIsSentIsReportedInTheSlotThatTheNodeNames() throws Exception {
+  void reportsTheSlotOfEachLandedTransaction() throws Exception {
     try (Landing landing = landing()) {
       List<Signature> signatures = send(landing, rpc);
       await(() -> landing.open() == 0);
@@ -101,11 +101,11 @@ final class LandingTest {
       assertTrue(report.isSuccess());
       assertTrue(text(report).startsWith("20 transactions: 20 landed"), text(report));
       assertTrue(landing.slotsHeard() > 0);
-      assertADoubleIsToldAsSuch(signatures.getFirst());
+      assertReportsDuplicates(signatures.getFirst());
     }
   }
 
-  private void assertADoubleIsToldAsSuch(Signature landed) throws Exception {
+  private void assertReportsDuplicates(Signature landed) throws Exception {
     try (Landing landing = landing()) {
       landing.landedBefore(landed, rpc.signatureStatuses(List.of(landed)).getFirst().orElseThrow());
       LandingReport report =
@@ -116,17 +116,17 @@ final class LandingTest {
   }
 
   @Test
-  void goesOnSendingAndSaysSoWhenTheNodeIsGone() throws Exception {
-    Queue<String> said = new ConcurrentLinkedQueue<>();
+  void keepsSendingAndLogsDuringAnRpcOutage() throws Exception {
+    Queue<String> logged = new ConcurrentLinkedQueue<>();
     RpcServer leaving = cluster.serve();
     try (RpcClient asked =
             new RpcClient(
                 URI.create("http://127.0.0.1:" + leaving.address().getPort()),
                 Duration.ofSeconds(10));
-        Landing landing = landing(new ClusterRpc(asked), said::add)) {
+        Landing landing = landing(new ClusterRpc(asked), logged::add)) {
       leaving.close();
-      await(() -> said.stream().anyMatch(line -> line.contains("RPC request failed")));
-      await(() -> said.stream().anyMatch(line -> line.contains("estimated from the clock")));
+      await(() -> logged.stream().anyMatch(line -> line.contains("RPC request failed")));
+      await(() -> logged.stream().anyMatch(line -> line.contains("estimated from the clock")));
       List<Signature> signatures = send(landing, rpc);
       await(
           () ->

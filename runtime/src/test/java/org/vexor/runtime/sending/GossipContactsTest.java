@@ -28,7 +28,7 @@ final class GossipContactsTest {
   }
 
   @Test
-  void whereALeaderTakesTransactionsAndVotesIsFoundAsSoonAsGossipTells() {
+  void findsTheTpuAndVoteAddressesOfALeader() {
     assertEquals(Optional.empty(), contacts.contact(leader));
     known.set(
         List.of(
@@ -44,7 +44,7 @@ final class GossipContactsTest {
   }
 
   @Test
-  void aChangedAddressCountsAndOneThatIsGoneIsNotKept() {
+  void followsChangedAndRemovedContacts() {
     known.set(List.of(listens(Map.of(SocketKey.TPU_QUIC, Endpoint.loopback(9_001)))));
     assertEquals(9_001, contacts.contact(leader).orElseThrow().tpu().orElseThrow().getPort());
     known.set(List.of(listens(Map.of(SocketKey.TPU_QUIC, Endpoint.loopback(9_011)))));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class HttpPortTest {
-  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
   private final BlockingQueue<SocketClient> clients = new LinkedBlockingQueue<>();
   private final HttpPort port;
 
@@ -43,7 +43,7 @@ final class HttpPortTest {
   private final class Echo implements SocketListener {
     @Override
     public void joined(HttpCall call, SocketClient client) {
-      heard.add("joined");
+      events.add("joined");
     }
 
     @Override
@@ -53,7 +53,7 @@ final class HttpPortTest {
 
     @Override
     public void left(SocketClient client) {
-      heard.add("left");
+      events.add("left");
     }
   }
 
@@ -65,7 +65,7 @@ final class HttpPortTest {
 
     @Override
     public void left(SocketClient reader) {
-      heard.add("left");
+      events.add("left");
     }
   }
 
@@ -95,7 +95,7 @@ final class HttpPortTest {
   }
 
   @Test
-  void tellsWhatIsWrong() throws IOException {
+  void respondsWithErrorStatuses() throws IOException {
     String end = " HTTP/1.1\r\nConnection: close\r\n\r\n";
     assertTrue(answerTo("GET /else" + end).startsWith("HTTP/1.1 404 "));
     assertTrue(answerTo("DELETE /one" + end).startsWith("HTTP/1.1 405 "));
@@ -106,13 +106,13 @@ final class HttpPortTest {
   }
 
   @Test
-  void putsTheMessagesOfAWebSocketTogether() throws Exception {
+  void aggregatesFragmentedWebSocketMessages() throws Exception {
     var listener =
         new WebSocket.Listener() {
           @Override
           public @Nullable CompletionStage<?> onText(
               WebSocket socket, CharSequence text, boolean last) {
-            heard.add(text.toString());
+            events.add(text.toString());
             socket.request(1);
             return null;
           }
@@ -120,20 +120,20 @@ final class HttpPortTest {
     try (HttpClient http = HttpClient.newHttpClient()) {
       URI uri = URI.create("ws://127.0.0.1:" + port.address().getPort() + "/socket");
       WebSocket socket = http.newWebSocketBuilder().buildAsync(uri, listener).join();
-      assertEquals("joined", heard.poll(2, TimeUnit.MINUTES));
+      assertEquals("joined", events.poll(2, TimeUnit.MINUTES));
       for (String part : new String[] {"in ", "three ", "parts"}) {
         socket.sendText(part, part.equals("parts")).join();
       }
       socket.sendText("and one", true).join();
-      assertEquals("in three parts", heard.poll(2, TimeUnit.MINUTES));
-      assertEquals("and one", heard.poll(2, TimeUnit.MINUTES));
+      assertEquals("in three parts", events.poll(2, TimeUnit.MINUTES));
+      assertEquals("and one", events.poll(2, TimeUnit.MINUTES));
       socket.abort();
-      assertEquals("left", heard.poll(2, TimeUnit.MINUTES));
+      assertEquals("left", events.poll(2, TimeUnit.MINUTES));
     }
   }
 
   @Test
-  void givesEventsUntilTheReaderGoes() throws Exception {
+  void streamsEventsUntilTheClientDisconnects() throws Exception {
     try (Socket socket = connect("GET /events HTTP/1.1\r\n\r\n")) {
       SocketClient reader = clients.poll(2, TimeUnit.MINUTES);
       assertTrue(reader != null, "nobody joined");
@@ -144,6 +144,6 @@ final class HttpPortTest {
       }
       assertTrue(seen.toString().contains("text/event-stream"), seen.toString());
     }
-    assertEquals("left", heard.poll(2, TimeUnit.MINUTES));
+    assertEquals("left", events.poll(2, TimeUnit.MINUTES));
   }
 }

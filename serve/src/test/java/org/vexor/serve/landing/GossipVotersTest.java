@@ -47,7 +47,7 @@ final class GossipVotersTest {
   }
 
   @Test
-  void whoVotedLastComesFirst() {
+  void ordersVotersByLastVotedSlot() {
     voters.onVote(vote(first, 7));
     voters.onVote(vote(second, 9));
     voters.onVote(vote(first, 8));

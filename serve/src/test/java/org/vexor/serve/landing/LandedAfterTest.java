@@ -31,7 +31,7 @@ final class LandedAfterTest {
   }
 
   @Test
-  void countsSlotsFromTheFirstSending() {
+  void countsSlotsFromTheFirstAttempt() {
     assertEquals(
         Optional.of("  slots from sending to landing  0: 2, 1: 1, 8 or more: 2"),
         LandedAfter.text(

@@ -57,7 +57,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void takesTransactionsInBothEncodings() throws IOException {
+  void acceptsBase58AndBase64() throws IOException {
     Transaction first = transfer(FakeSource.BLOCKHASH);
     Transaction second = transfer(FakeSource.BLOCKHASH);
     Signature signature = first.signatures().getFirst();
@@ -84,7 +84,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void preflightRefusesWhatMustFailByWhoKeepsAccounts() throws IOException {
+  void preflightReportsASimulationFailure() throws IOException {
     source.elsewhere =
         JSON.readTree(
             "{\"context\":{\"slot\":9},\"value\":{\"err\":{\"InstructionError\":[0,{\"Custom\":1}]},"
@@ -101,7 +101,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void refusesWhatIsNoTransaction() throws IOException {
+  void rejectsMalformedTransactions() throws IOException {
     assertEquals(RpcAnswer.INVALID_PARAMS, send(new byte[200], "").at("/error/code").asInt());
     assertEquals(RpcAnswer.INVALID_PARAMS, send(new byte[5_000], "").at("/error/code").asInt());
     assertEquals(
@@ -114,7 +114,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void tellsWhatBecameOfTransactions() throws IOException {
+  void reportsSignatureStatuses() throws IOException {
     Signature landed = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     Signature failed = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     Signature unknown = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
@@ -135,7 +135,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void answersWhatItKnows() throws IOException {
+  void servesClusterQueries() throws IOException {
     assertEquals(8, call("getSlot", "[]").path("result").asInt(), "finalized by default");
     assertEquals(40, call("getSlot", "[{\"commitment\":\"confirmed\"}]").path("result").asInt());
     assertEquals(
@@ -155,7 +155,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void answersBatchesInOrderAndNotificationsNotAtAll() throws IOException {
+  void keepsBatchOrderAndIgnoresNotifications() throws IOException {
     JsonNode answers =
         ask(
             "[{\"jsonrpc\":\"2.0\",\"id\":\"a\",\"method\":\"getSlot\"},"
@@ -185,7 +185,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void refusesToSpeakForASlotThatItHasNotReached() throws IOException {
+  void enforcesMinContextSlot() throws IOException {
     for (String params : List.of("[{\"minContextSlot\":9}]", "[\"%s\",{\"minContextSlot\":41}]")) {
       String method = params.startsWith("[{") ? "getLatestBlockhash" : "isBlockhashValid";
       JsonNode error = call(method, params.formatted(FakeSource.BLOCKHASH)).path("error");
@@ -196,7 +196,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void tellsSchedulesAsAskedFor() throws IOException {
+  void filtersLeaderSchedules() throws IOException {
     String other = Keypair.generate().publicKey().toString();
     assertEquals(
         0, call("getLeaderSchedule", "[{\"identity\":\"" + other + "\"}]").path("result").size());
@@ -206,7 +206,7 @@ final class RpcMethodsTest {
   }
 
   @Test
-  void aSubscriptionIsNotForThisDoor() throws IOException {
+  void rejectsSubscriptionsOverHttp() throws IOException {
     source.elsewhere = JSON.readTree("5");
     assertEquals(
         RpcAnswer.METHOD_NOT_FOUND, call("accountSubscribe", "[]").at("/error/code").asInt());

@@ -31,7 +31,7 @@ final class RpcServerTest {
 
   private final FakeSource source = new FakeSource();
   private final HttpClient http = HttpClient.newHttpClient();
-  private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
   private RpcServer server;
   private String address = "";
 
@@ -66,7 +66,7 @@ final class RpcServerTest {
               @Override
               public @Nullable CompletionStage<?> onText(
                   WebSocket socket, CharSequence text, boolean last) {
-                told.add(text.toString());
+                messages.add(text.toString());
                 socket.request(1);
                 return null;
               }
@@ -75,7 +75,7 @@ final class RpcServerTest {
   }
 
   private JsonNode next() throws IOException, InterruptedException {
-    String text = told.poll(2, TimeUnit.MINUTES);
+    String text = messages.poll(2, TimeUnit.MINUTES);
     return JSON.readTree(text == null ? "\"nothing came\"" : text);
   }
 
@@ -95,7 +95,7 @@ final class RpcServerTest {
   }
 
   @Test
-  void tellsOfASignatureOnceItHasTheCommitmentAskedFor() throws Exception {
+  void notifiesASignatureOnceAtItsCommitment() throws Exception {
     Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     WebSocket socket = connect();
     socket
@@ -128,7 +128,7 @@ final class RpcServerTest {
   }
 
   @Test
-  void whatItDoesNotKnowIsSubscribedToElsewhere() throws Exception {
+  void relaysOtherSubscriptions() throws Exception {
     WebSocket socket = connect();
     socket
         .sendText(
@@ -151,7 +151,7 @@ final class RpcServerTest {
   }
 
   @Test
-  void pagesOfAnyOriginMayAsk() throws Exception {
+  void allowsAnyCorsOrigin() throws Exception {
     HttpResponse<String> asked =
         http.send(
             HttpRequest.newBuilder(URI.create("http://" + address))
@@ -168,7 +168,7 @@ final class RpcServerTest {
   }
 
   @Test
-  void tellsAtOnceWhatIsSeenAlready() throws Exception {
+  void notifiesAKnownStatusAtOnce() throws Exception {
     Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     source.seen.put(
         signature, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
@@ -185,7 +185,7 @@ final class RpcServerTest {
   }
 
   @Test
-  void tellsOfSlotsUntilUnsubscribed() throws Exception {
+  void notifiesSlotsUntilUnsubscribed() throws Exception {
     WebSocket socket = connect();
     socket.sendText("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"slotSubscribe\"}", true).join();
     long id = next().path("result").asLong();
@@ -202,7 +202,7 @@ final class RpcServerTest {
   }
 
   @Test
-  void saysWhichPortIsTaken() {
+  void namesAPortThatIsInUse() {
     InetSocketAddress taken = server.address();
     IOException failure =
         assertThrows(IOException.class, () -> RpcServer.start(source, taken, "1.2.3"));

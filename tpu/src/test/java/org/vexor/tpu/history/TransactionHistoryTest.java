@@ -56,7 +56,7 @@ final class TransactionHistoryTest {
   }
 
   @Test
-  void tellsTheWholeWayOfATransaction() {
+  void recordsEveryStep() {
     Signature signature = signature(1);
     assertTrue(history.accepted(signature));
     history.queued(signature, FIRST);
@@ -96,7 +96,7 @@ final class TransactionHistoryTest {
   }
 
   @Test
-  void namesWhyItEnded() {
+  void recordsTheReasonForEnding() {
     assertTrue(history.refused(signature(1), "signature of account 0 is wrong"));
     history.accepted(signature(2));
     history.queued(signature(2), FIRST);
@@ -114,7 +114,7 @@ final class TransactionHistoryTest {
   }
 
   @Test
-  void whatIsSeenAfterItExpiredWasSeen() {
+  void aSightingOverridesAnExpiry() {
     history.accepted(signature(1));
     history.ended(signature(1), Ending.EXPIRED);
     assertTrue(history.seen(signature(1), in(150, MS)));
@@ -124,7 +124,7 @@ final class TransactionHistoryTest {
   }
 
   @Test
-  void aWaitingSecondAttemptDoesNotUndoTheFirst() {
+  void aQueuedRetryDoesNotLowerTheStage() {
     history.accepted(signature(1));
     history.queued(signature(1), FIRST);
     history.sent(signature(1), FIRST, 0);
@@ -133,14 +133,14 @@ final class TransactionHistoryTest {
   }
 
   @Test
-  void strangersAreNoStory() {
+  void ignoresUnknownSignatures() {
     assertFalse(history.seen(signature(9), in(1, 1)));
     assertEquals(Optional.empty(), history.find(signature(9)));
     assertEquals(List.of(), steps);
   }
 
   @Test
-  void keepsToItsBoundAndCountsWhatItForgets() {
+  void evictsAndCountsTheOldestEntries() {
     for (int i = 0; i < 10; i++) {
       history.accepted(signature(i));
     }

@@ -97,7 +97,7 @@ final class LeaderTrackerTest {
   }
 
   @Test
-  void aLeaderWithoutAddressIsNamedAndTheNextTakesItsPlace() {
+  void reportsAndSkipsALeaderWithoutAnAddress() {
     book.add(schedule(0));
     contacts.remove(key(3));
     LeaderPlan plan = plan(8);
@@ -110,7 +110,7 @@ final class LeaderTrackerTest {
   }
 
   @Test
-  void aChangedAddressCountsAtOnce() {
+  void usesAChangedAddressAtOnce() {
     book.add(schedule(0));
     plan(8);
     listens(2, 9_999);
@@ -128,7 +128,7 @@ final class LeaderTrackerTest {
   }
 
   @Test
-  void withoutTheNextEpochsScheduleGoesOnToItsEndAndSaysSo() {
+  void reportsAMissingScheduleForTheNextEpoch() {
     ScheduleKeeper keeper =
         new ScheduleKeeper(book, epoch -> epoch == 0 ? Optional.of(schedule(0)) : Optional.empty());
     keeper.doWork(40, 0);
@@ -139,7 +139,7 @@ final class LeaderTrackerTest {
   }
 
   @Test
-  void aSourceThatFailsIsAskedAgainAfterAPause() {
+  void retriesAFailedScheduleSourceWithBackoff() {
     int[] asked = new int[1];
     ScheduleKeeper keeper =
         new ScheduleKeeper(
@@ -158,7 +158,7 @@ final class LeaderTrackerTest {
   }
 
   @Test
-  void withRpcAndShredsGoneItGoesOnByTimeAndSaysSo() {
+  void extrapolatesAndReportsWithoutAnySource() {
     book.add(schedule(0));
     clock.observe(SlotSource.RPC, 8, 8 * SLOT_NS);
     LeaderPlan later = tracker.plan(28 * SLOT_NS);
@@ -172,7 +172,7 @@ final class LeaderTrackerTest {
   }
 
   @Test
-  void anUncertainEstimateReachesEveryLeaderItMayBe() {
+  void targetsEveryLeaderInTheEstimatedRange() {
     book.add(schedule(0));
     for (long slot = 8; slot <= 20; slot++) {
       clock.observe(SlotSource.RPC, slot - 8, slot * SLOT_NS);
@@ -184,12 +184,12 @@ final class LeaderTrackerTest {
   }
 
   @Test
-  void knowsNothingWithoutASlot() {
+  void hasNoTargetsWithoutASlot() {
     assertEquals(List.of(new Trouble.NoSlot()), tracker.plan(0).troubles());
   }
 
   @Test
-  void halfAScheduleIsUsedAndAskedForAgain() {
+  void usesAndRefetchesAPartialSchedule() {
     LeaderSchedule half =
         LeaderScheduleJson.parse(
             ("{\"" + key(1) + "\":[0,1,2,3]}").getBytes(StandardCharsets.US_ASCII), 0, 64);

@@ -74,7 +74,7 @@ final class RpcFollowerTest {
   }
 
   @Test
-  void theClockBeginsWithWhatTheClusterSet() {
+  void takesTheSlotDurationFromFeatureGates() {
     var follower = new RpcFollower(new ClusterRpc(client), clock, new Epochs(64, false));
     follower.doWork(() -> nowNs);
     assertEquals(List.of("getSlot", "getClusterNodes"), asked, "what a sender waits for");

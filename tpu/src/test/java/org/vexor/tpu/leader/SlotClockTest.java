@@ -30,7 +30,7 @@ final class SlotClockTest {
   }
 
   @Test
-  void knowsNothingBeforeTheFirstWord() {
+  void hasNoEstimateInitially() {
     assertTrue(clock.estimate(0).isEmpty());
   }
 
@@ -45,7 +45,7 @@ final class SlotClockTest {
   }
 
   @Test
-  void goesOnByTimeWhileLeadersSkip() {
+  void extrapolatesOverSkippedSlots() {
     shreds(100, 120);
     SlotEstimate estimate = at(124 * SLOT_NS + 1);
     assertEquals(124, estimate.slot());
@@ -76,7 +76,7 @@ final class SlotClockTest {
   }
 
   @Test
-  void aSourceThatGoesOnThirtySlotsAwayIsBelieved() {
+  void acceptsAConsistentJump() {
     rpc(100, 120, 0);
     assertFalse(clock.observe(SlotSource.RPC, 151, 121 * SLOT_NS));
     assertEquals(121, at(121 * SLOT_NS).slot(), "not at its first word");
@@ -86,14 +86,14 @@ final class SlotClockTest {
   }
 
   @Test
-  void aSourceThatWasAheadComesBack() {
+  void acceptsAConsistentCorrectionBackwards() {
     rpc(100, 120, 30);
     rpc(121, 123, 0);
     assertEquals(123, at(123 * SLOT_NS).slot());
   }
 
   @Test
-  void oneShredOfAFarSlotMovesNothing() {
+  void ignoresASingleOutlier() {
     shreds(100, 120);
     clock.observe(SlotSource.SHREDS, 5_000, 120 * SLOT_NS + 1);
     clock.observe(SlotSource.SHREDS, 5_000, 120 * SLOT_NS + 2);
@@ -103,7 +103,7 @@ final class SlotClockTest {
   }
 
   @Test
-  void repairedSlotsOfThePastMoveNothing() {
+  void ignoresRepairedOldSlots() {
     shreds(1_000, 1_020);
     for (int i = 0; i < 200; i++) {
       clock.observe(SlotSource.SHREDS, 500 + i, 1_020 * SLOT_NS + i * 1_000_000L);
@@ -112,7 +112,7 @@ final class SlotClockTest {
   }
 
   @Test
-  void takesOverFromShredsByRpc() {
+  void fallsBackFromShredsToRpc() {
     shreds(100, 120);
     rpc(115, 140, -1);
     SlotEstimate estimate = at(140 * SLOT_NS);

@@ -53,7 +53,7 @@ final class DatagramVotesTest {
   }
 
   @Test
-  void whatNoVoteIsIsRefused() {
+  void refusesInvalidSizes() {
     try (PacketEngine engine = PacketEngines.local(SMALL)) {
       var votes = new DatagramVotes(engine, Endpoint.loopback(0));
       assertFalse(votes.offer(new byte[0], Endpoint.loopback(9)));

@@ -17,7 +17,7 @@ final class RecentSignaturesTest {
   }
 
   @Test
-  void knowsTheLastSoManyAndForgetsTheRest() {
+  void evictsTheOldestSignatures() {
     var recent = new RecentSignatures(100);
     Signature first = signature();
     recent.add(first);

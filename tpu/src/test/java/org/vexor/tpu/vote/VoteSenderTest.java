@@ -113,7 +113,7 @@ final class VoteSenderTest {
   }
 
   @Test
-  void sendsByQuicBesidesWhereWired() throws IOException {
+  void alsoSendsOverQuicIfConfigured() throws IOException {
     List<TpuTarget> ports = new ArrayList<>();
     sender =
         sender(
@@ -132,7 +132,7 @@ final class VoteSenderTest {
   }
 
   @Test
-  void byGossipAloneItNeedsNoLeader() throws IOException {
+  void gossipNeedsNoLeader() throws IOException {
     targets = List.of();
     sender =
         sender(
@@ -147,14 +147,14 @@ final class VoteSenderTest {
   }
 
   @Test
-  void withoutAWayItIsNotMade() {
+  void requiresATransport() {
     assertThrows(
         IllegalArgumentException.class,
         () -> new VoteWays(Optional.empty(), Optional.empty(), Optional.empty()));
   }
 
   @Test
-  void nothingLeavesWhenTheGuardRefuses() throws IOException {
+  void sendsNothingIfTheGuardRefuses() throws IOException {
     sender.send(vote(-1, 7), BLOCKHASH, 0);
     datagrams.clear();
     gossiped.clear();
@@ -168,7 +168,7 @@ final class VoteSenderTest {
   }
 
   @Test
-  void withoutALeaderNothingIsRecordedSoThatItCanBeTriedAgain() throws IOException {
+  void recordsNothingWithoutALeader() throws IOException {
     List<PlannedLeader> known = targets;
     targets = List.of();
     sender = sender(VoteWays.udp((transaction, to) -> datagrams.add(transaction)));

@@ -52,7 +52,13 @@ public final class SseServer {
             }
             connections.add(connection);
             var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
-            channel.pipeline().addLast(HttpLimits.codec(), new UndecodableRequests(_ -> refused.incrementAndGet()), new CorsHandler(cors), connection);
+            channel
+                .pipeline()
+                .addLast(
+                    HttpLimits.codec(),
+                    new UndecodableRequests(_ -> refused.incrementAndGet()),
+                    new CorsHandler(cors),
+                    connection);
           }
         };
     ChannelFuture bound =

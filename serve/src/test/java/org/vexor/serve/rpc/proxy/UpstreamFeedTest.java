@@ -105,7 +105,7 @@ final class UpstreamFeedTest {
   }
 
   @Test
-  void allWhoWantTheSameShareOneSubscription() throws Exception {
+  void mergesIdenticalSubscriptions() throws Exception {
     Runnable one = feed.subscribe("accountSubscribe", KEY, this::heard);
     Runnable other = feed.subscribe("accountSubscribe", KEY, this::heard);
     assertEquals("accountSubscribe", next(asked));
@@ -122,7 +122,7 @@ final class UpstreamFeedTest {
   }
 
   @Test
-  void aLostConnectionIsMadeAgainWithItsSubscriptions() throws Exception {
+  void resubscribesAfterReconnecting() throws Exception {
     feed.subscribe("accountSubscribe", KEY, this::heard);
     assertEquals("accountSubscribe", next(asked));
     SocketClient first = clients.remove();
@@ -134,7 +134,7 @@ final class UpstreamFeedTest {
   }
 
   @Test
-  void whatTheNodeRefusesIsRefusedWithItsReason() {
+  void passesOnAnUpstreamRefusal() {
     RpcException e =
         assertThrows(
             RpcException.class, () -> feed.subscribe("strangeSubscribe", KEY, this::heard));

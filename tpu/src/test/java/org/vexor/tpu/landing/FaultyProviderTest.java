@@ -41,15 +41,15 @@ import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
 /// Sending against a faulty RPC provider.
-final class RudeProviderTest {
-  private static final long PATIENCE_NS = 120_000_000_000L;
+final class FaultyProviderTest {
+  private static final long TIMEOUT_NS = 120_000_000_000L;
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private static void await(String what, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - startNs < PATIENCE_NS, what);
+      assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, what);
       LockSupport.parkNanos(5_000_000);
     }
   }
@@ -72,8 +72,9 @@ final class RudeProviderTest {
                   transaction.get(bytes);
                   received.add(Signature.of(bytes, 1));
                 });
-        RudeProvider provider =
-            new RudeProvider(new TpuTarget(Keypair.generate().publicKey(), server.localAddress()));
+        FaultyProvider provider =
+            new FaultyProvider(
+                new TpuTarget(Keypair.generate().publicKey(), server.localAddress()));
         RpcClient client = new RpcClient(provider.url(), Duration.ofSeconds(5));
         Landing landing =
             new Landing(
@@ -86,7 +87,7 @@ final class RudeProviderTest {
       landing.start();
       await("a leader is known", () -> !landing.plan().targets().isEmpty());
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
-      while (!provider.hasShownAll() || received.size() < 50) {
+      while (!provider.hasInjectedAll() || received.size() < 50) {
         Transaction transfer = transfer(payer, received.size());
         Signature signature = transfer.signatures().getFirst();
         assertEquals(Submission.ACCEPTED, landing.submit(signature, transfer.toByteArray(), 9_999));
@@ -105,7 +106,7 @@ final class RudeProviderTest {
     var unreachable = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     Set<Thread> earlier = Thread.getAllStackTraces().keySet();
     try (var provider =
-            new RudeProvider(new TpuTarget(Keypair.generate().publicKey(), unreachable));
+            new FaultyProvider(new TpuTarget(Keypair.generate().publicKey(), unreachable));
         var sender = ClusterSender.connect(provider.url().toString())) {
       TransactionSigner payer = TransactionSigner.of(Keypair.generate());
       CompletableFuture<TransactionStory> pending = sender.send(transfer(payer, 1));

@@ -21,7 +21,7 @@ import org.vexor.tpu.send.TpuTarget;
 
 /// The RPC node of a one-leader cluster. Half of its responses have one of the faults of real
 /// providers.
-final class RudeProvider implements AutoCloseable {
+final class FaultyProvider implements AutoCloseable {
   private static final int SLOTS_PER_EPOCH = 8_192;
   private static final long SLOT_MS = 250;
 
@@ -31,10 +31,10 @@ final class RudeProvider implements AutoCloseable {
   private final TpuTarget leader;
   private final long startMs = System.currentTimeMillis();
   private final Map<Signature, Long> blocks = new ConcurrentHashMap<>();
-  private final Map<Manner, Integer> shown = new EnumMap<>(Manner.class);
+  private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
 
   /// The faults.
-  enum Manner {
+  enum Fault {
     TOO_MANY_REQUESTS,
     TOO_MANY_REQUESTS_IN_JSON,
     NODE_IS_BEHIND,
@@ -47,7 +47,7 @@ final class RudeProvider implements AutoCloseable {
     HANGS_UP
   }
 
-  RudeProvider(TpuTarget leader) throws IOException {
+  FaultyProvider(TpuTarget leader) throws IOException {
     this.leader = leader;
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
@@ -63,8 +63,8 @@ final class RudeProvider implements AutoCloseable {
     blocks.putIfAbsent(signature, slot());
   }
 
-  synchronized boolean hasShownAll() {
-    return shown.size() == Manner.values().length;
+  synchronized boolean hasInjectedAll() {
+    return injected.size() == Fault.values().length;
   }
 
   private long slot() {
@@ -78,9 +78,9 @@ final class RudeProvider implements AutoCloseable {
       send(exchange, 200, result(result));
       return;
     }
-    Manner manner = Manner.values()[random.nextInt(Manner.values().length)];
-    shown.merge(manner, 1, Integer::sum);
-    switch (manner) {
+    Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
+    injected.merge(fault, 1, Integer::sum);
+    switch (fault) {
       case TOO_MANY_REQUESTS -> send(exchange, 429, "slow down");
       case TOO_MANY_REQUESTS_IN_JSON -> send(exchange, 200, error(429, "slow down"));
       case NODE_IS_BEHIND -> send(exchange, 200, error(-32005, "Node is behind by 42 slots"));
