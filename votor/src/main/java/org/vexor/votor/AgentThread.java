@@ -12,6 +12,9 @@ public final class AgentThread implements AutoCloseable {
   private static final int QUEUE_CAPACITY = 16_384;
   private static final long VOTER_SLEEP_MS = 5;
 
+  /// Tasks per duty cycle, so that a backlog delays neither the vote timers nor shutdown.
+  private static final int MAX_BATCH = 64;
+
   /// A listener has no vote timers.
   private static final long LISTENER_SLEEP_MS = 100;
 
@@ -59,9 +62,9 @@ public final class AgentThread implements AutoCloseable {
       runSafely(consensus -> consensus.doWork(System.nanoTime()));
       try {
         Consumer<VotorAgent> task = tasks.poll(sleepMs, TimeUnit.MILLISECONDS);
-        while (task != null) {
+        for (int count = 1; task != null; count++) {
           runSafely(task);
-          task = tasks.poll();
+          task = count < MAX_BATCH ? tasks.poll() : null;
         }
       } catch (InterruptedException _) {
         return;

@@ -1,0 +1,43 @@
+package org.vexor.votor;
+
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.vexor.solana.Pubkey;
+
+final class AgentThreadTest {
+  /// The thread checks for shutdown where it runs the vote timers.
+  @Test
+  void aQueueThatNeverEmptiesDoesNotStarveTheDutyCycle() throws InterruptedException {
+    var setup =
+        VotorSetup.listener(
+            Pubkey.ZERO,
+            TestValidators.SHRED_VERSION,
+            _ -> Optional.empty(),
+            VotorSetup.NOTHING_KNOWN);
+    var thread = AgentThread.start(setup, _ -> {}, new VotorListener() {});
+    var isBusy = new AtomicBoolean(true);
+    var started = new CountDownLatch(1);
+    thread.submit(
+        new Consumer<>() {
+          @Override
+          public void accept(VotorAgent agent) {
+            started.countDown();
+            if (isBusy.get()) {
+              thread.submit(this);
+            }
+          }
+        });
+    try {
+      started.await();
+      assertTimeoutPreemptively(Duration.ofSeconds(20), thread::close);
+    } finally {
+      isBusy.set(false);
+    }
+  }
+}
