@@ -38,7 +38,13 @@ public final class VotorNode implements AutoCloseable {
         VotorDialler.bind(
             loops, new InetSocketAddress(bind.getAddress(), 0), identity, this::sendCatchUp);
     agent = AgentThread.start(setup, dialler::broadcast, listener);
-    server = VotorServer.start(loops, bind, identity, this::isStaked, this::received);
+    try {
+      server = VotorServer.start(loops, bind, identity, this::isStaked, this::received);
+    } catch (RuntimeException e) {
+      agent.close();
+      dialler.close();
+      throw e;
+    }
   }
 
   /// Binds the port and starts the node.

@@ -1,15 +1,19 @@
 package org.vexor.votor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +24,7 @@ import org.vexor.quic.PortLoops;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Finality;
+import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.voter.VoteHistory;
 
@@ -58,6 +63,31 @@ final class VotorNodeTest {
     } finally {
       nodes.forEach(VotorNode::close);
       loops.close();
+    }
+  }
+
+  @Test
+  void aFailedBindLeavesNoThread() throws SocketException {
+    Keypair identity = Keypair.generate();
+    var setup =
+        VotorSetup.listener(
+            identity.publicKey(),
+            TestValidators.SHRED_VERSION,
+            _ -> Optional.empty(),
+            VotorSetup.NOTHING_KNOWN);
+    try (var taken = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+        PortLoops loops =
+            PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT))) {
+      var address = new InetSocketAddress(taken.getLocalAddress(), taken.getLocalPort());
+      Set<Thread> before = Thread.getAllStackTraces().keySet();
+      assertThrows(
+          IllegalStateException.class,
+          () -> VotorNode.start(loops, address, identity, setup, new VotorListener() {}));
+      assertEquals(
+          List.of(),
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(thread -> !before.contains(thread) && thread.getName().equals("votor"))
+              .toList());
     }
   }
 
