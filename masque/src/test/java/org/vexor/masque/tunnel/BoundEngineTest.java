@@ -48,7 +48,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 
-/// Ports at the proxy, which anybody reaches.
+/// Bound UDP: ports on the proxy that any peer can reach.
 final class BoundEngineTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -141,7 +141,7 @@ final class BoundEngineTest {
         });
   }
 
-  /// Again and again: the first datagrams may come before the port takes any.
+  /// Resends until a datagram arrives, since the first ones may precede the port's readiness.
   private void arrives(PacketPort from, PacketPort to, int length) {
     String expected = from.localEndpoint() + " to " + to.localEndpoint() + ": " + length;
     byte[] payload = RecordedTunnel.bytes(length);
@@ -160,14 +160,14 @@ final class BoundEngineTest {
     MasqueProxy proxy = proxy(loopback(), Rule.parse("127.0.0.0/8"));
     PacketPort near = port(bound(proxy, version, PATIENCE));
     PacketPort far = port(add(new ChannelEngine(OPTIONS)));
-    // Nothing was sent there before.
+    // The bound port has not sent to this peer yet.
     arrives(far, near, 1_280);
     arrives(near, far, 1_280);
     PacketPort stranger = port(engines.getLast());
     arrives(stranger, near, 0);
   }
 
-  /// They reach one another though the policy allows nothing.
+  /// Clients of one proxy reach each other although its policy allows no destination.
   @Test
   void twoClientsTalkByTheirPorts() {
     MasqueProxy proxy = proxy(loopback());

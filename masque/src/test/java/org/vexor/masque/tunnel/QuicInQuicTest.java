@@ -54,9 +54,9 @@ import org.vexor.quic.path.Route;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.quic.path.Timer;
 
-/// Our own QUIC through our own proxy, and a proxy behind a proxy.
+/// QUIC connections through a proxy, and through two chained proxies.
 final class QuicInQuicTest {
-  /// What an Ethernet path over IPv4 carries.
+  /// The maximum UDP payload over IPv4 and Ethernet.
   private static final int OUTER_BYTES = 1_472;
 
   private final TunnelLab lab = new TunnelLab();
@@ -87,7 +87,7 @@ final class QuicInQuicTest {
     return DatagramTransport.ports("tunnel", loops);
   }
 
-  /// Sends back what comes on streams.
+  /// Echoes the data of each stream.
   private static final class StreamEcho implements ConnectionHandler {
     @Override
     public StreamReceiver streamOpened(QuicStream stream) {
@@ -188,7 +188,7 @@ final class QuicInQuicTest {
     assertEquals("tunnel", routeOf(request, failing(), tunnel));
   }
 
-  /// A direct way that is blocked.
+  /// A direct route that always fails.
   private static Route failing() {
     return new Route() {
       @Override

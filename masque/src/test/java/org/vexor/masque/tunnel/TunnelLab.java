@@ -23,7 +23,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.DatagramTransport;
 import org.vexor.quic.EndpointOptions;
 
-/// Our proxy and our client of it, on loopback.
+/// A proxy and its client on loopback.
 final class TunnelLab implements AutoCloseable {
   private final MasqueLab lab = new MasqueLab();
 
@@ -31,7 +31,7 @@ final class TunnelLab implements AutoCloseable {
     return lab;
   }
 
-  /// Lets clients reach what is on loopback.
+  /// Starts a proxy that allows loopback destinations.
   MasqueProxy proxy(EndpointOptions quic) {
     return proxy(quic, 0);
   }

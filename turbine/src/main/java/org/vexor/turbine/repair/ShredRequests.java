@@ -19,7 +19,7 @@ final class ShredRequests {
   private static final long MAX_BACKOFF_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long RETENTION_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// After so many tries the retries back off and go to random peers.
+  /// After this many attempts, retries back off and go to random peers.
   private static final int FAST_TRIES = 2;
 
   /// Sends requests.

@@ -15,7 +15,7 @@ import org.vexor.solana.Pubkey;
 final class WarmPeers {
   static final int SIZE = 48;
 
-  /// Every so many refreshes the slowest peer makes way for a new one.
+  /// The slowest peer is replaced once in this many refreshes.
   private static final int ROTATION = 10;
 
   private static final int MAX_EVICTIONS = 8;
