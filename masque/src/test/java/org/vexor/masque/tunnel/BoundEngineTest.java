@@ -51,7 +51,7 @@ import org.vexor.packet.channel.ChannelEngine;
 /// Bound UDP: ports on the proxy that any peer can reach.
 final class BoundEngineTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final MasqueLab lab = new MasqueLab();
   private final List<PacketEngine> engines = new ArrayList<>();
@@ -85,7 +85,7 @@ final class BoundEngineTest {
         MasqueProxy.start(
             options,
             settings,
-            new SystemResolver(PATIENCE, 4),
+            new SystemResolver(TIMEOUT, 4),
             AccessLog.NONE,
             Optional.empty(),
             ports),
@@ -93,12 +93,12 @@ final class BoundEngineTest {
   }
 
   private static Optional<BindService> loopback() {
-    InetAddress here = InetAddress.getLoopbackAddress();
-    return Optional.of(new BindService(List.of(new BindAddress(here, here))));
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    return Optional.of(new BindService(List.of(new BindAddress(loopback, loopback))));
   }
 
-  private PacketEngine bound(MasqueProxy proxy, HttpVersion version, Duration patience) {
-    return add(new BoundEngine(client(proxy, version), OPTIONS, TunnelOptions.DEFAULT, patience));
+  private PacketEngine bound(MasqueProxy proxy, HttpVersion version, Duration timeout) {
+    return add(new BoundEngine(client(proxy, version), OPTIONS, TunnelOptions.DEFAULT, timeout));
   }
 
   private MasqueClient client(MasqueProxy proxy, HttpVersion version) {
@@ -142,7 +142,7 @@ final class BoundEngineTest {
   }
 
   /// Resends until a datagram arrives, since the first ones may precede the port's readiness.
-  private void arrives(PacketPort from, PacketPort to, int length) {
+  private void assertArrives(PacketPort from, PacketPort to, int length) {
     String expected = from.localEndpoint() + " to " + to.localEndpoint() + ": " + length;
     byte[] payload = RecordedTunnel.bytes(length);
     drive(
@@ -156,33 +156,33 @@ final class BoundEngineTest {
 
   @ParameterizedTest
   @EnumSource
-  void anybodyReachesThePortAndIsAnswered(HttpVersion version) {
+  void anyPeerCanReachABoundPort(HttpVersion version) {
     MasqueProxy proxy = proxy(loopback(), Rule.parse("127.0.0.0/8"));
-    PacketPort near = port(bound(proxy, version, PATIENCE));
+    PacketPort near = port(bound(proxy, version, TIMEOUT));
     PacketPort far = port(add(new ChannelEngine(OPTIONS)));
     // The bound port has not sent to this peer yet.
-    arrives(far, near, 1_280);
-    arrives(near, far, 1_280);
+    assertArrives(far, near, 1_280);
+    assertArrives(near, far, 1_280);
     PacketPort stranger = port(engines.getLast());
-    arrives(stranger, near, 0);
+    assertArrives(stranger, near, 0);
   }
 
   /// Clients of one proxy reach each other although its policy allows no destination.
   @Test
-  void twoClientsTalkByTheirPorts() {
+  void twoClientsCommunicateThroughTheirBoundPorts() {
     MasqueProxy proxy = proxy(loopback());
-    PacketPort one = port(bound(proxy, HttpVersion.HTTP_3, PATIENCE));
-    PacketPort other = port(bound(proxy, HttpVersion.HTTP_2, PATIENCE));
-    arrives(one, other, 100);
-    arrives(other, one, 200);
+    PacketPort one = port(bound(proxy, HttpVersion.HTTP_3, TIMEOUT));
+    PacketPort other = port(bound(proxy, HttpVersion.HTTP_2, TIMEOUT));
+    assertArrives(one, other, 100);
+    assertArrives(other, one, 200);
     PacketPort prohibited = port(add(new ChannelEngine(OPTIONS)));
     assertTrue(one.send(MemorySegment.ofArray(new byte[7]), 0, 7, prohibited.localEndpoint()));
-    arrives(one, other, 300);
+    assertArrives(one, other, 300);
     assertTrue(received.stream().noneMatch(each -> each.endsWith(": 7")), received.toString());
   }
 
   @Test
-  void aProxyWithoutPortsToGiveIsToldOf() {
+  void openFailsIfTheProxyOffersNoPorts() {
     MasqueProxy proxy = proxy(Optional.empty(), Rule.parse("127.0.0.0/8"));
     PacketEngine engine = bound(proxy, HttpVersion.HTTP_3, Duration.ofSeconds(1));
     PortException refused = assertThrows(PortException.class, () -> port(engine));
@@ -192,10 +192,10 @@ final class BoundEngineTest {
 
   @Test
   void allocatesFromTheRangeAndSkipsPortsInUse() throws IOException {
-    InetAddress here = InetAddress.getLoopbackAddress();
+    InetAddress loopback = InetAddress.getLoopbackAddress();
     int first = 21_700; // below the ephemeral range
-    var service = new BindService(List.of(new BindAddress(here, here)), first, first + 3);
-    try (var _ = new DatagramSocket(first + 1, here)) {
+    var service = new BindService(List.of(new BindAddress(loopback, loopback)), first, first + 3);
+    try (var _ = new DatagramSocket(first + 1, loopback)) {
       MasqueClient client = client(proxy(Optional.of(service)), HttpVersion.HTTP_2);
       PacketEngine engine =
           add(new BoundEngine(client, OPTIONS, TunnelOptions.DEFAULT, Duration.ofMinutes(1)));

@@ -136,7 +136,7 @@ final class QuicInQuicTest {
   void aConnectionGoesThroughATunnel(int innerBytes) throws Exception {
     MasqueClient client =
         lab.client(proxy(OUTER_BYTES), lab.base().transport, packets(OUTER_BYTES));
-    carries(inner(through(client), innerBytes), innerBytes);
+    assertEchoes(inner(through(client), innerBytes), innerBytes);
   }
 
   @Test
@@ -144,7 +144,7 @@ final class QuicInQuicTest {
     MasqueClient first = lab.client(proxy(OUTER_BYTES), lab.base().transport, packets(OUTER_BYTES));
     int secondBytes = OUTER_BYTES - 36;
     MasqueClient second = lab.client(proxy(secondBytes), through(first), packets(secondBytes));
-    carries(inner(through(second), 1_350), 1_350);
+    assertEchoes(inner(through(second), 1_350), 1_350);
   }
 
   private QuicClient inner(DatagramTransport transport, int packetBytes) {
@@ -165,7 +165,7 @@ final class QuicInQuicTest {
     return ConnectRequest.named(target.localAddress(), "localhost", Application.sendOnly());
   }
 
-  private void carries(QuicClient inner, int packetBytes) throws Exception {
+  private void assertEchoes(QuicClient inner, int packetBytes) throws Exception {
     QuicConnection connection = MasqueLab.await(inner.connect(toEcho(packetBytes)));
     byte[] bytes = RecordedTunnel.bytes(300_000);
     assertArrayEquals(bytes, throughStream(connection, bytes));
@@ -173,7 +173,7 @@ final class QuicInQuicTest {
   }
 
   @Test
-  void whileTheProxyIsDownConnectionsGoDirectAndAfterItThroughTheTunnelAgain() throws Exception {
+  void goesDirectWhileTheProxyIsDownAndUsesTheTunnelAfterwards() throws Exception {
     MasqueProxy before = proxy(OUTER_BYTES);
     int port = before.localAddress().getPort();
     MasqueClient client = lab.client(before, lab.base().transport, packets(OUTER_BYTES));

@@ -35,7 +35,7 @@ import org.vexor.quic.EndpointOptions;
 
 final class TunnelEngineTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
-  private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final long TIMEOUT_NS = 20_000_000_000L;
 
   private final TunnelLab lab = new TunnelLab();
   private final PacketEngine far = new ChannelEngine(OPTIONS);
@@ -61,12 +61,12 @@ final class TunnelEngineTest {
   }
 
   private void drive(BooleanSupplier until) {
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     while (!until.getAsBoolean()) {
       if (near.doWork() + far.doWork() == 0) {
         Thread.onSpinWait();
       }
-      if (System.nanoTime() - beganNs > PATIENCE_NS) {
+      if (System.nanoTime() - startNs > TIMEOUT_NS) {
         throw new AssertionError(
             "waited in vain; received "
                 + received.size()
@@ -106,7 +106,7 @@ final class TunnelEngineTest {
     return port.send(MemorySegment.ofArray(payload), 0, payload.length, to);
   }
 
-  private void echoes(PacketPort port, Endpoint to, int length) {
+  private void assertEchoes(PacketPort port, Endpoint to, int length) {
     int before = received.size();
     assertTrue(send(port, RecordedTunnel.bytes(length), to));
     drive(() -> received.size() > before);
@@ -121,7 +121,7 @@ final class TunnelEngineTest {
         List.of(echo().localEndpoint(), echo().localEndpoint(), echo().localEndpoint());
     for (int length : new int[] {1, 0, 64, 1_200, 1_400}) {
       for (Endpoint target : targets) {
-        echoes(port, target, length);
+        assertEchoes(port, target, length);
       }
     }
     assertEquals(3, near.tunnels());
@@ -147,13 +147,13 @@ final class TunnelEngineTest {
   }
 
   @Test
-  void countsWhatIsLargerThanTheTunnelCarries() {
+  void countsOversizedDatagrams() {
     PacketPort port = port();
     Endpoint target = echo().localEndpoint();
-    echoes(port, target, 10);
-    int most = 1_452 - 36;
-    echoes(port, target, most);
-    assertTrue(send(port, new byte[most + 1], target));
+    assertEchoes(port, target, 10);
+    int maxPayload = 1_452 - 36;
+    assertEchoes(port, target, maxPayload);
+    assertTrue(send(port, new byte[maxPayload + 1], target));
     near.doWork();
     assertEquals(1, port.counters().dropped(DropReason.SEND_TOO_LARGE));
     assertEquals(PacketPort.TOO_LARGE, port.reserve(port.maxPayloadBytes() + 1));
@@ -166,10 +166,10 @@ final class TunnelEngineTest {
         new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT.withIdle(Duration.ofMillis(100)));
     PacketPort port = port();
     Endpoint target = echo().localEndpoint();
-    echoes(port, target, 10);
+    assertEchoes(port, target, 10);
     drive(() -> near.tunnels() == 0);
     drive(() -> proxy.gate().ledger().tunnels() == 0);
-    echoes(port, target, 20);
+    assertEchoes(port, target, 20);
   }
 
   @Test
@@ -177,7 +177,7 @@ final class TunnelEngineTest {
     near.close();
     near = new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT.withTunnels(1));
     PacketPort port = port();
-    echoes(port, echo().localEndpoint(), 10);
+    assertEchoes(port, echo().localEndpoint(), 10);
     assertTrue(send(port, new byte[1], echo().localEndpoint()));
     near.doWork();
     assertEquals(1, port.counters().dropped(DropReason.SEND_REFUSED));
@@ -186,7 +186,7 @@ final class TunnelEngineTest {
   @Test
   void closingAPortClosesItsTunnels() {
     PacketPort port = port();
-    echoes(port, echo().localEndpoint(), 10);
+    assertEchoes(port, echo().localEndpoint(), 10);
     Endpoint local = port.localEndpoint();
     assertThrows(PortException.class, () -> near.open(PortOptions.bind(local), this::collect));
     port.close();
@@ -216,7 +216,7 @@ final class TunnelEngineTest {
             });
     Endpoint target = echo().localEndpoint();
     for (int i = 0; i < 3 * OPTIONS.receiveFrames(); i++) {
-      echoes(port, target, 100 + i);
+      assertEchoes(port, target, 100 + i);
     }
     for (int i = 0; i < frames.size(); i++) {
       long[] frame = frames.get(i);
@@ -228,13 +228,13 @@ final class TunnelEngineTest {
   }
 
   @Test
-  void awaitEndsByArrivalAndByWakeup() throws InterruptedException {
+  void awaitReturnsOnArrivalAndOnWakeup() throws InterruptedException {
     PacketPort port = port();
     PacketPort target = echo();
-    echoes(port, target.localEndpoint(), 10);
+    assertEchoes(port, target.localEndpoint(), 10);
     assertTrue(send(port, new byte[5], target.localEndpoint()));
     near.doWork();
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     while (received.size() < 2) {
       far.doWork();
       near.await(1_000_000);
@@ -242,8 +242,8 @@ final class TunnelEngineTest {
     }
     Thread other = new Thread(near::wakeup);
     other.start();
-    near.await(PATIENCE_NS);
+    near.await(TIMEOUT_NS);
     other.join();
-    assertTrue(System.nanoTime() - beganNs < PATIENCE_NS / 2);
+    assertTrue(System.nanoTime() - startNs < TIMEOUT_NS / 2);
   }
 }
