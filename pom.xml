@@ -509,7 +509,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <doclint>none</doclint>
+            <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <source>25</source>
             <skippedModules>vexor-testkit,vexor-proto,vexor-serve,vexor-gateway,vexor-node,vexor-examples,vexor-bench</skippedModules>

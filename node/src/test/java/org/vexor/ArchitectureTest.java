@@ -1,5 +1,6 @@
 package org.vexor;
 
+import org.apiguardian.api.API;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -276,6 +277,19 @@ final class ArchitectureTest {
             .map(JavaPackage::getName)
             .toList();
     assertEquals(List.of(), unmarked, "packages without a @NullMarked package-info.java");
+  }
+
+  @Test
+  void everyLibraryPackageHasAnApiStatus() {
+    List<String> unmarked =
+        vexor.stream()
+            .filter(not(resideInAnyPackage("org.vexor.serve..", "org.vexor.gateway..", "org.vexor.node..", "org.vexor.testkit..", "org.vexor.examples..")))
+            .map(JavaClass::getPackage)
+            .distinct()
+            .filter(type -> !type.isAnnotatedWith(API.class))
+            .map(JavaPackage::getName)
+            .toList();
+    assertEquals(List.of(), unmarked, "library packages without @API in package-info.java");
   }
 
   @Test

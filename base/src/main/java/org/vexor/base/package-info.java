@@ -1,6 +1,8 @@
 /// Rate limiters, backoff, bounded maps and durable files for the other modules. Internal, and not
 /// thread-safe unless a class says so. Limiters take the time as a parameter.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.base;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

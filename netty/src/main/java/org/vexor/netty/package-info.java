@@ -22,6 +22,8 @@
 ///
 /// Each frame is released exactly once. See [FramePacket] for the only per-packet allocation.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.netty;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -33,6 +33,8 @@
 /// errors do not throw. An exception from a handler propagates from `doWork` and leaves the engine
 /// consistent.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.packet;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -23,6 +23,8 @@
 /// `org.vexor.quic.cache` for connection caching and [org.vexor.quic.silence] for dead peer
 /// detection. As in Netty, there is no pacing or ECN.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.quic;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

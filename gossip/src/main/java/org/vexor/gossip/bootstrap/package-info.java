@@ -6,6 +6,8 @@
 /// Malformed input is reported as a result, never thrown. This is the only gossip package that uses
 /// TCP or files. Its calls block, and may be made from any thread.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.gossip.bootstrap;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -10,6 +10,8 @@
 /// or pull requests if it is an entrypoint. Every received packet is counted by outcome. See
 /// docs/wire.md §11 for the protocol rules.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.gossip.node;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,8 @@
 /// and, among equals, the newest owner, so that a flood of new identities only displaces itself.
 /// Callers verify signatures and supply the time. Not thread-safe.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.gossip.table;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

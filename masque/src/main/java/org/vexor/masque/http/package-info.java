@@ -5,6 +5,8 @@
 /// stream. A payload is sent once, or dropped and counted; one that is too large for a QUIC
 /// DATAGRAM frame is never sent as a capsule instead.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.http;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,8 @@
 /// prevents request smuggling, and a refusal closes the connection. Everything runs on the
 /// channel's event loop.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.masque.http1;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,8 @@
 /// it waits for the peer's SETTINGS (RFC 9220 §3), sends datagrams only if both sides enabled them,
 /// and closes the connection on an invalid value (RFC 9297 §2.1.1).
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.http3;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

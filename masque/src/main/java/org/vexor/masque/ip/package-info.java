@@ -4,6 +4,8 @@
 /// A malformed capsule aborts only its stream. An address is two longs, with IPv4 mapped. The
 /// records are immutable; [IpFlow] and [Ipv6Room] belong to the stream's event loop.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

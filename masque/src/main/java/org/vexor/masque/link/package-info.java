@@ -5,6 +5,8 @@
 /// A link is usable once the proxy's SETTINGS offer Extended CONNECT, or for HTTP/1.1 after the TLS
 /// handshake. Every attempt has a timeout, and surplus links are closed.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.masque.link;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

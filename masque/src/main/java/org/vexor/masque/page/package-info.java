@@ -5,6 +5,8 @@
 /// loop. An origin server gets one validated request per connection, without proxy fields. A
 /// truncated response is never passed on as complete.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.masque.page;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

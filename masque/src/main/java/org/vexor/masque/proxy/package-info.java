@@ -12,6 +12,8 @@
 /// Each core runs an event loop whose packet engine serves both the HTTP/3 port and the target
 /// sockets, so a datagram crosses the proxy on one thread. TCP uses separate NIO event loops.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,8 @@
 /// The end of a stream maps to FIN and an abort to RST, in both directions. All data precedes a
 /// clean close, and neither side is read faster than the other can write.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.masque.relay;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -16,6 +16,8 @@
 /// full queue drops and counts; the only allocation per datagram is the pooled buffer that is
 /// passed to the client.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.tunnel;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

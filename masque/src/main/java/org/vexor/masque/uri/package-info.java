@@ -5,6 +5,8 @@
 /// once. Invalid templates and ambiguous targets are rejected. All types are immutable, and no name
 /// is resolved here.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.masque.uri;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -9,6 +9,8 @@
 /// All ports share one receive batch. If a handler throws, the next `doWork` delivers the rest of
 /// the batch.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.batch;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -16,6 +16,8 @@
 /// Every staged datagram is sent or counted as dropped before `flush` returns. Each socket error is
 /// reported once. Datagrams are never fragmented (DF).
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.connected;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -11,6 +11,8 @@
 /// The checks change nothing and need no privileges; one that is not permitted yields
 /// [State#UNKNOWN]. The predicted backend comes from the same code that opens an engine.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.packet.doctor;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -11,6 +11,8 @@
 /// Only the owner thread takes, gives, reserves and commits. A release on any thread happens-before
 /// the owner's reuse of the frame. Nothing allocates after construction.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.frame;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

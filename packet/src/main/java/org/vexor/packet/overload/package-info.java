@@ -4,6 +4,8 @@
 /// Source addresses can be forged, so sources are deprioritised and never banned. Tables have a
 /// fixed size, nothing is allocated per packet, and the caller supplies the time.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.packet.overload;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,8 @@
 /// [Probe.Unknown]. Under a seccomp filter, a child process first finds out which system calls are
 /// fatal.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.packet.probe;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

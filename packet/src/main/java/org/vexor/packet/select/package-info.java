@@ -5,6 +5,8 @@
 /// An ambiguous interface is never guessed. Probing ([Prospect]) and opening share their code, so
 /// they agree.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.packet.select;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -11,6 +11,8 @@
 /// counted when a received datagram reports them, periodically while idle, and on close. Only
 /// opening and closing ports allocates.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.socket;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

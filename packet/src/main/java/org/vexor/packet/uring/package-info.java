@@ -10,6 +10,8 @@
 /// completion is consumed before its handler runs, so an exception loses no other datagram. Only
 /// the owner thread enters the ring, and only when there is work.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.packet.uring;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -7,6 +7,8 @@
 /// A target has at most one connection and one attempt, apart from the handover to a better route.
 /// Every state change is counted and reported. The clock and the random generator are injected.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.quic.cache;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

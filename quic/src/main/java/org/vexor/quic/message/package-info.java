@@ -9,6 +9,8 @@
 /// A message is delivered whole or not at all. Incomplete messages are bounded in number, size and
 /// time. See RFC 9000 §2 to §4 and `quiche.h`.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.quic.message;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

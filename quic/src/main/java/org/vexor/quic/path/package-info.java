@@ -5,6 +5,8 @@
 /// know how tunnels work. The loser of a race is closed. Each [RouteDecision] records the route,
 /// the reason and every attempt, also when none worked.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.quic.path;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -7,6 +7,8 @@
 /// An ICMP error counts only if the peer is silent and the error quotes its connection ID, which an
 /// off-path attacker cannot know (RFC 9000 §21.5).
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.quic.silence;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,8 @@
 ///   handshake.
 /// - A client sends its certificate on request, regardless of the key types that the server lists.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.quic.tls;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

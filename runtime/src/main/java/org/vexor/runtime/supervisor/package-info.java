@@ -1,6 +1,8 @@
 /// Runs and watches the agents of a node. No failure is silent: an exception is counted and logged,
 /// a stall is degraded, and an `Error` fails the node. Entry type: [Supervisor].
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.runtime.supervisor;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -12,6 +12,8 @@
 /// [TransactionRefusal], never an exception. Lengths must be canonical, so each transaction has one
 /// encoding.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.solana.transaction;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -10,6 +10,8 @@
 /// whatever is still known, and lists what is missing. Times are nanoseconds of one monotonic
 /// clock. Only [ScheduleKeeper] and [RpcFollower] block. Entry type: [LeaderTracker].
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.leader;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

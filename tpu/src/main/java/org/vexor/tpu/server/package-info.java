@@ -6,6 +6,8 @@
 /// by reason. A slow receiver only applies backpressure to its clients. See agave
 /// streamer/src/nonblocking/{quic,swqos,stream_throttle}.rs and quic.rs.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.tpu.server;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

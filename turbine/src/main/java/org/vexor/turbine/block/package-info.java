@@ -13,6 +13,8 @@
 /// reception counts, a complete block's summary depends only on the block. The package is
 /// single-threaded, does no I/O, and does not verify shred signatures.
 @NullMarked
+@API(status = API.Status.STABLE)
 package org.vexor.turbine.block;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -10,6 +10,8 @@
 ///
 /// Entry type: [EntryStream].
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.entries;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

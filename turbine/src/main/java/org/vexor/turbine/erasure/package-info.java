@@ -8,6 +8,8 @@
 /// Only `VectorKernel` needs the module `jdk.incubator.vector`, and it is loaded only where that is
 /// available. Instances are not thread-safe.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.erasure;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

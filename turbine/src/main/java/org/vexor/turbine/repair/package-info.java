@@ -12,6 +12,8 @@
 /// that has not answered a ping is sent only a ping, which is smaller than its request. Entry
 /// types: [RepairClient], [RepairServer]. Source: agave core/src/repair.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.repair;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,8 @@
 /// what current validators do. Both return a [ShredRefusal], decide from the first 89 bytes, and do
 /// not allocate. After a successful parse, every offset of the view is within the shred.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.shred;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -10,6 +10,8 @@
 /// Each set's root is the chained root of the next. Sets are padded with empty shreds. The output
 /// is deterministic.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.shredder;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

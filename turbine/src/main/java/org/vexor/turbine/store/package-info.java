@@ -16,6 +16,8 @@
 ///
 /// Entry point: [ShredStore]. The caller verifies shreds before it stores them.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.store;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,8 @@
 /// independently, and higher stakes tend to be nearer the root. A node with a different node list
 /// sends some shreds to the wrong peers. Source: Agave, turbine/src/cluster_nodes.rs.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.turbine.tree;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

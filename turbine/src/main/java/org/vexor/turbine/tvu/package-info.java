@@ -14,6 +14,8 @@
 /// Every datagram is counted exactly once in [IntakeCounters]: as rejected, shed, unverified, or
 /// under a fate of the assembler.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.tvu;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,8 @@
 /// Events rest only on verified signatures. State below the finalized root is discarded. Of a
 /// validator's conflicting votes, the first counts. Not thread-safe.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.votor.pool;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,8 @@
 /// second; sustained excess closes it with a [VotorClose] code. Both classes are thread-safe, and
 /// run their callbacks on event loops.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.votor.transport;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -9,6 +9,8 @@
 /// only through a context that covers it; all ports of a client share one address. Entry point:
 /// [BindDesk].
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.bind.proxy;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

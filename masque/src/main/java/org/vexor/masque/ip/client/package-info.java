@@ -4,6 +4,8 @@
 /// [IpConfiguration] to the owner of the interface. Only packets between assigned addresses and
 /// advertised routes pass, in either direction.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip.client;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,8 @@
 /// No input makes the parser throw or read out of bounds. [IpHeader] and [ErrorLimit] belong to one
 /// thread; the rest is stateless.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.masque.ip.packet;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

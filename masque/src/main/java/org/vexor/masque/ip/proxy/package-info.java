@@ -5,6 +5,8 @@
 /// same access policy as CONNECT-UDP. An address has one holder at a time, and is released however
 /// its tunnel ends.
 @NullMarked
+@API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip.proxy;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,8 @@
 /// Connections beyond the total or per-address limit are closed and counted. Handshakes and first
 /// requests have timeouts.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.inbound;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

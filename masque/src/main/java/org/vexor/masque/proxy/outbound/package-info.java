@@ -5,6 +5,8 @@
 /// connections reach it through bounded queues. Listeners are called on the loop that opened the
 /// socket, and never after it is closed.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.outbound;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

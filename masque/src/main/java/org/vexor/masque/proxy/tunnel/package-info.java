@@ -4,6 +4,8 @@
 /// A tunnel's socket, quota and stream are released together. Every datagram is forwarded or
 /// counted as dropped, and a slow client delays only itself.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.tunnel;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -12,6 +12,8 @@
 /// an engine's thread. The sockets of an engine share its UMEM, which the first one registers. The
 /// program is detached when the last engine closes or the process dies.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.device;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,8 @@
 /// construction, and keeps the limb bounds of [FieldLanes] between calls. The caller hashes the
 /// message and applies the strictness rules. Not thread-safe.
 @NullMarked
+@API(status = API.Status.INTERNAL)
 package org.vexor.solana.crypto.lanes;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;
