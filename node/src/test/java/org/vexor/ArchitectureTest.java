@@ -1,6 +1,5 @@
 package org.vexor;
 
-import org.apiguardian.api.API;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -283,7 +283,14 @@ final class ArchitectureTest {
   void everyLibraryPackageHasAnApiStatus() {
     List<String> unmarked =
         vexor.stream()
-            .filter(not(resideInAnyPackage("org.vexor.serve..", "org.vexor.gateway..", "org.vexor.node..", "org.vexor.testkit..", "org.vexor.examples..")))
+            .filter(
+                not(
+                    resideInAnyPackage(
+                        "org.vexor.serve..",
+                        "org.vexor.gateway..",
+                        "org.vexor.node..",
+                        "org.vexor.testkit..",
+                        "org.vexor.examples..")))
             .map(JavaClass::getPackage)
             .distinct()
             .filter(type -> !type.isAnnotatedWith(API.class))

@@ -75,7 +75,7 @@ final class Validator {
             .service(new ValidatorService(context, number, ports, ownShreds));
     ports.consensus().ranks().ifPresent(config::rankMap);
     if (rules.byTree()) {
-      config.retransmit(Long.MAX_VALUE);
+      config.retransmitBytesPerSecond(Long.MAX_VALUE);
     }
     node = launcher.start(config.build());
   }

@@ -51,7 +51,7 @@ final class GuestTest {
     try (var simulation = new Simulation(OPTIONS.withSlots(12).withLoss(0.2).withRules(rules))) {
       VexorNode external = simulation.join(NodeConfig.builder());
       simulation.produce(0);
-      assertEquals(Optional.empty(), external.obstacle());
+      assertEquals(Optional.empty(), external.notReadyReason());
       assertEquals(
           List.of(),
           external.status().stream()

@@ -63,7 +63,7 @@ final class FinalityService extends ReportingService {
   }
 
   @Override
-  public Optional<String> obstacle() {
+  public Optional<String> notReadyReason() {
     return row.flatMap(FinalityRow::obstacle);
   }
 }

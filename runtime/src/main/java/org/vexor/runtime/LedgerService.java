@@ -57,7 +57,7 @@ final class LedgerService extends ReportingService {
   }
 
   @Override
-  public Optional<String> obstacle() {
+  public Optional<String> notReadyReason() {
     return opened.flatMap(Ledger::failure);
   }
 }

@@ -302,8 +302,17 @@ public final class NodeConfig {
       return this;
     }
 
+    /// Calls [#retransmitBytesPerSecond].
+    ///
+    /// @deprecated renamed to [#retransmitBytesPerSecond]
+    @Deprecated(since = "0.2.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public Builder retransmit(long bytesPerSecond) {
+      return retransmitBytesPerSecond(bytesPerSecond);
+    }
+
     /// Retransmits shreds along the turbine tree, with this rate limit in bytes per second.
-    public Builder retransmit(long value) {
+    public Builder retransmitBytesPerSecond(long value) {
       retransmit = Optional.of(value);
       return this;
     }

@@ -207,13 +207,26 @@ public final class NodeContext {
         .toList();
   }
 
-  /// Why the node is not ready; empty if it is.
+  /// Calls [#notReadyReason].
+  ///
+  /// @deprecated renamed to [#notReadyReason]
+  @Deprecated(since = "0.2.0")
+  @SuppressWarnings("InlineMeSuggester")
   public Optional<String> obstacle() {
+    return notReadyReason();
+  }
+
+  /// Why the node is not ready; empty if it is.
+  public Optional<String> notReadyReason() {
     if (!isRunning) {
       return Optional.of("the node is not running");
     }
     return supervisor
         .obstacle()
-        .or(() -> services.stream().flatMap(service -> service.obstacle().stream()).findFirst());
+        .or(
+            () ->
+                services.stream()
+                    .flatMap(service -> service.notReadyReason().stream())
+                    .findFirst());
   }
 }

@@ -172,7 +172,7 @@ final class TvuService extends ReportingService {
   }
 
   @Override
-  public Optional<String> obstacle() {
+  public Optional<String> notReadyReason() {
     return obstacle.get();
   }
 }

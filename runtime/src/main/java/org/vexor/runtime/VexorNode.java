@@ -120,9 +120,18 @@ public final class VexorNode implements AutoCloseable {
     return context.status();
   }
 
-  /// Why the node is not ready; empty while it keeps up with its cluster.
+  /// Calls [#notReadyReason].
+  ///
+  /// @deprecated renamed to [#notReadyReason]
+  @Deprecated(since = "0.2.0")
+  @SuppressWarnings("InlineMeSuggester")
   public Optional<String> obstacle() {
-    return context.obstacle();
+    return notReadyReason();
+  }
+
+  /// Why the node is not ready; empty while it keeps up with its cluster.
+  public Optional<String> notReadyReason() {
+    return context.notReadyReason();
   }
 
   /// The node's components.

@@ -96,7 +96,7 @@ final class VexorNodeTest {
         .entrypoint(entrypoint.localEndpoint().toString())
         .rpc(rpc.url().toString())
         .ledger(ledger)
-        .retransmit(1_000_000)
+        .retransmitBytesPerSecond(1_000_000)
         .forward(List.of(entrypoint.localEndpoint()))
         .log(
             (level, message) -> {
@@ -168,12 +168,13 @@ final class VexorNodeTest {
       ComponentStatus row = row(node, "threads");
       assertEquals(ComponentStatus.State.DEGRADED, row.state());
       assertTrue(row.why().contains("thread " + thread + " has been stalled"), row.why());
-      assertEquals(!thread.equals("epochs"), node.obstacle().orElseThrow().contains("stalled"));
+      assertEquals(
+          !thread.equals("epochs"), node.notReadyReason().orElseThrow().contains("stalled"));
 
       killed.countDown();
       var failure = assertThrows(ExecutionException.class, () -> node.termination().get());
       assertSame(cause, assertInstanceOf(NodeFailure.class, failure.getCause()).getCause());
-      assertTrue(node.obstacle().orElseThrow().startsWith("thread " + thread + " failed"));
+      assertTrue(node.notReadyReason().orElseThrow().startsWith("thread " + thread + " failed"));
     }
   }
 
@@ -231,7 +232,7 @@ final class VexorNodeTest {
       assertThrows(ConfigException.class, () -> VexorNode.start(config));
     }
     try (VexorNode node = VexorNode.start(full(ledger).build())) {
-      assertEquals(Optional.of("no block is complete yet"), node.obstacle());
+      assertEquals(Optional.of("no block is complete yet"), node.notReadyReason());
     }
   }
 }

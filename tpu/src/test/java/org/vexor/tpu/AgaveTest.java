@@ -30,7 +30,9 @@ import org.vexor.tpu.server.TpuServer;
 @Tag("peer")
 final class AgaveTest {
   private static final SenderOptions ONCE =
-      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO).withPatience(Duration.ofSeconds(20));
+      SenderOptions.DEFAULT
+          .withResendEvery(Duration.ZERO)
+          .withUnreachableTimeout(Duration.ofSeconds(20));
   private static final int PER_SECOND = 2_000;
 
   private final TpuLab lab = new TpuLab();
@@ -119,7 +121,7 @@ final class AgaveTest {
   @Test
   void reconnectsAfterAServerRestart() throws Exception {
     int port = freePort();
-    QuicSender sender = lab.sender(ONCE.withSilence(Duration.ofSeconds(1)), LeaderSource.NONE);
+    QuicSender sender = lab.sender(ONCE.withAckTimeout(Duration.ofSeconds(1)), LeaderSource.NONE);
     Server first = Server.start(port, 20, "--stake", allStake());
     List<SendRequest> before = transfers(100, first.target());
     try (var _ = first.peer()) {
@@ -147,7 +149,8 @@ final class AgaveTest {
       QuicSender first = lab.sender(ONCE, LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, first.submit(transfers.getFirst()));
       TpuLab.await("the first", () -> lab.told.endings(Ending.DELIVERED) == 1);
-      QuicSender second = lab.sender(ONCE.withPatience(Duration.ofMillis(800)), LeaderSource.NONE);
+      QuicSender second =
+          lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, second.submit(transfers.getLast()));
       TpuLab.await("the second", () -> lab.told.endings(Ending.UNDELIVERED) == 1);
       assertTrue(

@@ -43,7 +43,7 @@ import org.vexor.tpu.server.TpuServer;
 
 final class DeliveryTest {
   private static final SenderOptions ONCE =
-      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO).withSilence(Duration.ofSeconds(30));
+      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO).withAckTimeout(Duration.ofSeconds(30));
   private static final ServerLimits UNLIMITED =
       ServerLimits.DEFAULT
           .withRates(1_000_000, 1_000_000)

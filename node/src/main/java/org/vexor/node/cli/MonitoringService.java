@@ -115,7 +115,7 @@ final class MonitoringService implements Service {
               feed.add("transactions", 2, () -> TransactionsJson.of(history));
             });
     proxy.use().ifPresent(use -> feed.add("routes", 2, () -> RoutesJson.of(use.decisions())));
-    return new Watched(feed, metrics, node::obstacle);
+    return new Watched(feed, metrics, node::notReadyReason);
   }
 
   @Override

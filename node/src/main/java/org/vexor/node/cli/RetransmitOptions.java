@@ -25,7 +25,7 @@ final class RetransmitOptions {
       throw new UserException("--retransmit-limit " + mbit + ": must be at least 1 Mbit/s");
     }
     if (retransmit) {
-      node.retransmit(mbit * BYTES_PER_MBIT);
+      node.retransmitBytesPerSecond(mbit * BYTES_PER_MBIT);
     }
   }
 }

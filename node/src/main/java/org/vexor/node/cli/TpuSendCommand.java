@@ -203,7 +203,7 @@ final class TpuSendCommand implements Callable<Integer> {
         .withResendEvery(Duration.ZERO)
         .withPending(count)
         .withWaiting(Math.max(SenderOptions.DEFAULT.waiting(), rate))
-        .withPatience(Duration.ofSeconds(Math.max(1, waitSeconds)))
+        .withUnreachableTimeout(Duration.ofSeconds(Math.max(1, waitSeconds)))
         .withAnyCertificate(target -> target.identity().equals(Pubkey.ZERO));
   }
 

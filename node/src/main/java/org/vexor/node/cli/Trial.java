@@ -22,7 +22,7 @@ final class Trial {
   static void require(ClusterRpc rpc, byte[] transaction) throws UserException {
     Optional<JsonNode> failure;
     try {
-      failure = rpc.trial(transaction);
+      failure = rpc.simulateTransaction(transaction);
     } catch (RpcException e) {
       return;
     }

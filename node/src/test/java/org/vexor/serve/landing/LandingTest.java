@@ -80,7 +80,7 @@ final class LandingTest {
             LandingRules.DEFAULT,
             HistoryListener.NONE,
             troubleLines);
-    landing.hearSlots(URI.create("ws:" + asked.client().url().getSchemeSpecificPart()));
+    landing.subscribeSlots(URI.create("ws:" + asked.client().url().getSchemeSpecificPart()));
     landing.start();
     await(landing::isConnected);
     return landing;

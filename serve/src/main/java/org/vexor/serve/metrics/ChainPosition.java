@@ -47,6 +47,6 @@ public record ChainPosition(NodeContext node) {
             finalizedSlot().map(Object::toString).orElse("none"),
             node.receiver().finishedBlocks(),
             node.receiver().abandonedSlots(),
-            node.obstacle().map(why -> "not ready: " + why).orElse("ready"));
+            node.notReadyReason().map(why -> "not ready: " + why).orElse("ready"));
   }
 }

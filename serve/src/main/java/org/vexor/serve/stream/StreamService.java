@@ -33,7 +33,7 @@ public final class StreamService implements Service {
     streams = Optional.of(opened);
     opened.outputs.subscribe(node.subscribe());
     node.supervisor().watch("streams", opened::execute);
-    node.supervisor().everySecond(() -> opened.setReady(node.obstacle().isEmpty()));
+    node.supervisor().everySecond(() -> opened.setReady(node.notReadyReason().isEmpty()));
     String scheme = config.grpc().flatMap(GrpcConfig::tls).isPresent() ? "https" : "http";
     opened
         .sseAddress()

@@ -324,7 +324,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       SenderOptions options, LeaderSource leaders, SendListener listener) {
     return QuicSender.start(
         _ -> new CompletableFuture<>(),
-        options.withPatience(Duration.ZERO),
+        options.withUnreachableTimeout(Duration.ZERO),
         leaders,
         listener,
         this,

@@ -153,7 +153,7 @@ final class Simulation implements NodeListener {
       assertTrue(cycles < 1_000, "the node never becomes idle");
     }
     consumers.step(cluster.slot(), cluster.nanoTime());
-    if (node.obstacle().isEmpty()) {
+    if (node.notReadyReason().isEmpty()) {
       assertTrue(
           cluster.nanoTime() - deliveredNs < 7_000_000_000L && cluster.slot() - nextSlot < 48,
           "ready while behind");
@@ -163,7 +163,7 @@ final class Simulation implements NodeListener {
   private void checkCaughtUp(VexorNode node) throws IOException {
     node.termination().getNow(null);
     assertEquals(ScriptedChain.LAST, nextSlot, "did not catch up");
-    assertEquals(Optional.empty(), node.obstacle());
+    assertEquals(Optional.empty(), node.notReadyReason());
     assertEquals(List.of(), List.copyOf(expected), "transactions not delivered");
     assertEquals(
         List.of(),

@@ -110,7 +110,7 @@ public record TestBlock(ChainEntry.Block link, List<byte[]> shreds, List<String>
   /// A transfer to the first account of a lookup table.
   static Transaction transferVia(AddressTable table) {
     return Transaction.sign(
-        transfer(table.addresses().getFirst(), 1).lookUpIn(table).buildV0(Hash.ZERO),
+        transfer(table.addresses().getFirst(), 1).addLookupTable(table).buildV0(Hash.ZERO),
         List.of(TransactionSigner.of(PAYER)));
   }
 

@@ -32,7 +32,6 @@ public final class ClusterRpc {
 
   private static final long NS_PER_SECOND = 1_000_000_000L;
   private static final long NS_PER_MS = 1_000_000L;
-  private static final int NONCE_OFFSET = 2 * Integer.BYTES + Pubkey.LENGTH;
 
   private static final String LOOKUP_TABLE_PROGRAM =
       WellKnownPrograms.ADDRESS_LOOKUP_TABLE.toString();
@@ -204,7 +203,7 @@ public final class ClusterRpc {
         "getAccountInfo",
         result ->
             new Validity(
-                nonceOf(result.path("value").path("data").path(0).asText())
+                NonceAccount.nonceOf(result.path("value").path("data").path(0).asText())
                     .equals(Optional.of(nonce)),
                 contextSlot(result)),
         account.toString(),
@@ -215,15 +214,6 @@ public final class ClusterRpc {
   ///
   /// @param slot the response's context slot
   public record Validity(boolean isValid, long slot) {}
-
-  /// Parses a nonce account: u32 version, u32 state (1 is initialized), authority, nonce, u64 fee
-  /// (solana-nonce, bincode).
-  private static Optional<Hash> nonceOf(String base64) {
-    byte[] data = Base64.getDecoder().decode(base64);
-    return data.length < NONCE_OFFSET + Hash.LENGTH || data[Integer.BYTES] != 1
-        ? Optional.empty()
-        : Optional.of(Hash.of(data, NONCE_OFFSET));
-  }
 
   /// Returns the nodes in the RPC node's gossip table. Entries without a valid key are omitted, and
   /// so are private addresses if most nodes have a public one.
@@ -257,10 +247,19 @@ public final class ClusterRpc {
         Map.of("commitment", commitment));
   }
 
+  /// Calls [#simulateTransaction].
+  ///
+  /// @deprecated renamed to [#simulateTransaction]
+  @Deprecated(since = "0.2.0")
+  @SuppressWarnings("InlineMeSuggester")
+  public Optional<JsonNode> trial(byte[] transaction) throws RpcException {
+    return simulateTransaction(transaction);
+  }
+
   /// Simulates a signed transaction at the processed commitment level, without sending it.
   ///
   /// @return the result's JSON, with `err` and `logs`, if the transaction would fail
-  public Optional<JsonNode> trial(byte[] transaction) throws RpcException {
+  public Optional<JsonNode> simulateTransaction(byte[] transaction) throws RpcException {
     return client.ask(
         "simulateTransaction",
         result -> Optional.of(result.path("value")).filter(value -> value.hasNonNull("err")),

@@ -196,7 +196,7 @@ final class TransactionTest {
     Message message =
         new MessageBuilder(from)
             .add(SystemProgram.transfer(from, to, 1))
-            .lookUpIn(table)
+            .addLookupTable(table)
             .buildV0(BLOCKHASH);
     assertEquals(List.of(from, Pubkey.ZERO), message.accounts());
     assertEquals(

@@ -150,7 +150,11 @@ public final class Landing implements AutoCloseable {
     slotFeed = Optional.of(new SlotFeed(webSocket, this::onSlot));
   }
 
-  /// The former name of [#subscribeSlots].
+  /// Calls [#subscribeSlots].
+  ///
+  /// @deprecated renamed to [#subscribeSlots]
+  @Deprecated(since = "0.2.0")
+  @SuppressWarnings("InlineMeSuggester")
   public void hearSlots(URI webSocket) {
     subscribeSlots(webSocket);
   }

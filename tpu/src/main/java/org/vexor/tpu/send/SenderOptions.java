@@ -92,12 +92,30 @@ public record SenderOptions(
         pending, waiting, underWay, resendEvery, time, patience, silence, anyCertificate, cache);
   }
 
+  /// Calls [#withUnreachableTimeout].
+  ///
+  /// @deprecated renamed to [#withUnreachableTimeout]
+  @Deprecated(since = "0.2.0")
+  @SuppressWarnings("InlineMeSuggester")
   public SenderOptions withPatience(Duration time) {
+    return withUnreachableTimeout(time);
+  }
+
+  public SenderOptions withUnreachableTimeout(Duration time) {
     return new SenderOptions(
         pending, waiting, underWay, resendEvery, giveUpAfter, time, silence, anyCertificate, cache);
   }
 
+  /// Calls [#withAckTimeout].
+  ///
+  /// @deprecated renamed to [#withAckTimeout]
+  @Deprecated(since = "0.2.0")
+  @SuppressWarnings("InlineMeSuggester")
   public SenderOptions withSilence(Duration time) {
+    return withAckTimeout(time);
+  }
+
+  public SenderOptions withAckTimeout(Duration time) {
     return new SenderOptions(
         pending,
         waiting,

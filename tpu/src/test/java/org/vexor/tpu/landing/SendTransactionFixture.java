@@ -114,7 +114,7 @@ abstract class SendTransactionFixture {
         };
     return QuicSender.start(
         _ -> new CompletableFuture<>(),
-        options.withPatience(Duration.ZERO),
+        options.withUnreachableTimeout(Duration.ZERO),
         leaders,
         listener,
         timer,

@@ -128,7 +128,8 @@ final class QuicSenderTest {
 
   @Test
   void anAttemptWithoutAConnectionTimesOut() {
-    QuicSender sender = lab.sender(ONCE.withPatience(Duration.ofMillis(300)), LeaderSource.NONE);
+    QuicSender sender =
+        lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(300)), LeaderSource.NONE);
     SendRequest request = lab.transfer(silentTarget(lab.serverKey));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     TpuLab.await("given up", () -> lab.told.endings(Ending.UNDELIVERED) == 1);
@@ -151,7 +152,8 @@ final class QuicSenderTest {
   void strictCertificateCheckingRejectsAnotherKey() {
     TpuServer server = lab.server();
     var wrong = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
-    SenderOptions strict = ONCE.withPatience(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
+    SenderOptions strict =
+        ONCE.withUnreachableTimeout(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
     QuicSender sender = lab.sender(strict, LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(wrong)));
     TpuLab.await("given up", () -> lab.told.losses(LossReason.NO_CONNECTION) == 1);
@@ -194,7 +196,8 @@ final class QuicSenderTest {
   void reconnectsWhenALeaderRestarts() throws Exception {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
     TpuServer first = lab.server(address, ServerLimits.DEFAULT, true);
-    QuicSender sender = lab.sender(ONCE.withPatience(Duration.ofSeconds(20)), LeaderSource.NONE);
+    QuicSender sender =
+        lab.sender(ONCE.withUnreachableTimeout(Duration.ofSeconds(20)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(first))));
     TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == 1);
     first.close();

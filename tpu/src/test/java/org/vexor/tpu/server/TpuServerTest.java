@@ -58,7 +58,9 @@ final class TpuServerTest {
     TpuLab.await("a client", () -> server.connections() == 1);
     QuicSender second =
         lab.sender(
-            Keypair.generate(), ONCE.withPatience(Duration.ofMillis(600)), LeaderSource.NONE);
+            Keypair.generate(),
+            ONCE.withUnreachableTimeout(Duration.ofMillis(600)),
+            LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, second.submit(lab.transfer(lab.target(server))));
     TpuLab.await("turned away", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
     TpuLab.await("given up", () -> lab.told.ended.size() == 1);
@@ -72,7 +74,8 @@ final class TpuServerTest {
   @Test
   void refusesUnstakedClientsIfTheirLimitIsZero() {
     TpuServer server = server(ServerLimits.DEFAULT.withConnections(10, 0), false);
-    QuicSender sender = lab.sender(ONCE.withPatience(Duration.ofMillis(600)), LeaderSource.NONE);
+    QuicSender sender =
+        lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(600)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
     TpuLab.await("given up", () -> lab.told.ended.size() == 1);
     assertEquals(1, server.counters().count(ServerEvent.DISALLOWED));

@@ -55,7 +55,7 @@ final class KnownTablesTest {
 
   private static Transaction sign(MessageBuilder message) {
     return Transaction.sign(
-        message.lookUpIn(CONTENT).buildV0(Hash.ZERO), List.of(TransactionSigner.of(PAYER)));
+        message.addLookupTable(CONTENT).buildV0(Hash.ZERO), List.of(TransactionSigner.of(PAYER)));
   }
 
   /// A transfer to an account that is loaded from the table.
