@@ -7,7 +7,7 @@ import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import picocli.CommandLine.Option;
 
-/// Where a node answers JSON-RPC, if at all.
+/// The options of the node's JSON-RPC proxy.
 final class FrontOptions {
   @Option(
       names = {"--rpc-bind", "--rpc-port"},

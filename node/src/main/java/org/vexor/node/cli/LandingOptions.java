@@ -32,16 +32,16 @@ import org.vexor.turbine.verify.SlotLeaders;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// By what a command knows a cluster whose leaders it sends to.
+/// The options of commands that send transactions to the leaders.
 final class LandingOptions {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final long LOOK_NS = 5_000_000;
   private static final long PATIENCE_NS = 15_000_000_000L;
 
-  /// Then a word on the terminal says what is waited for.
+  /// After this delay, a message reports what the command is waiting for.
   private static final long SLOW_NS = 700_000_000L;
 
-  /// As long as Agave's servers give a handshake.
+  /// The handshake timeout of Agave's servers.
   private static final long CONNECT_NS = 2_000_000_000L;
 
   @Option(
@@ -84,7 +84,7 @@ final class LandingOptions {
 
   @Mixin private final LinkOptions linkOptions = new LinkOptions();
 
-  /// Takes the node of Solana's own tools where no cluster is named, and says so.
+  /// Uses the Solana CLI's RPC URL if no cluster is configured, and reports it.
   void takeDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
     if (urls.isEmpty() && !hasLink() && config.rpc().isPresent()) {
       urls = List.of(config.rpc().get());
@@ -103,14 +103,14 @@ final class LandingOptions {
     }
   }
 
-  /// Has the node try a transaction, unless that is not wanted.
+  /// Simulates a transaction on the RPC node, unless `--skip-preflight` is set.
   void preflight(ClusterRpc rpc, byte[] transaction) throws UserException {
     if (!skipsPreflight) {
       Trial.require(rpc, transaction);
     }
   }
 
-  /// Whether there is a node to ask.
+  /// Whether an RPC node is configured.
   boolean asksRpc() {
     return !urls.isEmpty();
   }
@@ -148,32 +148,32 @@ final class LandingOptions {
     return wanted;
   }
 
-  /// Where to send from: loopback to a cluster on this machine.
+  /// The local address to send from: loopback if the RPC node is on loopback.
   Endpoint local() throws UserException {
     try {
       InetAddress node = Connector.SYSTEM.router().resolve(Target.of(url().uri()));
       return node.isLoopbackAddress() ? Endpoint.loopback(0) : Endpoint.of(node, 0).anyLocal();
     } catch (UnknownHostException _) {
-      // A proxy may know it; whoever asks it tells when nobody does.
+      // A proxy may resolve the name. Otherwise the first request reports the failure.
       return Endpoint.loopback(0).anyLocal();
     }
   }
 
-  /// The same under an identity of nobody.
+  /// Like [#link(Keypair, PrintWriter)], with a temporary identity.
   Optional<ClusterLink> link(PrintWriter messages) throws UserException {
     return hasLink() ? link(Keypair.generate(), messages) : Optional.empty();
   }
 
-  /// A way into the cluster itself, not opened yet; empty when none is wanted.
+  /// An unopened gossip connection; empty without `--entrypoint`.
   ///
-  /// @param identity under which gossip is joined: of nobody who runs elsewhere
+  /// @param identity must not be in use by another gossip node
   Optional<ClusterLink> link(Keypair identity, PrintWriter messages) throws UserException {
     return linkOptions.link(identity, local(), messages);
   }
 
-  /// A client that knows the cluster by its gossip alone, and somebody to send to.
+  /// Opens a sender that uses only gossip, once it has a target.
   ///
-  /// @param who leads, where somebody said so
+  /// @param who the leader schedule, if one is configured
   Broadcast broadcast(
       Optional<SlotLeaders> who,
       Egress way,
@@ -221,14 +221,14 @@ final class LandingOptions {
                 + help;
   }
 
-  /// Whether there is a cluster to join.
+  /// Whether gossip entrypoints are configured.
   boolean hasLink() {
     return linkOptions.isGiven();
   }
 
-  /// A client that knows at least one leader.
+  /// Opens a sender, once it knows at least one leader.
   ///
-  /// @param link closed with it
+  /// @param link is closed with the result
   Landing landing(
       ClusterRpc rpc,
       Optional<ClusterLink> link,
@@ -266,8 +266,8 @@ final class LandingOptions {
       troubleLines.accept(
           "no complete block from turbine yet; using the RPC node for transaction status");
     }
-    // Else the first transactions would wait for handshakes while their slots pass. A leader that
-    // does not answer is no reason to wait: the next one may.
+    // Connect first, or the first transactions would miss their slots during handshakes. An
+    // unresponsive leader is not waited for.
     if (!awaited(landing::isConnected, SLOW_NS)) {
       troubleLines.accept("connecting to the next leaders");
       boolean _ = awaited(landing::isConnected, CONNECT_NS - SLOW_NS);

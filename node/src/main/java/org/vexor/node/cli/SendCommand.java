@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor send`: a signed transaction to the leaders.
+/// `vexor send`: sends signed transactions to the leaders.
 @Command(
     name = "send",
     description = {
@@ -103,7 +103,7 @@ final class SendCommand implements Callable<Integer> {
     }
   }
 
-  /// By gossip alone.
+  /// Sends without an RPC node, using only gossip.
   private int broadcast(
       List<TransactionView> views, HistoryListener steps, PrintWriter out, PrintWriter messages)
       throws UserException {
@@ -151,7 +151,7 @@ final class SendCommand implements Callable<Integer> {
     List<Signature> signatures = signatures(views);
     Map<Signature, SignatureStatus> before = landedBefore(rpc, signatures);
     LandingRules rules = cluster.rules();
-    // Whoever signed them knows how old they are; the longest life is what they get.
+    // The age of the blockhashes is unknown, so assume the longest lifetime.
     long last = new TransferCommand.Blockhashes(rpc).current().lastValidSlot();
     for (int i = 0; i < views.size(); i++) {
       Signature signature = signatures.get(i);
@@ -173,7 +173,7 @@ final class SendCommand implements Callable<Integer> {
     return report.isSuccess() ? 0 : 1;
   }
 
-  /// However long ago, where the node keeps the history.
+  /// Finds the transactions that have already landed, in the RPC node's history if it has one.
   private static Map<Signature, SignatureStatus> landedBefore(
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
     Map<Signature, SignatureStatus> before = new HashMap<>();
@@ -197,7 +197,7 @@ final class SendCommand implements Callable<Integer> {
       if (e.code() == RpcException.NO_ANSWER) {
         throw e;
       }
-      return rpc.signatureStatuses(asked, false).each(); // it keeps no history
+      return rpc.signatureStatuses(asked, false).each(); // the node has no transaction history
     }
   }
 }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor transfer`: moves lamports, by QUIC to the leaders.
+/// `vexor transfer`: signs SOL transfers and sends them to the leaders over QUIC.
 @Command(
     name = "transfer",
     description = {
@@ -47,7 +47,7 @@ final class TransferCommand implements Callable<Integer>, Validated {
   private static final long LOOK_NS = 5_000_000;
   private static final int MOST = 50_000;
 
-  /// So many are signed before the faster signer is there.
+  /// Up to this count, the JDK's signer finishes before the native one has loaded.
   private static final int FEW = 20;
 
   @Spec private CommandSpec spec;
@@ -161,7 +161,7 @@ final class TransferCommand implements Callable<Integer>, Validated {
       Blockhashes.Current current = blockhashes.current();
       Transaction transfer = transfer(signer, receiver, reference(random), current.blockhash());
       if (i == 0) {
-        cluster.preflight(rpc, transfer.toByteArray()); // the others are alike
+        cluster.preflight(rpc, transfer.toByteArray()); // the other transfers are equivalent
       }
       Signature signature = transfer.signatures().getFirst();
       signatures.add(signature);
@@ -202,18 +202,18 @@ final class TransferCommand implements Callable<Integer>, Validated {
     return report.isSuccess() ? 0 : 1;
   }
 
-  /// Asks for a new blockhash every few seconds.
+  /// Caches the latest blockhash for five seconds.
   static final class Blockhashes {
     private static final long GOOD_NS = 5 * NS_PER_SECOND;
 
-    /// Slots without a block lengthen the life of a blockhash, which is counted in blocks.
+    /// A blockhash expires by block height, so skipped slots extend its life in slots.
     private static final double SKIPPED = 1.1;
 
     private final ClusterRpc rpc;
     private long askedNs;
     private Optional<Current> known = Optional.empty();
 
-    /// @param lastValidSlot after which transactions with it are over
+    /// @param lastValidSlot the estimated slot after which the blockhash has expired
     record Current(Hash blockhash, long lastValidSlot) {}
 
     Blockhashes(ClusterRpc rpc) {

@@ -21,10 +21,10 @@ import org.vexor.serve.page.PageFeed;
 import org.vexor.serve.page.PageSite;
 import org.vexor.serve.page.Watched;
 
-/// Takes the reports of nodes and shows all of them, or one. Any thread.
+/// Receives the reports of nodes, and serves the fleet's dashboard and metrics. Thread-safe.
 public final class Aggregator {
 
-  /// The table of the nodes of a large cluster.
+  /// Fits the gossip table of a large cluster.
   private static final int MOST_MESSAGE_BYTES = 2 << 20;
 
   private final JsonMapper mapper = new JsonMapper();
@@ -34,7 +34,7 @@ public final class Aggregator {
   private final PageFeed overview;
 
   /// @param authenticator empty for no authentication
-  /// @param overview the feed of the page of all nodes, closed by its owner
+  /// @param overview the feed of the fleet page; the caller closes it
   public Aggregator(
       Optional<TokenAuthenticator> authenticator, NodeRegistry registry, PageFeed overview) {
     this.authenticator = authenticator;
@@ -43,9 +43,9 @@ public final class Aggregator {
     this.overview = overview.add("nodes", 2, this::rows);
   }
 
-  /// A site with its page, its metrics, and the place where nodes report.
+  /// The HTTP routes: dashboard, metrics and the WebSocket for reports.
   ///
-  /// @throws IOException when the build left something out
+  /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {
     HttpSite site =
         PageSite.on(MetricsSite.on(new HttpSite(), this::metrics, Optional::empty), new Readers())
@@ -65,7 +65,7 @@ public final class Aggregator {
   }
 
   private String metrics() {
-    // An empty label is none: these are the aggregator's own.
+    // The aggregator's own metrics get an empty label, which Prometheus treats as absent.
     MergedMetrics all = new MergedMetrics().add("", self().exposition());
     for (NodeView node : nodes.values()) {
       String up = "vexor_node_up";
@@ -86,7 +86,7 @@ public final class Aggregator {
     return values.stream().findFirst().filter(value -> !value.isEmpty());
   }
 
-  /// Browsers: of one node, or of all.
+  /// The event streams of browsers, for one node or for the fleet.
   private final class Readers implements EventSource {
     private final Map<SocketClient, NodeView> looking = new ConcurrentHashMap<>();
 
@@ -104,7 +104,7 @@ public final class Aggregator {
     }
   }
 
-  /// Nodes.
+  /// The WebSocket connections of nodes.
   private final class Reporters implements SocketListener {
     private final Map<SocketClient, NodeView> reporting = new ConcurrentHashMap<>();
 
@@ -147,7 +147,7 @@ public final class Aggregator {
       return Optional.empty();
     }
 
-    /// An event as pages get it: its topic, and a line of JSON.
+    /// Handles one report, which has the format of a server-sent event with JSON data.
     @Override
     public void received(SocketClient client, String event) {
       NodeView node = reporting.get(client);
@@ -163,7 +163,7 @@ public final class Aggregator {
           client.close();
         }
       } catch (JacksonException e) {
-        client.close(); // whoever talks like this is no node
+        client.close(); // a protocol violation
       }
     }
 
