@@ -42,7 +42,7 @@ final class StakeLines {
     if (cells.stream().allMatch(String::isEmpty)) {
       return;
     }
-    if (stakes.isEmpty() && matching(cells, KEY).isEmpty() && matching(cells, NUMBER).isEmpty()) {
+    if (stakes.isEmpty() && !KEY.matcher(line.text()).find() && matching(cells, NUMBER).isEmpty()) {
       header = cells; // the last of the title rows
       return;
     }
