@@ -35,8 +35,8 @@ import picocli.CommandLine.Option;
 /// The options of commands that send transactions to the leaders.
 final class LandingOptions {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final long LOOK_NS = 5_000_000;
-  private static final long PATIENCE_NS = 15_000_000_000L;
+  private static final long POLL_INTERVAL_NS = 5_000_000;
+  private static final long START_TIMEOUT_NS = 15_000_000_000L;
 
   /// After this delay, a message reports what the command is waiting for.
   private static final long SLOW_NS = 700_000_000L;
@@ -184,7 +184,7 @@ final class LandingOptions {
     if (!hasLink()) {
       throw new UserException("no cluster is configured: set --rpc URL or --entrypoint HOST:PORT");
     }
-    int most = leaders(who.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
+    int maxTargets = leaders(who.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
     Broadcast broadcast;
     try {
       broadcast =
@@ -192,24 +192,24 @@ final class LandingOptions {
               new Broadcast.Wiring(
                   linkOptions.linkWithoutRpc(Keypair.generate(), messages),
                   who,
-                  most,
+                  maxTargets,
                   linkOptions.local().toSocketAddress(),
                   way,
                   identity,
                   listener),
-              Duration.ofNanos(PATIENCE_NS));
+              Duration.ofNanos(START_TIMEOUT_NS));
     } catch (PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     boolean _ = awaited(broadcast::connect, CONNECT_NS);
     if (broadcast.targets().isEmpty()) {
       broadcast.close();
-      throw new UserException(nobody(broadcast.voters(), broadcast.tpuNodes()));
+      throw new UserException(noTargetMessage(broadcast.voters(), broadcast.tpuNodes()));
     }
     return broadcast;
   }
 
-  private static String nobody(int voters, int takers) {
+  private static String noTargetMessage(int voters, int takers) {
     String help = ": set --rpc URL, --leader PUBKEY or --leader-schedule FILE";
     return voters > 0
         ? "none of the " + voters + " voting nodes advertises a TPU port" + help
@@ -235,9 +235,9 @@ final class LandingOptions {
       Egress way,
       Keypair identity,
       HistoryListener listener,
-      Consumer<String> troubleLines)
+      Consumer<String> warnings)
       throws UserException {
-    Landing landing = open(rpc, link, way, identity, listener, troubleLines);
+    Landing landing = open(rpc, link, way, identity, listener, warnings);
     try {
       landing.subscribeSlots(webSocket == null ? url().webSocket() : URI.create(webSocket));
     } catch (IllegalArgumentException e) {
@@ -251,7 +251,7 @@ final class LandingOptions {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     if (!awaited(() -> !landing.plan().targets().isEmpty(), SLOW_NS)) {
-      troubleLines.accept("waiting for the leader schedule from " + url());
+      warnings.accept("waiting for the leader schedule from " + url());
     }
     if (!awaited(() -> !landing.plan().targets().isEmpty())) {
       landing.close();
@@ -259,17 +259,17 @@ final class LandingOptions {
           landing.rpcTrouble().orElseGet(() -> "no leader is known: " + landing.plan().troubles()));
     }
     if (link.isPresent() && !awaited(() -> link.get().knows(landing.plan().targets()))) {
-      troubleLines.accept(
+      warnings.accept(
           "the next leaders are not in gossip yet; using their addresses from the RPC node");
     }
     if (link.isPresent() && !awaited(link.get()::bringsBlocks)) {
-      troubleLines.accept(
+      warnings.accept(
           "no complete block from turbine yet; using the RPC node for transaction status");
     }
     // Connect first, or the first transactions would miss their slots during handshakes. An
     // unresponsive leader is not waited for.
     if (!awaited(landing::isConnected, SLOW_NS)) {
-      troubleLines.accept("connecting to the next leaders");
+      warnings.accept("connecting to the next leaders");
       boolean _ = awaited(landing::isConnected, CONNECT_NS - SLOW_NS);
     }
     return landing;
@@ -281,7 +281,7 @@ final class LandingOptions {
       Egress way,
       Keypair identity,
       HistoryListener listener,
-      Consumer<String> troubleLines)
+      Consumer<String> warnings)
       throws UserException {
     try {
       InetSocketAddress local = local().toSocketAddress();
@@ -291,23 +291,23 @@ final class LandingOptions {
           loops -> way.leaders(loops, local, 1, identity).paths(),
           rules(),
           listener,
-          troubleLines);
+          warnings);
     } catch (IOException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
   }
 
   private static boolean awaited(BooleanSupplier condition) {
-    return awaited(condition, PATIENCE_NS);
+    return awaited(condition, START_TIMEOUT_NS);
   }
 
-  private static boolean awaited(BooleanSupplier condition, long patienceNs) {
+  private static boolean awaited(BooleanSupplier condition, long timeoutNs) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNs > patienceNs) {
+      if (System.nanoTime() - startNs > timeoutNs) {
         return false;
       }
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     return true;
   }

@@ -40,8 +40,8 @@ import picocli.CommandLine.Spec;
     exitCodeList = {"1:A transaction failed or was not confirmed"},
     mixinStandardHelpOptions = true)
 final class SendCommand implements Callable<Integer> {
-  private static final long LOOK_NS = 5_000_000;
-  private static final int MOST_ASKED = 256;
+  private static final long POLL_INTERVAL_NS = 5_000_000;
+  private static final int MAX_STATUS_BATCH = 256;
 
   @Spec private CommandSpec spec;
 
@@ -116,7 +116,7 @@ final class SendCommand implements Callable<Integer> {
         Submission _ = broadcast.submit(signatures.get(i), views.get(i).bytes());
       }
       while (broadcast.open() > 0) {
-        LockSupport.parkNanos(LOOK_NS);
+        LockSupport.parkNanos(POLL_INTERVAL_NS);
       }
       LandingReport report = new LandingReport(broadcast.history(), signatures);
       report(report, signatures, out);
@@ -166,7 +166,7 @@ final class SendCommand implements Callable<Integer> {
       }
     }
     while (landing.open() > 0) {
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     LandingReport report = new LandingReport(landing, signatures, rules);
     report(report, signatures, out);
@@ -177,9 +177,9 @@ final class SendCommand implements Callable<Integer> {
   private static Map<Signature, SignatureStatus> landedBefore(
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
     Map<Signature, SignatureStatus> before = new HashMap<>();
-    for (int from = 0; from < signatures.size(); from += MOST_ASKED) {
+    for (int from = 0; from < signatures.size(); from += MAX_STATUS_BATCH) {
       List<Signature> asked =
-          signatures.subList(from, Math.min(signatures.size(), from + MOST_ASKED));
+          signatures.subList(from, Math.min(signatures.size(), from + MAX_STATUS_BATCH));
       List<Optional<SignatureStatus>> statuses = statuses(rpc, asked);
       for (int i = 0; i < asked.size(); i++) {
         Signature signature = asked.get(i);

@@ -44,11 +44,11 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class TransferCommand implements Callable<Integer>, Validated {
   private static final long NS_PER_SECOND = 1_000_000_000L;
-  private static final long LOOK_NS = 5_000_000;
-  private static final int MOST = 50_000;
+  private static final long POLL_INTERVAL_NS = 5_000_000;
+  private static final int MAX_COUNT = 50_000;
 
   /// Up to this count, the JDK's signer finishes before the native one has loaded.
-  private static final int FEW = 20;
+  private static final int MAX_JDK_SIGNATURES = 20;
 
   @Spec private CommandSpec spec;
 
@@ -96,9 +96,9 @@ final class TransferCommand implements Callable<Integer>, Validated {
 
   @Override
   public Integer call() throws UserException {
-    if (count < 1 || count > MOST || rate < 1 || lamports < 0) {
+    if (count < 1 || count > MAX_COUNT || rate < 1 || lamports < 0) {
       throw new UserException(
-          "--count must be 1 to " + MOST + ", --rate at least 1, and --lamports at least 0");
+          "--count must be 1 to " + MAX_COUNT + ", --rate at least 1, and --lamports at least 0");
     }
     SolanaConfig config = SolanaConfig.ofUser();
     PrintWriter messages = spec.commandLine().getErr();
@@ -148,7 +148,8 @@ final class TransferCommand implements Callable<Integer>, Validated {
   private List<Signature> send(Landing landing, ClusterRpc rpc, Keypair payer, Pubkey receiver)
       throws UserException {
     TransactionSigner signer =
-        TransactionSigner.of(count <= FEW ? Ed25519Signer.ofJdk(payer) : new Ed25519Signer(payer));
+        TransactionSigner.of(
+            count <= MAX_JDK_SIGNATURES ? Ed25519Signer.ofJdk(payer) : new Ed25519Signer(payer));
     Blockhashes blockhashes = new Blockhashes(rpc);
     SecureRandom random = new SecureRandom();
     List<Signature> signatures = new ArrayList<>();
@@ -188,7 +189,7 @@ final class TransferCommand implements Callable<Integer>, Validated {
   private int report(Landing landing, List<Signature> signatures, PrintWriter out)
       throws UserException {
     while (landing.open() > 0) {
-      LockSupport.parkNanos(LOOK_NS);
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
     LandingReport report = new LandingReport(landing, signatures, cluster.rules());
     if (json) {
@@ -204,13 +205,13 @@ final class TransferCommand implements Callable<Integer>, Validated {
 
   /// Caches the latest blockhash for five seconds.
   static final class Blockhashes {
-    private static final long GOOD_NS = 5 * NS_PER_SECOND;
+    private static final long REFRESH_NS = 5 * NS_PER_SECOND;
 
     /// A blockhash expires by block height, so skipped slots extend its life in slots.
-    private static final double SKIPPED = 1.1;
+    private static final double SLOTS_PER_BLOCK = 1.1;
 
     private final ClusterRpc rpc;
-    private long askedNs;
+    private long fetchedNs;
     private Optional<Current> known = Optional.empty();
 
     /// @param lastValidSlot the estimated slot after which the blockhash has expired
@@ -221,15 +222,16 @@ final class TransferCommand implements Callable<Integer>, Validated {
     }
 
     Current current() throws UserException {
-      if (known.isPresent() && System.nanoTime() - askedNs < GOOD_NS) {
+      if (known.isPresent() && System.nanoTime() - fetchedNs < REFRESH_NS) {
         return known.get();
       }
       try {
         LatestBlockhash latest = rpc.latestBlockhash();
         long blocks = Math.max(0, latest.lastValidBlockHeight() - rpc.blockHeight());
         known =
-            Optional.of(new Current(latest.blockhash(), rpc.slot() + (long) (blocks * SKIPPED)));
-        askedNs = System.nanoTime();
+            Optional.of(
+                new Current(latest.blockhash(), rpc.slot() + (long) (blocks * SLOTS_PER_BLOCK)));
+        fetchedNs = System.nanoTime();
       } catch (RpcException e) {
         if (known.isEmpty()) {
           throw new UserException(String.valueOf(e.getMessage()), e);

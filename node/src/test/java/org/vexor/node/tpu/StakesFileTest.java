@@ -62,7 +62,7 @@ final class StakesFileTest {
         "KEY 5 SOL",
         "identity,stake_sol\nKEY,5",
         "KEY,KEY,5",
-"identity,stake\nKEY&nbsp;,5",
+        "identity,stake\nKEY&nbsp;,5",
         "KEY,\"5",
         "KEY,1.5E+9"
       })

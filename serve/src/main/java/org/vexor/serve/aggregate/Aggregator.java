@@ -25,7 +25,7 @@ import org.vexor.serve.page.Watched;
 public final class Aggregator {
 
   /// Fits the gossip table of a large cluster.
-  private static final int MOST_MESSAGE_BYTES = 2 << 20;
+  private static final int MAX_MESSAGE_BYTES = 2 << 20;
 
   private final JsonMapper mapper = new JsonMapper();
   private final Map<String, NodeView> nodes;
@@ -88,18 +88,18 @@ public final class Aggregator {
 
   /// The event streams of browsers, for one node or for the fleet.
   private final class Readers implements EventSource {
-    private final Map<SocketClient, NodeView> looking = new ConcurrentHashMap<>();
+    private final Map<SocketClient, NodeView> viewed = new ConcurrentHashMap<>();
 
     @Override
     public void joined(HttpCall call, SocketClient reader) {
       Optional<NodeView> node = parameter(call, "node").map(nodes::get);
-      node.ifPresent(chosen -> looking.put(reader, chosen));
+      node.ifPresent(chosen -> viewed.put(reader, chosen));
       node.ifPresentOrElse(chosen -> chosen.join(reader), () -> overview.join(reader));
     }
 
     @Override
     public void left(SocketClient reader) {
-      Optional.ofNullable(looking.remove(reader))
+      Optional.ofNullable(viewed.remove(reader))
           .ifPresentOrElse(node -> node.leave(reader), () -> overview.left(reader));
     }
   }
@@ -110,7 +110,7 @@ public final class Aggregator {
 
     @Override
     public int maxMessageBytes() {
-      return MOST_MESSAGE_BYTES;
+      return MAX_MESSAGE_BYTES;
     }
 
     @Override
