@@ -132,6 +132,12 @@ tests:
       - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNatsLostSlots", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
   - interval: 30s
     input_series:
+      - { series: 'vexor_component_ledger_blocks_lost', values: 0x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorLedgerBlocksLost", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
       - { series: 'vexor_component_streams_unknown_formats', values: 0x20 1x40 }
     promql_expr_test:
       - { eval_time: 9m, expr: ALERTS, exp_samples: [] }

@@ -83,6 +83,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Slots are missing from the NATS stream"
+      - alert: VexorLedgerBlocksLost
+        expr: increase(vexor_component_ledger_blocks_lost[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Stored blocks are damaged, and could not be fetched again; check the disk"
       - alert: VexorUnknownFormat
         expr: increase(vexor_component_streams_unknown_formats[15m]) > 0
         labels: { severity: warning }

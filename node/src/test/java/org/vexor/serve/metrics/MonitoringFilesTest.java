@@ -58,6 +58,7 @@ final class MonitoringFilesTest {
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
         .forEach(queried::remove);
     queried.remove("vexor_component_finality_behind_slots"); // a metric of FinalityRow
+    queried.remove("vexor_component_ledger_blocks_lost"); // a metric of Ledger
     for (String figure : names(FIGURE, sources())) {
       Stream.of("streams", "nats")
           .forEach(row -> queried.remove("vexor_component_" + row + "_" + figure));
