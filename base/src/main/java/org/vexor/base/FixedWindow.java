@@ -1,7 +1,7 @@
 package org.vexor.base;
 
 /// Counts usage in windows of a fixed length, as Agave's limits do. A window begins with the first
-/// query after the previous one ended.
+/// call of [#used] or [#tryAdd] after the previous window ended.
 public final class FixedWindow {
   private final long lengthNs;
   private long startNs;
@@ -21,7 +21,7 @@ public final class FixedWindow {
     return used;
   }
 
-  /// Adds to the window of the last query.
+  /// Adds to the usage without checking whether the window has ended; call [#used] first.
   public void add(long amount) {
     used += amount;
   }

@@ -22,7 +22,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// A member of the cluster: a [VexorNode], connected to the localnet's block production and voting.
 /// Thread-safe.
 final class Validator {
-  /// Each external node costs a datagram per vote, and without the tree one per shred.
+  /// Each external node costs a datagram per vote and, without the turbine tree, one per shred.
   private static final int MAX_EXTERNAL_NODES = 50;
 
   private static final long LEDGER_BYTES = 32 << 20;
@@ -50,7 +50,7 @@ final class Validator {
     this.number = number;
     cluster = context.cluster();
     LocalnetRules rules = context.options().rules();
-    // An unreachable validator takes its part of the tree with it.
+    // Faults need repair: an unreachable validator also cuts off its children in the turbine tree.
     boolean repairs = rules.repairs() || !rules.faults().isEmpty();
     NodeConfig.Builder config =
         NodeConfig.builder()
@@ -97,7 +97,7 @@ final class Validator {
     return node.context().membership().orElseThrow().sockets();
   }
 
-  /// How its own blocks reach its ledger; turbine does not send them back.
+  /// The source that feeds its own blocks to its ledger; turbine does not send them back.
   ShredSource ownShreds() {
     return ownShreds;
   }

@@ -25,9 +25,9 @@ public final class PacketIoHandler implements IoHandler {
   /// transports pause as long.
   private static final long FAILURE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// [IdleMode#MODERATE] sleeps if an iteration's work count is at least this and below
-  /// [#MODERATION_MAX_WORK], at which datagrams were probably left over. A forwarded datagram
-  /// counts twice.
+  /// [IdleMode#MODERATE] sleeps after an iteration whose work count is at least this and below
+  /// [#MODERATION_MAX_WORK]. From that maximum on, more datagrams are probably waiting. A forwarded
+  /// datagram counts twice.
   private static final int MODERATION_MIN_WORK = 8;
 
   private static final int MODERATION_MAX_WORK = 256;

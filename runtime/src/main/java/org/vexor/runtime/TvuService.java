@@ -32,7 +32,8 @@ import org.vexor.turbine.verify.SlotLeaders;
 
 /// Receives and verifies shreds, and assembles blocks.
 final class TvuService extends ReportingService {
-  /// Outlasts the JIT compilation at start. Without CAP_NET_ADMIN, net.core.rmem_max caps it.
+  /// Large enough for the backlog during JIT compilation at start-up. Without CAP_NET_ADMIN,
+  /// net.core.rmem_max caps it.
   private static final int RECEIVE_BUFFER_BYTES = 32 << 20;
 
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
@@ -57,7 +58,7 @@ final class TvuService extends ReportingService {
     node.receiver = receiver;
     List<Agent> stages = receiver.stages();
     List<StageIdle> later = new ArrayList<>();
-    // In reverse, so that they stop in the order in which packets pass.
+    // Stages are added in reverse, so that they stop in pipeline order.
     for (int i = stages.size() - 1; i >= 0; i--) {
       boolean receives = i < engines.size();
       var onQueue = new StageIdle(config.idle);

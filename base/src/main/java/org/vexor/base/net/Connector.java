@@ -80,7 +80,8 @@ public final class Connector {
     }
   }
 
-  /// The proxy for a new connection, for clients that connect on an event loop.
+  /// Selects the proxy for a client that opens its own connection, such as a Netty channel. May
+  /// block.
   ///
   /// @throws IOException if the configured proxy is invalid
   public Optional<HttpProxy> route(Target target) throws IOException {
@@ -213,8 +214,9 @@ public final class Connector {
     return builder.build();
   }
 
-  /// Starts a request, with the credentials of its proxy. The JDK sends them only to a proxy. An
-  /// `Authenticator` would also turn each 401 of the server into an exception without the body.
+  /// Creates a request builder with the proxy's credentials, which the JDK sends only to a proxy.
+  /// An `Authenticator` is not used, because it would turn each 401 from the server into an
+  /// exception without the body.
   ///
   /// @throws IllegalArgumentException if the configured proxy is invalid
   public HttpRequest.Builder request(URI url) {

@@ -1,5 +1,5 @@
-/// Text at the boundary to users: [UserFile] and [TextLine] read the files that they save, and
-/// [Printable] escapes what they are shown. Internal.
+/// User input and output: [UserFile] and [TextLine] read files that users write, and [Printable]
+/// escapes text for display. Internal.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.base.text;

@@ -30,7 +30,8 @@ import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.quic.DatagramTransport;
 
-/// A Netty datagram transport, with the options that Netty's own need to perform well.
+/// A Netty datagram transport. Netty's built-in transports get the channel options that they need
+/// to perform well.
 ///
 /// @param name its name on the command line
 /// @param group one event loop, owned by the caller
@@ -53,7 +54,7 @@ public record Transport(
   /// The kernel's limit of GSO segments per message.
   private static final int SEGMENTS = 64;
 
-  /// The default of Vexor's ports.
+  /// The default receive buffer size of Vexor's ports.
   private static final int RECEIVE_BYTES = 4 << 20;
 
   private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(8_192, 4_096);

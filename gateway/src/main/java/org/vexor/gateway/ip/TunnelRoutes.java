@@ -32,7 +32,7 @@ import org.vexor.packet.Endpoint;
 ///
 /// The kernel deletes an interface's routes when it goes down or loses its address, and a lookup in
 /// an empty table continues with the next rule. So every route has a backup through a second TUN
-/// interface, the guard, which nobody reads. Unlike a blackhole route it disappears with the
+/// interface, the guard, which is never read. Unlike a blackhole route it disappears with the
 /// process, so `kill -9` does not take the host offline.
 final class TunnelRoutes implements AutoCloseable {
   /// Above the kernel's default for both address families.

@@ -64,7 +64,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
 
   /// Starts connecting and checking the proxy's health.
   ///
-  /// @param lines receives each change of health with a log line, on an event loop
+  /// @param healthListener receives each change of health with a log line, on an event loop
   /// @throws ConfigException if the configuration is invalid
   /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static MasqueNode start(MasqueConfig config, BiConsumer<ProxyVerdict, String> lines)
@@ -92,7 +92,8 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return new MasqueNode(config, options, config.echoTarget(), lines);
   }
 
-  /// An HTTP proxy cannot relay QUIC, which would therefore leave the host directly.
+  /// Disables HTTP/3 behind an HTTP proxy, which cannot relay QUIC: it would leave the host
+  /// directly.
   private static ClientOptions withoutHttp3BehindHttpProxy(ClientOptions options)
       throws ConfigException {
     var target =

@@ -39,7 +39,7 @@ public record ProxyVerdict(Kind kind, Optional<HttpVersion> version, String deta
     return kind == Kind.READY || kind == Kind.DEGRADED || kind == Kind.SILENT;
   }
 
-  /// Whether kind and HTTP version are equal; only other changes are logged.
+  /// Whether the kind and the HTTP version are equal. A change of the detail alone is not logged.
   boolean hasSameState(ProxyVerdict other) {
     return kind == other.kind && version.equals(other.version);
   }

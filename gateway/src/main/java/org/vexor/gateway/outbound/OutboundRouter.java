@@ -14,7 +14,8 @@ import org.vexor.base.net.Target;
 
 /// Selects the first route that applies. Thread-safe.
 ///
-/// 1. Loopback is reached directly. An IP echo follows gossip into a required tunnel, however.
+/// 1. Loopback is reached directly. The exception is an IP echo, which uses a required tunnel so
+///    that it has the same source address as gossip.
 /// 2. A required tunnel carries everything but its own connection.
 /// 3. The HTTP proxy of the environment or of the JVM's properties is used, except for an IP echo.
 /// 4. The target is reached directly, with failover to the tunnel. Without a tunnel, an IP echo

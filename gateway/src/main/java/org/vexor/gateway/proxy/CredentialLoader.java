@@ -25,12 +25,12 @@ public final class CredentialLoader {
   /// An empty file is a mistake at start-up; on a reload it revokes the last credential.
   private boolean loaded;
 
-  /// A list without staked nodes.
+  /// Creates a loader that does not admit staked nodes automatically.
   public CredentialLoader() {
     this(Optional.empty());
   }
 
-  /// @param staked nodes that are admitted in addition
+  /// @param staked nodes that are admitted in addition to those in the credentials file
   public CredentialLoader(Optional<StakedNodes> staked) {
     this.staked = staked;
   }

@@ -109,7 +109,7 @@ final class Rounds {
   }
 
   /// Pushes our contact info to the entrypoints once per refresh, even if they are not in the
-  /// active set: nobody pulls from an unknown node, and in a large cluster its few peers may be
+  /// active set: no peer pulls from an unknown node, and in a large cluster its few peers may be
   /// slow to relay it. Also queues it again when the active set gets its first peers.
   private void announce(CrdsValue self, List<Endpoint> entrypoints, long nowMs) {
     for (Endpoint entrypoint : entrypoints) {

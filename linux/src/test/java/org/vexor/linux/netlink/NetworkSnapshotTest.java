@@ -140,7 +140,7 @@ final class NetworkSnapshotTest {
             new RouteEntry(false, 254, 0, 0, 0, 1024, via(2, 1)),
             new RouteEntry(false, 254, 0, 0, 0, 1024, via(3, 1)));
     assertEquals(RouteKind.MULTIPATH, net.route(0x2001L << 48, 1).kind());
-    // mapped addresses are no IPv6 destinations
+    // IPv6 routes do not match IPv4-mapped addresses.
     assertEquals(RouteKind.UNREACHABLE, net.route(0, v4(1, 1, 1, 1)).kind());
   }
 

@@ -125,9 +125,9 @@ final class Http3Stream implements ServerStream {
   public void finish() {
     if (sending) {
       sending = false;
-      // Deferred, because Netty 4.2.18 sometimes loses a FIN written while it reads the peer's. A
-      // write, because a shutdown would overtake queued data. With an empty DATA frame, because one
-      // bare FIN in a few hundred goes unnoticed.
+      // The FIN is deferred, because Netty 4.2.18 sometimes loses one that is written while it
+      // reads the peer's. It is sent as a write, because a shutdown would overtake queued data. It
+      // carries an empty DATA frame, because one bare FIN in a few hundred goes unnoticed.
       channel
           .eventLoop()
           .execute(

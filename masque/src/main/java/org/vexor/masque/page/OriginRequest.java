@@ -25,13 +25,13 @@ final class OriginRequest {
   private boolean done;
 
   private enum Body {
-    /// HTTP/2 and HTTP/3 need not announce a body.
+    /// The framing is not known yet: HTTP/2 and HTTP/3 need not announce a body.
     UNKNOWN,
     FIXED_LENGTH,
     CHUNKED
   }
 
-  /// @param head without an [OriginHead#obstacle]
+  /// @param head a request that has passed the checks of [OriginHead#obstacle]
   /// @param via the proxy's entry in the `Via` field
   /// @param origin receives the encoded bytes
   OriginRequest(RequestHead head, String via, StreamListener origin) {

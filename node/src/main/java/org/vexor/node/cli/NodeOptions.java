@@ -62,7 +62,8 @@ final class NodeOptions {
     return node;
   }
 
-  /// No shred of a cluster on this host arrives on a NIC, so XDP is attached only on request.
+  /// Logs why the backend defaults to UDP: the shreds of a cluster on this host never arrive on a
+  /// NIC, so XDP is attached only on request.
   private static final class LoopbackNotice implements Service {
     @Override
     public void prepare(NodeContext node) {

@@ -60,8 +60,8 @@ final class TunnelSession {
     return run(mode, ProxyClient::start);
   }
 
-  /// Like [#run(TunnelMode.Factory)], for a mode that captures the host's traffic: connections to
-  /// the proxy bypass it.
+  /// Like [#run(TunnelMode.Factory)], for a mode that captures the host's traffic. Connections to
+  /// the proxy carry a firewall mark, so that they bypass the tunnel.
   int runMarked(TunnelMode.Factory mode) throws UserException {
     try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
       return run(mode, options -> ProxyClient.start(options, sockets, new BypassResolver(sockets)));
@@ -72,7 +72,8 @@ final class TunnelSession {
 
   private int run(TunnelMode.Factory mode, Function<ClientOptions, ProxyClient> start)
       throws UserException {
-    // Finished only after the tunnel has closed, since closing it restores the host.
+    // The JVM must not exit before the tunnel has closed, which restores the host's network
+    // settings.
     StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);
     try (ProxyClient proxy = start.apply(accessOptions.access().options());
         var tunnel =

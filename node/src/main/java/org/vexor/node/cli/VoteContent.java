@@ -63,7 +63,7 @@ final class VoteContent {
     }
   }
 
-  /// The Tower vote to copy.
+  /// Reads the Tower vote that `--like` specifies.
   VoteReading.Vote like() throws UserException {
     TransactionView view = TransactionFiles.transaction(like == null ? "" : like);
     if (VoteTransactions.read(view) instanceof VoteReading.Vote vote) {

@@ -144,14 +144,17 @@ public final class SendRing {
     return lengths[slot];
   }
 
+  /// Returns the upper half of the destination address.
   public long high(int slot) {
     return highs[slot];
   }
 
+  /// Returns the lower half of the destination address.
   public long low(int slot) {
     return lows[slot];
   }
 
+  /// Returns the destination port.
   public int port(int slot) {
     return ports[slot];
   }

@@ -85,8 +85,8 @@ final class ErrorClassifier {
         "find the denial with: journalctl -k --grep 'audit|apparmor|lockdown'");
   }
 
-  /// Before Linux 5.11, BPF maps count against RLIMIT_MEMLOCK (bpf_charge_memlock in
-  /// kernel/bpf/syscall.c). Vexor's need about 2 MiB.
+  /// Whether RLIMIT_MEMLOCK is too low for the BPF maps, which need about 2 MiB. They count against
+  /// it before Linux 5.11 (bpf_charge_memlock in kernel/bpf/syscall.c).
   private boolean mapsAreCharged() {
     boolean old = privileges.kernel().map(version -> !version.isAtLeast(5, 11)).orElse(false);
     return old && Long.compareUnsigned(privileges.lockedMemory().soft(), MAP_BYTES) < 0;

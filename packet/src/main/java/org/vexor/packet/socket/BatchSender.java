@@ -194,7 +194,7 @@ public final class BatchSender {
     }
     retried = false;
     if (hasExplicitSource(ring.slot(0)) && isSourceAddressError(errno)) {
-      // The source address is not local (any more): retry with the default one.
+      // The source address is not, or no longer, local: retry with the default one.
       for (int i = 0; i < segmentCounts[0]; i++) {
         ring.forgetFrom(ring.slot(i));
       }

@@ -331,7 +331,8 @@ public final class ConnectionCache implements AutoCloseable {
       var _ = routed.connection().closed().thenAccept(why -> lost(routed.connection(), why));
     }
 
-    /// A short-lived connection counts as a failure, because the peer may be refusing this client.
+    /// Handles a closed connection. Only a long-lived one resets the backoff, because a peer that
+    /// closes early may be refusing this client.
     private void lost(QuicConnection connection, CloseReason reason) {
       synchronized (ConnectionCache.this) {
         if (!open.contains(connection)) {

@@ -7,7 +7,7 @@ import org.vexor.quic.tls.Ed25519Key;
 /// The key of a cached connection.
 ///
 /// @param remote a resolved address
-/// @param key the server key to pin, if keys are trusted
+/// @param key the server's expected public key, if the client authenticates servers by key
 public record Target(InetSocketAddress remote, Optional<Ed25519Key> key) {
   public static Target of(InetSocketAddress remote, Ed25519Key key) {
     return new Target(remote, Optional.of(key));

@@ -14,7 +14,7 @@ import org.vexor.gossip.bootstrap.IpEchoClient;
 import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
 import org.vexor.packet.Endpoint;
 
-/// Gossip entrypoints by name. Names are resolved anew for each query.
+/// Gossip entrypoints by name. Names are resolved again for each query.
 ///
 /// @param names each `HOST:PORT`
 public record Entrypoints(List<String> names) {

@@ -23,7 +23,7 @@ public final class LeadersRow implements ComponentSource {
   private final EpochFollower follower;
   private final LongSupplier newestShredSlot;
 
-  /// Without the RPC node's lag.
+  /// Creates a row that does not report the RPC node's lag.
   public LeadersRow(EpochFollower follower) {
     this(follower, () -> -1);
   }

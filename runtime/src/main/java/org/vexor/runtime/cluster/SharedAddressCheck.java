@@ -16,7 +16,7 @@ import org.vexor.solana.cluster.AddressSpace;
 /// The rule does not apply to private addresses, nor to a cluster that runs on one host. One thread
 /// calls [#update]; the accessors are thread-safe.
 final class SharedAddressCheck {
-  /// Discovery takes longer than the 7.5 s in which every node refreshes its contact info.
+  /// Discovery must outlast the 7.5 s in which every node refreshes its contact info.
   private static final long MIN_DISCOVERY_NS = TimeUnit.SECONDS.toNanos(8);
 
   private static final long MAX_DISCOVERY_NS = TimeUnit.SECONDS.toNanos(40);

@@ -5,14 +5,14 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// Receives the finalized chain, in order, on the finality thread.
 public interface ChainListener {
-  /// A verified block, once, after its contents were received.
+  /// Called once for each block that is verified as finalized, after its contents were received.
   void finalized(FinalBlock block);
 
-  /// Slots whose finalized blocks will not be delivered.
+  /// Called with slots whose finalized blocks will not be delivered.
   void gap(ChainEntry.Gap gap);
 
-  /// A block that a leader claims to be finalized while the validator set is unknown. It is not
-  /// part of the chain until it is verified.
+  /// Called with a block that a leader claims to be finalized while the validator set is unknown.
+  /// It is not part of the chain until it is verified.
   default void unverified(FinalBlock block) {}
 
   /// A listener for outputs that need only the chain itself.

@@ -37,7 +37,8 @@ public interface NodeLog {
     return new SystemLog(System.getLogger(SystemLog.ROOT));
   }
 
-  /// Writes a line for each record to `out`, with a prefix for warnings and errors.
+  /// Writes a line to `out` for each record at INFO or above, with a prefix for warnings and
+  /// errors.
   static NodeLog to(PrintWriter out) {
     return (level, message) -> {
       if (level.compareTo(System.Logger.Level.INFO) >= 0) {

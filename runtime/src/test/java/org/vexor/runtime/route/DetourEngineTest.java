@@ -18,7 +18,7 @@ import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RoutePolicy;
 
-/// The peer always responds through the tunnel, and directly only while `isOpen`.
+/// The peer always responds through the tunnel, and directly only while `isDirectPathOpen`.
 final class DetourEngineTest {
   private static final EngineOptions SMALL = EngineOptions.DEFAULT.withFrames(64, 64);
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);

@@ -38,7 +38,7 @@ public final class Refusals {
     counts.incrementAndGet(limit.ordinal());
   }
 
-  /// Counts and closes a connection whose client cannot be told why, and logs that with
+  /// Counts and closes a connection that cannot be sent an error response, and logs that with
   /// exponentially decreasing frequency.
   void disconnect(Channel channel, Limit limit, String reason) {
     long count = counts.incrementAndGet(limit.ordinal());

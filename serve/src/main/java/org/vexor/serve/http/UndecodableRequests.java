@@ -16,7 +16,7 @@ public final class UndecodableRequests extends ChannelInboundHandlerAdapter {
   private final Consumer<Refusals.Limit> counter;
   private boolean isRejected;
 
-  /// @param counter is told each exceeded limit
+  /// @param counter called with each exceeded limit
   public UndecodableRequests(Consumer<Refusals.Limit> counter) {
     this.counter = counter;
   }

@@ -23,7 +23,8 @@ public record RpcNode(
     Optional<InetSocketAddress> pubsub,
     Optional<String> clientId,
     OptionalLong featureSet) {
-  /// An entry without the optional addresses and software details.
+  /// Creates an entry without `tpuForwardsQuic`, `serveRepair`, `pubsub`, `clientId` and
+  /// `featureSet`.
   public RpcNode(
       Pubkey identity,
       Optional<InetSocketAddress> gossip,

@@ -35,7 +35,7 @@ final class Consumers {
     clients.add(new SseReader(chain, checkUnavoidable));
   }
 
-  /// The outputs of a node that starts. All connections to the previous one are gone.
+  /// Disconnects all consumers, and returns new outputs for a restarted node.
   Service restart() {
     clients.forEach(Client::disconnect);
     broker.disconnect();

@@ -17,9 +17,8 @@ import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// What one consumer holds, checked against the invariant: at each finalized slot it has exactly
-/// the block's transactions that match its filter, and it has no hole outside the gaps it was
-/// given.
+/// The data that one consumer has received. Checks that at each finalized slot it has exactly the
+/// block's transactions that match its filter, and that every missing slot was reported as a gap.
 final class Holdings {
   private final String name;
   private final ScriptedChain chain;
@@ -43,7 +42,7 @@ final class Holdings {
     this.checkUnavoidable = checkUnavoidable;
   }
 
-  /// A new connection, which is responsible for the slots from this one on.
+  /// Starts a new connection, which must deliver the slots from `slot` on.
   void restart(long slot) {
     pending.clear();
     nextSlot = slot;
@@ -66,7 +65,7 @@ final class Holdings {
     LongStream.rangeClosed(firstSlot, lastSlot).forEach(gaps::add);
   }
 
-  /// Moves on after a gap that follows all earlier slots.
+  /// Advances to `slot`, after checking that each earlier block was received or reported as a gap.
   void skipTo(long slot) {
     checkNoHoleBefore(slot);
     nextSlot = Math.max(nextSlot, slot);
@@ -97,7 +96,8 @@ final class Holdings {
     }
   }
 
-  /// For a protocol without statuses: it holds at least the chain's transactions.
+  /// Checks that every transaction of the chain before `slot` was received. For protocols without
+  /// slot statuses.
   void checkContainsChainBefore(long slot) {
     for (var block : chain.blocks.subMap(Math.min(nextSlot, slot), slot).values()) {
       assertTrue(

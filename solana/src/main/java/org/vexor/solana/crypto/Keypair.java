@@ -68,7 +68,7 @@ public final class Keypair implements Destroyable {
   ///
   /// @throws IllegalStateException if the keypair was destroyed
   public Signature sign(byte[] message) {
-    // Loading the faster library takes as long as hundreds of signatures.
+    // Uses the JDK's signer: loading the faster library takes as long as hundreds of signatures.
     return Ed25519Signer.ofJdk(this).sign(message);
   }
 

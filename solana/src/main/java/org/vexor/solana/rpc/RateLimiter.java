@@ -19,7 +19,7 @@ final class RateLimiter {
   /// The share of each limit that ordinary callers may use.
   private static final int ORDINARY_PERCENT = 80;
 
-  /// The same for priority callers; the rest is a margin for jitter.
+  /// The share of each limit that priority callers may use; the rest is a margin for jitter.
   private static final int PRIORITY_PERCENT = 95;
 
   private record Call(long atNs, String method) {}

@@ -13,7 +13,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/// An RPC node of a cluster of one leader, with epochs of 64 slots, at a slot that the test sets.
+/// A stub RPC node for a cluster with one leader and epochs of 64 slots. The test sets the current
+/// slot.
 public final class StubRpc implements AutoCloseable {
   public static final int SLOTS = 64;
 
@@ -81,7 +82,8 @@ public final class StubRpc implements AutoCloseable {
     server.start();
   }
 
-  /// Slots of 350 ms were switched on at slot 0, those of 250 at slot 64; 300 is only announced.
+  /// The slot duration feature gates: 350 ms is active since slot 0, 250 ms since slot 64, and 300
+  /// ms is pending.
   private static String gates() {
     return "{\"context\":{\"slot\":1},\"value\":[%s,%s,%s,null]}"
         .formatted(gate("AQAAAAAAAAAA"), gate("AA=="), gate("AUAAAAAAAAAA"));
@@ -92,7 +94,8 @@ public final class StubRpc implements AutoCloseable {
         .formatted(data);
   }
 
-  /// Known for the epoch of now and the next.
+  /// The leader schedule of a slot's epoch; JSON `null` if the slot is purged or beyond the next
+  /// epoch.
   private String schedule(long of) {
     if (of < oldestSlot || of / SLOTS > slot / SLOTS + 1) {
       return "null";
@@ -132,6 +135,7 @@ public final class StubRpc implements AutoCloseable {
     slot = newSlot;
   }
 
+  /// Sets whether every request fails with HTTP 503.
   public void silent(boolean newSilent) {
     isSilent = newSilent;
   }

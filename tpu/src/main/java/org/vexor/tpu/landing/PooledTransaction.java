@@ -31,7 +31,7 @@ final class PooledTransaction {
   /// The last slot in which it is resent, if no slot after `submittedSlot` is skipped.
   long lastRetrySlot;
 
-  /// The cluster's total of skipped slots, sampled first after `submittedSlot`.
+  /// The cluster's total of skipped slots, from the first sample at or after `submittedSlot`.
   long skippedAtSubmission = UNKNOWN;
 
   /// An upper bound of the blockhash's last valid block height.
@@ -40,7 +40,8 @@ final class PooledTransaction {
   /// A confirmed slot after which it cannot land.
   long expiredAtSlot = UNKNOWN;
 
-  /// Retries do not end before this time, which would discard a first attempt that is still queued.
+  /// Retries do not end before this time, because ending them would discard a first attempt that is
+  /// still queued.
   long firstAttemptUntilNs;
 
   boolean retriesEnded;
@@ -72,9 +73,9 @@ final class PooledTransaction {
     return commitment.equals("confirmed") || commitment.equals("finalized");
   }
 
-  /// The number of slots by which `slot` is past the last retry; not positive before.
+  /// The number of slots by which `slot` is past the last retry; zero or negative until then.
   ///
-  /// @param skipped the cluster's total of skipped slots, as sampled last
+  /// @param skipped the latest sample of the cluster's total of skipped slots
   long slotsPastRetries(long slot, long skipped) {
     long extension =
         skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, skipped - skippedAtSubmission);

@@ -91,7 +91,7 @@ final class StatusPoller {
     pool.onBlockHeight(height.slot(), height.blockHeight());
   }
 
-  /// Looks up the transactions that cannot land any more in the node's history, and reports those
+  /// Looks up the transactions that can no longer land in the node's history, and reports those
   /// that are not there as expired.
   private void reportExpired(long nowNs) throws RpcException {
     for (int request = 0; request < MAX_REQUESTS; request++) {

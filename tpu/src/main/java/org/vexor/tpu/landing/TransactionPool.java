@@ -24,23 +24,24 @@ import org.vexor.tpu.send.TransactionSender;
 /// Two decisions are separate. Retries end at an estimate of the last valid slot that errs on the
 /// early side. Expiry is reported only when an RPC node has proved it, since users then sign again.
 final class TransactionPool {
-  /// For transactions that have reached the commitment of the rules; others are polled each slot.
+  /// The poll interval of transactions that have reached the commitment that [LandingRules]
+  /// requires; others are polled each slot.
   private static final long LANDED_POLL_INTERVAL_NS = 1_000_000_000L;
 
-  /// Nobody waits longer for the confirmation of an included transaction during an RPC outage.
+  /// During an RPC outage, an included transaction counts as unconfirmed for at most this long.
   private static final long CONFIRMATION_TIMEOUT_NS = 15_000_000_000L;
 
   /// After an RPC outage of this length, transactions past their last valid slot are abandoned.
   private static final long OUTAGE_TIMEOUT_NS = 60_000_000_000L;
 
-  /// Ends transactions on a halted cluster.
+  /// The age at which a transaction is abandoned, as on a halted cluster.
   private static final long MAX_AGE_NS = Duration.ofMinutes(30).toNanos();
 
-  /// The same for durable nonces whose retries are not limited.
+  /// The age at which a durable-nonce transaction with unlimited retries is abandoned.
   static final Duration MAX_NONCE_AGE = Duration.ofDays(7);
 
-  /// A node that receives blocks records its own sighting, unless that comes this much later than
-  /// the RPC node's. RPC reports a transaction before its block is complete.
+  /// On a node that receives blocks, how long an RPC status is ignored so that the inclusion can be
+  /// recorded from turbine. RPC reports a transaction before its block is complete.
   private static final long TURBINE_GRACE_NS = 2_000_000_000L;
 
   /// The time that a first attempt has for its handshake. It ends before the first retry is due.
@@ -134,7 +135,8 @@ final class TransactionPool {
     return entries.size();
   }
 
-  /// The number of transactions that have not reached the commitment of the rules.
+  /// The number of transactions that have neither reached the required commitment nor timed out
+  /// waiting for it.
   synchronized int open(long nowNs) {
     int open = 0;
     for (PooledTransaction entry : entries.values()) {
@@ -285,7 +287,8 @@ final class TransactionPool {
     }
   }
 
-  /// The lowest horizon slot of each lifetime on which a transaction outside a block depends.
+  /// Maps each blockhash or nonce to the lowest `horizonSlot` of its transactions that are neither
+  /// included nor expired.
   synchronized Map<Lifetime, Long> horizons() {
     Map<Lifetime, Long> horizons = new LinkedHashMap<>();
     for (PooledTransaction entry : entries.values()) {
@@ -327,7 +330,7 @@ final class TransactionPool {
     endRetries(entry);
   }
 
-  /// The next transactions that cannot land any more, but may have landed earlier.
+  /// The next transactions that can no longer land, but may have landed earlier.
   synchronized List<PooledTransaction> expiryCandidates() {
     return entries.values().stream()
         .filter(entry -> entry.inclusion.isEmpty())
@@ -336,9 +339,10 @@ final class TransactionPool {
         .toList();
   }
 
-  /// Reports a candidate as expired, if the node that did not find it had reached its expiry.
+  /// Reports a candidate as expired, if the RPC node that did not find it had reached its expiry
+  /// slot.
   ///
-  /// @param contextSlot of the response without a status
+  /// @param contextSlot the context slot of the response that had no status
   synchronized boolean expire(PooledTransaction entry, long contextSlot, String evidence) {
     if (contextSlot < entry.expiredAtSlot
         || entry.inclusion.isPresent()

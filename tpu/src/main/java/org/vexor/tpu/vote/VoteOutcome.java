@@ -18,7 +18,7 @@ public sealed interface VoteOutcome {
     }
   }
 
-  /// The guard refused the vote, and nothing was sent.
+  /// Double-vote protection refused the vote, and nothing was sent.
   record Refused(GuardVerdict why, Optional<LastVote> last) implements VoteOutcome {}
 
   /// No leader is reachable. The vote was not recorded, and may be sent again.

@@ -19,7 +19,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderSchedule;
 import org.vexor.solana.cluster.LeaderScheduleJson;
 
-/// Epochs of 64 slots; in each, the leaders 0 to 15 have a window in turn, in odd epochs 15 to 0.
+/// Epochs have 64 slots. Leaders 0 to 15 each have one window: in ascending order in even epochs,
+/// and in descending order in odd ones.
 final class LeaderTrackerTest {
   private static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
   private static final Epochs EPOCHS = new Epochs(64, false);

@@ -17,7 +17,7 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// Holds the data shreds of one slot until their batch is complete. Not thread-safe.
 final class SlotBatches {
-  /// The listener's last event of the slot.
+  /// The last event that the listener received for the slot.
   sealed interface Outcome {
     /// The listener has the whole block. Its id is zero if it has none.
     record Delivered(Hash blockId) implements Outcome {}
@@ -31,7 +31,7 @@ final class SlotBatches {
   private static final int UNKNOWN = -1;
   private static final int MAX_SPARE = 256;
 
-  /// Whether shreds were dropped on their way here.
+  /// Whether shreds of this slot were dropped before they reached this object.
   boolean hasDrops;
 
   private final long slot;

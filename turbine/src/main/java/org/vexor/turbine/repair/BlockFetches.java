@@ -22,7 +22,8 @@ final class BlockFetches {
     this.desk = desk;
   }
 
-  /// Starts to fetch the first of these blocks, and cancels the fetches of all others.
+  /// Starts fetching these blocks in order, at most [#MAX_FETCHES] at once, and cancels the fetches
+  /// of all others.
   void want(Set<BlockRef> forReceiver, List<BlockRef> damaged, long nowNs) {
     forLedger = damaged;
     Set<BlockRef> wanted = new LinkedHashSet<>(forReceiver);
@@ -40,7 +41,7 @@ final class BlockFetches {
     return fetches.isEmpty();
   }
 
-  /// What to request next.
+  /// The next part of a block to request.
   Optional<BlockFetch.Part> next(long nowNs) {
     for (BlockFetch fetch : fetches.values()) {
       Optional<BlockFetch.Part> part = fetch.next(nowNs);
@@ -51,7 +52,7 @@ final class BlockFetches {
     return Optional.empty();
   }
 
-  /// Returns whether the response is proved to be the requested part.
+  /// Adds a response, and returns whether it was verified to be the requested part.
   boolean accept(BlockFetch.Part part, byte[] response, long nowNs) {
     BlockFetch fetch = fetches.get(part.block());
     if (fetch == null || !fetch.accept(part, response, nowNs)) {

@@ -10,8 +10,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;
 
-/// The few dozen peers that repair uses, drawn by stake. A peer drops requests until its ping has
-/// been answered, so peers are greeted ahead of need and kept while they perform. Not thread-safe.
+/// The few dozen peers that repair uses, sampled by stake. A peer drops requests until its ping has
+/// been answered, so peers are contacted in advance and kept while they perform well. Not
+/// thread-safe.
 final class WarmPeers {
   static final int SIZE = 48;
 
@@ -31,7 +32,7 @@ final class WarmPeers {
     this.random = random;
   }
 
-  /// Drops peers that left or perform badly, and draws others; once a second.
+  /// Replaces peers that left or perform badly. Called once a second.
   void refresh(List<RepairPeer> known, long nowNs) {
     Map<Pubkey, RepairPeer> spare = LinkedHashMap.newLinkedHashMap(known.size());
     known.forEach(peer -> spare.put(peer.identity(), peer));

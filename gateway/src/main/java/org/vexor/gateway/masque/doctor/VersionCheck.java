@@ -33,7 +33,7 @@ final class VersionCheck {
   private final Optional<UdpTarget> echo;
   private final Consumer<Finding> findings;
 
-  /// The state of a failure: only a warning for a fallback version.
+  /// The severity of a failure: a problem for the preferred version, a warning for a fallback.
   private final State failureState;
 
   VersionCheck(

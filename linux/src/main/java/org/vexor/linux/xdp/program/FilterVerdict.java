@@ -33,7 +33,7 @@ final class FilterVerdict {
   /// The full length of an `allowed` key: 32 bits of port and 128 of address.
   private static final int ALLOWED_BITS = 160;
 
-  // On the stack, below the keys of FilterProgram. Write whole slots: without CAP_PERFMON, Linux
+  // Stack offsets, below the keys of FilterProgram. Write whole slots: without CAP_PERFMON, Linux
   // 6.1 rejects a partial write to a slot that holds a spilled register.
   private static final int COUNT_KEY = -40;
   private static final int CHECKSUM = -48;
@@ -45,7 +45,7 @@ final class FilterVerdict {
   /// The stack offset of the port's value from the `ports` map.
   static final int PORT_CONFIG = ALLOWED_KEY - 8;
 
-  /// The payload's shred version, [#SHORT] or [#UNREADABLE].
+  /// The stack offset of the payload's shred version, or of [#SHORT] or [#UNREADABLE].
   private static final int VERSION = PORT_CONFIG - 8;
 
   private static final int SHORT = 1 << 16;
@@ -137,7 +137,7 @@ final class FilterVerdict {
         .load64(R1, R0, FilterCounts.TAKEN)
         .plus(R1, 1)
         .load64(R2, R0, FilterCounts.LIMIT)
-        .plus(R2, -1) // 0 becomes the largest unsigned value
+        .plus(R2, -1) // a limit of 0 wraps to unlimited
         .jumpIfGreater(R1, R2, "no credit")
         .store64(R0, FilterCounts.TAKEN, R1);
   }

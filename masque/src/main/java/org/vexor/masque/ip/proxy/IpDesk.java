@@ -52,7 +52,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     }
   }
 
-  /// Starts reading from the port. Call it once.
+  /// Starts reading packets from the egress port, [IpService#port]. Call it once.
   ///
   /// @param tunnels the thread that all tunnels share, if any
   public void start(Optional<EngineThread> tunnels) {
@@ -123,7 +123,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
         : List.of();
   }
 
-  /// Called on the port's thread.
+  /// Routes a packet from the egress port to its tunnel. Called on the port's thread.
   private void fromPort(ByteBuf packet, IpHeader header) {
     if (!header.read(packet)) {
       counters.drops(IpDrop.MALFORMED).increment();
@@ -204,7 +204,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     return counters;
   }
 
-  /// Closes the port; tunnels end with their connections.
+  /// Closes the egress port; tunnels end with their connections.
   @Override
   public void close() {
     service.port().close();

@@ -26,7 +26,7 @@ final class Supervisor implements AutoCloseable {
   /// The polling interval during recovery. Engines also nudge the control thread.
   private static final long RECOVERY_POLL_NS = 20_000_000L;
 
-  /// The delay before reattaching a detached program, so that whoever detached it, and a
+  /// The delay before reattaching a detached program, so that the tool that detached it, and a
   /// once-per-second status poll, can see that it is gone.
   private static final long REATTACH_DELAY_NS = 2 * SECOND_NS;
 

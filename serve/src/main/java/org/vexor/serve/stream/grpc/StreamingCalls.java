@@ -45,7 +45,7 @@ public final class StreamingCalls implements AutoCloseable {
   private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
 
   /// @param thread the stream thread
-  /// @param callBytes a call has no room while this much is queued
+  /// @param callBytes the queued bytes at which a call stops accepting messages
   /// @param totalBytes the memory budget of all queues
   public StreamingCalls(
       Executor thread, AccessControl access, int maxRequestBytes, long callBytes, long totalBytes) {

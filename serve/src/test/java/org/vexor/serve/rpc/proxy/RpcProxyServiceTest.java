@@ -245,7 +245,7 @@ final class RpcProxyServiceTest {
         signature, Map.of("slot", slot, "confirmationStatus", "processed", "err", "Failed"));
     assertEquals("Failed", client.next().at("/params/result/value/err").asText());
 
-    // The node's own blocks have stopped at this one.
+    // The node receives no further block, so later slots come from upstream.
     client.request(call(2, "slotSubscribe"));
     assertTrue(client.next().at("/params/result/slot").asLong() > slot);
     assertTrue(
