@@ -42,13 +42,13 @@ public final class Sava {
     };
   }
 
-  public static software.sava.core.tx.Instruction instruction(Instruction of) {
+  public static software.sava.core.tx.Instruction instruction(Instruction instruction) {
     List<AccountMeta> accounts =
-        of.accounts().stream()
+        instruction.accounts().stream()
             .map(each -> AccountMeta.createMeta(key(each.pubkey()), each.writable(), each.signer()))
             .toList();
     return software.sava.core.tx.Instruction.createInstruction(
-        key(of.program()), accounts, of.data().bytes());
+        key(instruction.program()), accounts, instruction.data().bytes());
   }
 
   public static TransactionSkeleton transaction(Transaction transaction) {

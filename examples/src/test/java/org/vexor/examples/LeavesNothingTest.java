@@ -18,18 +18,18 @@ final class LeavesNothingTest {
   private static final int MAX_LEAKED_KB = 1_024;
 
   /// @param allowedThreads the threads that may run while it is open
-  static void assertNoLeaks(ChildProcess opened, String... allowedThreads)
+  static void assertNoLeaks(ChildProcess process, String... allowedThreads)
       throws IOException, InterruptedException {
-    String open = opened.line("threads [").replaceAll("^.*\\[|]$", "");
+    String open = process.line("threads [").replaceAll("^.*\\[|]$", "");
     var threads = new ArrayList<>(List.of(open.split(", ")));
     threads.removeAll(List.of(""));
     threads.removeAll(List.of(allowedThreads));
     assertEquals(List.of(), threads, "threads that the page does not name");
-    assertEquals("threads left []", opened.line(""));
-    assertEquals("files left 0", opened.line(""));
-    String memory = opened.line("");
+    assertEquals("threads left []", process.line(""));
+    assertEquals("files left 0", process.line(""));
+    String memory = process.line("");
     assertTrue(Integer.parseInt(memory.replaceAll("[^0-9-]", "")) < MAX_LEAKED_KB, memory);
-    opened.assertEndsQuietly();
+    process.assertEndsQuietly();
   }
 
   @Test

@@ -49,7 +49,7 @@ final class SlotTrackerTest {
       }
 
       @Override
-      public String reason(long slot, boolean isMade) {
+      public String reason(long slot, boolean wasProduced) {
         return "passed over";
       }
     };
@@ -100,7 +100,7 @@ final class SlotTrackerTest {
         Map.of());
   }
 
-  private void overdue(long slot, int transactions) {
+  private void produceAndTimeOut(long slot, int transactions) {
     var block = new ProducedBlock(64, 1, transactions, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO);
     tracker.accept(new SlotEvent.Produced(slot, 0, 0, 0, block, slot - 1, 0b11));
     nowNs += 10_000_000_000L;
@@ -110,8 +110,8 @@ final class SlotTrackerTest {
   @Test
   void aBlockSkippedAfterItsReportIsReportedAgainAndNotCounted() {
     produceAndFinalize(1, 0);
-    overdue(2, 5);
-    overdue(2, 77); // a second block for the slot must not distort the totals
+    produceAndTimeOut(2, 5);
+    produceAndTimeOut(2, 77); // a second block for the slot must not distort the totals
     produceAndFinalize(3, 1);
     LocalnetSummary summary =
         tracker.finish(new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of()), Optional.empty());

@@ -163,9 +163,9 @@ final class SegmentByteBufTest {
   }
 
   /// Copies a buffer to an unpooled heap buffer, and releases the original.
-  private static ByteBuf heapCopy(ByteBuf counted) {
-    ByteBuf copy = Unpooled.copiedBuffer(ByteBufUtil.getBytes(counted));
-    assertTrue(counted.release());
+  private static ByteBuf heapCopy(ByteBuf original) {
+    ByteBuf copy = Unpooled.copiedBuffer(ByteBufUtil.getBytes(original));
+    assertTrue(original.release());
     return copy;
   }
 

@@ -129,9 +129,9 @@ final class ForwardService implements Service {
   public List<ComponentStatus> status() {
     long sent = sent();
     long unsent = queueDrops() + targets.stream().mapToLong(ForwardTarget::unsent).sum();
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("packets", sent);
-    figures.put("unsent", unsent);
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("packets", sent);
+    metrics.put("unsent", unsent);
     List<String> problems = targets.stream().flatMap(each -> each.problem().stream()).toList();
     boolean isReady = problems.isEmpty();
     var row =
@@ -145,7 +145,7 @@ final class ForwardService implements Service {
             isReady
                 ? ""
                 : "check the destination's name, its route (ip route get) and the firewall",
-            figures);
+            metrics);
     return List.of(queueDrops.apply(row, "check the link, or use fewer --forward addresses"));
   }
 }

@@ -58,13 +58,13 @@ final class RepairService extends ReportingService {
   }
 
   private static ComponentStatus row(RepairClient client) {
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("asked", client.asked());
-    figures.put("answered", client.answered());
-    figures.put("peers", client.peers());
-    figures.put("responsive_peers", client.responsivePeers());
-    figures.put("timeouts", client.timeouts());
-    figures.put("dropped", client.dropped());
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("asked", client.asked());
+    metrics.put("answered", client.answered());
+    metrics.put("peers", client.peers());
+    metrics.put("responsive_peers", client.responsivePeers());
+    metrics.put("timeouts", client.timeouts());
+    metrics.put("dropped", client.dropped());
     boolean works = client.responsivePeers() > 0;
     return new ComponentStatus(
         "repair",
@@ -73,6 +73,6 @@ final class RepairService extends ReportingService {
             .formatted(client.peers(), client.responsivePeers()),
         "%,d requests, %,d shreds received".formatted(client.asked(), client.answered()),
         works ? "" : "check the Gossip row, and that the firewall passes responses to outgoing UDP",
-        figures);
+        metrics);
   }
 }

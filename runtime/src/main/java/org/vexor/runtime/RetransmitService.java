@@ -137,11 +137,11 @@ final class RetransmitService extends ReportingService {
   }
 
   private static ComponentStatus row(Retransmitter retransmitter) {
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("shreds", retransmitter.shreds());
-    figures.put("packets", retransmitter.packets());
-    figures.put("unsent", retransmitter.unsent());
-    figures.put("withheld", retransmitter.withheld());
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("shreds", retransmitter.shreds());
+    metrics.put("packets", retransmitter.packets());
+    metrics.put("unsent", retransmitter.unsent());
+    metrics.put("withheld", retransmitter.withheld());
     Retransmitter.Role role = retransmitter.role();
     boolean lacksStakes = role == Retransmitter.Role.NO_STAKES;
     return new ComponentStatus(
@@ -155,6 +155,6 @@ final class RetransmitService extends ReportingService {
         "%,d shreds retransmitted in %,d packets, %,d not sent"
             .formatted(retransmitter.shreds(), retransmitter.packets(), retransmitter.unsent()),
         lacksStakes ? "check the RPC node (--rpc), or set --stakes" : "",
-        figures);
+        metrics);
   }
 }

@@ -77,17 +77,17 @@ final class ServeRepairService extends ReportingService {
   }
 
   private static ComponentStatus row(RepairServer server) {
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("asked", server.asked());
-    figures.put("answered", server.answered());
-    figures.put("refused", server.refused());
-    figures.put("shed", server.shed());
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("asked", server.asked());
+    metrics.put("answered", server.answered());
+    metrics.put("refused", server.refused());
+    metrics.put("shed", server.shed());
     return new ComponentStatus(
         "serve-repair",
         ComponentStatus.State.READY,
         "at " + server.port().localEndpoint() + RejectedSources.clause(server::topRejectedSources),
         "%,d requests, %,d responses".formatted(server.asked(), server.answered()),
         "",
-        figures);
+        metrics);
   }
 }

@@ -38,7 +38,7 @@ final class TvuService extends ReportingService {
 
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
-  private Supplier<Optional<String>> obstacle = Optional::empty;
+  private Supplier<Optional<String>> notReadyReason = Optional::empty;
 
   @Override
   public void prepare(NodeContext node) {
@@ -57,19 +57,19 @@ final class TvuService extends ReportingService {
     TvuReceiver receiver = open(node, engines);
     node.receiver = receiver;
     List<Agent> stages = receiver.stages();
-    List<StageIdle> later = new ArrayList<>();
+    List<StageIdle> downstream = new ArrayList<>();
     // Stages are added in reverse, so that they stop in pipeline order.
     for (int i = stages.size() - 1; i >= 0; i--) {
-      boolean receives = i < engines.size();
-      var onQueue = new StageIdle(config.idle);
-      IntConsumer idle = receives ? config.idle.forEngine(engines.get(i))::idle : onQueue;
-      for (StageIdle next : later) {
+      boolean isReceiveStage = i < engines.size();
+      var queueIdle = new StageIdle(config.idle);
+      IntConsumer idle = isReceiveStage ? config.idle.forEngine(engines.get(i))::idle : queueIdle;
+      for (StageIdle next : downstream) {
         idle = next.wokenBy(idle);
       }
-      if (!receives) {
-        later.add(onQueue);
+      if (!isReceiveStage) {
+        downstream.add(queueIdle);
       }
-      Runnable wakeup = receives ? engines.get(i)::wakeup : () -> {};
+      Runnable wakeup = isReceiveStage ? engines.get(i)::wakeup : () -> {};
       Agent stage =
           i == 0 ? node.senders.host(stages.get(i), node.environment()::nanoTime) : stages.get(i);
       node.supervisor().add(new Worker(stage, idle, wakeup, Worker.Policy.CRITICAL));
@@ -95,7 +95,7 @@ final class TvuService extends ReportingService {
     node.supervisor().everySecond(watch::tick);
     rows.add(new BackendRows(watch::status));
     rows.add(row);
-    obstacle =
+    notReadyReason =
         () ->
             watch
                 .hearing()
@@ -174,6 +174,6 @@ final class TvuService extends ReportingService {
 
   @Override
   public Optional<String> notReadyReason() {
-    return obstacle.get();
+    return notReadyReason.get();
   }
 }

@@ -52,10 +52,10 @@ public record Transport(
   private static final int BATCH = 64;
 
   /// The kernel's limit of GSO segments per message.
-  private static final int SEGMENTS = 64;
+  private static final int MAX_GSO_SEGMENTS = 64;
 
   /// The default receive buffer size of Vexor's ports.
-  private static final int RECEIVE_BYTES = 4 << 20;
+  private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
 
   private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(8_192, 4_096);
 
@@ -71,12 +71,12 @@ public record Transport(
     return switch (name) {
       case "nio" -> netty(name, NioIoHandler.newFactory(), NioDatagramChannel.class);
       case "epoll" -> epoll(name, SegmentedDatagramPacketAllocator.NONE);
-      case "epoll-gso" -> epoll(name, EpollQuicUtils.newSegmentedAllocator(SEGMENTS));
+      case "epoll-gso" -> epoll(name, EpollQuicUtils.newSegmentedAllocator(MAX_GSO_SEGMENTS));
       case "io_uring" -> netty(name, IoUringIoHandler.newFactory(), IoUringDatagramChannel.class);
-      case "ours-udp" -> ours(name, () -> new BatchEngine(FRAMES));
-      case "ours-uring" -> ours(name, () -> new UringEngine(FRAMES));
+      case "ours-udp" -> vexor(name, () -> new BatchEngine(FRAMES));
+      case "ours-uring" -> vexor(name, () -> new UringEngine(FRAMES));
       case "ours-xdp" ->
-          ours(
+          vexor(
               name,
               () ->
                   XdpEngine.open(XdpOptions.on(networkInterface), new UringEngine(FRAMES), FRAMES));
@@ -94,7 +94,7 @@ public record Transport(
             ChannelOption.RECVBUF_ALLOCATOR,
             new FixedRecvByteBufAllocator(DATAGRAM_BYTES).maxMessagesPerRead(BATCH),
             ChannelOption.SO_RCVBUF,
-            RECEIVE_BYTES),
+            RECEIVE_BUFFER_BYTES),
         SegmentedDatagramPacketAllocator.NONE);
   }
 
@@ -127,7 +127,7 @@ public record Transport(
     bootstrap.option(option, (T) value);
   }
 
-  private static Transport ours(String name, Supplier<PacketEngine> engines) {
+  private static Transport vexor(String name, Supplier<PacketEngine> engines) {
     return new Transport(
         name,
         new MultiThreadIoEventLoopGroup(1, PacketIoHandler.newFactory(engines)),

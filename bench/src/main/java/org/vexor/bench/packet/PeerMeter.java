@@ -35,9 +35,9 @@ final class PeerMeter {
   private int cycles;
   private long startNs;
   private long endNs;
-  private long nextNs;
-  private long firstNs;
-  private long lastNs;
+  private long nextLineNs;
+  private long firstWorkNs;
+  private long lastWorkNs;
   private long readyMillis;
   private long packets;
   private long bytes;
@@ -70,7 +70,7 @@ final class PeerMeter {
     startUserNs = threads.getCurrentThreadUserTime();
     startAllocated = threads.getCurrentThreadAllocatedBytes();
     startNs = System.nanoTime();
-    nextNs = startNs + SECOND_NS;
+    nextLineNs = startNs + SECOND_NS;
     endNs = seconds > 0 ? startNs + (long) (seconds * SECOND_NS) : Long.MAX_VALUE;
   }
 
@@ -91,9 +91,9 @@ final class PeerMeter {
 
   /// Records the totals after a duty cycle that did work.
   void update(long totalPackets, long totalBytes) {
-    lastNs = System.nanoTime();
-    if (firstNs == 0) {
-      firstNs = lastNs;
+    lastWorkNs = System.nanoTime();
+    if (firstWorkNs == 0) {
+      firstWorkNs = lastWorkNs;
     }
     packets = totalPackets;
     bytes = totalBytes;
@@ -107,13 +107,13 @@ final class PeerMeter {
       return true;
     }
     long nowNs = System.nanoTime();
-    if (nowNs - nextNs >= 0) {
-      line(nowNs);
+    if (nowNs - nextLineNs >= 0) {
+      printUnmetered(nowNs);
     }
     return nowNs < endNs;
   }
 
-  private void line(long nowNs) {
+  private void printUnmetered(long nowNs) {
     long before = threads.getCurrentThreadAllocatedBytes();
     print(nowNs);
     // Exclude what printing allocated.
@@ -122,7 +122,7 @@ final class PeerMeter {
 
   private void print(long nowNs) {
     long cpuNs = system.getProcessCpuTime();
-    double seconds = (nowNs - nextNs) / 1e9 + 1;
+    double seconds = (nowNs - nextLineNs) / 1e9 + 1;
     out.println(
         String.format(
             Locale.ROOT,
@@ -135,11 +135,11 @@ final class PeerMeter {
     linePackets = packets;
     lineBytes = bytes;
     lineCpuNs = cpuNs;
-    nextNs = nowNs + SECOND_NS;
+    nextLineNs = nowNs + SECOND_NS;
   }
 
   void total() {
-    double active = (lastNs - firstNs) / 1e9;
+    double active = (lastWorkNs - firstWorkNs) / 1e9;
     long cpuNs = system.getProcessCpuTime() - startCpuNs;
     long threadNs = threads.getCurrentThreadCpuTime() - startThreadNs;
     long userNs = threads.getCurrentThreadUserTime() - startUserNs;
@@ -162,7 +162,7 @@ final class PeerMeter {
             threadNs / divisor,
             allocated / divisor,
             readyMillis,
-            firstNs == 0 ? -1 : readyMillis + (firstNs - startNs) / 1_000_000,
+            firstWorkNs == 0 ? -1 : readyMillis + (firstWorkNs - startNs) / 1_000_000,
             extra.get()));
   }
 }

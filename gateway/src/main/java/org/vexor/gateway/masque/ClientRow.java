@@ -38,7 +38,7 @@ public final class ClientRow implements ComponentSource {
             now.toString(),
             "for " + Duration.between(now.since(), Instant.now()).toSeconds() + " s",
             action(client, now),
-            figures(now)));
+            metrics(now)));
   }
 
   /// The row of a client that is connected, but whose tunnels are refused.
@@ -51,7 +51,7 @@ public final class ClientRow implements ComponentSource {
         refusal.affectsAll()
             ? "set valid proxy credentials: --auth FILE"
             : "check the target and the proxy's --allow and --deny rules",
-        figures(now));
+        metrics(now));
   }
 
   static ComponentStatus.State state(ClientStatus now) {
@@ -70,10 +70,10 @@ public final class ClientRow implements ComponentSource {
     };
   }
 
-  private static Map<String, Number> figures(ClientStatus now) {
-    var figures = new LinkedHashMap<String, Number>();
-    figures.put("connected_now", now.version().isPresent() ? 1 : 0);
-    figures.put("http_version_now", now.version().map(used -> 3 - used.ordinal()).orElse(0));
-    return figures;
+  private static Map<String, Number> metrics(ClientStatus now) {
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("connected_now", now.version().isPresent() ? 1 : 0);
+    metrics.put("http_version_now", now.version().map(used -> 3 - used.ordinal()).orElse(0));
+    return metrics;
   }
 }

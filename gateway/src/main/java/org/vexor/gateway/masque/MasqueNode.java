@@ -50,7 +50,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
       MasqueConfig config,
       ClientOptions options,
       Optional<UdpTarget> echo,
-      BiConsumer<ProxyVerdict, String> lines) {
+      BiConsumer<ProxyVerdict, String> healthListener) {
     this.config = config;
     this.proxy = options.template().authority();
     client = ProxyClient.start(options);
@@ -59,7 +59,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
             client.client(),
             echo,
             client.tcpLoops(),
-            verdict -> lines.accept(verdict, line(verdict)));
+            verdict -> healthListener.accept(verdict, logLine(verdict)));
   }
 
   /// Starts connecting and checking the proxy's health.
@@ -67,9 +67,9 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   /// @param healthListener receives each change of health with a log line, on an event loop
   /// @throws ConfigException if the configuration is invalid
   /// @throws org.vexor.packet.PortException if no packet engine can be opened
-  public static MasqueNode start(MasqueConfig config, BiConsumer<ProxyVerdict, String> lines)
-      throws ConfigException {
-    return start(config, Optional.empty(), lines);
+  public static MasqueNode start(
+      MasqueConfig config, BiConsumer<ProxyVerdict, String> healthListener) throws ConfigException {
+    return start(config, Optional.empty(), healthListener);
   }
 
   /// Starts a client that presents the node's identity if the proxy requests a certificate.
@@ -77,7 +77,9 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   /// @throws ConfigException if the configuration is invalid
   /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static MasqueNode start(
-      MasqueConfig config, Optional<Keypair> identity, BiConsumer<ProxyVerdict, String> lines)
+      MasqueConfig config,
+      Optional<Keypair> identity,
+      BiConsumer<ProxyVerdict, String> healthListener)
       throws ConfigException {
     ClientOptions options = config.access().options();
     if (config.isRequired()) {
@@ -89,7 +91,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
           options.withTls(
               options.tls().withIdentity(TlsIdentity.solana(identity.get().privateKey(), key)));
     }
-    return new MasqueNode(config, options, config.echoTarget(), lines);
+    return new MasqueNode(config, options, config.echoTarget(), healthListener);
   }
 
   /// Disables HTTP/3 behind an HTTP proxy, which cannot relay QUIC: it would leave the host
@@ -111,7 +113,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     }
   }
 
-  private String line(ProxyVerdict verdict) {
+  private String logLine(ProxyVerdict verdict) {
     String consequence =
         verdict.isUsable()
             ? ""
@@ -124,8 +126,8 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   }
 
   private String echo(ProxyVerdict verdict) {
-    boolean answers = verdict.kind() == Kind.READY || verdict.kind() == Kind.DEGRADED;
-    return answers && config.echo().isPresent() && healthCheck.roundTripNs().isPresent()
+    boolean isResponding = verdict.kind() == Kind.READY || verdict.kind() == Kind.DEGRADED;
+    return isResponding && config.echo().isPresent() && healthCheck.roundTripNs().isPresent()
         ? ", echo of %s in %.1f ms"
             .formatted(config.echo().get(), healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
         : "";
@@ -172,7 +174,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   }
 
   /// Opens a loopback HTTP proxy into the tunnel; the caller closes it.
-  LoopbackProxy front() {
+  LoopbackProxy openLoopbackProxy() {
     return new LoopbackProxy(client);
   }
 
@@ -201,7 +203,7 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
                 ? "echo in %.1f ms".formatted(healthCheck.roundTripNs().getAsLong() / NS_PER_MS)
                 : "",
             action(now.kind()),
-            figures(now)));
+            metrics(now)));
   }
 
   private static ComponentStatus.State state(Kind kind) {
@@ -220,15 +222,15 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     };
   }
 
-  private Map<String, Number> figures(ProxyVerdict now) {
-    var figures = new LinkedHashMap<String, Number>();
-    figures.put("http_version", now.version().map(used -> 3 - used.ordinal()).orElse(0));
-    figures.put("echoes", healthCheck.responses());
+  private Map<String, Number> metrics(ProxyVerdict now) {
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("http_version", now.version().map(used -> 3 - used.ordinal()).orElse(0));
+    metrics.put("echoes", healthCheck.responses());
     healthCheck
         .roundTripNs()
-        .ifPresent(ns -> figures.put("echo_us", TimeUnit.NANOSECONDS.toMicros(ns)));
-    figures.put("connections", client.client().status().version().isPresent() ? 1 : 0);
-    return figures;
+        .ifPresent(ns -> metrics.put("echo_us", TimeUnit.NANOSECONDS.toMicros(ns)));
+    metrics.put("connections", client.client().status().version().isPresent() ? 1 : 0);
+    return metrics;
   }
 
   @Override

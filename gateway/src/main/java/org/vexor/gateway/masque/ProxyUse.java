@@ -52,7 +52,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
   @Override
   public synchronized HttpProxy proxy() {
     if (front.isEmpty()) {
-      front = Optional.of(node.front());
+      front = Optional.of(node.openLoopbackProxy());
     }
     return front.get().proxy();
   }

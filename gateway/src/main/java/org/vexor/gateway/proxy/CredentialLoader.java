@@ -41,20 +41,20 @@ public final class CredentialLoader {
   ///
   /// @throws ConfigException if the file is unusable, or empty at start-up
   AccessList read(ProxyConfig config) throws ConfigException {
-    boolean authorities = config.clientCa().isPresent();
+    boolean hasClientCa = config.clientCa().isPresent();
     if (config.auth().isEmpty() && staked.isPresent()) {
-      return AccessList.parse(staked.get().lines(), authorities);
+      return AccessList.parse(staked.get().lines(), hasClientCa);
     }
     if (config.auth().isEmpty()) {
-      return authorities ? AccessList.parse(List.of(), true) : AccessList.everybody();
+      return hasClientCa ? AccessList.parse(List.of(), true) : AccessList.everybody();
     }
     Path file = config.auth().get();
     try {
       List<String> all =
           new ArrayList<>(lines(file).stream().map(CredentialLoader::withHexKey).toList());
       staked.ifPresent(nodes -> all.addAll(nodes.lines()));
-      AccessList access = AccessList.parse(all, authorities);
-      if (access.size() == 0 && !authorities && !loaded) {
+      AccessList access = AccessList.parse(all, hasClientCa);
+      if (access.size() == 0 && !hasClientCa && !loaded) {
         throw new ConfigException(
             file + " has no credentials: add a line such as 'basic NAME PASSWORD'");
       }

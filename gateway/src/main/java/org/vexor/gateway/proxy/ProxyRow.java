@@ -18,7 +18,7 @@ public final class ProxyRow implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
-    Map<String, Number> figures = ProxyFigures.of(proxy);
+    Map<String, Number> metrics = ProxyFigures.of(proxy);
     int tunnels = proxy.gate().ledger().tunnels();
     int maxTunnels = proxy.settings().limits().tunnels();
     long others = proxy.counters().open(TunnelKind.IP) + proxy.counters().open(TunnelKind.BIND);
@@ -38,6 +38,6 @@ public final class ProxyRow implements ComponentSource {
                     others == 0 ? "" : ", " + others + " IP tunnels or bound ports,",
                     proxy.gate().ledger().clients()),
             full ? "raise proxy.limits.tunnels from " + maxTunnels : "",
-            figures));
+            metrics));
   }
 }

@@ -67,10 +67,10 @@ public final class ProxyService implements AutoCloseable {
     this.config = config;
     this.messages = messages;
     staked = dependencies.staked();
-    var clients = new CredentialLoader(staked);
-    var settings = ProxySetup.settings(config, clients);
+    var credentials = new CredentialLoader(staked);
+    var settings = ProxySetup.settings(config, credentials);
     certificate = ProxyCertificate.open(config);
-    var options = ProxySetup.options(config, clients, certificate);
+    var options = ProxySetup.options(config, credentials, certificate);
     var resolver = new SystemResolver(config.limits().lookUpTime(), config.limits().lookUps());
     ip = ProxySetup.packets(config, certificate);
     try {
@@ -88,7 +88,8 @@ public final class ProxyService implements AutoCloseable {
       throw e;
     }
     reload =
-        new ProxyReload(proxy, config, dependencies.source(), dependencies.watchedFiles(), clients);
+        new ProxyReload(
+            proxy, config, dependencies.source(), dependencies.watchedFiles(), credentials);
     engine = proxy.sockets().all().getFirst().engine();
     rates = new RateSampler(engine.counters(), System::nanoTime);
     components.add(new ProxyRow(proxy));

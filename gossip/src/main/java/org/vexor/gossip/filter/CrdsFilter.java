@@ -16,7 +16,7 @@ public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
   /// The target false positive rate of the Bloom filter.
   public static final double FALSE_RATE = 0.1;
 
-  private static final double KEYS = 8;
+  private static final double BLOOM_HASH_FUNCTIONS = 8;
 
   /// Creates the filter for partition `part` of 2^`maskBits`.
   public static CrdsFilter of(Bloom bloom, int part, int maskBits) {
@@ -46,14 +46,18 @@ public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
 
   /// Returns how many items a Bloom filter of this size holds at [#FALSE_RATE].
   public static int maximumItems(int bits) {
-    return (int) Math.ceil(bits / (-KEYS / Math.log(1 - Math.exp(Math.log(FALSE_RATE) / KEYS))));
+    return (int)
+        Math.ceil(
+            bits
+                / (-BLOOM_HASH_FUNCTIONS
+                    / Math.log(1 - Math.exp(Math.log(FALSE_RATE) / BLOOM_HASH_FUNCTIONS))));
   }
 
   /// Returns the number of mask bits that splits `items` values into partitions of at most
   /// `maximumItems`.
   public static int maskBits(long items, int maximumItems) {
-    double parts = Math.ceil(Math.log((double) items / maximumItems) / Math.log(2));
-    return (int) Math.max(0, parts);
+    double requiredBits = Math.ceil(Math.log((double) items / maximumItems) / Math.log(2));
+    return (int) Math.max(0, requiredBits);
   }
 
   /// Decodes a filter. The result is valid only if `in` is still ok.

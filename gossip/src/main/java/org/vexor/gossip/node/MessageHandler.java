@@ -35,10 +35,10 @@ final class MessageHandler {
   private final GossipSigner signer;
   private final int shredVersion;
   private final CrdsTable table;
-  private final PeerVerifier contacts;
+  private final PeerVerifier peerVerifier;
   private final PingCache pings;
   private final ActiveSet activeSet;
-  private final ReceivedCache received;
+  private final ReceivedCache receivedCache;
   private final PullServer pullServer;
   private final PullBudget pullBudget;
   private final Outbox outbox;
@@ -56,10 +56,10 @@ final class MessageHandler {
     this.signer = shared.signer();
     this.shredVersion = shared.options().shredVersion();
     this.table = shared.table();
-    this.contacts = shared.contacts();
+    this.peerVerifier = shared.contacts();
     this.pings = shared.pings();
     this.activeSet = shared.activeSet();
-    this.received = shared.received();
+    this.receivedCache = shared.received();
     this.pullServer = pullServer;
     this.pullBudget = pullBudget;
     this.outbox = shared.outbox();
@@ -96,7 +96,7 @@ final class MessageHandler {
       return;
     }
     Pubkey caller = request.from();
-    if (!contacts.isVerified(new Peer(caller, source), nowMs)) {
+    if (!peerVerifier.isVerified(new Peer(caller, source), nowMs)) {
       counters.count(GossipCount.CALLERS_UNVERIFIED);
       return;
     }
@@ -120,12 +120,12 @@ final class MessageHandler {
       InsertOutcome outcome = insert(value, Route.PUSH, nowMs);
       Pubkey origin = value.data().owner();
       switch (outcome) {
-        case INSERTED, REPLACED -> received.record(origin, from, 0);
+        case INSERTED, REPLACED -> receivedCache.record(origin, from, 0);
         case DUPLICATE ->
             table
                 .entry(value.label())
-                .ifPresent(entry -> received.record(origin, from, entry.countDuplicate()));
-        case OUTDATED -> received.record(origin, from, ReceivedCache.NOT_TIMELY);
+                .ifPresent(entry -> receivedCache.record(origin, from, entry.countDuplicate()));
+        case OUTDATED -> receivedCache.record(origin, from, ReceivedCache.NOT_TIMELY);
         default -> {}
       }
       if (outcome.isTaken()) {
@@ -142,7 +142,7 @@ final class MessageHandler {
         && value.data() instanceof ContactInfo info
         && info.shredVersion() == shredVersion
         && !info.hasIpv6()
-        && !contacts.isReachable(value, info, nowMs)) {
+        && !peerVerifier.isReachable(value, info, nowMs)) {
       counters.count(GossipCount.CONTACTS_UNVERIFIED);
       return InsertOutcome.UNREACHABLE;
     }
@@ -169,21 +169,21 @@ final class MessageHandler {
       counters.count(GossipCount.PONGS_UNEXPECTED);
       return;
     }
-    contacts.takePending(peer).ifPresent(value -> insert(value, Route.PULL_RESPONSE, nowMs));
+    peerVerifier.takePending(peer).ifPresent(value -> insert(value, Route.PULL_RESPONSE, nowMs));
   }
 
   /// Sends prune messages to redundant peers. Called after each batch of messages.
   void prune(long nowMs) {
     Map<Pubkey, List<Pubkey>> byPeer = new LinkedHashMap<>();
     for (Pubkey origin : pushedOrigins) {
-      for (Pubkey peer : received.superfluous(origin, table.stakes())) {
+      for (Pubkey peer : receivedCache.superfluous(origin, table.stakes())) {
         byPeer.computeIfAbsent(peer, key -> new ArrayList<>()).add(origin);
       }
     }
     pushedOrigins.clear();
     byPeer.forEach(
         (peer, origins) ->
-            contacts.address(peer, nowMs).ifPresent(to -> prune(peer, origins, to, nowMs)));
+            peerVerifier.address(peer, nowMs).ifPresent(to -> prune(peer, origins, to, nowMs)));
   }
 
   private void prune(Pubkey peer, List<Pubkey> origins, Endpoint to, long nowMs) {

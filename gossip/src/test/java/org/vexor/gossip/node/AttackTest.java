@@ -219,13 +219,14 @@ final class AttackTest {
   }
 
   private GossipMessage request(int number) {
-    CrdsFilter everything = new CrdsFilter(Bloom.of(64, 1), -1L >>> 6, 6);
+    CrdsFilter emptyFilter = new CrdsFilter(Bloom.of(64, 1), -1L >>> 6, 6);
     return new GossipMessage.PullRequest(
-        CrdsFilter.of(everything.bloom(), part(), 6), signedContact(number, fixture.nowMs));
+        CrdsFilter.of(emptyFilter.bloom(), ownPartition(), 6),
+        signedContact(number, fixture.nowMs));
   }
 
   /// Returns the partition that holds the node's own contact info.
-  private int part() {
+  private int ownPartition() {
     long[] prefix = new long[1];
     node.table().entries().forEach(entry -> prefix[0] = entry.hashPrefix());
     return (int) (prefix[0] >>> 58);

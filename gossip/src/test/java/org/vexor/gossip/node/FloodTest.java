@@ -78,7 +78,7 @@ final class FloodTest {
     join(FIRST_HONEST, HONEST);
     join(FIRST_FLOODER, FLOODERS);
     assertEquals(1 + HONEST + FLOODERS, fixture.node.table().contactCount());
-    long checkedBefore = checked();
+    long verifiedBefore = verifiedPushes();
     int steps = (int) (SECONDS * 1000 / STEP_MS);
     for (int step = 0; step < steps; step++) {
       fixture.nowMs += STEP_MS;
@@ -97,7 +97,8 @@ final class FloodTest {
     }
     fixture.runUntilIdle();
     long capacity = (long) steps * VERIFIED_PER_STEP + 2 * NodeFixture.QUEUE;
-    assertTrue(checked() - checkedBefore <= capacity, "the flood is above what can be checked");
+    assertTrue(
+        verifiedPushes() - verifiedBefore <= capacity, "the flood is above what can be checked");
     assertCountersReconcile();
     assertTableIsConsistent();
   }
@@ -136,7 +137,7 @@ final class FloodTest {
                 }));
   }
 
-  private long checked() {
+  private long verifiedPushes() {
     return fixture.count(GossipCount.PUSHES);
   }
 
@@ -172,10 +173,10 @@ final class FloodTest {
     assertTrue(
         table.size() <= 1 + HONEST + FLOODERS * (1 + CrdsData.EpochSlots.COUNT),
         "values of labels");
-    int[] inParts = new int[1];
+    int[] valuesInPartitions = new int[1];
     for (long part = 0; part < 64; part++) {
-      table.forEachInPart((part << 58) | (-1L >>> 6), 6, entry -> inParts[0]++);
+      table.forEachInPart((part << 58) | (-1L >>> 6), 6, entry -> valuesInPartitions[0]++);
     }
-    assertEquals(table.size(), inParts[0], "every value is in its part, and only there");
+    assertEquals(table.size(), valuesInPartitions[0], "every value is in its part, and only there");
   }
 }

@@ -12,12 +12,12 @@ public final class NetworkSnapshot {
   /// Returned by [#neighbourMac] and [#nextHopMac] for an unresolved neighbour.
   public static final long UNKNOWN_MAC = -1;
 
-  private static final int NO_TAG = 0;
+  private static final int ANY_INTERFACE = 0;
 
   private final List<Link> links;
-  private final List<Optional<Link>> linksInOrder;
+  private final List<Optional<Link>> preallocatedLinkResults;
   private final List<OwnAddress> addresses;
-  private final AddressTable own;
+  private final AddressTable localAddresses;
   private final AddressTable macs;
   private final RoutingTables routing;
 
@@ -27,12 +27,12 @@ public final class NetworkSnapshot {
       RoutingTables routing,
       List<Neighbour> neighbours) {
     this.links = List.copyOf(links);
-    this.linksInOrder = List.copyOf(links.stream().map(Optional::of).toList());
+    this.preallocatedLinkResults = List.copyOf(links.stream().map(Optional::of).toList());
     this.addresses = List.copyOf(addresses);
     this.routing = routing;
-    own = new AddressTable(addresses.size());
+    localAddresses = new AddressTable(addresses.size());
     for (OwnAddress address : addresses) {
-      own.put(NO_TAG, address.high(), address.low(), address.interfaceIndex());
+      localAddresses.put(ANY_INTERFACE, address.high(), address.low(), address.interfaceIndex());
     }
     macs = new AddressTable(neighbours.size());
     for (Neighbour neighbour : neighbours) {
@@ -98,14 +98,14 @@ public final class NetworkSnapshot {
 
   /// Returns whether an address is assigned to a local interface.
   public boolean isOwn(long high, long low) {
-    return own.get(NO_TAG, high, low) != AddressTable.ABSENT;
+    return localAddresses.get(ANY_INTERFACE, high, low) != AddressTable.ABSENT;
   }
 
   /// Returns the interface with this index.
   public Optional<Link> link(int index) {
-    for (int i = 0; i < linksInOrder.size(); i++) {
+    for (int i = 0; i < preallocatedLinkResults.size(); i++) {
       if (links.get(i).index() == index) {
-        return linksInOrder.get(i);
+        return preallocatedLinkResults.get(i);
       }
     }
     return Optional.empty();

@@ -209,8 +209,8 @@ final class NetworkSnapshotTest {
       int length = -1;
       for (RouteEntry entry : entries) {
         boolean matches =
-            same(entry.high(), high, Math.min(entry.prefix(), 64))
-                && same(entry.low(), low, Math.max(entry.prefix() - 64, 0));
+            hasSamePrefix(entry.high(), high, Math.min(entry.prefix(), 64))
+                && hasSamePrefix(entry.low(), low, Math.max(entry.prefix() - 64, 0));
         if (matches && entry.prefix() > length) {
           best = entry.route();
           length = entry.prefix();
@@ -220,7 +220,7 @@ final class NetworkSnapshotTest {
     }
   }
 
-  private static boolean same(long a, long b, int bits) {
+  private static boolean hasSamePrefix(long a, long b, int bits) {
     return bits == 0 || (a ^ b) >>> (64 - bits) == 0;
   }
 

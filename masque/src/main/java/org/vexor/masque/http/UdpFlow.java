@@ -28,7 +28,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   private long context = DatagramHeader.UDP_PAYLOAD;
 
   private boolean awaitsWritable;
-  private boolean needsFlush;
+  private boolean readCompletePending;
   private boolean isClosed;
 
   /// The result of sending a payload.
@@ -186,8 +186,8 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   @Override
   public void dataRead() {
-    if (needsFlush) {
-      needsFlush = false;
+    if (readCompletePending) {
+      readCompletePending = false;
       handler.payloadsRead();
     }
   }
@@ -213,11 +213,11 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
       malformed(StreamError.MESSAGE, "a UDP payload of more than 65527 bytes");
     } else if (id == context) {
       counters.received(length);
-      needsFlush = true;
+      readCompletePending = true;
       handler.payload(httpDatagram);
     } else if (handler.payload(id, httpDatagram)) {
       counters.received(length);
-      needsFlush = true;
+      readCompletePending = true;
     } else {
       counters.dropped(FlowDrop.RECEIVE_UNKNOWN_CONTEXT);
     }

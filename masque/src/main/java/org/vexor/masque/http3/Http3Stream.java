@@ -37,7 +37,7 @@ final class Http3Stream implements ServerStream {
   private boolean sending = true;
   private boolean receiving = true;
   private boolean responded;
-  private boolean done;
+  private boolean isReaped;
 
   Http3Stream(Http3Connection connection, QuicStreamChannel channel) {
     this.connection = connection;
@@ -171,8 +171,8 @@ final class Http3Stream implements ServerStream {
   }
 
   private void reapIfClosed() {
-    if (!sending && !receiving && !done) {
-      done = true;
+    if (!sending && !receiving && !isReaped) {
+      isReaped = true;
       connection.reaper().add(channel);
     }
   }

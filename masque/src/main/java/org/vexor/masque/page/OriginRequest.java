@@ -12,7 +12,7 @@ import org.vexor.masque.http.StreamListener;
 /// Encodes a forwarded request as HTTP/1.1, with its declared length or chunked. Confined to the
 /// stream's event loop.
 final class OriginRequest {
-  private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH");
+  private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
 
   private final RequestHead head;
   private final String via;
@@ -94,8 +94,8 @@ final class OriginRequest {
   /// @return false if it is shorter than declared
   boolean finish() {
     if (!done && body == Body.UNKNOWN) {
-      boolean expected = WITH_BODY.contains(head.method());
-      begin(Body.FIXED_LENGTH, expected ? "content-length" : "", "0");
+      boolean needsContentLength = METHODS_WITH_BODY.contains(head.method());
+      begin(Body.FIXED_LENGTH, needsContentLength ? "content-length" : "", "0");
     } else if (!done && body == Body.CHUNKED) {
       write("0\r\n\r\n");
     }

@@ -41,7 +41,7 @@ public final class BoundEngine implements PacketEngine {
 
   private final MasqueClient client;
   private final EngineOptions options;
-  private final Duration patience;
+  private final Duration bindTimeout;
   private final ReceiveQueue queue;
 
   /// A view of the receive ring, for parsing peer headers in place.
@@ -54,12 +54,12 @@ public final class BoundEngine implements PacketEngine {
   private long nextNumber;
   private boolean closed;
 
-  /// @param patience how long [#open] waits for the proxy to allocate a port
+  /// @param bindTimeout how long [#open] waits for the proxy to allocate a port
   public BoundEngine(
-      MasqueClient client, EngineOptions options, TunnelOptions bounds, Duration patience) {
+      MasqueClient client, EngineOptions options, TunnelOptions bounds, Duration bindTimeout) {
     this.client = client;
     this.options = options;
-    this.patience = patience;
+    this.bindTimeout = bindTimeout;
     this.queue = new ReceiveQueue(options, bounds.arrivalBytes(), counters, this::onPayload);
     this.window = Unpooled.wrappedBuffer(queue.memory().asByteBuffer());
   }
@@ -98,7 +98,7 @@ public final class BoundEngine implements PacketEngine {
       boolean isRefused =
           tunnel.state() instanceof TunnelState.Refused refused && refused.status() != BUSY;
       if (isRefused
-          || nowNs - startNs > patience.toNanos()
+          || nowNs - startNs > bindTimeout.toNanos()
           || Thread.currentThread().isInterrupted()) {
         String failure = failure(tunnel, nowNs - startNs);
         tunnel.close();

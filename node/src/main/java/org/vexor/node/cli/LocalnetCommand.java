@@ -143,7 +143,7 @@ final class LocalnetCommand implements Callable<Integer> {
     try (@Nullable IpEchoServer _ = echo(localnet);
         RpcPort rpc =
             RpcPort.open(
-                rpcPort == null ? RpcPort.free(DEFAULT_RPC_PORT) : rpcPort,
+                rpcPort == null ? RpcPort.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
                 () -> new LocalnetRpc(localnet),
                 page);
         var _ = httpOptions.serve(page, spec.commandLine().getErr())) {

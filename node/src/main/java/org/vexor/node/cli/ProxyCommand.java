@@ -250,13 +250,13 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   }
 
   private void printSummary(MasqueProxy proxy, PrintWriter out) {
-    Map<String, Number> figures = ProxyFigures.of(proxy);
+    Map<String, Number> metrics = ProxyFigures.of(proxy);
     if (proxyOptions.json()) {
       ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", "summary");
-      figures.forEach((name, value) -> node.put(name, value.longValue()));
+      metrics.forEach((name, value) -> node.put(name, value.longValue()));
       print(out, node.toString());
     } else {
-      figures.forEach((name, value) -> out.println("  %-28s %s".formatted(name, value)));
+      metrics.forEach((name, value) -> out.println("  %-28s %s".formatted(name, value)));
       out.flush();
     }
   }

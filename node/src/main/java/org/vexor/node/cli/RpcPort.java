@@ -12,7 +12,7 @@ import org.vexor.serve.rpc.RpcSource;
 
 /// The optional JSON-RPC server of a localnet.
 final class RpcPort implements AutoCloseable {
-  private static final int TRIES = 20;
+  private static final int MAX_PAIRS = 20;
 
   private final Optional<RpcServer> server;
 
@@ -47,8 +47,8 @@ final class RpcPort implements AutoCloseable {
   /// Finds two consecutive free ports at or above `from`.
   ///
   /// @return the first, or 0 if none is free within 40 ports
-  static int free(int from) {
-    for (int port = from; port < from + 2 * TRIES; port += 2) {
+  static int findFreePair(int from) {
+    for (int port = from; port < from + 2 * MAX_PAIRS; port += 2) {
       if (isFree(port) && isFree(port + 1)) {
         return port;
       }

@@ -101,16 +101,16 @@ final class TunnelSession {
                     "masque-packets", proxy.transport().loops(), "masque-tcp", proxy.tcpLoops()))) {
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
       tunnel.run(() -> stop.isRequested() || (seconds != 0 && System.nanoTime() - endNs >= 0));
-      summary(tunnel.figures());
+      printSummary(tunnel.figures());
     }
   }
 
-  private static Watched watched(Components components, Supplier<Map<String, Number>> figures)
+  private static Watched watched(Components components, Supplier<Map<String, Number>> metrics)
       throws UserException {
     return new Watched(
         MetricsOption.feed("tunnel", components)
-            .add("traffic", 2, () -> TrafficJson.of(figures.get())),
-        new ProxyMetrics("tunnel", figures),
+            .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
+        new ProxyMetrics("tunnel", metrics),
         () -> components.worse(State.DEGRADED));
   }
 
@@ -145,13 +145,13 @@ final class TunnelSession {
     out.flush();
   }
 
-  private synchronized void summary(Map<String, Number> figures) {
+  private synchronized void printSummary(Map<String, Number> metrics) {
     if (json) {
       ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", "summary");
-      figures.forEach((name, value) -> node.put(name, value.longValue()));
+      metrics.forEach((name, value) -> node.put(name, value.longValue()));
       printLine(node);
     } else {
-      figures.forEach((name, value) -> printText(Level.INFO, "  %-28s %s".formatted(name, value)));
+      metrics.forEach((name, value) -> printText(Level.INFO, "  %-28s %s".formatted(name, value)));
     }
   }
 }

@@ -83,18 +83,18 @@ public final class VexorCommand implements Runnable {
   /// The command line of the main program, which takes over logging and signals. It models only the
   /// command in `arguments`, which is faster.
   public static CommandLine commandLineFor(String... arguments) {
-    List<Class<?>> typed =
+    List<Class<?>> requested =
         COMMANDS.stream()
             .filter(each -> arguments.length > 0 && name(each).equals(arguments[0]))
             .filter(each -> !NEED_ALL_COMMANDS.contains(each))
             .toList();
-    return commandLine(typed.isEmpty() ? COMMANDS : typed, System.getenv())
+    return commandLine(requested.isEmpty() ? COMMANDS : requested, System.getenv())
         .setExecutionStrategy(LogOptions::execute);
   }
 
   private static String name(Class<?> command) {
-    Command described = command.getAnnotation(Command.class);
-    return described == null ? "" : described.name();
+    Command annotation = command.getAnnotation(Command.class);
+    return annotation == null ? "" : annotation.name();
   }
 
   static CommandLine commandLine(Map<String, String> environment) {
@@ -102,24 +102,24 @@ public final class VexorCommand implements Runnable {
   }
 
   private static CommandLine commandLine(List<Class<?>> commands, Map<String, String> environment) {
-    return set(
+    return configure(
         new ConfiguredLine(
             new VexorCommand(),
-            () -> set(new CommandLine(new VexorCommand()), commands),
+            () -> configure(new CommandLine(new VexorCommand()), commands),
             environment),
         commands);
   }
 
   /// A command line that ignores `vexor.toml` and the environment.
   static CommandLine withoutSettings() {
-    return set(new CommandLine(new VexorCommand()), COMMANDS);
+    return configure(new CommandLine(new VexorCommand()), COMMANDS);
   }
 
-  private static CommandLine set(CommandLine line, List<Class<?>> commands) {
+  private static CommandLine configure(CommandLine line, List<Class<?>> commands) {
     commands.forEach(line::addSubcommand);
     CommandTree.all(line.getCommandSpec()).stream()
-        .filter(VexorCommand::isConfigured)
-        .forEach(VexorCommand::addFile);
+        .filter(VexorCommand::needsConfigOption)
+        .forEach(VexorCommand::addConfigOption);
     CommandTree.all(line.getCommandSpec()).stream()
         .filter(command -> LONG_RUNNING.contains(command.name()) && command.subcommands().isEmpty())
         .forEach(LogOptions::addTo);
@@ -134,13 +134,13 @@ public final class VexorCommand implements Runnable {
   }
 
   /// Whether a command needs a `--config` option added.
-  private static boolean isConfigured(CommandSpec command) {
+  private static boolean needsConfigOption(CommandSpec command) {
     return command.subcommands().isEmpty()
         && !UNCONFIGURED.contains(command.qualifiedName(" ").split(" ", -1)[1])
         && !command.optionsMap().containsKey(OptionTable.FILE);
   }
 
-  private static void addFile(CommandSpec command) {
+  private static void addConfigOption(CommandSpec command) {
     command.addOption(
         OptionSpec.builder(OptionTable.FILE)
             .paramLabel("FILE")

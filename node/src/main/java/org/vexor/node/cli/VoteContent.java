@@ -34,14 +34,14 @@ final class VoteContent {
   private @Nullable Long skip;
 
   /// The Alpenglow vote; empty if a Tower vote is to be copied.
-  Optional<Vote> named() throws UserException {
+  Optional<Vote> alpenglowVote() throws UserException {
     if (finalize != null) {
       return Optional.of(Vote.of(VoteKind.FINALIZE, slot("--finalize", finalize)));
     }
     if (skip != null) {
       return Optional.of(Vote.of(VoteKind.SKIP, slot("--skip", skip)));
     }
-    return notarize == null ? Optional.empty() : Optional.of(block(notarize));
+    return notarize == null ? Optional.empty() : Optional.of(parseNotarize(notarize));
   }
 
   private static long slot(String option, long slot) throws UserException {
@@ -51,7 +51,7 @@ final class VoteContent {
     return slot;
   }
 
-  private static Vote block(String text) throws UserException {
+  private static Vote parseNotarize(String text) throws UserException {
     int colon = text.indexOf(':');
     try {
       long slot = Long.parseLong(text.substring(0, Math.max(0, colon)));

@@ -130,7 +130,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       throw new UserException("--timeout " + timeoutSeconds + ": must be at least 1 second");
     }
     PrintWriter messages = spec.commandLine().getErr();
-    Optional<Vote> named = content.named();
+    Optional<Vote> named = content.alpenglowVote();
     if (named.isPresent()) {
       masque.requireNoBypass();
       masque.warn(messages);

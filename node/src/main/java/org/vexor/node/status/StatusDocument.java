@@ -49,15 +49,15 @@ public final class StatusDocument implements Supplier<String> {
       row.put("why", status.why());
       row.put("performance", status.performance());
       row.put("action", status.action());
-      ObjectNode figures = row.putObject("figures");
+      ObjectNode metrics = row.putObject("figures");
       status
           .figures()
           .forEach(
               (name, value) -> {
                 if (value instanceof Double real) {
-                  figures.put(name, real);
+                  metrics.put(name, real);
                 } else {
-                  figures.put(name, value.longValue());
+                  metrics.put(name, value.longValue());
                 }
               });
     }

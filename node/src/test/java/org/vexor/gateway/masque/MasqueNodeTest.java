@@ -30,9 +30,9 @@ import org.vexor.packet.PortOptions;
 import org.vexor.solana.crypto.Keypair;
 
 final class MasqueNodeTest {
-  private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final long TIMEOUT_NS = 20_000_000_000L;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final UdpEcho echo = UdpEcho.start();
 
@@ -42,7 +42,7 @@ final class MasqueNodeTest {
   }
 
   private MasqueProxy proxy(int port, String more) throws Exception {
-    return LocalProxy.start(folder, port, more);
+    return LocalProxy.start(directory, port, more);
   }
 
   private MasqueNode node(int port, Optional<String> auth, boolean withEcho) throws Exception {
@@ -55,7 +55,7 @@ final class MasqueNodeTest {
         true,
         Optional.of("127.0.0.1"),
         port,
-        Optional.of(LocalProxy.authority(folder)),
+        Optional.of(LocalProxy.authority(directory)),
         Optional.empty(),
         auth,
         versions,
@@ -65,7 +65,7 @@ final class MasqueNodeTest {
   }
 
   private void await(String what, BooleanSupplier condition) {
-    long endNs = System.nanoTime() + PATIENCE_NS;
+    long endNs = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() < endNs, () -> "waited in vain: " + what + "; " + lines);
       LockSupport.parkNanos(5_000_000);
@@ -109,7 +109,7 @@ final class MasqueNodeTest {
 
   @Test
   void credentialsThatTheProxyRefusesAreOneLine() throws Exception {
-    Path auth = Files.writeString(folder.resolve("auth"), "basic bob right\n");
+    Path auth = Files.writeString(directory.resolve("auth"), "basic bob right\n");
     String more = "auth = \"" + auth + "\"";
     try (MasqueProxy proxy = proxy(0, more);
         MasqueNode node = node(proxy.localAddress().getPort(), Optional.of("bob:wrong"), true)) {
@@ -126,7 +126,7 @@ final class MasqueNodeTest {
   @ValueSource(strings = {"3", "2", "1.1"})
   void isLetInByItsSolanaIdentity(String version) throws Exception {
     Keypair identity = Keypair.generate();
-    Path auth = folder.resolve("auth");
+    Path auth = directory.resolve("auth");
     Files.writeString(auth, "key node " + identity.publicKey() + "\n");
     try (MasqueProxy proxy = proxy(0, "auth = \"" + auth + "\"")) {
       int port = proxy.localAddress().getPort();

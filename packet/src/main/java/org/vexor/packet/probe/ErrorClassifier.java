@@ -60,7 +60,7 @@ final class ErrorClassifier {
                   : ""),
           remedy.line());
     }
-    if (mapsAreCharged() && failure.call().equals("bpf")) {
+    if (mapsExceedMemlock() && failure.call().equals("bpf")) {
       return new Probe.Unsupported(
           Cause.LOCKED_MEMORY,
           failure.failure()
@@ -87,7 +87,7 @@ final class ErrorClassifier {
 
   /// Whether RLIMIT_MEMLOCK is too low for the BPF maps, which need about 2 MiB. They count against
   /// it before Linux 5.11 (bpf_charge_memlock in kernel/bpf/syscall.c).
-  private boolean mapsAreCharged() {
+  private boolean mapsExceedMemlock() {
     boolean old = privileges.kernel().map(version -> !version.isAtLeast(5, 11)).orElse(false);
     return old && Long.compareUnsigned(privileges.lockedMemory().soft(), MAP_BYTES) < 0;
   }

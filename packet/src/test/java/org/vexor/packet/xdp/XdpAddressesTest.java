@@ -27,11 +27,11 @@ final class XdpAddressesTest {
   @Test
   void portBoundToServiceAddressUsesXdp() {
     try (XdpLab lab = lab()) {
-      PacketPort near = lab.near(SERVICE, 0);
-      PacketPort far = lab.far("10.77.0.2", 0);
-      lab.exchange(far, "to the service", lab.at(SERVICE, near));
+      PacketPort near = lab.openXdpPort(SERVICE, 0);
+      PacketPort far = lab.openPeerPort("10.77.0.2", 0);
+      lab.exchange(far, "to the service", lab.endpointOf(SERVICE, near));
       assertEquals(0, XdpLab.socketCounters(near).received());
-      lab.warmUp(near, lab.at("10.77.0.2", far));
+      lab.warmUp(near, lab.endpointOf("10.77.0.2", far));
     }
   }
 
@@ -47,20 +47,20 @@ final class XdpAddressesTest {
               host.ip("addr", "del", "10.77.0.1/24", "dev", "v0");
               host.ip("addr", "add", "10.77.0.1/24", "dev", "br0");
             })) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far("10.77.0.2", 0);
-      lab.exchange(far, "to the bridge", lab.at("10.77.0.1", near));
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort("10.77.0.2", 0);
+      lab.exchange(far, "to the bridge", lab.endpointOf("10.77.0.1", near));
       assertEquals(0, XdpLab.socketCounters(near).received());
-      lab.exchange(near, "and back", lab.at("10.77.0.2", far));
+      lab.exchange(near, "and back", lab.endpointOf("10.77.0.2", far));
     }
   }
 
   @Test
   void reportsWhyTrafficUsesKernelSockets() {
     try (XdpLab lab = lab()) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far("10.77.0.2", 0);
-      Endpoint to = lab.at(SERVICE, near);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort("10.77.0.2", 0);
+      Endpoint to = lab.endpointOf(SERVICE, near);
       int programId = programId(lab);
       for (int i = 0; i < 5; i++) {
         long goal = near.counters().received() + 60;

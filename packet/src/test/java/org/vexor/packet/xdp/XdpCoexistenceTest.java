@@ -34,7 +34,7 @@ final class XdpCoexistenceTest {
   void otherTrafficReachesKernel(DeviceMode mode) throws IOException {
     try (XdpLab lab = new XdpLab(mode)) {
       Host left = lab.hosts().left();
-      PacketPort near = lab.near("0.0.0.0", 7300);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 7300);
       // This also tests ARP and neighbor discovery.
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv4());
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv6());
@@ -83,7 +83,7 @@ final class XdpCoexistenceTest {
   void acceptsVlanTagAndCountsMalformedFrames(DeviceMode mode) {
     try (XdpLab lab = new XdpLab(mode);
         RawSender raw = new RawSender(lab.hosts().right())) {
-      PacketPort near = lab.near("0.0.0.0", 7400);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 7400);
       byte[] frame = frame(lab, near, "plain");
       raw.send(frame);
       lab.await(() -> lab.received().contains("plain"), "a frame made by hand");
@@ -117,7 +117,7 @@ final class XdpCoexistenceTest {
     byte[] payload = text.getBytes(StandardCharsets.US_ASCII);
     MemorySegment.copy(
         payload, 0, memory, ValueLayout.JAVA_BYTE, HeaderWriter.HEADROOM_BYTES, payload.length);
-    Endpoint target = lab.at(lab.hosts().left().ipv4(), to);
+    Endpoint target = lab.endpointOf(lab.hosts().left().ipv4(), to);
     Endpoint source = XdpLab.endpoint(lab.hosts().right().ipv4(), 9);
     var header = new FrameHeader();
     header.set(

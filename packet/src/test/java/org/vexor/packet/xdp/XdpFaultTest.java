@@ -25,8 +25,8 @@ final class XdpFaultTest {
   @Test
   void recoversAfterLinkFlap() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       Endpoint nearAddress =
           XdpLab.endpoint(lab.hosts().left().ipv4(), near.localEndpoint().port());
       lab.exchange(near, "before", far.localEndpoint());
@@ -49,8 +49,8 @@ final class XdpFaultTest {
   @Test
   void recoversAfterDeviceIsRecreated() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far("0.0.0.0", 0);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort("0.0.0.0", 0);
       Endpoint farAddress = XdpLab.endpoint(lab.hosts().right().ipv4(), far.localEndpoint().port());
       Endpoint nearAddress =
           XdpLab.endpoint(lab.hosts().left().ipv4(), near.localEndpoint().port());
@@ -73,8 +73,8 @@ final class XdpFaultTest {
   @Test
   void reattachesDetachedProgram() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       Endpoint nearAddress =
           XdpLab.endpoint(lab.hosts().left().ipv4(), near.localEndpoint().port());
       lab.exchange(near, "before", far.localEndpoint());
@@ -108,8 +108,8 @@ final class XdpFaultTest {
   @Test
   void doesNotReplaceForeignProgram() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       lab.exchange(near, "before", far.localEndpoint());
       ForeignProgram.detachAny(lab.hosts().left());
       try (ForeignProgram foreign = ForeignProgram.attach(lab.hosts().left(), XdpMode.NATIVE)) {
@@ -124,7 +124,7 @@ final class XdpFaultTest {
                     .contains("program id " + foreign.id()),
             "shows its owner");
         lab.exchange(near, "forth by sockets", far.localEndpoint());
-        lab.exchange(far, "back", lab.at(lab.hosts().left().ipv4(), near));
+        lab.exchange(far, "back", lab.endpointOf(lab.hosts().left().ipv4(), near));
       }
       lab.await(() -> isXdpActive(lab), "it is gone");
     }
@@ -137,9 +137,9 @@ final class XdpFaultTest {
             VirtualHosts.Options.standard(),
             options -> options.withMode(DeviceMode.NATIVE).withConfirmation(1),
             XdpLab.FRAMES)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
       lab.exchange(far, "before", to);
       assertEquals(0, lab.socketEngine().counters().received());
       lab.await(() -> !isXdpActive(lab), "nobody confirms");
@@ -158,9 +158,9 @@ final class XdpFaultTest {
   @Test
   void rebuildsWhenSocketReceivesNothing() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
       lab.exchange(far, "before", to);
       ForeignProgram.removeSocketFromMap(lab.hosts().left());
       lab.await(
@@ -189,22 +189,24 @@ final class XdpFaultTest {
           XdpLab.in(
               lab.hosts().left(),
               () -> XdpEngine.open(other, new BatchEngine(XdpLab.FRAMES), XdpLab.FRAMES));
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far("0.0.0.0", 0);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort("0.0.0.0", 0);
       lab.hosts().cut();
       lab.await(() -> !isXdpActive(lab), "the device is gone");
       lab.hosts().join();
       lab.await(() -> isXdpActive(lab), "the device is back");
-      lab.exchange(near, "forth", lab.at(lab.hosts().right().ipv4(), far));
-      lab.exchange(far, "back", lab.at(lab.hosts().left().ipv4(), near));
-      XdpEngine woken = lab.with(sleeping);
+      lab.exchange(near, "forth", lab.endpointOf(lab.hosts().right().ipv4(), far));
+      lab.exchange(far, "back", lab.endpointOf(lab.hosts().left().ipv4(), near));
+      XdpEngine woken = lab.register(sleeping);
       PacketPort second = XdpLab.in(lab.hosts().left(), () -> lab.open(woken, "0.0.0.0", 0));
       lab.await(
           () -> {
             // Use many source ports, so that RSS sends some flows to the second queue.
-            PacketPort flow = lab.far(lab.hosts().right().ipv4(), 0);
+            PacketPort flow = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
             lab.exchange(
-                flow, "flow " + flow.localEndpoint(), lab.at(lab.hosts().left().ipv4(), second));
+                flow,
+                "flow " + flow.localEndpoint(),
+                lab.endpointOf(lab.hosts().left().ipv4(), second));
             return second.counters().received() > XdpLab.socketCounters(second).received();
           },
           "its queue is back as well");

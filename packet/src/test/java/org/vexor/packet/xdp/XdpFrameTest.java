@@ -37,9 +37,9 @@ final class XdpFrameTest {
             VirtualHosts.Options.standard(),
             options -> options.withMode(DeviceMode.NATIVE).withRings(8, fill, 64),
             XdpLab.FRAMES)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
       lab.exchange(far, "first", to);
       for (int i = 0; i < 300; i++) {
         XdpLab.send(far, "burst", to);
@@ -68,7 +68,7 @@ final class XdpFrameTest {
     XdpLab lab = new XdpLab(DeviceMode.NATIVE);
     List<Long> kept = new ArrayList<>();
     try (lab) {
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       PacketPort near =
           XdpLab.in(
               lab.hosts().left(),
@@ -81,7 +81,7 @@ final class XdpFrameTest {
                               kept.add(datagram.retain());
                             }
                           }));
-      Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
       for (int i = 0; i < 20; i++) {
         XdpLab.send(far, "keep", to);
         XdpLab.send(near, "queued", far.localEndpoint());
@@ -103,7 +103,7 @@ final class XdpFrameTest {
     XdpLab lab = new XdpLab(DeviceMode.NATIVE);
     try (lab) {
       var kept = new long[] {Datagram.NOT_RETAINED, 0, 0};
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       PacketPort near =
           XdpLab.in(
               lab.hosts().left(),
@@ -119,7 +119,7 @@ final class XdpFrameTest {
                             }
                           }));
       MemorySegment segment = near.sendSegment();
-      XdpLab.send(far, "keep me", lab.at(lab.hosts().left().ipv4(), near));
+      XdpLab.send(far, "keep me", lab.endpointOf(lab.hosts().left().ipv4(), near));
       lab.await(() -> kept[0] != Datagram.NOT_RETAINED, "a frame to keep");
       long at = near.reserve(20);
       lab.hosts().cut();
@@ -146,9 +146,9 @@ final class XdpFrameTest {
             VirtualHosts.Options.standard().withMtu(9000),
             options -> options.withMode(DeviceMode.GENERIC),
             large)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
       lab.warmUp(near, far.localEndpoint());
       long sent = XdpLab.socketCounters(near).sent();
       lab.exchange(near, "l".repeat(3500), far.localEndpoint());
@@ -158,7 +158,7 @@ final class XdpFrameTest {
       // A packet that exceeds the frame size goes to the kernel socket, which counts it as
       // truncated.
       try (BatchEngine jumbo =
-          lab.with(
+          lab.register(
               XdpLab.in(
                   lab.hosts().right(), () -> new BatchEngine(large.withMaxPayloadBytes(8900))))) {
         PacketPort sender =
@@ -192,7 +192,7 @@ final class XdpFrameTest {
                       .open(
                           PortOptions.bind(XdpLab.endpoint(lab.hosts().right().ipv4(), 0)),
                           (_, datagram) -> seen[0] += datagram.length()));
-      Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
       long allocated = Long.MAX_VALUE;
       // Downcalls allocate until they are JIT-compiled.
       for (int round = 0; round < 300 && allocated > 5_000; round++) {

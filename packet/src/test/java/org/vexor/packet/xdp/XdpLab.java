@@ -97,18 +97,18 @@ final class XdpLab implements AutoCloseable {
   }
 
   /// Adds an engine to be driven and closed with the lab.
-  <T extends PacketEngine> T with(T engine) {
+  <T extends PacketEngine> T register(T engine) {
     engines.add(engine);
     return engine;
   }
 
   /// Opens a port of the AF_XDP engine.
-  PacketPort near(String address, int port) {
+  PacketPort openXdpPort(String address, int port) {
     return in(hosts.left(), () -> open(xdp, address, port));
   }
 
   /// Opens a port of the peer.
-  PacketPort far(String address, int port) {
+  PacketPort openPeerPort(String address, int port) {
     return in(hosts.right(), () -> open(peer, address, port));
   }
 
@@ -135,7 +135,7 @@ final class XdpLab implements AutoCloseable {
   }
 
   /// Opens an SO_REUSEPORT port on an AF_XDP engine.
-  PacketPort nearShared(XdpEngine engine, String address, int port) {
+  PacketPort openSharedXdpPort(XdpEngine engine, String address, int port) {
     return in(
         hosts.left(),
         () ->
@@ -143,20 +143,20 @@ final class XdpLab implements AutoCloseable {
   }
 
   /// Returns an address with the number of the given port.
-  Endpoint at(String address, PacketPort port) {
+  Endpoint endpointOf(String address, PacketPort port) {
     return endpoint(address, port.localEndpoint().port());
   }
 
   /// Sends until the neighbor is resolved, so that datagrams leave through AF_XDP.
-  void warmUp(PacketPort near, Endpoint to) {
+  void warmUp(PacketPort openXdpPort, Endpoint to) {
     await(
         () -> {
-          send(near, "settle", to);
-          int _ = near.flush();
-          return near.counters().sent() > socketCounters(near).sent();
+          send(openXdpPort, "settle", to);
+          int _ = openXdpPort.flush();
+          return openXdpPort.counters().sent() > socketCounters(openXdpPort).sent();
         },
         "the neighbour is known");
-    await(() -> near.queued() == 0 && received.contains("settle"), "all of it arrived");
+    await(() -> openXdpPort.queued() == 0 && received.contains("settle"), "all of it arrived");
   }
 
   /// Returns the counters of a port's kernel socket, which are included in the port's.

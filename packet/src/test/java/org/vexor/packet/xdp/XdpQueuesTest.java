@@ -77,8 +77,8 @@ final class XdpQueuesTest {
     try (var lab =
         new XdpLab(
             VirtualHosts.Options.standard().withMtu(9000), options -> options, XdpLab.FRAMES)) {
-      PacketPort near = lab.near("10.77.0.1", 0);
-      lab.exchange(lab.far("10.77.0.2", 0), "x".repeat(1228), near.localEndpoint());
+      PacketPort near = lab.openXdpPort("10.77.0.1", 0);
+      lab.exchange(lab.openPeerPort("10.77.0.2", 0), "x".repeat(1228), near.localEndpoint());
       assertEquals("native, copy", lab.xdp().report().mode());
       assertEquals(0, XdpLab.socketCounters(near).received());
     }
@@ -89,10 +89,10 @@ final class XdpQueuesTest {
     try (var lab =
         new XdpLab(
             VirtualHosts.Options.standard().withQueues(4), options -> options, XdpLab.FRAMES)) {
-      PacketPort near = lab.near("10.77.0.1", 0);
+      PacketPort near = lab.openXdpPort("10.77.0.1", 0);
       assertTrue(near.requireShreds(1));
       for (int flow = 0; flow < 16; flow++) {
-        XdpLab.send(lab.far("10.77.0.2", 0), "short", near.localEndpoint());
+        XdpLab.send(lab.openPeerPort("10.77.0.2", 0), "short", near.localEndpoint());
       }
       lab.await(() -> near.counters().filteredTooShort() == 16, "all are counted");
       assertEquals(List.of(), lab.received());

@@ -23,10 +23,11 @@ final class XdpTrafficTest {
   @CsvSource({"NATIVE, false", "NATIVE, true", "GENERIC, false", "GENERIC, true"})
   void resolvedNeighboursBypassKernelInBothDirections(DeviceMode mode, boolean ipv6) {
     try (XdpLab lab = new XdpLab(mode)) {
-      PacketPort near = lab.near(ipv6 ? "::" : "0.0.0.0", 0);
-      PacketPort far = lab.far(ipv6 ? lab.hosts().right().ipv6() : lab.hosts().right().ipv4(), 0);
+      PacketPort near = lab.openXdpPort(ipv6 ? "::" : "0.0.0.0", 0);
+      PacketPort far =
+          lab.openPeerPort(ipv6 ? lab.hosts().right().ipv6() : lab.hosts().right().ipv4(), 0);
       Endpoint nearAddress =
-          lab.at(ipv6 ? lab.hosts().left().ipv6() : lab.hosts().left().ipv4(), near);
+          lab.endpointOf(ipv6 ? lab.hosts().left().ipv6() : lab.hosts().left().ipv4(), near);
       // The first datagram uses the kernel socket, which resolves the neighbor.
       lab.warmUp(near, far.localEndpoint());
       long viaSocket = lab.socketEngine().counters().sent();
@@ -43,8 +44,8 @@ final class XdpTrafficTest {
   @Test
   void packetOnRxRingEndsAwait() throws InterruptedException {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       // Loop, because a device state change also ends the wait.
       Thread sleeping =
           new Thread(
@@ -54,7 +55,7 @@ final class XdpTrafficTest {
                 } while (lab.xdp().doWork() == 0);
               });
       sleeping.start();
-      XdpLab.send(far, "wake", lab.at(lab.hosts().left().ipv4(), near));
+      XdpLab.send(far, "wake", lab.endpointOf(lab.hosts().left().ipv4(), near));
       assertEquals(1, far.flush());
       sleeping.join(10_000);
       assertFalse(sleeping.isAlive(), "still asleep");
@@ -69,12 +70,12 @@ final class XdpTrafficTest {
             VirtualHosts.Options.standard(),
             options -> options.withMode(DeviceMode.NATIVE).withBusyPoll(20),
             XdpLab.FRAMES)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       lab.warmUp(near, far.localEndpoint());
       for (int i = 0; i < 50; i++) {
         lab.exchange(near, "forth " + i, far.localEndpoint());
-        lab.exchange(far, "back " + i, lab.at(lab.hosts().left().ipv4(), near));
+        lab.exchange(far, "back " + i, lab.endpointOf(lab.hosts().left().ipv4(), near));
       }
       assertEquals(0, XdpLab.socketCounters(near).received());
     }
@@ -83,12 +84,12 @@ final class XdpTrafficTest {
   @Test
   void fallsBackToSocketForLocalMulticastUnresolvedAndOversized() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.near("0.0.0.0", 0);
-      PacketPort bound = lab.near(lab.hosts().left().ipv4(), 0);
-      PacketPort loopback = lab.near("127.0.0.1", 0);
-      PacketPort far = lab.far("0.0.0.0", 0);
-      lab.warmUp(near, lab.at(lab.hosts().right().ipv4(), far));
-      lab.exchange(bound, "rings", lab.at(lab.hosts().right().ipv4(), far));
+      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort bound = lab.openXdpPort(lab.hosts().left().ipv4(), 0);
+      PacketPort loopback = lab.openXdpPort("127.0.0.1", 0);
+      PacketPort far = lab.openPeerPort("0.0.0.0", 0);
+      lab.warmUp(near, lab.endpointOf(lab.hosts().right().ipv4(), far));
+      lab.exchange(bound, "rings", lab.endpointOf(lab.hosts().right().ipv4(), far));
       assertEquals(0, XdpLab.socketCounters(bound).sent());
       long before = XdpLab.socketCounters(near).sent();
       lab.exchange(near, "to an own address", bound.localEndpoint());
@@ -105,7 +106,8 @@ final class XdpTrafficTest {
       lab.await(
           () -> {
             long sent = XdpLab.socketCounters(near).sent();
-            lab.exchange(near, "w".repeat(1000) + sent, lab.at(lab.hosts().right().ipv4(), far));
+            lab.exchange(
+                near, "w".repeat(1000) + sent, lab.endpointOf(lab.hosts().right().ipv4(), far));
             return XdpLab.socketCounters(near).sent() > sent;
           },
           "what is too large for a frame");
@@ -117,22 +119,22 @@ final class XdpTrafficTest {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       String first = lab.hosts().left().ipv4();
       String second = "10.77.0.9";
-      PacketPort any = lab.near("0.0.0.0", 0);
-      PacketPort bound = lab.near(first, 7000);
-      PacketPort far = lab.far("0.0.0.0", 0);
-      lab.exchange(far, "any by first", lab.at(first, any));
-      lab.exchange(far, "bound by first", lab.at(first, bound));
+      PacketPort any = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort bound = lab.openXdpPort(first, 7000);
+      PacketPort far = lab.openPeerPort("0.0.0.0", 0);
+      lab.exchange(far, "any by first", lab.endpointOf(first, any));
+      lab.exchange(far, "bound by first", lab.endpointOf(first, bound));
       lab.hosts().left().ip("addr", "add", second + "/24", "dev", "v0");
       try (BatchEngine other =
-          lab.with(XdpLab.in(lab.hosts().left(), () -> new BatchEngine(XdpLab.FRAMES)))) {
+          lab.register(XdpLab.in(lab.hosts().left(), () -> new BatchEngine(XdpLab.FRAMES)))) {
         // The same port on another address belongs to another socket.
         PacketPort others = XdpLab.in(lab.hosts().left(), () -> lab.open(other, second, 7000));
-        lab.exchange(far, "others by second", lab.at(second, others));
+        lab.exchange(far, "others by second", lab.endpointOf(second, others));
         assertEquals(1, others.counters().received());
         lab.await(
             () -> {
               long viaXdp = any.counters().received() - XdpLab.socketCounters(any).received();
-              lab.exchange(far, "any by second " + System.nanoTime(), lab.at(second, any));
+              lab.exchange(far, "any by second " + System.nanoTime(), lab.endpointOf(second, any));
               return any.counters().received() - XdpLab.socketCounters(any).received() > viaXdp;
             },
             "the new address is taken");
@@ -146,13 +148,13 @@ final class XdpTrafficTest {
     try (XdpLab lab = queues(List.of(0, 1))) {
       PacketPort[] near = new PacketPort[4];
       for (int i = 0; i < near.length; i++) {
-        near[i] = lab.near("0.0.0.0", 0);
+        near[i] = lab.openXdpPort("0.0.0.0", 0);
       }
       for (int flow = 0; flow < 16; flow++) {
-        PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
+        PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
         for (int i = 0; i < near.length; i++) {
           String text = "flow " + flow + " to " + i;
-          lab.exchange(far, text, lab.at(lab.hosts().left().ipv4(), near[i]));
+          lab.exchange(far, text, lab.endpointOf(lab.hosts().left().ipv4(), near[i]));
           lab.exchange(near[i], "answer to " + text, far.localEndpoint());
         }
       }
@@ -167,7 +169,7 @@ final class XdpTrafficTest {
   void enginesShareInterfaceAndPortByQueue() {
     try (XdpLab lab = queues(List.of(0))) {
       XdpEngine second =
-          lab.with(
+          lab.register(
               XdpLab.in(
                   lab.hosts().left(),
                   () ->
@@ -175,14 +177,14 @@ final class XdpTrafficTest {
                           XdpLab.rings().withMode(DeviceMode.NATIVE).withQueues(List.of(1)),
                           new BatchEngine(XdpLab.FRAMES),
                           XdpLab.FRAMES)));
-      PacketPort a = lab.nearShared(lab.xdp(), "0.0.0.0", 7100);
-      PacketPort b = lab.nearShared(second, "0.0.0.0", 7100);
-      PacketPort alone = lab.near("0.0.0.0", 7200);
+      PacketPort a = lab.openSharedXdpPort(lab.xdp(), "0.0.0.0", 7100);
+      PacketPort b = lab.openSharedXdpPort(second, "0.0.0.0", 7100);
+      PacketPort alone = lab.openXdpPort("0.0.0.0", 7200);
       int flows = 24;
       for (int flow = 0; flow < flows; flow++) {
-        PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
-        lab.exchange(far, "shared " + flow, lab.at(lab.hosts().left().ipv4(), a));
-        lab.exchange(far, "alone " + flow, lab.at(lab.hosts().left().ipv4(), alone));
+        PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+        lab.exchange(far, "shared " + flow, lab.endpointOf(lab.hosts().left().ipv4(), a));
+        lab.exchange(far, "alone " + flow, lab.endpointOf(lab.hosts().left().ipv4(), alone));
       }
       assertEquals(flows, a.counters().received() + b.counters().received());
       assertEquals(0, XdpLab.socketCounters(a).received() + XdpLab.socketCounters(b).received());
@@ -192,7 +194,9 @@ final class XdpTrafficTest {
       assertTrue(viaSocket > 0 && viaSocket < flows, viaSocket + " of " + flows + " by the kernel");
       second.close();
       lab.exchange(
-          lab.far(lab.hosts().right().ipv4(), 0), "after", lab.at(lab.hosts().left().ipv4(), a));
+          lab.openPeerPort(lab.hosts().right().ipv4(), 0),
+          "after",
+          lab.endpointOf(lab.hosts().left().ipv4(), a));
       assertTrue(lab.xdp().report().toText().startsWith("AF_XDP"));
     }
   }

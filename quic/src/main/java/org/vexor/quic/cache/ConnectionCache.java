@@ -179,7 +179,7 @@ public final class ConnectionCache implements AutoCloseable {
     private boolean connecting = true;
     private boolean tryingBetterRoute;
     private boolean abandoned;
-    private CompletableFuture<QuicConnection> next = new CompletableFuture<>();
+    private CompletableFuture<QuicConnection> pendingConnection = new CompletableFuture<>();
 
     /// The open connection and its route decision. Both lists have one element, or both are empty.
     private List<QuicConnection> open = List.of();
@@ -200,7 +200,7 @@ public final class ConnectionCache implements AutoCloseable {
         return new Lookup.Open(open.getFirst(), decision.getFirst());
       }
       return connecting
-          ? new Lookup.Connecting(next.minimalCompletionStage())
+          ? new Lookup.Connecting(pendingConnection.minimalCompletionStage())
           : new Lookup.BackedOff(
               Duration.ofNanos(Math.max(0, pausedUntilNs - timer.nowNs())), lastFailure);
     }
@@ -208,10 +208,10 @@ public final class ConnectionCache implements AutoCloseable {
     /// Marks the entry as removed, and returns its connection for the caller to close.
     private List<QuicConnection> abandon() {
       abandoned = true;
-      List<QuicConnection> had = open;
+      List<QuicConnection> previous = open;
       open = List.of();
       decision = List.of();
-      return had;
+      return previous;
     }
 
     private void connect() {
@@ -220,8 +220,8 @@ public final class ConnectionCache implements AutoCloseable {
           return;
         }
         connecting = true;
-        if (next.isDone()) {
-          next = new CompletableFuture<>();
+        if (pendingConnection.isDone()) {
+          pendingConnection = new CompletableFuture<>();
         }
         record(CacheEvent.CONNECT_STARTED, target, "");
       }
@@ -252,15 +252,15 @@ public final class ConnectionCache implements AutoCloseable {
 
     /// Tries to connect over a better route, unless such an attempt is in progress.
     private void tryBetterRoute() {
-      RouteDecision present;
+      RouteDecision current;
       synchronized (ConnectionCache.this) {
         if (abandoned || tryingBetterRoute || !isOpen()) {
           return;
         }
         tryingBetterRoute = true;
-        present = decision.getFirst();
+        current = decision.getFirst();
       }
-      Optional<CompletionStage<RoutedConnection>> better = connector.better(present, request());
+      Optional<CompletionStage<RoutedConnection>> better = connector.better(current, request());
       if (better.isEmpty()) {
         betterRouteAttemptEnded();
         return;
@@ -284,19 +284,21 @@ public final class ConnectionCache implements AutoCloseable {
     }
 
     private void replaced(RoutedConnection routed) {
-      boolean taken;
+      boolean isAccepted;
       synchronized (ConnectionCache.this) {
-        taken = !abandoned && isOpen();
+        isAccepted = !abandoned && isOpen();
         // Start the old connection's grace period before the observer sees the new one.
-        retire(taken ? open : List.of(routed.connection()), taken ? HANDOVER_GRACE : Duration.ZERO);
-        if (taken) {
+        retire(
+            isAccepted ? open : List.of(routed.connection()),
+            isAccepted ? HANDOVER_GRACE : Duration.ZERO);
+        if (isAccepted) {
           openedNs = timer.nowNs();
           open = List.of(routed.connection());
           decision = List.of(routed.decision());
           record(CacheEvent.REPLACED, target, routed.decision().toString());
         }
       }
-      if (taken) {
+      if (isAccepted) {
         var _ = routed.connection().closed().thenAccept(why -> lost(routed.connection(), why));
       }
     }
@@ -310,11 +312,11 @@ public final class ConnectionCache implements AutoCloseable {
 
     private void connected(RoutedConnection routed) {
       CompletableFuture<QuicConnection> waiting;
-      boolean late;
+      boolean wasAbandoned;
       synchronized (ConnectionCache.this) {
-        late = abandoned;
-        waiting = next;
-        if (!late) {
+        wasAbandoned = abandoned;
+        waiting = pendingConnection;
+        if (!wasAbandoned) {
           connecting = false;
           openedNs = timer.nowNs();
           open = List.of(routed.connection());
@@ -322,7 +324,7 @@ public final class ConnectionCache implements AutoCloseable {
           record(CacheEvent.CONNECTED, target, routed.decision().toString());
         }
       }
-      if (late) {
+      if (wasAbandoned) {
         routed.connection().close(CLOSED_BY_CACHE, "cancelled");
         waiting.completeExceptionally(new IllegalStateException(target.remote() + ": evicted"));
         return;
@@ -350,7 +352,7 @@ public final class ConnectionCache implements AutoCloseable {
       Duration pause;
       boolean retry;
       synchronized (ConnectionCache.this) {
-        waiting = next;
+        waiting = pendingConnection;
         retry = !abandoned;
         open = List.of();
         decision = List.of();
@@ -360,8 +362,8 @@ public final class ConnectionCache implements AutoCloseable {
           failures++;
           record(event, target, why);
         }
-        Duration usual = backoff.pause(Math.max(1, failures));
-        pause = usual.compareTo(minBackoff) > 0 ? usual : minBackoff;
+        Duration backoffDelay = backoff.pause(Math.max(1, failures));
+        pause = backoffDelay.compareTo(minBackoff) > 0 ? backoffDelay : minBackoff;
         pausedUntilNs = timer.nowNs() + pause.toNanos();
       }
       waiting.completeExceptionally(new IllegalStateException(target.remote() + ": " + why));

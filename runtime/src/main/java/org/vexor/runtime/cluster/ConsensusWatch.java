@@ -100,11 +100,11 @@ public final class ConsensusWatch implements ComponentSource {
     boolean isKnown = !(consensus() instanceof Consensus.Unknown);
     OptionalLong slotMs =
         follower.map(known -> known.terms().slotMs()).orElseGet(OptionalLong::empty);
-    Map<String, Number> figures = new LinkedHashMap<>();
+    Map<String, Number> metrics = new LinkedHashMap<>();
     if (consensus() instanceof Consensus.Alpenglow(long since)) {
-      figures.put("alpenglow_since_slot", since);
+      metrics.put("alpenglow_since_slot", since);
     }
-    slotMs.ifPresent(ms -> figures.put("slot_ms", ms));
+    slotMs.ifPresent(ms -> metrics.put("slot_ms", ms));
     return List.of(
         new ComponentStatus(
             "Consensus",
@@ -112,6 +112,6 @@ public final class ConsensusWatch implements ComponentSource {
             describe(),
             slotMs.isPresent() ? "slots of " + slotMs.getAsLong() + " ms" : "",
             isKnown ? "" : "wait for a block, or set --rpc URL",
-            figures));
+            metrics));
   }
 }

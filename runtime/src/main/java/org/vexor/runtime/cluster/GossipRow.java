@@ -47,15 +47,15 @@ public final class GossipRow implements ComponentSource {
         "%d peers, %d staked, %d responding to pings"
             .formatted(contacts.size(), staked, membership.node().peerCount());
     return List.of(
-        new ComponentStatus("Gossip", state, why, performance, action, figures(contacts, staked)));
+        new ComponentStatus("Gossip", state, why, performance, action, metrics(contacts, staked)));
   }
 
-  private Map<String, Number> figures(List<KnownContact> contacts, long staked) {
-    var figures = new LinkedHashMap<String, Number>();
+  private Map<String, Number> metrics(List<KnownContact> contacts, long staked) {
+    var metrics = new LinkedHashMap<String, Number>();
     GossipCounters counters = membership.node().counters();
-    figures.put("peers", contacts.size());
-    figures.put("staked_peers", staked);
-    figures.putAll(counters.all());
-    return figures;
+    metrics.put("peers", contacts.size());
+    metrics.put("staked_peers", staked);
+    metrics.putAll(counters.all());
+    return metrics;
   }
 }

@@ -38,11 +38,11 @@ public final class LeadersRow implements ComponentSource {
   public List<ComponentStatus> status() {
     EpochFollower.Known known = follower.known();
     Duration age = follower.answerAge();
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("epoch", known.epoch());
-    figures.put("last_slot", known.lastSlot());
-    figures.put("failures", known.failures());
-    figures.put("rpc_answer_age_ms", age.toMillis());
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("epoch", known.epoch());
+    metrics.put("last_slot", known.lastSlot());
+    metrics.put("failures", known.failures());
+    metrics.put("rpc_answer_age_ms", age.toMillis());
     String performance =
         "%d staked identities, last RPC response %d s ago"
             .formatted(follower.stakes().size(), age.toSeconds());
@@ -51,7 +51,7 @@ public final class LeadersRow implements ComponentSource {
         follower.terms().slotMs().orElse(TimeUnit.NANOSECONDS.toMillis(SlotClock.DEFAULT_SLOT_NS));
     long lag = Math.max(0, newest - known.slot() - age.toMillis() / slotMs);
     if (newest >= 0) {
-      figures.put("rpc_lag_slots", lag);
+      metrics.put("rpc_lag_slots", lag);
       performance += ", RPC lag " + lag + " slots";
     }
     Optional<String> problem = known.failing().or(() -> problem(age, lag));
@@ -68,7 +68,7 @@ public final class LeadersRow implements ComponentSource {
                 .formatted(known.epoch(), known.lastSlot(), detail),
             performance,
             problem.isEmpty() ? "" : "check " + follower.source() + ", or use another --rpc",
-            figures));
+            metrics));
   }
 
   private Optional<String> problem(Duration age, long lag) {

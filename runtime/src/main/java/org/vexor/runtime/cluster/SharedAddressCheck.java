@@ -76,7 +76,7 @@ final class SharedAddressCheck {
     }
     discover(contacts.size(), nowNs);
     neighbor =
-        contacts.stream().anyMatch(contact -> isElsewhere(contact.info(), tvu))
+        contacts.stream().anyMatch(contact -> isOnOtherHost(contact.info(), tvu))
             ? contacts.stream().flatMap(each -> asNeighbor(each.info(), tvu).stream()).findFirst()
             : Optional.empty();
     if (neighbor.isPresent()) {
@@ -100,7 +100,7 @@ final class SharedAddressCheck {
             || (elapsedNs >= MIN_DISCOVERY_NS && nowNs - grownNs >= SETTLED_NS);
   }
 
-  private static boolean isElsewhere(ContactInfo info, Endpoint tvu) {
+  private static boolean isOnOtherHost(ContactInfo info, Endpoint tvu) {
     return info.socket(SocketKey.GOSSIP).filter(gossip -> !isSameHost(gossip, tvu)).isPresent();
   }
 

@@ -114,14 +114,14 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   public void check() {
     long dropped = recorder.dropped();
     long purged = store.purgedForSpace();
-    String trouble = recorder.trouble();
+    String failure = recorder.trouble();
     if (quietSeconds-- > 0) {
       return;
     }
     Optional<String> readFailure = content().takeReadFailure();
     long lost = repair.map(LedgerRepair::lost).orElse(0L);
-    if (!trouble.isEmpty()) {
-      warning = "cannot write: " + trouble;
+    if (!failure.isEmpty()) {
+      warning = "cannot write: " + failure;
     } else if (readFailure.isPresent()) {
       warning = "cannot read an index: " + readFailure.get();
     } else if (lost > reportedLosses) {
@@ -216,27 +216,27 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   @Override
   public List<ComponentStatus> status() {
-    String trouble = failure().orElse(warning);
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("stored", recorder.stored());
-    figures.put("dropped", recorder.dropped());
-    figures.put("bytes", store.content().bytes());
-    figures.put("segments_purged_early", store.purgedForSpace());
-    figures.put("blocks_repaired", repair.map(LedgerRepair::repaired).orElse(0L));
-    figures.put("blocks_lost", repair.map(LedgerRepair::lost).orElse(0L));
+    String failure = failure().orElse(warning);
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("stored", recorder.stored());
+    metrics.put("dropped", recorder.dropped());
+    metrics.put("bytes", store.content().bytes());
+    metrics.put("segments_purged_early", store.purgedForSpace());
+    metrics.put("blocks_repaired", repair.map(LedgerRepair::repaired).orElse(0L));
+    metrics.put("blocks_lost", repair.map(LedgerRepair::lost).orElse(0L));
     String performance =
         "%,d shreds stored, %,d MiB".formatted(recorder.stored(), store.content().bytes() >> 20);
     return List.of(
-        trouble.isEmpty()
+        failure.isEmpty()
             ? new ComponentStatus(
-                "ledger", State.READY, "in " + directory, performance, "", figures)
+                "ledger", State.READY, "in " + directory, performance, "", metrics)
             : new ComponentStatus(
                 "ledger",
                 State.DEGRADED,
-                trouble,
+                failure,
                 performance,
                 "check the free space, speed and permissions of " + directory,
-                figures));
+                metrics));
   }
 
   /// Writes pending shreds and closes a ledger that runs its own thread.

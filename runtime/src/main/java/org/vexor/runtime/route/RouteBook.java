@@ -128,13 +128,13 @@ public final class RouteBook implements RouteListener, ComponentSource {
     long directPeers = peers.values().stream().filter(Optional.of(DIRECT)::equals).count();
     long unreachable = peers.values().stream().filter(Optional::isEmpty).count();
     long tunnelled = peers.size() - directPeers - unreachable;
-    var figures = new LinkedHashMap<String, Number>();
-    figures.put("peers_direct_now", directPeers);
-    figures.put("peers_tunnel_now", tunnelled);
-    figures.put("peers_unreached_now", unreachable);
-    figures.put("direct_decisions", direct);
-    figures.put("tunnel_decisions", tunnel);
-    figures.put("unreached_decisions", unreached);
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("peers_direct_now", directPeers);
+    metrics.put("peers_tunnel_now", tunnelled);
+    metrics.put("peers_unreached_now", unreachable);
+    metrics.put("direct_decisions", direct);
+    metrics.put("tunnel_decisions", tunnel);
+    metrics.put("unreached_decisions", unreached);
     return List.of(
         new ComponentStatus(
             "routes",
@@ -155,6 +155,6 @@ public final class RouteBook implements RouteListener, ComponentSource {
                         .map(role -> "; " + role.getKey() + " " + role.getValue())
                         .toList()),
             "",
-            figures));
+            metrics));
   }
 }

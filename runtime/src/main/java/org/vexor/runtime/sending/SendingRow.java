@@ -16,13 +16,13 @@ final class SendingRow {
       SendTransactionService service, Optional<String> problem, long droppedEvents) {
     LeaderPlan plan = service.plan();
     HistoryCounts counts = service.history().counts();
-    var figures = new LinkedHashMap<String, Number>();
-    figures.put("transactions_accepted", counts.of(Step.ACCEPTED));
-    figures.put("transactions_seen", counts.of(Step.SEEN));
-    figures.put("transactions_expired", counts.of(Step.EXPIRED));
-    figures.put("transactions_open_now", counts.open());
-    figures.put("retry_pool_overflows", service.poolOverflows());
-    figures.put("dropped_block_events", droppedEvents);
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("transactions_accepted", counts.of(Step.ACCEPTED));
+    metrics.put("transactions_seen", counts.of(Step.SEEN));
+    metrics.put("transactions_expired", counts.of(Step.EXPIRED));
+    metrics.put("transactions_open_now", counts.open());
+    metrics.put("retry_pool_overflows", service.poolOverflows());
+    metrics.put("dropped_block_events", droppedEvents);
     ComponentStatus.State state =
         problem.isPresent() ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY;
     return new ComponentStatus(
@@ -32,7 +32,7 @@ final class SendingRow {
         "%d transactions, %d landed, %d pending"
             .formatted(counts.of(Step.ACCEPTED), counts.of(Step.SEEN), counts.open()),
         problem.isPresent() ? "check that the RPC node (--rpc) responds" : "",
-        figures);
+        metrics);
   }
 
   private static String describe(LeaderPlan plan) {

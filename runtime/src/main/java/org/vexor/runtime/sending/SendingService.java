@@ -52,8 +52,8 @@ public final class SendingService implements Service {
   private static final long TICK_NS = 100_000_000;
   private static final int MAX_QUEUED_EVENTS = 256;
 
-  /// The slot is requested over RPC after this many slots without a new shred, so that the
-  /// response has arrived when the clock stops relying on shreds.
+  /// The slot is requested over RPC after this many slots without a new shred, so that the response
+  /// has arrived when the clock stops relying on shreds.
   private static final int SHRED_TIMEOUT_SLOTS = 4;
 
   private static final LandingRules RULES =

@@ -76,7 +76,7 @@ public final class BackendRows implements ComponentSource {
         on + ", since " + report.since().truncatedTo(ChronoUnit.SECONDS) + notes(report),
         performance(status),
         "",
-        figures(status));
+        metrics(status));
   }
 
   private static String notes(BackendReport report) {
@@ -105,27 +105,27 @@ public final class BackendRows implements ComponentSource {
         .orElse("not measured yet");
   }
 
-  private static Map<String, Number> figures(EngineStatus status) {
-    var figures = new LinkedHashMap<String, Number>();
-    status.lastSecond().ifPresent(rates -> put(figures, "last_second_", rates));
-    status.lastMinute().ifPresent(rates -> put(figures, "last_minute_", rates));
+  private static Map<String, Number> metrics(EngineStatus status) {
+    var metrics = new LinkedHashMap<String, Number>();
+    status.lastSecond().ifPresent(rates -> put(metrics, "last_second_", rates));
+    status.lastMinute().ifPresent(rates -> put(metrics, "last_minute_", rates));
     status
         .drops()
         .forEach(
             (reason, count) ->
-                figures.put("dropped_" + reason.name().toLowerCase(Locale.ROOT), count));
+                metrics.put("dropped_" + reason.name().toLowerCase(Locale.ROOT), count));
     status
         .backend()
         .kernelCounters()
-        .forEach((name, count) -> figures.put("kernel_" + name, count));
-    return figures;
+        .forEach((name, count) -> metrics.put("kernel_" + name, count));
+    return metrics;
   }
 
-  private static void put(Map<String, Number> figures, String when, Rates rates) {
-    figures.put(when + "received_packets_per_second", rates.receivedPackets());
-    figures.put(when + "received_bits_per_second", rates.receivedBits());
-    figures.put(when + "sent_packets_per_second", rates.sentPackets());
-    figures.put(when + "sent_bits_per_second", rates.sentBits());
-    figures.put(when + "dropped_packets_per_second", rates.drops());
+  private static void put(Map<String, Number> metrics, String when, Rates rates) {
+    metrics.put(when + "received_packets_per_second", rates.receivedPackets());
+    metrics.put(when + "received_bits_per_second", rates.receivedBits());
+    metrics.put(when + "sent_packets_per_second", rates.sentPackets());
+    metrics.put(when + "sent_bits_per_second", rates.sentBits());
+    metrics.put(when + "dropped_packets_per_second", rates.drops());
   }
 }

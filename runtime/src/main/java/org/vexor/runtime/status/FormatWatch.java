@@ -116,9 +116,9 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     if (latest.isEmpty()) {
       return List.of();
     }
-    Map<String, Number> figures = new LinkedHashMap<>();
+    Map<String, Number> metrics = new LinkedHashMap<>();
     for (Fault fault : Fault.values()) {
-      figures.put(fault.name().toLowerCase(Locale.ROOT), blocks.get(fault.ordinal()));
+      metrics.put(fault.name().toLowerCase(Locale.ROOT), blocks.get(fault.ordinal()));
     }
     String why = problem;
     return List.of(
@@ -128,6 +128,6 @@ public final class FormatWatch implements BlockListener, ComponentSource {
             why.isEmpty() ? "no invalid or unknown block in the last minute" : why,
             "",
             why.isEmpty() ? "" : ADVICE,
-            figures));
+            metrics));
   }
 }

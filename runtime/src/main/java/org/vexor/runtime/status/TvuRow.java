@@ -69,7 +69,7 @@ public final class TvuRow implements ComponentSource {
     why += RejectedSources.clause(receiver.counters()::topRejectedSources);
     return List.of(
         new ComponentStatus(
-            "TVU", state, why, performance(now), action, figures(receiver.counters())));
+            "TVU", state, why, performance(now), action, metrics(receiver.counters())));
   }
 
   private static Attempt attempt(BackendReport report, Backend of) {
@@ -85,19 +85,19 @@ public final class TvuRow implements ComponentSource {
         .orElse("not measured yet");
   }
 
-  private Map<String, Number> figures(IntakeCounters counters) {
-    var figures = new LinkedHashMap<String, Number>();
-    figures.put("datagrams", counters.datagrams());
-    figures.put("filtered_in_xdp", counters.droppedInXdp());
-    figures.put("kept", counters.kept());
-    figures.put("duplicates", counters.duplicates());
-    figures.put("surplus", counters.surplus());
+  private Map<String, Number> metrics(IntakeCounters counters) {
+    var metrics = new LinkedHashMap<String, Number>();
+    metrics.put("datagrams", counters.datagrams());
+    metrics.put("filtered_in_xdp", counters.droppedInXdp());
+    metrics.put("kept", counters.kept());
+    metrics.put("duplicates", counters.duplicates());
+    metrics.put("surplus", counters.surplus());
     for (ShedReason reason : ShedReason.values()) {
-      figures.put("shed_" + reason.label(), counters.shedCount(reason));
+      metrics.put("shed_" + reason.label(), counters.shedCount(reason));
     }
-    counters.drops().forEach((name, count) -> figures.put("dropped_" + name, count));
-    figures.put("blocks_complete", receiver.finishedBlocks());
-    figures.put("slots_abandoned", receiver.abandonedSlots());
-    return figures;
+    counters.drops().forEach((name, count) -> metrics.put("dropped_" + name, count));
+    metrics.put("blocks_complete", receiver.finishedBlocks());
+    metrics.put("slots_abandoned", receiver.abandonedSlots());
+    return metrics;
   }
 }

@@ -31,14 +31,14 @@ public final class VotorRow implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
-    Map<String, Number> figures = new LinkedHashMap<>();
+    Map<String, Number> metrics = new LinkedHashMap<>();
     int peers = node.server().peers().size();
-    figures.put("peers", peers);
-    figures.put("received", node.server().received());
-    figures.put("over_budget", node.server().dropped());
+    metrics.put("peers", peers);
+    metrics.put("received", node.server().received());
+    metrics.put("over_budget", node.server().dropped());
     watch
         .refusals()
-        .forEach((why, count) -> figures.put("refused_" + why.toLowerCase(Locale.ROOT), count));
+        .forEach((why, count) -> metrics.put("refused_" + why.toLowerCase(Locale.ROOT), count));
     Optional<RankMap> map = ranks.get();
     if (map.isEmpty()) {
       return List.of(
@@ -47,12 +47,12 @@ public final class VotorRow implements ComponentSource {
               "the validator set is unknown, so all connections are rejected",
               "",
               "use --rpc URL of a node that has getVatActiveSetRankMap, or --rank-map FILE",
-              figures));
+              metrics));
     }
     VoterTable.Participation now = watch.voters().participation(map.get(), System.nanoTime());
     double percent = 100.0 * now.heardStake() / map.get().totalStake();
-    figures.put("heard", now.heard());
-    figures.put("heard_stake_percent", percent);
+    metrics.put("heard", now.heard());
+    metrics.put("heard_stake_percent", percent);
     String heard =
         "votes from %d of %d validators, %.0f %% of stake"
             .formatted(now.heard(), map.get().validators().size(), percent);
@@ -76,7 +76,7 @@ public final class VotorRow implements ComponentSource {
             silent.isEmpty() ? heard : heard + "; no votes from: " + silent + more,
             age,
             peers > 0 ? "" : remedy(),
-            figures));
+            metrics));
   }
 
   private String remedy() {
@@ -87,7 +87,7 @@ public final class VotorRow implements ComponentSource {
   }
 
   private static ComponentStatus row(
-      State state, String why, String performance, String action, Map<String, Number> figures) {
-    return new ComponentStatus("Votor", state, why, performance, action, figures);
+      State state, String why, String performance, String action, Map<String, Number> metrics) {
+    return new ComponentStatus("Votor", state, why, performance, action, metrics);
   }
 }

@@ -43,14 +43,14 @@ final class FinalityTrackerTest {
   private final RankMap ranks =
       RankMap.ordered(
           0, List.of(new RankedValidator(validator, validator, key.publicKey(), 1_000)));
-  private final List<String> seen = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
   private final List<FinalBlock> verified = new ArrayList<>();
-  private Optional<RankMap> known = Optional.of(ranks);
+  private Optional<RankMap> knownRanks = Optional.of(ranks);
   private final RankSource source =
       new RankSource() {
         @Override
         public Optional<RankMap> apply(long slot) {
-          return known;
+          return knownRanks;
         }
 
         @Override
@@ -77,18 +77,18 @@ final class FinalityTrackerTest {
         new ChainListener() {
           @Override
           public void finalized(FinalBlock block) {
-            seen.add(block.block().slot() + " " + block.how());
+            events.add(block.block().slot() + " " + block.how());
             verified.add(block);
           }
 
           @Override
           public void unverified(FinalBlock block) {
-            seen.add(block.block().slot() + " " + block.how());
+            events.add(block.block().slot() + " " + block.how());
           }
 
           @Override
           public void gap(ChainEntry.Gap gap) {
-            seen.add(gap.firstSlot() + "-" + gap.lastSlot() + " " + gap.reason());
+            events.add(gap.firstSlot() + "-" + gap.lastSlot() + " " + gap.reason());
           }
         };
     return new FinalityTracker(
@@ -109,7 +109,7 @@ final class FinalityTrackerTest {
         Octets.of(sum.signature().compressed()), Octets.of(sum.signers().bytes()));
   }
 
-  private Optional<FinalCertificate> fast(long slot) {
+  private Optional<FinalCertificate> fastCertificate(long slot) {
     return Optional.of(
         new FinalCertificate(
             slot, id(slot), votes(CertificateKind.FAST_FINALIZE, slot), Optional.empty()));
@@ -159,17 +159,17 @@ final class FinalityTrackerTest {
 
   private void receive(long first, long last) {
     for (long slot = first; slot <= last; slot++) {
-      receive(block(slot, fast(slot - 1)));
+      receive(block(slot, fastCertificate(slot - 1)));
     }
   }
 
   private void receive(BlockSummary block) {
     head = Math.max(head, block.slot());
     tracker.finished(block);
-    pass(200);
+    advanceMs(200);
   }
 
-  private void pass(long ms) {
+  private void advanceMs(long ms) {
     for (long i = 0; i < ms; i += 20) {
       nowNs += 20_000_000;
       tracker.doWork();
@@ -190,9 +190,9 @@ final class FinalityTrackerTest {
   void aFooterProvesItsBlockAndItsAncestorsOnce() {
     receive(block(10, Optional.empty()));
     receive(block(11, Optional.empty()));
-    assertEquals(List.of(), seen);
-    receive(block(12, fast(11)));
-    receive(block(13, fast(11)));
+    assertEquals(List.of(), events);
+    receive(block(12, fastCertificate(11)));
+    receive(block(13, fastCertificate(11)));
     receive(
         block(
             14,
@@ -202,13 +202,13 @@ final class FinalityTrackerTest {
                     id(13),
                     votes(CertificateKind.FINALIZE, 13),
                     Optional.of(votes(CertificateKind.NOTARIZE, 13))))));
-    assertEquals(List.of("10 ANCESTOR", "11 FAST", "12 ANCESTOR", "13 SLOW"), seen);
+    assertEquals(List.of("10 ANCESTOR", "11 FAST", "12 ANCESTOR", "13 SLOW"), events);
     assertEquals(State.READY, row().state());
   }
 
   @Test
   void withoutAValidatorSetClaimsDirectRepairButFinalizeNothing() {
-    known = Optional.empty();
+    knownRanks = Optional.empty();
     List<Long> claimed = new ArrayList<>();
     List<ChainProgress> progress = new ArrayList<>();
     tracker.onProgress(progress::add);
@@ -220,20 +220,20 @@ final class FinalityTrackerTest {
     assertEquals(List.of(10L, 11L, 12L, 13L, 14L, 15L), claimed);
     assertEquals(List.of(), verified);
 
-    receive(block(17, fast(90)));
-    tracker.finished(block(100, fast(99)));
-    pass(200);
+    receive(block(17, fastCertificate(90)));
+    tracker.finished(block(100, fastCertificate(99)));
+    advanceMs(200);
     assertEquals(15, progress.getLast().finalizedSlot(), "claims beyond the head are ignored");
   }
 
   @Test
   void theVerifiedChainTakesOverFromTheClaims() {
-    known = Optional.empty();
+    knownRanks = Optional.empty();
     List<Long> claimed = new ArrayList<>();
     tracker.followClaims(-1, () -> head, entry -> claimed.add(entry.lastSlot()));
     receive(10, 12);
-    known = Optional.of(ranks);
-    pass(400);
+    knownRanks = Optional.of(ranks);
+    advanceMs(400);
     receive(13, 14);
     assertEquals(List.of(10L, 11L), claimed);
     assertEquals(
@@ -244,12 +244,12 @@ final class FinalityTrackerTest {
   void laterBlocksWaitForAMissingOne() {
     receive(10, 11);
     receive(13, 15);
-    assertEquals(List.of("10 FAST"), seen);
+    assertEquals(List.of("10 FAST"), events);
     assertEquals(
         List.of(new ChainProgress.Hole(11, new BlockRef(12, id(12)))),
         tracker.figures().progress().holes());
     receive(12, 12);
-    assertEquals(List.of("10 FAST", "11 FAST", "12 FAST", "13 FAST", "14 FAST"), seen);
+    assertEquals(List.of("10 FAST", "11 FAST", "12 FAST", "13 FAST", "14 FAST"), events);
     assertEquals(List.of(), tracker.figures().progress().holes());
   }
 
@@ -257,11 +257,11 @@ final class FinalityTrackerTest {
   void aBlockThatNoPeerServesBecomesAGap() {
     receive(10, 11);
     receive(13, 50);
-    assertEquals(List.of("10 FAST"), seen);
+    assertEquals(List.of("10 FAST"), events);
     assertTrue(row().why().endsWith("waiting for slots 11 to 12"), row().why());
     receive(51, 70);
-    assertEquals(List.of("10 FAST", "11-12 UNAVAILABLE", "13 FAST"), seen.subList(0, 3));
-    assertEquals("69 FAST", seen.getLast());
+    assertEquals(List.of("10 FAST", "11-12 UNAVAILABLE", "13 FAST"), events.subList(0, 3));
+    assertEquals("69 FAST", events.getLast());
     assertEquals(State.DEGRADED, row().state());
   }
 
@@ -269,29 +269,29 @@ final class FinalityTrackerTest {
   void anOutageOfThisNodeDoesNotRunTheTimeout() {
     receive(10, 11);
     receive(13, 14);
-    pass(600_000);
+    advanceMs(600_000);
     assertEquals(State.DEGRADED, row().state());
     receive(15, 15);
     receive(12, 12);
-    assertEquals(List.of("10 FAST", "11 FAST", "12 FAST", "13 FAST", "14 FAST"), seen);
+    assertEquals(List.of("10 FAST", "11 FAST", "12 FAST", "13 FAST", "14 FAST"), events);
   }
 
   @Test
   void aRestartResumesAfterTheLedgerWithinTheBackfillLimit() {
     tracker = tracker(100);
     receive(50_001, 50_002);
-    assertEquals(List.of("101-49960 BACKFILL_LIMIT"), seen);
+    assertEquals(List.of("101-49960 BACKFILL_LIMIT"), events);
     receive(49_961, 50_000);
     assertEquals(
         LongStream.rangeClosed(49_961, 50_001).mapToObj(slot -> slot + " FAST").toList(),
-        seen.subList(1, seen.size()));
+        events.subList(1, events.size()));
   }
 
   @Test
   void aLedgerAheadOfTheClusterIsNotWaitedFor() {
     tracker = tracker(5_000);
     receive(10, 11);
-    assertEquals(List.of("10 FAST"), seen);
+    assertEquals(List.of("10 FAST"), events);
   }
 
   @Test
@@ -303,23 +303,23 @@ final class FinalityTrackerTest {
             Optional.of(
                 new FinalCertificate(
                     11, id(11), votes(CertificateKind.FAST_FINALIZE, 10), Optional.empty()))));
-    assertEquals(List.of(), seen);
+    assertEquals(List.of(), events);
     assertEquals(1, tracker.figures().refusals());
     assertEquals(State.DEGRADED, row().state());
   }
 
   @Test
   void withoutAValidatorSetNothingIsVerifiedUntilItArrives() {
-    known = Optional.empty();
+    knownRanks = Optional.empty();
     receive(block(10, Optional.empty()));
     receive(block(11, Optional.empty()));
     receive(12, 12);
-    assertEquals(List.of("10 NAMED", "11 NAMED"), seen);
+    assertEquals(List.of("10 NAMED", "11 NAMED"), events);
     assertEquals(List.of(), verified);
     assertEquals("slot 11 is finalized, finality lag 1 slots; unverified: too old", row().why());
-    known = Optional.of(ranks);
-    pass(1_000);
-    assertEquals(List.of("10 ANCESTOR", "11 FAST"), seen.subList(2, 4));
+    knownRanks = Optional.of(ranks);
+    advanceMs(1_000);
+    assertEquals(List.of("10 ANCESTOR", "11 FAST"), events.subList(2, 4));
   }
 
   @Test

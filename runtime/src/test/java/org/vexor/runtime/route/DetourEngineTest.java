@@ -27,10 +27,10 @@ final class DetourEngineTest {
   private final List<String> routes = new ArrayList<>();
   private List<PacketEngine> tunnels = List.of();
   private long nowNs = 1;
-  private boolean isOpen = true;
-  private boolean isUsable = true;
+  private boolean isDirectPathOpen = true;
+  private boolean isProxyUsable = true;
   private RoutePolicy policy = RoutePolicy.TUNNEL_IF_DIRECT_FAILS;
-  private int answers;
+  private int responses;
   private int directAtPeer;
   private int tunnelAtPeer;
 
@@ -44,7 +44,7 @@ final class DetourEngineTest {
                         == tunnels.getFirst().ports().getFirst().localEndpoint().port();
             directAtPeer += fromTunnel ? 0 : 1;
             tunnelAtPeer += fromTunnel ? 1 : 0;
-            if (fromTunnel || isOpen) {
+            if (fromTunnel || isDirectPathOpen) {
               own.send(datagram.segment(), datagram.offset(), datagram.length(), datagram.source());
             }
           });
@@ -62,14 +62,14 @@ final class DetourEngineTest {
   }
 
   private DetourEngine engine() {
-    var proxy = new FakeProxy(policy, () -> isUsable);
+    var proxy = new FakeProxy(policy, () -> isProxyUsable);
     tunnels = proxy.engines();
     return new DetourEngine(
         "test", new ChannelEngine(SMALL), proxy, SMALL, new RouteRecorder(), () -> nowNs);
   }
 
   private PacketPort port(DetourEngine engine) {
-    return engine.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> answers++);
+    return engine.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> responses++);
   }
 
   @AfterEach
@@ -88,9 +88,9 @@ final class DetourEngineTest {
           () ->
               engine.doWork() + peerEngine.doWork() == 0
                   && directAtPeer + tunnelAtPeer > direct + tunnel);
-      int before = answers;
+      int before = responses;
       int _ = engine.doWork();
-      assertTrue(answers >= before);
+      assertTrue(responses >= before);
     }
   }
 
@@ -109,11 +109,11 @@ final class DetourEngineTest {
       exchange(engine, port, 5);
       assertEquals(List.of("direct"), routes);
       assertEquals(0, tunnelAtPeer);
-      isOpen = false;
+      isDirectPathOpen = false;
       exchange(engine, port, 5);
       assertEquals(List.of("direct", "tunnel"), routes);
       assertTrue(tunnelAtPeer >= 10, () -> tunnelAtPeer + " through the tunnel");
-      isOpen = true;
+      isDirectPathOpen = true;
       exchange(engine, port, 3);
       assertEquals(List.of("direct", "tunnel", "direct"), routes);
       assertEquals(0, port.queued());
@@ -125,9 +125,9 @@ final class DetourEngineTest {
     try (DetourEngine engine = engine()) {
       PacketPort port = port(engine);
       for (int i = 0; i < 2; i++) {
-        isOpen = false;
+        isDirectPathOpen = false;
         exchange(engine, port, 5);
-        isOpen = true;
+        isDirectPathOpen = true;
         exchange(engine, port, 3);
       }
       assertEquals(List.of("direct", "tunnel", "direct", "tunnel"), routes);
@@ -138,15 +138,15 @@ final class DetourEngineTest {
 
   @Test
   void staysDirectWhileTheProxyIsUnavailable() {
-    isOpen = false;
-    isUsable = false;
+    isDirectPathOpen = false;
+    isProxyUsable = false;
     try (DetourEngine engine = engine()) {
       PacketPort port = port(engine);
       exchange(engine, port, 5);
       assertEquals(List.of("direct"), routes);
-      isUsable = true;
+      isProxyUsable = true;
       exchange(engine, port, 1);
-      isUsable = false;
+      isProxyUsable = false;
       exchange(engine, port, 1);
       assertEquals(List.of("direct", "tunnel", "direct"), routes);
     }

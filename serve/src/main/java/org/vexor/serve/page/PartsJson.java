@@ -31,8 +31,8 @@ public final class PartsJson {
                   "now",
                   isUnhealthy(row) || (row.state() == State.READY && !row.action().isEmpty()));
       if (WITH_FIGURES.contains(row.component())) {
-        ObjectNode figures = part.putObject("figures");
-        row.figures().forEach((name, value) -> figures.put(name, value.longValue()));
+        ObjectNode metrics = part.putObject("figures");
+        row.figures().forEach((name, value) -> metrics.put(name, value.longValue()));
       }
     }
     return json;

@@ -133,19 +133,19 @@ public final class Sources implements Service {
   }
 
   private static ComponentStatus row(Standing standing, Condition condition, long droppedByKernel) {
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("shreds", standing.shreds());
-    figures.put("first", standing.first());
-    standing.medianLeadNs().ifPresent(ns -> figures.put("ahead_median_us", ns / NS_PER_US));
-    figures.put("lost", standing.lost());
-    figures.put("dropped_by_kernel", droppedByKernel);
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("shreds", standing.shreds());
+    metrics.put("first", standing.first());
+    standing.medianLeadNs().ifPresent(ns -> metrics.put("ahead_median_us", ns / NS_PER_US));
+    metrics.put("lost", standing.lost());
+    metrics.put("dropped_by_kernel", droppedByKernel);
     return new ComponentStatus(
         "source " + standing.name(),
         condition.state(),
         condition.why(),
         SourceText.of(standing),
         condition.action(),
-        figures);
+        metrics);
   }
 
   @Override

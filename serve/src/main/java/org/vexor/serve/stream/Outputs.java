@@ -184,20 +184,20 @@ final class Outputs implements ComponentSource {
   /// @param refusedConnections by the ports
   /// @param fileFailure of a periodic task
   List<ComponentStatus> status(long refusedConnections, Optional<String> fileFailure) {
-    Map<String, Number> figures = new LinkedHashMap<>();
-    access.report(figures);
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    access.report(metrics);
     int subscribers =
         shredstream.map(ShredstreamFeed::subscribers).orElse(0)
             + geyser.map(GeyserService::subscribers).orElse(0)
             + sse.map(SseFeed::subscribers).orElse(0);
-    figures.put("subscribers", subscribers); // without calls that have sent no request yet
-    figures.put("dropped", entries.dropped());
-    figures.put("gaps", history.gaps().count());
-    figures.put("unknown_formats", history.live().unknownFormats());
-    figures.put("refused_connections", refusedConnections);
-    figures.put("ledger_reads", history.stored().map(StoredBlocks::reads).orElse(0L));
-    calls.report(figures);
-    geyser.ifPresent(service -> service.report(figures));
+    metrics.put("subscribers", subscribers); // without calls that have sent no request yet
+    metrics.put("dropped", entries.dropped());
+    metrics.put("gaps", history.gaps().count());
+    metrics.put("unknown_formats", history.live().unknownFormats());
+    metrics.put("refused_connections", refusedConnections);
+    metrics.put("ledger_reads", history.stored().map(StoredBlocks::reads).orElse(0L));
+    calls.report(metrics);
+    geyser.ifPresent(service -> service.report(metrics));
     Optional<Problem> problem =
         problem()
             .or(() -> fileFailure.map(why -> new Problem(why, "fix the file; the node retries")));
@@ -210,7 +210,7 @@ final class Outputs implements ComponentSource {
             "%d subscribers, %,d shreds dropped, %,d gaps"
                 .formatted(subscribers, entries.dropped(), history.gaps().count()),
             problem.map(Problem::action).orElse(""),
-            figures));
+            metrics));
     rows.addAll(access.status());
     nats.ifPresent(feed -> rows.addAll(feed.status()));
     rows.addAll(history.tables().status());

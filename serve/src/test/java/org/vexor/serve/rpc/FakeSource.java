@@ -71,8 +71,8 @@ final class FakeSource implements RpcSource {
 
   @Override
   public Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> told) {
-    told.accept("rootNotification", params); // before the client has its subscription id
+      String method, JsonNode params, BiConsumer<String, JsonNode> listener) {
+    listener.accept("rootNotification", params); // before the client has its subscription id
     return Optional.of(ended::incrementAndGet);
   }
 

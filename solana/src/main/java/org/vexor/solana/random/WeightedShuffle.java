@@ -28,11 +28,11 @@ public final class WeightedShuffle {
   private long[] weights = new long[1];
   private int[] zeros = new int[1]; // indices of weight 0, ascending
 
-  private long drawTotal;
-  private int drawZeroCount;
-  private long[] drawLeft = new long[1];
-  private long[] drawWeights = new long[1];
-  private int[] drawZeros = new int[1];
+  private long remainingTotal;
+  private int remainingZeroCount;
+  private long[] remainingLeft = new long[1];
+  private long[] remainingWeights = new long[1];
+  private int[] remainingZeros = new int[1];
 
   /// Copies the first `length` unsigned weights, and resets. A weight that would overflow the
   /// running sum counts as 0.
@@ -60,11 +60,11 @@ public final class WeightedShuffle {
 
   /// Restores all indexes.
   public void reset() {
-    drawTotal = total;
-    drawZeroCount = zeroCount;
-    System.arraycopy(left, 0, drawLeft, 0, leaves);
-    System.arraycopy(weights, 0, drawWeights, 0, count);
-    System.arraycopy(zeros, 0, drawZeros, 0, zeroCount);
+    remainingTotal = total;
+    remainingZeroCount = zeroCount;
+    System.arraycopy(left, 0, remainingLeft, 0, leaves);
+    System.arraycopy(weights, 0, remainingWeights, 0, count);
+    System.arraycopy(zeros, 0, remainingZeros, 0, zeroCount);
   }
 
   /// Excludes `index` until the next [#reset], if it is still present.
@@ -72,14 +72,14 @@ public final class WeightedShuffle {
   /// @throws IndexOutOfBoundsException if it is out of range
   public void remove(int index) {
     Objects.checkIndex(index, count);
-    if (drawWeights[index] != 0) {
+    if (remainingWeights[index] != 0) {
       take(index);
       return;
     }
-    for (int i = 0; i < drawZeroCount; i++) {
-      if (drawZeros[i] == index) {
-        drawZeroCount--;
-        System.arraycopy(drawZeros, i + 1, drawZeros, i, drawZeroCount - i);
+    for (int i = 0; i < remainingZeroCount; i++) {
+      if (remainingZeros[i] == index) {
+        remainingZeroCount--;
+        System.arraycopy(remainingZeros, i + 1, remainingZeros, i, remainingZeroCount - i);
         return;
       }
     }
@@ -87,17 +87,17 @@ public final class WeightedShuffle {
 
   /// Draws the next index, or [#EXHAUSTED].
   public int next(ChaCha random) {
-    if (drawTotal != 0) {
-      int index = find(Uniform.single(random, drawTotal));
+    if (remainingTotal != 0) {
+      int index = find(Uniform.single(random, remainingTotal));
       take(index);
       return index;
     }
-    if (drawZeroCount == 0) {
+    if (remainingZeroCount == 0) {
       return EXHAUSTED;
     }
-    int at = (int) Uniform.single(random, drawZeroCount);
-    int index = drawZeros[at];
-    drawZeros[at] = drawZeros[--drawZeroCount];
+    int at = (int) Uniform.single(random, remainingZeroCount);
+    int index = remainingZeros[at];
+    remainingZeros[at] = remainingZeros[--remainingZeroCount];
     return index;
   }
 
@@ -106,7 +106,7 @@ public final class WeightedShuffle {
     int node = 1;
     while (node < leaves) {
       // Branch-free, like add: a branch here would be mispredicted half the time.
-      long leftSum = drawLeft[node];
+      long leftSum = remainingLeft[node];
       int right = Long.compareUnsigned(drawn, leftSum) >= 0 ? 1 : 0;
       drawn -= leftSum & -(long) right;
       node = 2 * node + right;
@@ -115,10 +115,10 @@ public final class WeightedShuffle {
   }
 
   private void take(int index) {
-    long weight = drawWeights[index];
-    drawWeights[index] = 0;
-    drawTotal -= weight;
-    add(drawLeft, index, -weight);
+    long weight = remainingWeights[index];
+    remainingWeights[index] = 0;
+    remainingTotal -= weight;
+    add(remainingLeft, index, -weight);
   }
 
   private void add(long[] tree, int index, long weight) {
@@ -131,11 +131,11 @@ public final class WeightedShuffle {
     leaves = Math.max(1, Integer.highestOneBit(Math.max(1, length - 1)) << (length > 1 ? 1 : 0));
     if (weights.length < length) {
       weights = new long[leaves];
-      drawWeights = new long[leaves];
+      remainingWeights = new long[leaves];
       zeros = new int[leaves];
-      drawZeros = new int[leaves];
+      remainingZeros = new int[leaves];
       left = new long[leaves];
-      drawLeft = new long[leaves];
+      remainingLeft = new long[leaves];
     }
   }
 }

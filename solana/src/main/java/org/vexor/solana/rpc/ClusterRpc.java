@@ -288,16 +288,16 @@ public final class ClusterRpc {
   /// Passes the statuses to a consumer as each call returns, so that a later failure does not lose
   /// them.
   ///
-  /// @param told called for each signature, in order
+  /// @param listener called for each signature, in order
   public void signatureStatuses(
-      List<Signature> signatures, BiConsumer<Signature, Optional<SignatureStatus>> told)
+      List<Signature> signatures, BiConsumer<Signature, Optional<SignatureStatus>> listener)
       throws RpcException {
     for (int from = 0; from < signatures.size(); from += MAX_SIGNATURES) {
       List<Signature> batch =
           signatures.subList(from, Math.min(signatures.size(), from + MAX_SIGNATURES));
       List<Optional<SignatureStatus>> statuses = signatureStatuses(batch, false).each();
       for (int i = 0; i < batch.size(); i++) {
-        told.accept(batch.get(i), statuses.get(i));
+        listener.accept(batch.get(i), statuses.get(i));
       }
     }
   }

@@ -192,6 +192,6 @@ final class Failover {
   }
 
   List<String> troubles() {
-    return endpoints.stream().flatMap(endpoint -> endpoint.trouble().stream()).toList();
+    return endpoints.stream().flatMap(endpoint -> endpoint.failureReason().stream()).toList();
   }
 }

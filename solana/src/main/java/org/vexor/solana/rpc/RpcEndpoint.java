@@ -69,7 +69,7 @@ final class RpcEndpoint {
   private volatile Optional<String> genesis = Optional.empty();
   private volatile Optional<Duration> clockOffset = Optional.empty();
   private volatile long downUntilNs = System.nanoTime();
-  private volatile Optional<String> trouble = Optional.empty();
+  private volatile Optional<String> failureReason = Optional.empty();
 
   RpcEndpoint(
       RpcClients.Target target,
@@ -108,8 +108,8 @@ final class RpcEndpoint {
   }
 
   /// The latest failure or the lag; empty while the node is healthy.
-  Optional<String> trouble() {
-    return trouble.or(() -> Optional.ofNullable(target.lag().get()));
+  Optional<String> failureReason() {
+    return failureReason.or(() -> Optional.ofNullable(target.lag().get()));
   }
 
   /// The node's genesis hash, fetched once; empty if it does not report one now.
@@ -126,7 +126,7 @@ final class RpcEndpoint {
 
   /// Records the outcome of a request.
   void recordOutcome(Optional<RpcException> failure) {
-    trouble = failure.map(e -> String.valueOf(e.getMessage()));
+    failureReason = failure.map(e -> String.valueOf(e.getMessage()));
     downUntilNs =
         System.nanoTime()
             + failure

@@ -26,7 +26,7 @@ public final class StubRpc implements AutoCloseable {
 
   private final String leader;
   private volatile long slot = 10;
-  private volatile boolean isSilent;
+  private volatile boolean isUnavailable;
   private volatile String rankMethod = "getVatActiveSetRankMap";
   private volatile long oldestSlot;
   private final Queue<String> calls = new ConcurrentLinkedQueue<>();
@@ -66,7 +66,7 @@ public final class StubRpc implements AutoCloseable {
                                 .map(each -> "null")
                                 .collect(Collectors.joining(",")));
                 case "getBalance" -> "{\"context\":{\"slot\":1},\"value\":123}";
-                case "getMultipleAccounts" -> gates();
+                case "getMultipleAccounts" -> featureGates();
                 case "getAgGenesisCert" ->
                     slot < SLOTS ? "null" : "{\"block\":{\"slot\":%d}}".formatted(SLOTS + 6);
                 default -> throw new IOException("not asked for in these tests: " + request);
@@ -75,7 +75,7 @@ public final class StubRpc implements AutoCloseable {
               "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":%s}"
                   .formatted(result)
                   .getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(isSilent ? 503 : 200, body.length);
+          exchange.sendResponseHeaders(isUnavailable ? 503 : 200, body.length);
           exchange.getResponseBody().write(body);
           exchange.close();
         });
@@ -84,20 +84,20 @@ public final class StubRpc implements AutoCloseable {
 
   /// The slot duration feature gates: 350 ms is active since slot 0, 250 ms since slot 64, and 300
   /// ms is pending.
-  private static String gates() {
+  private static String featureGates() {
     return "{\"context\":{\"slot\":1},\"value\":[%s,%s,%s,null]}"
-        .formatted(gate("AQAAAAAAAAAA"), gate("AA=="), gate("AUAAAAAAAAAA"));
+        .formatted(featureGate("AQAAAAAAAAAA"), featureGate("AA=="), featureGate("AUAAAAAAAAAA"));
   }
 
-  private static String gate(String data) {
+  private static String featureGate(String data) {
     return "{\"owner\":\"Feature111111111111111111111111111111111111\",\"data\":[\"%s\",\"base64\"]}"
         .formatted(data);
   }
 
   /// The leader schedule of a slot's epoch; JSON `null` if the slot is purged or beyond the next
   /// epoch.
-  private String schedule(long of) {
-    if (of < oldestSlot || of / SLOTS > slot / SLOTS + 1) {
+  private String schedule(long requestedSlot) {
+    if (requestedSlot < oldestSlot || requestedSlot / SLOTS > slot / SLOTS + 1) {
       return "null";
     }
     String indexes =
@@ -105,14 +105,14 @@ public final class StubRpc implements AutoCloseable {
     return "{\"%s\":[%s]}".formatted(leader, indexes);
   }
 
-  private String ranks(long of) {
-    if (schedule(of).equals("null")) {
+  private String ranks(long requestedSlot) {
+    if (schedule(requestedSlot).equals("null")) {
       return "{\"value\":null}";
     }
     return """
     {"value":{"epoch":%d,"validators":[{"rank":0,"votePubkey":"%s","nodePubkey":"%s",
     "blsPubkeyCompressed":"%s","stake":%d}]}}"""
-        .formatted(of / SLOTS, leader, leader, BLS_KEY, 1 + of / SLOTS);
+        .formatted(requestedSlot / SLOTS, leader, leader, BLS_KEY, 1 + requestedSlot / SLOTS);
   }
 
   public void rankMethod(String name) {
@@ -137,7 +137,7 @@ public final class StubRpc implements AutoCloseable {
 
   /// Sets whether every request fails with HTTP 503.
   public void silent(boolean newSilent) {
-    isSilent = newSilent;
+    isUnavailable = newSilent;
   }
 
   @Override

@@ -22,13 +22,13 @@ public final class RpcFollower implements LeaderContacts {
   private final ClusterRpc rpc;
   private final SlotClock clock;
   private final Optional<Epochs> epochs;
-  private long pauseNs = SlotClock.DEFAULT_SLOT_NS;
+  private long pollIntervalNs = SlotClock.DEFAULT_SLOT_NS;
   private long nextSlotNs;
   private long nextContactsNs;
   private boolean started;
   private volatile long notifiedNs;
   private volatile boolean isNotified;
-  private boolean hasSlotDuration;
+  private boolean isSlotDurationRequested;
   private volatile Map<Pubkey, LeaderContact> contacts = Map.of();
   private volatile Optional<String> trouble = Optional.empty();
 
@@ -69,11 +69,11 @@ public final class RpcFollower implements LeaderContacts {
     if (nowNs - nextSlotNs < 0) {
       return 0;
     }
-    if (hasSlotDuration
+    if (isSlotDurationRequested
         && isNotified
         && nowNs - notifiedNs < SUSPEND_NS
         && nowNs - nextContactsNs < 0) {
-      nextSlotNs = nowNs + pauseNs;
+      nextSlotNs = nowNs + pollIntervalNs;
       return 0;
     }
     try {
@@ -81,22 +81,22 @@ public final class RpcFollower implements LeaderContacts {
       clock.observe(SlotSource.RPC, slot, clockNs.getAsLong());
       int responses = 1;
       if (nowNs - nextContactsNs >= 0) {
-        contacts = read();
+        contacts = fetchContacts();
         nextContactsNs = nowNs + CONTACTS_PERIOD_NS;
         responses++;
-      } else if (!hasSlotDuration) {
+      } else if (!isSlotDurationRequested) {
         // Only after the contacts, which the first transaction waits for.
-        hasSlotDuration = true;
+        isSlotDurationRequested = true;
         fetchSlotDuration(slot);
       }
       trouble = Optional.empty();
-      pauseNs = clock.slotNs(nowNs); // the slot changes no faster
-      nextSlotNs = nowNs + pauseNs;
+      pollIntervalNs = clock.slotNs(nowNs); // the slot changes no faster
+      nextSlotNs = nowNs + pollIntervalNs;
       return responses;
     } catch (RpcException e) {
       trouble = Optional.of(String.valueOf(e.getMessage()));
-      pauseNs = ExponentialBackoff.next(pauseNs, MAX_BACKOFF_NS);
-      nextSlotNs = clockNs.getAsLong() + pauseNs;
+      pollIntervalNs = ExponentialBackoff.next(pollIntervalNs, MAX_BACKOFF_NS);
+      nextSlotNs = clockNs.getAsLong() + pollIntervalNs;
       return 0;
     }
   }
@@ -111,14 +111,14 @@ public final class RpcFollower implements LeaderContacts {
     }
   }
 
-  private Map<Pubkey, LeaderContact> read() throws RpcException {
-    Map<Pubkey, LeaderContact> read = new HashMap<>();
+  private Map<Pubkey, LeaderContact> fetchContacts() throws RpcException {
+    Map<Pubkey, LeaderContact> fetched = new HashMap<>();
     for (ClusterNode node : rpc.clusterNodes()) {
-      read.put(
+      fetched.put(
           node.identity(),
           new LeaderContact(node.identity(), node.tpuQuic(), node.tpuVote(), Optional.empty()));
     }
-    return Map.copyOf(read);
+    return Map.copyOf(fetched);
   }
 
   @Override

@@ -29,14 +29,14 @@ final class LeaderTrackerTest {
   private final SlotClock clock = new SlotClock(SLOT_NS);
   private final ScheduleBook book = new ScheduleBook(EPOCHS);
   private final Map<Pubkey, LeaderContact> contacts = new HashMap<>();
-  private final List<String> said = new ArrayList<>();
-  private final TroubleLog log = new TroubleLog(said::add);
+  private final List<String> logged = new ArrayList<>();
+  private final TroubleLog log = new TroubleLog(logged::add);
   private final LeaderTracker tracker = tracker(FanOut.DEFAULT);
 
   @BeforeEach
-  void everybodyListens() {
+  void addContacts() {
     for (int leader = 0; leader < LEADERS; leader++) {
-      listens(leader, 8_000 + leader);
+      setTpuPort(leader, 8_000 + leader);
     }
   }
 
@@ -51,7 +51,7 @@ final class LeaderTrackerTest {
     return Pubkey.of(bytes);
   }
 
-  private void listens(int leader, int port) {
+  private void setTpuPort(int leader, int port) {
     var tpu = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     contacts.put(
         key(leader),
@@ -104,17 +104,17 @@ final class LeaderTrackerTest {
     LeaderPlan plan = plan(8);
     assertEquals(List.of(key(2), key(4)), identities(plan.targets()));
     assertEquals(List.of(new Trouble.NoAddress(key(3), 12)), plan.troubles());
-    listens(3, 9_000);
+    setTpuPort(3, 9_000);
     plan(9);
-    assertEquals(2, said.size(), said.toString());
-    assertTrue(said.getLast().startsWith("resolved: leader " + key(3)), said.toString());
+    assertEquals(2, logged.size(), logged.toString());
+    assertTrue(logged.getLast().startsWith("resolved: leader " + key(3)), logged.toString());
   }
 
   @Test
   void usesAChangedAddressAtOnce() {
     book.add(schedule(0));
     plan(8);
-    listens(2, 9_999);
+    setTpuPort(2, 9_999);
     assertEquals(9_999, plan(9).targets().getFirst().contact().tpu().orElseThrow().getPort());
   }
 
@@ -141,12 +141,12 @@ final class LeaderTrackerTest {
 
   @Test
   void retriesAFailedScheduleSourceWithBackoff() {
-    int[] asked = new int[1];
+    int[] requests = new int[1];
     ScheduleKeeper keeper =
         new ScheduleKeeper(
             book,
             epoch -> {
-              if (asked[0]++ == 0) {
+              if (requests[0]++ == 0) {
                 throw new IOException("connection refused");
               }
               return Optional.of(schedule(epoch));
@@ -165,11 +165,11 @@ final class LeaderTrackerTest {
     LeaderPlan later = tracker.plan(28 * SLOT_NS);
     log.update(later.troubles());
     assertEquals(key(7), identities(later.targets()).getFirst());
-    assertEquals(1, said.size());
-    assertTrue(said.getFirst().contains("estimated from the clock"), said.toString());
+    assertEquals(1, logged.size());
+    assertTrue(logged.getFirst().contains("estimated from the clock"), logged.toString());
     clock.observe(SlotSource.RPC, 29, 29 * SLOT_NS);
     log.update(tracker.plan(29 * SLOT_NS).troubles());
-    assertEquals(2, said.size(), "and says when it is over");
+    assertEquals(2, logged.size(), "and says when it is over");
   }
 
   @Test

@@ -28,7 +28,7 @@ final class RpcFollowerTest {
       "{\"value\":[null,null,{\"owner\":\"Feature111111111111111111111111111111111111\","
           + "\"data\":[\"AUAAAAAAAAAA\",\"base64\"]},null]}";
 
-  private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final List<String> requestedMethods = new CopyOnWriteArrayList<>();
   private final SlotClock clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
   private HttpServer server;
   private RpcClient client;
@@ -44,7 +44,7 @@ final class RpcFollowerTest {
               METHOD.matcher(
                   new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
           String name = method.find() ? method.group(1) : "";
-          asked.add(name);
+          requestedMethods.add(name);
           String result =
               switch (name) {
                 case "getSlot" -> "130";
@@ -77,14 +77,15 @@ final class RpcFollowerTest {
   void takesTheSlotDurationFromFeatureGates() {
     var follower = new RpcFollower(new ClusterRpc(client), clock, new Epochs(64, false));
     follower.doWork(() -> nowNs);
-    assertEquals(List.of("getSlot", "getClusterNodes"), asked, "what a sender waits for");
+    assertEquals(
+        List.of("getSlot", "getClusterNodes"), requestedMethods, "what a sender waits for");
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.told(nowNs);
     follower.doWork(() -> nowNs);
-    assertEquals("getMultipleAccounts", asked.getLast());
+    assertEquals("getMultipleAccounts", requestedMethods.getLast());
     assertEquals(250_000_000, clock.slotNs(nowNs));
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.doWork(() -> nowNs);
-    assertEquals(4, asked.size(), "the node tells slots by itself");
+    assertEquals(4, requestedMethods.size(), "the node tells slots by itself");
   }
 }

@@ -26,7 +26,7 @@ import org.vexor.solana.vote.TowerSync;
 final class VoteGuardTest {
   private static final Pubkey ACCOUNT = Pubkey.of(new byte[Pubkey.LENGTH]);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   static TowerSync tower(long root, long... slots) {
     byte[] hash = new byte[Hash.LENGTH];
@@ -57,7 +57,7 @@ final class VoteGuardTest {
 
   @Test
   void admitsRisingSlotsOnceEach() throws IOException {
-    try (VoteGuard guard = VoteGuard.open(folder, ACCOUNT)) {
+    try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(-1, 5)));
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(-1, 5)));
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(2, 4, 5)), "with another content");
@@ -73,11 +73,11 @@ final class VoteGuardTest {
   @Test
   void remembersAcrossRestarts() throws IOException {
     for (long slot = 1; slot <= 5; slot++) {
-      try (VoteGuard guard = VoteGuard.open(folder, ACCOUNT)) {
+      try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
         assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(-1, slot)));
       }
     }
-    try (VoteGuard guard = VoteGuard.open(folder, ACCOUNT)) {
+    try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(-1, 5)));
     }
   }
@@ -92,19 +92,19 @@ final class VoteGuardTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Victim.class.getName(),
-                folder.toString())
+                directory.toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (BufferedReader out = victim.inputReader(StandardCharsets.UTF_8)) {
       assertEquals("ADMITTED", out.readLine());
-      IOException inUse = assertThrows(IOException.class, () -> VoteGuard.open(folder, ACCOUNT));
+      IOException inUse = assertThrows(IOException.class, () -> VoteGuard.open(directory, ACCOUNT));
       assertTrue(String.valueOf(inUse.getMessage()).contains("another process"));
     } finally {
       victim.destroyForcibly();
     }
     assertTrue(victim.waitFor(10, TimeUnit.SECONDS));
     assertEquals(128 + 9, victim.exitValue(), "by SIGKILL");
-    try (VoteGuard guard = VoteGuard.open(folder, ACCOUNT)) {
+    try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(7, guard.last().orElseThrow().slot());
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(3, 6, 7)));
       assertEquals(GuardVerdict.LOWER_SLOT, guard.admit(tower(3, 5, 6)));
@@ -115,7 +115,7 @@ final class VoteGuardTest {
   @Test
   void aTornWriteLeavesTheVoteBefore() throws IOException {
     Path file;
-    try (VoteGuard guard = VoteGuard.open(folder, ACCOUNT)) {
+    try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       file = guard.file();
       guard.admit(tower(-1, 5));
       guard.admit(tower(-1, 6));
@@ -128,7 +128,7 @@ final class VoteGuardTest {
       System.arraycopy(whole, 0, before, 0, torn);
       Files.write(file, before);
       long expected = torn > 8 + 4 * 8 + 64 + 32 ? 6 : 5;
-      try (VoteGuard guard = VoteGuard.open(folder, ACCOUNT)) {
+      try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
         assertEquals(Optional.of(expected), guard.last().map(LastVote::slot), "torn after " + torn);
       }
     }
@@ -136,9 +136,9 @@ final class VoteGuardTest {
 
   @Test
   void refusesToVoteOverADamagedFile() throws IOException {
-    Path file = folder.resolve(ACCOUNT + ".vote-guard");
+    Path file = directory.resolve(ACCOUNT + ".vote-guard");
     Files.writeString(file, "something else");
-    IOException refused = assertThrows(IOException.class, () -> VoteGuard.open(folder, ACCOUNT));
+    IOException refused = assertThrows(IOException.class, () -> VoteGuard.open(directory, ACCOUNT));
     assertTrue(String.valueOf(refused.getMessage()).contains("corrupt"), refused.toString());
     assertNotNull(Files.readString(file), "and leaves it as it is");
   }

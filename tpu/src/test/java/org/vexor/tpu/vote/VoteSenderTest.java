@@ -43,13 +43,13 @@ final class VoteSenderTest {
   private final List<byte[]> gossiped = new ArrayList<>();
   private List<PlannedLeader> targets = List.of();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private VoteGuard guard;
   private VoteSender sender;
 
   @BeforeEach
   void open() throws IOException {
-    guard = VoteGuard.open(folder, VOTE_ACCOUNT);
+    guard = VoteGuard.open(directory, VOTE_ACCOUNT);
     sender = sender(udpAndGossip());
     targets = List.of(leader(8, 9_001), leader(12, 9_002));
   }

@@ -29,7 +29,7 @@ final class SlotBatches {
   }
 
   private static final int UNKNOWN = -1;
-  private static final int MAX_SPARE = 256;
+  private static final int MAX_POOLED_BUFFERS = 256;
 
   /// Whether shreds of this slot were dropped before they reached this object.
   boolean hasDrops;
@@ -38,7 +38,7 @@ final class SlotBatches {
   private final EntryListener listener;
 
   /// Recently used shred buffers, which are likely still in the CPU cache.
-  private final ArrayDeque<byte[]> spare;
+  private final ArrayDeque<byte[]> bufferPool;
 
   /// Shreds of incomplete batches, by index.
   private byte[][] shreds = new byte[64][];
@@ -50,17 +50,17 @@ final class SlotBatches {
 
   private int heldBytes;
   private int emittedShreds;
-  private int voidBefore;
-  private int lastUnreadable = UNKNOWN;
+  private int firstValidIndex;
+  private int lastUnreadableIndex = UNKNOWN;
   private int lastIndex = UNKNOWN;
   private Optional<Hash> blockId = Optional.empty();
   private @Nullable Outcome outcome;
 
-  /// @param spare shared by all slots of a thread
-  SlotBatches(long slot, EntryListener listener, ArrayDeque<byte[]> spare) {
+  /// @param bufferPool shared by all slots of a thread
+  SlotBatches(long slot, EntryListener listener, ArrayDeque<byte[]> bufferPool) {
     this.slot = slot;
     this.listener = listener;
-    this.spare = spare;
+    this.bufferPool = bufferPool;
   }
 
   /// Adds a shred, and emits the batches that it completes.
@@ -72,7 +72,7 @@ final class SlotBatches {
     if (index >= shreds.length) {
       shreds = Arrays.copyOf(shreds, Math.max(index + 1, 2 * shreds.length));
     }
-    byte[] buffer = spare.isEmpty() ? new byte[ShredLayout.MAX_SHRED_BYTES] : spare.pop();
+    byte[] buffer = bufferPool.isEmpty() ? new byte[ShredLayout.MAX_SHRED_BYTES] : bufferPool.pop();
     System.arraycopy(shred.bytes(), shred.base(), buffer, 0, shred.length());
     shreds[index] = buffer;
     heldBytes += buffer.length;
@@ -97,13 +97,13 @@ final class SlotBatches {
     for (int at = first; at <= last; at++) {
       heldBytes -= shreds[at].length;
       boolean _ = deshredder.add(shreds[at], 0);
-      if (spare.size() < MAX_SPARE) {
-        spare.push(shreds[at]);
+      if (bufferPool.size() < MAX_POOLED_BUFFERS) {
+        bufferPool.push(shreds[at]);
       }
       shreds[at] = null;
     }
     emittedShreds += last - first + 1;
-    if (first >= voidBefore) {
+    if (first >= firstValidIndex) {
       emit(first, last, deshredder.bytes(), deshredder.length(), reader);
     }
   }
@@ -125,10 +125,10 @@ final class SlotBatches {
   private void marker(int first, int last, BlockComponent marker) {
     listener.marker(slot, first, last, marker);
     if (marker instanceof UpdateParent) {
-      voidBefore = first;
+      firstValidIndex = first;
       listener.voided(slot, first);
     } else if (marker instanceof BlockComponent.Refused) {
-      lastUnreadable = Math.max(lastUnreadable, first);
+      lastUnreadableIndex = Math.max(lastUnreadableIndex, first);
     }
   }
 
@@ -147,7 +147,7 @@ final class SlotBatches {
     if (outcome != null || !isEndKnown() || emittedShreds <= lastIndex) {
       return;
     }
-    if (lastUnreadable >= voidBefore) {
+    if (lastUnreadableIndex >= firstValidIndex) {
       lose(ChainEntry.Reason.UNREADABLE);
     } else {
       close(new Outcome.Delivered(blockId.orElse(Hash.ZERO)));

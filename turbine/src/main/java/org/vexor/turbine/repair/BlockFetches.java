@@ -16,7 +16,7 @@ final class BlockFetches {
   private final RepairDesk desk;
   private final Map<BlockRef, BlockFetch> fetches = new LinkedHashMap<>();
   private final Set<BlockRef> delivered = new HashSet<>();
-  private List<BlockRef> forLedger = List.of();
+  private List<BlockRef> damagedBlocks = List.of();
 
   BlockFetches(RepairDesk desk) {
     this.desk = desk;
@@ -24,8 +24,8 @@ final class BlockFetches {
 
   /// Starts fetching these blocks in order, at most [#MAX_FETCHES] at once, and cancels the fetches
   /// of all others.
-  void want(Set<BlockRef> forReceiver, List<BlockRef> damaged, long nowNs) {
-    forLedger = damaged;
+  void setWanted(Set<BlockRef> forReceiver, List<BlockRef> damaged, long nowNs) {
+    damagedBlocks = damaged;
     Set<BlockRef> wanted = new LinkedHashSet<>(forReceiver);
     wanted.addAll(damaged);
     fetches.keySet().retainAll(wanted);
@@ -62,7 +62,7 @@ final class BlockFetches {
     if (whole.isPresent()) {
       fetches.remove(part.block());
       if (desk.deliver(
-          new RepairedBlock(part.block(), whole.get()), forLedger.contains(part.block()))) {
+          new RepairedBlock(part.block(), whole.get()), damagedBlocks.contains(part.block()))) {
         delivered.add(part.block());
       }
     }

@@ -189,7 +189,7 @@ public final class RepairClient implements Agent {
   private void updateBlocks(long now) {
     Set<BlockRef> wanted = new LinkedHashSet<>(plan.blocks());
     wanted.addAll(wantedForARound);
-    blocks.want(wanted, wiring.desk().wantedForLedger(), now);
+    blocks.setWanted(wanted, wiring.desk().wantedForLedger(), now);
   }
 
   /// Returns false if a rate limit was reached.

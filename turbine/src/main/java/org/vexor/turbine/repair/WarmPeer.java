@@ -27,7 +27,7 @@ final class WarmPeer {
   private int inFlight;
   private int timeouts;
   private boolean isResponsive;
-  private long heardNs;
+  private long lastResponseNs;
   private long greetedNs;
   private int greetings;
 
@@ -35,7 +35,7 @@ final class WarmPeer {
     this.contact = contact;
     pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nowNs);
     greetedNs = nowNs - SECOND;
-    heardNs = nowNs;
+    lastResponseNs = nowNs;
   }
 
   RepairPeer contact() {
@@ -62,7 +62,7 @@ final class WarmPeer {
 
   /// Whether to send a request now only to complete or renew the ping handshake.
   boolean claimGreeting(long nowNs) {
-    isResponsive &= nowNs - heardNs < KEEPALIVE_NS;
+    isResponsive &= nowNs - lastResponseNs < KEEPALIVE_NS;
     if (isResponsive || nowNs - greetedNs < SECOND) {
       return false;
     }
@@ -91,12 +91,12 @@ final class WarmPeer {
     timeouts = 0;
     greetings = 0;
     isResponsive = true;
-    heardNs = nowNs;
+    lastResponseNs = nowNs;
   }
 
   void timedOut(long nowNs) {
     loss += (1 - loss) / 16;
-    if (++timeouts >= MAX_TIMEOUTS && nowNs - heardNs > SECOND) {
+    if (++timeouts >= MAX_TIMEOUTS && nowNs - lastResponseNs > SECOND) {
       isResponsive = false;
     }
   }

@@ -17,7 +17,7 @@ final class WarmPeers {
   static final int SIZE = 48;
 
   /// The slowest peer is replaced once in this many refreshes.
-  private static final int ROTATION = 10;
+  private static final int REFRESHES_PER_ROTATION = 10;
 
   private static final int MAX_EVICTIONS = 8;
 
@@ -34,24 +34,24 @@ final class WarmPeers {
 
   /// Replaces peers that left or perform badly. Called once a second.
   void refresh(List<RepairPeer> known, long nowNs) {
-    Map<Pubkey, RepairPeer> spare = LinkedHashMap.newLinkedHashMap(known.size());
-    known.forEach(peer -> spare.put(peer.identity(), peer));
+    Map<Pubkey, RepairPeer> unused = LinkedHashMap.newLinkedHashMap(known.size());
+    known.forEach(peer -> unused.put(peer.identity(), peer));
     peers.removeIf(
         peer -> {
-          RepairPeer current = spare.get(peer.contact().identity());
+          RepairPeer current = unused.get(peer.contact().identity());
           return current == null || !current.repair().equals(peer.contact().repair());
         });
-    peers.forEach(peer -> spare.remove(peer.contact().identity()));
+    peers.forEach(peer -> unused.remove(peer.contact().identity()));
     peers.removeAll(
         peers.stream()
             .filter(WarmPeer::isUseless)
-            .limit(Math.min(MAX_EVICTIONS, spare.size()))
+            .limit(Math.min(MAX_EVICTIONS, unused.size()))
             .toList());
-    if (++refreshes % ROTATION == 0 && peers.size() == SIZE && !spare.isEmpty()) {
+    if (++refreshes % REFRESHES_PER_ROTATION == 0 && peers.size() == SIZE && !unused.isEmpty()) {
       peers.remove(Collections.max(peers, Comparator.comparingDouble(WarmPeer::cost)));
     }
     peers.forEach(WarmPeer::decay);
-    List<RepairPeer> candidates = new ArrayList<>(spare.values());
+    List<RepairPeer> candidates = new ArrayList<>(unused.values());
     while (peers.size() < SIZE && !candidates.isEmpty()) {
       peers.add(new WarmPeer(candidates.remove(draw(candidates)), nowNs));
     }
@@ -75,14 +75,15 @@ final class WarmPeers {
   /// The peer for the next request; null while all are at their limits.
   ///
   /// @param previous was sent the last request for the same shred, and is avoided
-  /// @param any picks at random instead of the fastest, to find a shred that few peers have
-  @Nullable WarmPeer select(@Nullable WarmPeer previous, boolean any, long nowNs) {
+  /// @param pickRandomly picks at random instead of the fastest, to find a shred that few peers
+  ///   have
+  @Nullable WarmPeer select(@Nullable WarmPeer previous, boolean pickRandomly, long nowNs) {
     boolean mustBeResponsive = responsive() > 0;
     WarmPeer best = null;
     double bestCost = Double.POSITIVE_INFINITY;
     for (WarmPeer peer : peers) {
       if (peer.canSend(nowNs) && (peer.isResponsive() || !mustBeResponsive)) {
-        double cost = any ? random.nextDouble() : peer.cost();
+        double cost = pickRandomly ? random.nextDouble() : peer.cost();
         if (peer == previous) {
           cost = Double.MAX_VALUE;
         }

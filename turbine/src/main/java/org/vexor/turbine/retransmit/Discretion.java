@@ -22,7 +22,7 @@ public final class Discretion {
   private final RecentKeys heldShreds;
   private final RecentKeys heldSets;
   private final ShredView rebuilt = new ShredView();
-  private boolean isOfferingHeld;
+  private boolean isCurrentShredWithheld;
 
   /// @param forward receives each shred that may be forwarded, once
   /// @param retransmit receives the recovered shreds that may be forwarded; received ones reach it
@@ -38,14 +38,14 @@ public final class Discretion {
 
   /// Called before a received shred is offered to the assembler.
   ///
-  /// @param staysHere whether its source forbids forwarding
-  public void offering(boolean staysHere) {
-    isOfferingHeld = staysHere;
+  /// @param forbidsForwarding whether its source forbids forwarding
+  public void offering(boolean forbidsForwarding) {
+    isCurrentShredWithheld = forbidsForwarding;
   }
 
   /// Called after the shred was offered.
   public void offered(ShredView shred, ShredFate fate) {
-    if (!isOfferingHeld) {
+    if (!isCurrentShredWithheld) {
       if (fate == ShredFate.KEPT || (isNeeded && heldShreds.remove(shredKey(shred)))) {
         forward.accept(shred.bytes(), shred.base(), shred.length());
       }
@@ -53,7 +53,7 @@ public final class Discretion {
       heldShreds.add(shredKey(shred));
       heldSets.add(setKey(shred));
     }
-    isOfferingHeld = false;
+    isCurrentShredWithheld = false;
   }
 
   /// Called with each recovered shred.
@@ -62,7 +62,7 @@ public final class Discretion {
       if (rebuilt.parse(bytes, offset, length) != ShredRefusal.NONE) {
         return;
       }
-      if (isOfferingHeld || heldSets.has(setKey(rebuilt))) {
+      if (isCurrentShredWithheld || heldSets.has(setKey(rebuilt))) {
         heldShreds.add(shredKey(rebuilt));
         return;
       }

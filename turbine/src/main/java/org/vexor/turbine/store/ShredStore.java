@@ -34,7 +34,7 @@ public final class ShredStore implements Closeable {
   /// A buffered shred, and the offset that it will have in the segment.
   private record Pending(long slot, int recordAt, int shredBytes, long timeNs) {}
 
-  private final Path folder;
+  private final Path directory;
   private final StoreOptions options;
   private final FileChannel lock;
   private final StoreContent content;
@@ -51,22 +51,23 @@ public final class ShredStore implements Closeable {
   private final long firstSequence;
   private final AtomicLong purgedForSpace = new AtomicLong();
 
-  private ShredStore(Path folder, StoreOptions options, FileChannel lock, OptionalInt shredVersion)
+  private ShredStore(
+      Path directory, StoreOptions options, FileChannel lock, OptionalInt shredVersion)
       throws IOException {
-    this.folder = folder;
+    this.directory = directory;
     this.options = options;
     this.lock = lock;
-    setAside = new SetAside(folder);
-    content = StoreContent.open(folder);
+    setAside = new SetAside(directory);
+    content = StoreContent.open(directory);
     table = content.table();
     if (shredVersion.isPresent()) {
       setAside.takeIfForeign(content, shredVersion.getAsInt());
     }
     List<Segment> segments = table.all();
     if (segments.isEmpty()) {
-      segment = new Segment(folder, 1);
+      segment = new Segment(directory, 1);
     } else if (segments.getLast().isSealed) {
-      segment = new Segment(folder, segments.getLast().sequence + 1);
+      segment = new Segment(directory, segments.getLast().sequence + 1);
     } else {
       segment = segments.getLast();
     }
@@ -75,7 +76,7 @@ public final class ShredStore implements Closeable {
     file = openSegment();
     if (shredVersion.isPresent()
         && segment.shreds > 0
-        && Files.getFileStore(folder).getUsableSpace() >= BUFFER_BYTES) {
+        && Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
       seal(); // so that no segment mixes two runs
     }
     firstSequence = segment.sequence;
@@ -126,7 +127,7 @@ public final class ShredStore implements Closeable {
       content.catalog().saveIfDue(table);
       content.checkpoint().save(unverifiedSlot());
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "cannot write the index of " + folder, e);
+      LOG.log(Level.DEBUG, "cannot write the index of " + directory, e);
     }
   }
 
@@ -134,27 +135,27 @@ public final class ShredStore implements Closeable {
   ///
   /// @throws IOException if the directory is not writable, another process has locked it, or a file
   ///   has a newer format
-  public static ShredStore open(Path folder, StoreOptions options) throws IOException {
-    return open(folder, options, OptionalInt.empty());
+  public static ShredStore open(Path directory, StoreOptions options) throws IOException {
+    return open(directory, options, OptionalInt.empty());
   }
 
   /// Opens the store of a cluster. Contents with another shred version are moved to the
   /// subdirectory `other-cluster`, which counts towards the size limit and is purged first.
   ///
   /// @param shredVersion empty to accept any contents
-  public static ShredStore open(Path folder, StoreOptions options, OptionalInt shredVersion)
+  public static ShredStore open(Path directory, StoreOptions options, OptionalInt shredVersion)
       throws IOException {
-    DurableFile.createDirectories(folder);
+    DurableFile.createDirectories(directory);
     // Created here, so that it belongs to the writer even if root requests a repair.
-    DurableFile.createDirectories(folder.resolve(IndexFile.DIRECTORY));
+    DurableFile.createDirectories(directory.resolve(IndexFile.DIRECTORY));
     FileChannel channel =
         FileChannel.open(
-            folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       if (!tryLock(channel)) {
-        throw new IOException(folder + ": the ledger is locked by another process");
+        throw new IOException(directory + ": the ledger is locked by another process");
       }
-      return new ShredStore(folder, options, channel, shredVersion);
+      return new ShredStore(directory, options, channel, shredVersion);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -162,9 +163,9 @@ public final class ShredStore implements Closeable {
   }
 
   /// The size of a store's segments, including those set aside, without opening it.
-  public static long sizeOf(Path folder) throws IOException {
-    var sizes = SetAside.segmentSizes(folder);
-    sizes.putAll(SetAside.segmentSizes(folder.resolve(SetAside.NAME)));
+  public static long sizeOf(Path directory) throws IOException {
+    var sizes = SetAside.segmentSizes(directory);
+    sizes.putAll(SetAside.segmentSizes(directory.resolve(SetAside.NAME)));
     return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
@@ -188,7 +189,7 @@ public final class ShredStore implements Closeable {
         write(opened, header(segment.sequence), 0);
       }
       opened.truncate(segment.length);
-      DurableFile.syncDirectory(folder);
+      DurableFile.syncDirectory(directory);
     } catch (IOException e) {
       opened.close(); // the next commit retries
       throw e;
@@ -280,7 +281,7 @@ public final class ShredStore implements Closeable {
     sealed.summarize(slots);
     sealed.isSealed = true;
     sealed.resident = null;
-    segment = new Segment(folder, sealed.sequence + 1);
+    segment = new Segment(directory, sealed.sequence + 1);
     file.close();
     content.catalog().sealed(sealed);
     file = openSegment();
@@ -338,7 +339,7 @@ public final class ShredStore implements Closeable {
 
   /// Purges the oldest segment if the disk is full, and returns whether it did.
   private boolean freeSpace() throws IOException {
-    if (Files.getFileStore(folder).getUsableSpace() >= BUFFER_BYTES) {
+    if (Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
       return false;
     }
     if (!setAside.purgeOldest()) {

@@ -85,7 +85,7 @@ final class VersionCheck {
       return false;
     }
     try {
-      return tunnel(link.get(), pathBytes);
+      return checkTunnel(link.get(), pathBytes);
     } finally {
       link.get().close("examined");
     }
@@ -140,9 +140,9 @@ final class VersionCheck {
       ok("handshake", took, "the proxy's certificate is verified");
       return Optional.of(link);
     } catch (ExecutionException e) {
-      failed(DialException.stage(e), DialException.reason(e), udpFailure);
+      reportDialFailure(DialException.stage(e), DialException.reason(e), udpFailure);
     } catch (TimeoutException _) {
-      failed(
+      reportDialFailure(
           Optional.empty(),
           "the handshake timed out after " + timeout.toSeconds() + " s",
           udpFailure);
@@ -150,15 +150,15 @@ final class VersionCheck {
     return Optional.empty();
   }
 
-  private void failed(
+  private void reportDialFailure(
       Optional<DialException.Stage> stage, String why, Optional<Finding> udpFailure) {
-    boolean settings = stage.filter(DialException.Stage.SETTINGS::equals).isPresent();
-    if (udpFailure.isPresent() && !settings) {
+    boolean failedAtSettings = stage.filter(DialException.Stage.SETTINGS::equals).isPresent();
+    if (udpFailure.isPresent() && !failedAtSettings) {
       // Without any UDP response, the failed handshake adds no information.
       findings.accept(udpFailure.get());
       return;
     }
-    if (settings) {
+    if (failedAtSettings) {
       ok("handshake", "done", "the proxy's certificate is verified");
       findings.accept(
           finding(
@@ -173,47 +173,54 @@ final class VersionCheck {
     }
     findings.accept(
         finding(
-            "handshake", failureState, why, "no connection over " + version.label(), trust(why)));
+            "handshake",
+            failureState,
+            why,
+            "no connection over " + version.label(),
+            handshakeRemedy(why)));
   }
 
-  private Remedy trust(String why) {
-    String words = why.toLowerCase(Locale.ROOT);
-    if (words.startsWith("http proxy")) {
+  private Remedy handshakeRemedy(String why) {
+    String message = why.toLowerCase(Locale.ROOT);
+    if (message.startsWith("http proxy")) {
       return Remedy.advice(
           "check the address and password in HTTPS_PROXY, and that it permits CONNECT to port "
               + options.template().port()
               + "; NO_PROXY bypasses it");
     }
-    if (words.contains("certificate required") || words.contains("0x174")) {
+    if (message.contains("certificate required") || message.contains("0x174")) {
       return Remedy.advice(
           "the proxy requires a client certificate (mTLS): set --cert FILE --key FILE");
     }
-    if (words.contains("pinned")) {
+    if (message.contains("pinned")) {
       return Remedy.advice("if the proxy's key was rotated, set --proxy-key to the new key");
     }
-    boolean known =
-        words.contains("cert") || words.contains("pkix") || words.contains("subject alternative");
-    if (known && options.template().host().indexOf('_') >= 0) {
+    boolean isCertificateError =
+        message.contains("cert")
+            || message.contains("pkix")
+            || message.contains("subject alternative");
+    if (isCertificateError && options.template().host().indexOf('_') >= 0) {
       return Remedy.advice(
           "use the proxy's IP address or a host name without _, such as a network alias: TLS rejects names with underscores");
     }
-    return known
+    return isCertificateError
         ? Remedy.advice(
             "trust the proxy with --ca FILE or --proxy-key HEX, and use a host name in its certificate; 'vexor proxy' prints the CA file and the names at start-up, and --cert-name adds more")
         : Remedy.advice(
             "check the proxy's log, and that it serves " + version.label() + " on this port");
   }
 
-  private boolean tunnel(ProxyLink link, Optional<Integer> pathBytes) throws InterruptedException {
+  private boolean checkTunnel(ProxyLink link, Optional<Integer> pathBytes)
+      throws InterruptedException {
     UdpTarget target = echo.orElse(ProxyAccess.UNASSIGNED_TARGET);
     RequestHead head =
         RequestHead.connectUdp(
             options.template().authority(),
             options.template().path(target),
             options.credentials().fields(true));
-    try (TunnelProbe trial = TunnelProbe.request(link, head)) {
+    try (TunnelProbe probe = TunnelProbe.request(link, head)) {
       var check = new TunnelCheck(version, failureState, target, echo.isPresent(), findings);
-      return check.run(trial, pathBytes);
+      return check.run(probe, pathBytes);
     }
   }
 

@@ -36,8 +36,8 @@ final class FilterVerdict {
   // Stack offsets, below the keys of FilterProgram. Write whole slots: without CAP_PERFMON, Linux
   // 6.1 rejects a partial write to a slot that holds a spilled register.
   private static final int COUNT_KEY = -40;
-  private static final int CHECKSUM = -48;
-  private static final int ALLOWED_KEY = CHECKSUM - FilterMaps.ALLOWED_KEY_BYTES;
+  private static final int IS_PARTIAL_CHECKSUM = -48;
+  private static final int ALLOWED_KEY = IS_PARTIAL_CHECKSUM - FilterMaps.ALLOWED_KEY_BYTES;
 
   /// The stack offset of the source address.
   static final int SOURCE = ALLOWED_KEY + 8;
@@ -46,7 +46,7 @@ final class FilterVerdict {
   static final int PORT_CONFIG = ALLOWED_KEY - 8;
 
   /// The stack offset of the payload's shred version, or of [#SHORT] or [#UNREADABLE].
-  private static final int VERSION = PORT_CONFIG - 8;
+  private static final int SHRED_VERSION = PORT_CONFIG - 8;
 
   private static final int SHORT = 1 << 16;
   private static final int UNREADABLE = 2 << 16;
@@ -57,7 +57,7 @@ final class FilterVerdict {
   private static final int VERSION_OFFSET = 8 + 77;
 
   /// IPPROTO_UDP as a pseudo-header word, as read by a little-endian load.
-  private static final int PROTOCOL = 17 << 8;
+  private static final int PSEUDO_HEADER_PROTOCOL = 17 << 8;
 
   private FilterVerdict() {}
 
@@ -67,7 +67,7 @@ final class FilterVerdict {
   ///
   /// @param udp the offset of the UDP header from r2; r0 holds the sum of the addresses
   static void saveChecksumState(Assembler a, int udp, String label) {
-    a.load16(R4, R2, udp + 4).plus(R0, R4).plus(R0, PROTOCOL);
+    a.load16(R4, R2, udp + 4).plus(R0, R4).plus(R0, PSEUDO_HEADER_PROTOCOL);
     for (int fold = 0; fold < 3; fold++) {
       a.move(R4, R0).shiftRight(R4, 16).and(R0, 0xffff).plus(R0, R4);
     }
@@ -76,7 +76,7 @@ final class FilterVerdict {
         .jumpIfNotEqual(R0, R4, label)
         .move(R9, 1)
         .label(label)
-        .store64(R10, CHECKSUM, R9);
+        .store64(R10, IS_PARTIAL_CHECKSUM, R9);
   }
 
   /// Saves the shred version while the packet pointer is at hand. Overwrites r4 and r9.
@@ -84,12 +84,12 @@ final class FilterVerdict {
     a.load8(R4, R2, udp + 4).shiftLeft(R4, 8).load8(R9, R2, udp + 5).plus(R4, R9);
     a.move(R9, SHORT).jumpIfLess(R4, MIN_SHRED_LENGTH, label).move(R9, UNREADABLE);
     a.move(R4, R2).plus(R4, udp + VERSION_OFFSET + 2).jumpIfGreater(R4, R3, label);
-    a.load16(R9, R2, udp + VERSION_OFFSET).label(label).store64(R10, VERSION, R9);
+    a.load16(R9, R2, udp + VERSION_OFFSET).label(label).store64(R10, SHRED_VERSION, R9);
   }
 
   static void emit(Assembler a, FilterMaps maps, boolean passPartialChecksums) {
     if (passPartialChecksums) {
-      a.load64(R0, R10, CHECKSUM).jumpIfNotEqual(R0, 0, "unfinished");
+      a.load64(R0, R10, IS_PARTIAL_CHECKSUM).jumpIfNotEqual(R0, 0, "unfinished");
     }
     a.load64(R0, R10, PORT_CONFIG)
         .and(R0, 0xff)
@@ -123,7 +123,7 @@ final class FilterVerdict {
         .shiftRight(R0, 8)
         .jumpIfEqual(R0, 0, "wanted")
         .shiftRight(R0, 8)
-        .load64(R1, R10, VERSION)
+        .load64(R1, R10, SHRED_VERSION)
         .jumpIfEqual(R1, SHORT, "too short")
         .jumpIfEqual(R1, UNREADABLE, "wanted")
         .jumpIfNotEqual(R1, R0, "wrong version")

@@ -57,7 +57,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   /// @param tunnels the thread that all tunnels share, if any
   public void start(Optional<EngineThread> tunnels) {
     var header = new IpHeader();
-    service.port().start(packet -> fromPort(packet, header), tunnels);
+    service.port().start(packet -> onEgressPacket(packet, header), tunnels);
   }
 
   @Override
@@ -90,7 +90,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     session.target(scope.get().values().getOrDefault("target", "*"));
     var tunnel = new IpSession(this, stream, session);
     // The listener is attached when this returns; the tunnel must not begin earlier.
-    stream.eventLoop().execute(() -> begin(tunnel, stream, scope.get()));
+    stream.eventLoop().execute(() -> openAndResolve(tunnel, stream, scope.get()));
     return tunnel.listener();
   }
 
@@ -101,7 +101,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
         .flatMap(IpScope::of);
   }
 
-  private void begin(IpSession session, ServerStream stream, IpScope scope) {
+  private void openAndResolve(IpSession session, ServerStream stream, IpScope scope) {
     session.open();
     CompletionStage<Resolution> found =
         scope
@@ -124,7 +124,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   }
 
   /// Routes a packet from the egress port to its tunnel. Called on the port's thread.
-  private void fromPort(ByteBuf packet, IpHeader header) {
+  private void onEgressPacket(ByteBuf packet, IpHeader header) {
     if (!header.read(packet)) {
       counters.drops(IpDrop.MALFORMED).increment();
     } else if (!deliver(packet, header)) {

@@ -43,11 +43,11 @@ public final class TargetFinder {
   public CompletionStage<Found> find(UdpTarget target, AddressPolicy policy) {
     if (target.address().isPresent()) {
       return CompletableFuture.completedFuture(
-          judge(List.of(target.address().get()), target.port(), policy));
+          checkAccess(List.of(target.address().get()), target.port(), policy));
     }
     return resolver
         .resolve(target.host())
-        .thenApply(resolution -> judge(resolution, target, policy));
+        .thenApply(resolution -> checkAccess(resolution, target, policy));
   }
 
   /// Checks a target that an upstream proxy connects to: an address fully, a name by its port.
@@ -60,14 +60,15 @@ public final class TargetFinder {
         .address()
         .flatMap(
             address ->
-                judge(List.of(address), target.port(), policy) instanceof Found.Refused refused
+                checkAccess(List.of(address), target.port(), policy)
+                        instanceof Found.Refused refused
                     ? Optional.of(refused.refusal())
                     : Optional.empty());
   }
 
-  private Found judge(Resolution resolution, UdpTarget target, AddressPolicy policy) {
+  private Found checkAccess(Resolution resolution, UdpTarget target, AddressPolicy policy) {
     return switch (resolution) {
-      case Resolution.Addresses found -> judge(found.addresses(), target.port(), policy);
+      case Resolution.Addresses found -> checkAccess(found.addresses(), target.port(), policy);
       case Resolution.NotFound missing ->
           new Found.Refused(
               new Refusal(
@@ -81,7 +82,7 @@ public final class TargetFinder {
     };
   }
 
-  private Found judge(List<InetAddress> addresses, int port, AddressPolicy policy) {
+  private Found checkAccess(List<InetAddress> addresses, int port, AddressPolicy policy) {
     var allowed = new ArrayList<Endpoint>();
     String denial = "";
     for (InetAddress address : addresses) {

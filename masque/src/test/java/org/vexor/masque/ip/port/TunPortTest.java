@@ -47,15 +47,15 @@ final class TunPortTest {
 
   @Test
   void receivesOnTheEngineThread() throws Exception {
-    on(new BatchEngine(EngineOptions.DEFAULT), "tunnels");
+    exchangeWithEngine(new BatchEngine(EngineOptions.DEFAULT), "tunnels");
   }
 
   @Test
   void usesADedicatedThreadIfTheEngineCannotPollIt() throws Exception {
-    on(new ChannelEngine(EngineOptions.DEFAULT), "tun-");
+    exchangeWithEngine(new ChannelEngine(EngineOptions.DEFAULT), "tun-");
   }
 
-  private static void on(PacketEngine engine, String thread) throws Exception {
+  private static void exchangeWithEngine(PacketEngine engine, String thread) throws Exception {
     try (PortLoops loops = PortLoops.start("tunnels", 1, () -> engine)) {
       exchange(
           (port, receiver) ->
@@ -64,12 +64,12 @@ final class TunPortTest {
     }
   }
 
-  private interface Start {
+  private interface PortStarter {
     void start(TunPort port, IpPort.Receiver receiver);
   }
 
   /// Sends datagrams to an address behind the device, and replies as that address.
-  private static void exchange(Start start, String thread) throws Exception {
+  private static void exchange(PortStarter start, String thread) throws Exception {
     BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     TunDevice device = device();
     try (var port = new TunPort(device);

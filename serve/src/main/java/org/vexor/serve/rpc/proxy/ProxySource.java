@@ -284,7 +284,8 @@ final class ProxySource implements RpcSource, AutoCloseable {
   public List<Pubkey> leaders(long firstSlot, int count) {
     SlotLeaders schedule = node.leaders().orElseThrow();
     byte[] key = new byte[Pubkey.LENGTH];
-    Map<Pubkey, Pubkey> distinct = new HashMap<>(); // Equal keys share one object, since an epoch has 432,000 slots.
+    Map<Pubkey, Pubkey> distinct =
+        new HashMap<>(); // Equal keys share one object, since an epoch has 432,000 slots.
     List<Pubkey> leaders = new ArrayList<>();
     for (long slot = firstSlot; slot < firstSlot + count && schedule.leader(slot, key); slot++) {
       leaders.add(distinct.computeIfAbsent(Pubkey.of(key), leader -> leader));

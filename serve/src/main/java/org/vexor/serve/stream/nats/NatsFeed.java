@@ -155,16 +155,16 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   @Override
   public List<ComponentStatus> status() {
     NatsWriter writer = publisher.writer;
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("published", writer.published.get());
-    figures.put("known", writer.duplicates.get());
-    figures.put("waiting", queue.size());
-    figures.put("lag_slots", lagSlots);
-    figures.put("dropped", writer.refused.get());
-    figures.put("refilled_slots", publisher.refilled.get());
-    figures.put("lost_slots", publisher.lostSlots.get());
-    figures.put("gaps", publisher.gaps.get());
-    figures.put("server_rollbacks", publisher.rollbacks.get());
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("published", writer.published.get());
+    metrics.put("known", writer.duplicates.get());
+    metrics.put("waiting", queue.size());
+    metrics.put("lag_slots", lagSlots);
+    metrics.put("dropped", writer.refused.get());
+    metrics.put("refilled_slots", publisher.refilled.get());
+    metrics.put("lost_slots", publisher.lostSlots.get());
+    metrics.put("gaps", publisher.gaps.get());
+    metrics.put("server_rollbacks", publisher.rollbacks.get());
     Optional<IOException> error = failure;
     Optional<String> problem =
         error
@@ -187,7 +187,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
             problem.isEmpty()
                 ? ""
                 : error.map(NatsSession::advice).orElse("the log gives the reason"),
-            figures));
+            metrics));
   }
 
   /// Waits a few seconds for the queue to drain.

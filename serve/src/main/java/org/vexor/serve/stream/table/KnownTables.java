@@ -185,15 +185,15 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   /// `resolved` and `unresolved` count a transaction once for each output that looks it up.
   @Override
   public synchronized List<ComponentStatus> status() {
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("tables", tables.size());
-    figures.put("bytes", tables.bytes());
-    figures.put("evictions", tables.evictions());
-    figures.put("resolved", resolved);
-    figures.put("unresolved", unresolved);
-    figures.put("fetches_pending", requests.queued());
-    figures.put("fetches_dropped", requests.dropped());
-    figures.put("fetch_failures", fetchFailures);
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("tables", tables.size());
+    metrics.put("bytes", tables.bytes());
+    metrics.put("evictions", tables.evictions());
+    metrics.put("resolved", resolved);
+    metrics.put("unresolved", unresolved);
+    metrics.put("fetches_pending", requests.queued());
+    metrics.put("fetches_dropped", requests.dropped());
+    metrics.put("fetch_failures", fetchFailures);
     Optional<String> problem =
         failure.filter(_ -> clockNs.getAsLong() - failingSinceNs >= DEGRADED_AFTER_NS);
     return List.of(
@@ -203,7 +203,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
             problem.orElse("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions())),
             "%,d lookups resolved, %,d unresolved".formatted(resolved, unresolved),
             problem.isEmpty() ? "" : "check the RPC node (--rpc)",
-            figures));
+            metrics));
   }
 
   /// Fills in the known accounts of a transaction, and requests its unknown tables.

@@ -33,7 +33,7 @@ final class UpstreamFeedTest {
   private final JsonMapper mapper = new JsonMapper();
   private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
   private final Queue<SocketClient> clients = new ConcurrentLinkedQueue<>();
-  private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> notifications = new LinkedBlockingQueue<>();
   private final HttpPort node;
   private final UpstreamFeed feed;
 
@@ -95,8 +95,8 @@ final class UpstreamFeedTest {
                     .formatted(value)));
   }
 
-  private void heard(String method, JsonNode result) {
-    told.add(method + ' ' + result);
+  private void onNotification(String method, JsonNode result) {
+    notifications.add(method + ' ' + result);
   }
 
   private static String next(BlockingQueue<String> of) throws InterruptedException {
@@ -106,38 +106,39 @@ final class UpstreamFeedTest {
 
   @Test
   void mergesIdenticalSubscriptions() throws Exception {
-    Runnable one = feed.subscribe("accountSubscribe", KEY, this::heard);
-    Runnable other = feed.subscribe("accountSubscribe", KEY, this::heard);
+    Runnable one = feed.subscribe("accountSubscribe", KEY, this::onNotification);
+    Runnable other = feed.subscribe("accountSubscribe", KEY, this::onNotification);
     assertEquals("accountSubscribe", next(asked));
     tell(1);
-    assertEquals("accountNotification 1", next(told));
-    assertEquals("accountNotification 1", next(told));
+    assertEquals("accountNotification 1", next(notifications));
+    assertEquals("accountNotification 1", next(notifications));
     one.run();
     tell(2);
-    assertEquals("accountNotification 2", next(told));
+    assertEquals("accountNotification 2", next(notifications));
     other.run();
     assertEquals("accountUnsubscribe", next(asked));
-    assertTrue(told.isEmpty());
+    assertTrue(notifications.isEmpty());
     assertEquals(1, clients.size());
   }
 
   @Test
   void resubscribesAfterReconnecting() throws Exception {
-    feed.subscribe("accountSubscribe", KEY, this::heard);
+    feed.subscribe("accountSubscribe", KEY, this::onNotification);
     assertEquals("accountSubscribe", next(asked));
     SocketClient first = clients.remove();
     first.close();
     assertEquals("accountSubscribe", next(asked));
     assertEquals(1, clients.size());
     tell(3);
-    assertEquals("accountNotification 3", next(told));
+    assertEquals("accountNotification 3", next(notifications));
   }
 
   @Test
   void passesOnAnUpstreamRefusal() {
     RpcException e =
         assertThrows(
-            RpcException.class, () -> feed.subscribe("strangeSubscribe", KEY, this::heard));
+            RpcException.class,
+            () -> feed.subscribe("strangeSubscribe", KEY, this::onNotification));
     assertEquals(-32601, e.code());
     assertEquals("Method not found", e.said());
   }

@@ -125,9 +125,9 @@ final class KnownTablesTest {
       deliver(tables, 5, 0, change(2, key(9)), change(4));
       tables.finished(5, Optional.empty());
       assertTrue(resolves(tables), "kept across changes that may fail");
-      Map<String, Number> figures = tables.status().getFirst().figures();
-      assertEquals(2L, figures.get("resolved"));
-      assertNotEquals(0L, figures.get("unresolved"));
+      Map<String, Number> metrics = tables.status().getFirst().figures();
+      assertEquals(2L, metrics.get("resolved"));
+      assertNotEquals(0L, metrics.get("unresolved"));
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Checks docs/libraries.md against the examples.
-final class PageTest {
+final class LibrariesPageTest {
   @Test
   void eachExampleIsQuotedVerbatimOrLinked() throws IOException {
     String page = Files.readString(Path.of("../docs/libraries.md"));
