@@ -1,5 +1,6 @@
 package org.vexor.serve.stream;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.vexor.serve.stream.StreamRig.all;
@@ -95,8 +96,9 @@ final class OverloadTest {
     }
   }
 
-  @Test
-  void withoutALedgerAStalledClientIsDisconnected() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"0, RESOURCE_EXHAUSTED", "31, CANCELLED"})
+  void withoutALedgerAStalledClientIsDisconnectedAndLaterReset(int seconds, Status.Code code) throws Exception {
     var resume = new CompletableFuture<Void>();
     try (var rig = rig(false)) {
       var end = stalled(rig, bulky(32), resume, new AtomicInteger());
@@ -105,8 +107,12 @@ final class OverloadTest {
       }
       await(() -> rig.figure("disconnects_lagged") == 1);
       assertEquals(0, rig.figure("filter_accounts"), "released before the client reads");
+      for (int i = 0; i < seconds; i++) {
+        rig.streams.execute(rig.streams.outputs::everySecond);
+      }
+      await(() -> seconds == 0 || rig.figure("subscribers") == 0);
       resume.complete(null);
-      assertEquals(Status.Code.RESOURCE_EXHAUSTED, end.join().getCode());
+      assertEquals(code, end.join().getCode());
     }
   }
 

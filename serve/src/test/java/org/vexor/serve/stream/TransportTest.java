@@ -169,6 +169,7 @@ final class TransportTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // reflection v1alpha
   void healthFollowsReadinessAndReflectionHasTheSchema() throws Exception {
     try (var rig = new StreamRig(directory)) {
       var watch =
@@ -196,6 +197,12 @@ final class TransportTest {
               .getLast()
               .getFileDescriptorResponse()
               .getFileDescriptorProtoCount());
+      var services =
+          rig.call(
+              rig.client,
+              io.grpc.reflection.v1alpha.ServerReflectionGrpc.getServerReflectionInfoMethod(),
+              io.grpc.reflection.v1alpha.ServerReflectionRequest.newBuilder().setListServices("").build());
+      assertTrue(services.until(_ -> true).toString().contains("geyser.Geyser"));
     }
   }
 
