@@ -68,7 +68,6 @@ public final class StreamService implements Service {
 
   static Outputs.Inputs inputs(NodeContext node, long lookupTableBytes) {
     Optional<ClusterRpc> rpc = node.rpcClient().map(ClusterRpc::new);
-    RankSource ranks = node.ranks();
     return new Outputs.Inputs(
         node.ledger().map(Ledger::content),
         rpc,
@@ -76,9 +75,15 @@ public final class StreamService implements Service {
             rpc.map(client -> client::addressTablesAt),
             lookupTableBytes,
             node.environment()::nanoTime),
-        new FinalitySource(
-            node.config().verifiesFinality(),
-            slot -> ranks.failure().filter(_ -> ranks.apply(slot).isEmpty())));
+        new FinalitySource(node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)));
+  }
+
+  /// No validator set is needed until the first Alpenglow block, since others have no certificates.
+  private static Optional<String> missingValidatorSet(NodeContext node, long slot) {
+    RankSource ranks = node.ranks();
+    return ranks
+        .failure()
+        .filter(_ -> node.finality().figures().newestSlot() >= 0 && ranks.apply(slot).isEmpty());
   }
 
   /// The bound gRPC address, once the node has started.
