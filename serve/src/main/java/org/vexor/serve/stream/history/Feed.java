@@ -194,7 +194,9 @@ public final class Feed<S> {
       position.ledgerTicks = 0;
       return evicted.header().with(bytes.get());
     }
-    if (position.isRetractedLater(evicted.header(), log)) {
+    if (history.stored().isEmpty() && output.overrun(position.consumer)) {
+      stop(position.consumer);
+    } else if (position.isRetractedLater(evicted.header(), log)) {
       skipVoid(position, evicted);
     } else if (history.stored().isPresent() && position.ledgerTicks < StoredBlocks.LAG_TICKS) {
       position.awaitsLedger = true;
