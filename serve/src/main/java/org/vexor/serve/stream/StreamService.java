@@ -75,7 +75,8 @@ public final class StreamService implements Service {
             rpc.map(client -> client::addressTablesAt),
             lookupTableBytes,
             node.environment()::nanoTime),
-        new FinalitySource(node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)));
+        new FinalitySource(
+            node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)));
   }
 
   /// No validator set is needed until the first Alpenglow block, since others have no certificates.

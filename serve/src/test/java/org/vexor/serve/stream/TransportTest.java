@@ -201,7 +201,9 @@ final class TransportTest {
           rig.call(
               rig.client,
               io.grpc.reflection.v1alpha.ServerReflectionGrpc.getServerReflectionInfoMethod(),
-              io.grpc.reflection.v1alpha.ServerReflectionRequest.newBuilder().setListServices("").build());
+              io.grpc.reflection.v1alpha.ServerReflectionRequest.newBuilder()
+                  .setListServices("")
+                  .build());
       assertTrue(services.until(_ -> true).toString().contains("geyser.Geyser"));
     }
   }
