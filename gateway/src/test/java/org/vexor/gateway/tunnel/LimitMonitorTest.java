@@ -15,7 +15,7 @@ final class LimitMonitorTest {
   private final LimitMonitor monitor = new LimitMonitor(warnings::add);
 
   @ParameterizedTest
-  @ValueSource(strings = {"connections_refused", "tunnels_evicted_early"})
+  @ValueSource(strings = {"connections_refused", "tunnels_evicted_early", "dropped_no_tunnel_left"})
   void warnsOnceAndStaysDegradedForThirtySeconds(String counter) {
     monitor.sample(Map.of(counter, 1));
     for (int second = 0; second < 30; second++) {

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class FrontCounters {
   final LongAdder tunnelsOpened = new LongAdder();
   final LongAdder tunnelsClosed = new LongAdder();
+  final LongAdder tunnelsRefused = new LongAdder();
   final LongAdder tunnelsEvicted = new LongAdder();
 
   /// Evicted while the sender was still waiting for its first response.
@@ -44,14 +45,9 @@ public final class FrontCounters {
     return payloadsIn.sum();
   }
 
-  /// Always 0.
-  ///
-  /// @deprecated a full table evicts its least recently used tunnel; see `tunnels_evicted` in
-  ///   [#figures]
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
+  /// Datagrams of new flows that were dropped because the table was full of tunnels in use.
   public long tunnelsRefused() {
-    return 0;
+    return tunnelsRefused.sum();
   }
 
   /// All counters by name; the names of gauges end in `_now`.
@@ -61,7 +57,7 @@ public final class FrontCounters {
     figures.put("tunnels_now", tunnels());
     figures.put("payloads_out", payloadsOut.sum());
     figures.put("payloads_in", payloadsIn.sum());
-    figures.put("dropped_no_tunnel_left", 0L); // a released name
+    figures.put("dropped_no_tunnel_left", tunnelsRefused.sum());
     figures.put("tunnels_evicted", tunnelsEvicted.sum());
     figures.put("tunnels_evicted_early", tunnelsEvictedEarly.sum());
     figures.put("dropped_out", droppedOut.sum());

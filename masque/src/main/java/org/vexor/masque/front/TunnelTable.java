@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 
 /// The UDP tunnels of a listener, by flow. Closes idle tunnels, and evicts the least recently used
@@ -21,6 +22,13 @@ final class TunnelTable<K> {
   /// How long a sender is assumed to wait for its first response, as a resolver does.
   private static final long RESPONSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
+  /// How long a new tunnel is protected from eviction after it opens. Without this, overload would
+  /// evict every flow before its response and nothing would be delivered.
+  private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /// Bounds the work per datagram when the table is full.
+  private static final int MAX_CANDIDATES = 32;
+
   private final FrontLimits limits;
   private final FrontCounters counters;
 
@@ -31,12 +39,29 @@ final class TunnelTable<K> {
 
   private static final class Entry {
     private final UdpTunnel tunnel;
+
+    /// When the tunnel was last seen opening.
+    private long openingNs;
+
     private long usedNs;
     private long sent;
     private long received;
 
-    private Entry(UdpTunnel tunnel) {
+    private Entry(UdpTunnel tunnel, long nowNs) {
       this.tunnel = tunnel;
+      openingNs = nowNs;
+    }
+
+    /// Whether the flow awaits its first response, is in a continuing exchange, or mostly receives
+    /// and has received since the last check.
+    private boolean isInUse(long nowNs) {
+      if (tunnel.state() instanceof TunnelState.Opening) {
+        openingNs = nowNs;
+        return true;
+      }
+      return (pollReceived(nowNs) && received > sent)
+          || (received == 0 && nowNs - openingNs < GRACE_NS)
+          || (sent > 1 && nowNs - usedNs < GRACE_NS);
     }
 
     /// Whether datagrams have arrived since the last call, which counts as use.
@@ -59,15 +84,17 @@ final class TunnelTable<K> {
 
   /// Sends a payload through the flow's tunnel, which is opened if necessary.
   ///
-  /// @param payload released by the tunnel
+  /// @param payload released by this call or by the tunnel
   void send(K flow, Supplier<UdpTunnel> open, ByteBuf payload) {
     long nowNs = System.nanoTime();
     Entry entry = entries.get(flow);
     if (entry == null) {
-      if (entries.size() >= limits.tunnels()) {
-        evict(nowNs);
+      if (entries.size() >= limits.tunnels() && !evict(nowNs)) {
+        counters.tunnelsRefused.increment();
+        payload.release();
+        return;
       }
-      entry = new Entry(open.get());
+      entry = new Entry(open.get(), nowNs);
       entries.put(flow, entry);
       counters.tunnelsOpened.increment();
     }
@@ -76,17 +103,22 @@ final class TunnelTable<K> {
     (entry.tunnel.send(payload) ? counters.payloadsOut : counters.droppedOut).increment();
   }
 
-  private void evict(long nowNs) {
-    // A flow that mostly receives is in use although it sends nothing, so it gets a second chance.
-    for (int i = entries.size(); i > 0; i--) {
-      Map.Entry<K, Entry> oldest = entries.firstEntry();
-      Entry entry = oldest.getValue();
-      if (!entry.pollReceived(nowNs) || entry.received <= entry.sent) {
-        break;
+  /// Evicts the least recently used tunnel that is not in use.
+  ///
+  /// @return false if all candidates are in use
+  private boolean evict(long nowNs) {
+    for (int i = Math.min(MAX_CANDIDATES, entries.size() + 1); i > 0; i--) {
+      Map.Entry<K, Entry> oldest = entries.pollFirstEntry();
+      if (!oldest.getValue().isInUse(nowNs)) {
+        evict(oldest.getValue(), nowNs);
+        return true;
       }
-      entries.putLast(oldest.getKey(), entry);
+      entries.putLast(oldest.getKey(), oldest.getValue());
     }
-    Entry victim = entries.pollFirstEntry().getValue();
+    return false;
+  }
+
+  private void evict(Entry victim, long nowNs) {
     counters.tunnelsEvicted.increment();
     if (victim.received == 0 && nowNs - victim.usedNs < RESPONSE_TIMEOUT_NS) {
       counters.tunnelsEvictedEarly.increment();

@@ -1,5 +1,8 @@
 package org.vexor.masque.front;
 
+import org.vexor.masque.UdpRelay;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -74,10 +77,31 @@ final class UdpFrontTest {
   }
 
   @Test
+  void overloadDropsNewFlowsInsteadOfThoseThatAreOpening() throws Exception {
+    var relay = new AtomicReference<UdpRelay>();
+    try (var lab = new FrontLab(options -> options.withVersions(HttpVersion.HTTP_3), (resources, port) -> {
+      relay.set(resources.register(UdpRelay.start(0, port), UdpRelay::close));
+      Objects.requireNonNull(relay.get()).cut(true);
+      return Objects.requireNonNull(relay.get()).port();
+    })) {
+      UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withTunnels(2));
+      DatagramSocket first = lab.newSocket();
+      first.send(new DatagramPacket(new byte[3], 3, front.address()));
+      for (int i = 0; i < 5; i++) {
+        lab.newSocket().send(new DatagramPacket(new byte[4], 4, front.address()));
+      }
+      MasqueLab.await("the drops", () -> front.counters().tunnelsRefused() == 4);
+      Objects.requireNonNull(relay.get()).cut(false);
+      assertEquals(3, FrontLab.receive(first).length);
+      assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
+    }
+  }
+
+  @Test
   void closesAnIdleTunnelAndReopensItOnDemand() throws Exception {
     try (var lab = new FrontLab()) {
       UdpFront front =
-          front(lab, target(lab), FrontLimits.DEFAULT.withIdle(Duration.ofMillis(200)));
+          front(lab, target(lab), FrontLimits.DEFAULT.withIdle(Duration.ofSeconds(1)));
       DatagramSocket application = lab.newSocket();
       assertEquals(3, FrontLab.exchange(application, front.address(), new byte[3]).length);
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
