@@ -87,7 +87,9 @@ public final class StatusClient {
               + socket
               + ": "
               + e.getMessage()
-              + "; is the node running?",
+              + (String.valueOf(e.getMessage()).contains("Permission denied")
+                  ? "; run this command as root or as the node's user"
+                  : "; is the node running?"),
           e);
     }
   }
