@@ -51,6 +51,7 @@ public final class Main {
     setIfAbsent(MACHINE_ID, HexFormat.ofDelimiter(":").formatHex(id));
     setIfAbsent(KEY_STORE_ITERATIONS, "1");
     Thread.setDefaultUncaughtExceptionHandler(Main::exitAfter);
+    HeapTrimmer.startIfEnabled();
     preferUnpackedLibraries();
     SystemTrust.install();
     Connector.install(new OutboundRouter(System.getenv()));

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 
-/// Reports a listener whose limit is costing traffic: refused connections, or UDP flows refused or evicted
-/// before their first response. One thread samples; [#status] is thread-safe.
+/// Reports a listener whose limit is costing traffic: refused connections, or UDP flows refused or
+/// evicted before their first response. One thread samples; [#status] is thread-safe.
 final class LimitMonitor implements ComponentSource {
   private static final int REPORT_SECONDS = 30;
   private static final String ACTION = "raise --tunnels";
@@ -26,14 +26,14 @@ final class LimitMonitor implements ComponentSource {
   /// Called once a second with the counters of a [TunnelMode].
   void sample(Map<String, Number> figures) {
     long refused = figures.getOrDefault("connections_refused", 0).longValue();
-    long evicted = figures.getOrDefault("tunnels_evicted_early", 0).longValue()
- + figures.getOrDefault("dropped_no_tunnel_left", 0).longValue();
+    long evicted =
+        figures.getOrDefault("tunnels_evicted_early", 0).longValue()
+            + figures.getOrDefault("dropped_no_tunnel_left", 0).longValue();
     if (refused > refusedBefore || evicted > evictedBefore) {
       String why =
           refused > refusedBefore
               ? "connection limit reached: %,d connections refused".formatted(refused)
-              : "tunnel limit reached: %,d UDP flows refused or evicted early"
-                  .formatted(evicted);
+              : "tunnel limit reached: %,d UDP flows refused or evicted early".formatted(evicted);
       if (problem.isEmpty()) {
         warnings.accept(why + "; " + ACTION);
       }

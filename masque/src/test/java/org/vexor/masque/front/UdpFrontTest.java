@@ -1,8 +1,5 @@
 package org.vexor.masque.front;
 
-import org.vexor.masque.UdpRelay;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,12 +9,15 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.vexor.masque.MasqueLab;
+import org.vexor.masque.UdpRelay;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
@@ -79,11 +79,14 @@ final class UdpFrontTest {
   @Test
   void overloadDropsNewFlowsInsteadOfThoseThatAreOpening() throws Exception {
     var relay = new AtomicReference<UdpRelay>();
-    try (var lab = new FrontLab(options -> options.withVersions(HttpVersion.HTTP_3), (resources, port) -> {
-      relay.set(resources.register(UdpRelay.start(0, port), UdpRelay::close));
-      Objects.requireNonNull(relay.get()).cut(true);
-      return Objects.requireNonNull(relay.get()).port();
-    })) {
+    try (var lab =
+        new FrontLab(
+            options -> options.withVersions(HttpVersion.HTTP_3),
+            (resources, port) -> {
+              relay.set(resources.register(UdpRelay.start(0, port), UdpRelay::close));
+              Objects.requireNonNull(relay.get()).cut(true);
+              return Objects.requireNonNull(relay.get()).port();
+            })) {
       UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withTunnels(2));
       DatagramSocket first = lab.newSocket();
       first.send(new DatagramPacket(new byte[3], 3, front.address()));
@@ -100,8 +103,7 @@ final class UdpFrontTest {
   @Test
   void closesAnIdleTunnelAndReopensItOnDemand() throws Exception {
     try (var lab = new FrontLab()) {
-      UdpFront front =
-          front(lab, target(lab), FrontLimits.DEFAULT.withIdle(Duration.ofSeconds(1)));
+      UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withIdle(Duration.ofSeconds(1)));
       DatagramSocket application = lab.newSocket();
       assertEquals(3, FrontLab.exchange(application, front.address(), new byte[3]).length);
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);

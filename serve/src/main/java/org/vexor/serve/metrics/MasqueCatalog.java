@@ -47,7 +47,9 @@ final class MasqueCatalog {
           gauge("tunnels_now", "Open tunnels"),
           counter("payloads_out", "Datagrams sent into tunnels"),
           counter("payloads_in", "Datagrams received from tunnels"),
-          counter("dropped_no_tunnel_left", "Datagrams of new flows dropped because all tunnels were in use"),
+          counter(
+              "dropped_no_tunnel_left",
+              "Datagrams of new flows dropped because all tunnels were in use"),
           counter("tunnels_evicted", "Tunnels closed to admit a new one at the limit"),
           counter("tunnels_evicted_early", "Tunnels evicted before their first response"),
           counter("dropped_out", "Datagrams dropped on the way into a tunnel"),

@@ -1,0 +1,45 @@
+package org.vexor.node;
+
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Keeps the heap proportional to its live data under the serial collector, which otherwise grows
+/// the old generation to the maximum heap size before it collects it. Short-lived tunnels would
+/// then look like a memory leak. Not thread-safe.
+final class HeapTrimmer {
+  /// Set by the launcher when it selects the serial collector.
+  private static final String PROPERTY = "vexor.heap.trim";
+
+  /// Covers the young generation, so that only promoted garbage triggers a collection.
+  private static final long HEADROOM_BYTES = 48L << 20;
+
+  private final LongSupplier usedBytes;
+  private final Runnable collect;
+  private long liveBytes;
+
+  HeapTrimmer(LongSupplier usedBytes, Runnable collect) {
+    this.usedBytes = usedBytes;
+    this.collect = collect;
+  }
+
+  /// Checks the heap once a second on a daemon thread, if the launcher requested it.
+  static void startIfEnabled() {
+    if (Boolean.getBoolean(PROPERTY)) {
+      Runtime runtime = Runtime.getRuntime();
+      var trimmer = new HeapTrimmer(() -> runtime.totalMemory() - runtime.freeMemory(), System::gc);
+      var _ =
+          Executors.newSingleThreadScheduledExecutor(
+                  Thread.ofPlatform().name("heap-trimmer").daemon().factory())
+              .scheduleWithFixedDelay(trimmer::check, 1, 1, TimeUnit.SECONDS);
+    }
+  }
+
+  /// Runs a full collection once usage exceeds twice the last live size plus the headroom.
+  void check() {
+    if (usedBytes.getAsLong() > 2 * liveBytes + HEADROOM_BYTES) {
+      collect.run();
+      liveBytes = usedBytes.getAsLong();
+    }
+  }
+}
