@@ -15,7 +15,8 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcClients;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// Learns about the cluster before the other services start, and follows its epochs.
+/// Fetches the shred version, public address and leader schedule before the other services start,
+/// and then tracks the cluster's epochs.
 final class ClusterService extends ReportingService {
   private final List<RpcClient> opened = new CopyOnWriteArrayList<>();
   private Optional<RpcClients> clients = Optional.empty();

@@ -8,7 +8,8 @@ import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Runs the finalized chain, and lets it steer the slot window, repair and the epochs retained.
+/// Runs the finalized chain. Its progress controls the receiver's slot window, repair, and which
+/// epochs are retained.
 final class FinalityService extends ReportingService {
   private Optional<FinalityRow> row = Optional.empty();
 

@@ -110,7 +110,8 @@ public final class FinalizedTransactions implements Service {
     }
   }
 
-  /// Collects the batches of a stored block that are not void.
+  /// Collects the entry batches of a stored block, except those that an UpdateParent marker
+  /// discards.
   private static final class Batches implements EntryListener {
     final List<byte[]> batches = new ArrayList<>();
     boolean isUnreadable;

@@ -21,10 +21,11 @@ import org.vexor.turbine.shred.ShredLayout;
 /// Sends a copy of every shred, received or recovered, to a list of UDP destinations. Shreds that
 /// do not fit its queue are dropped and counted.
 final class ForwardService implements Service {
-  /// Each costs as much bandwidth as the node receives.
+  /// Each destination costs as much bandwidth as the node receives.
   static final int MAX_TARGETS = 16;
 
-  /// More destinations would take too much of the TVU thread at high rates.
+  /// The maximum number of destinations served on the TVU thread; more would take too much of its
+  /// time at high rates.
   private static final int MAX_LIGHT_TARGETS = 2;
 
   private static final int MAX_BATCH = 64;
@@ -120,7 +121,7 @@ final class ForwardService implements Service {
     return targets.stream().mapToLong(ForwardTarget::sent).sum();
   }
 
-  /// A shred that misses the queue is lost for every destination.
+  /// Queue drops, counted once per destination.
   private long queueDrops() {
     return queue.dropped() * names.size();
   }

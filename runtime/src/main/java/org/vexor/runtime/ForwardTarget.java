@@ -15,7 +15,7 @@ import org.vexor.packet.PortSetting;
 /// One `--forward` destination. Each has its own port, so that the kernel's errors are attributed
 /// to it. [#send] and [#flush] belong to the engine's thread; the rest is thread-safe.
 final class ForwardTarget {
-  /// As in Agave. The default of 1 does not cross a router (RFC 1112 §6.1).
+  /// The multicast TTL, as in Agave. The default of 1 does not cross a router (RFC 1112 §6.1).
   private static final int MULTICAST_HOPS = 64;
 
   private static final int RESOLVE_SECONDS = 60;

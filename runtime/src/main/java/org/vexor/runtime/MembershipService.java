@@ -51,7 +51,8 @@ final class MembershipService extends ReportingService {
     rows.add(new GossipRow(gossip));
   }
 
-  /// With a required proxy, the proxy's address replaces a configured bind address.
+  /// Returns the address to advertise for a socket. If a proxy is required, its address replaces a
+  /// configured bind address, which must stay hidden.
   private static Endpoint advertised(NodeContext node, JoinPlan plan, Endpoint reached) {
     boolean isHidden =
         node.environment().proxyUsage().isRequired()

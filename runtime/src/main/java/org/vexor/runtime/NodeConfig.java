@@ -284,7 +284,7 @@ public final class NodeConfig {
       return this;
     }
 
-    /// Whether and how far missing blocks are repaired.
+    /// Whether missing blocks are repaired, with the backfill limit and the timeout.
     public Builder repair(ChainLimits value) {
       repair = value;
       return this;

@@ -81,7 +81,8 @@ public final class NodeContext {
   }
 
   /// Runs a JIT warm-up in the background after the TVU's, unless warm-ups are disabled. The task
-  /// must return once its argument is true. Call it by [Service#start] at the latest.
+  /// must return once its `BooleanSupplier` returns true. Call this no later than in
+  /// [Service#start].
   public void addWarmUp(Consumer<BooleanSupplier> task) {
     warmUps.add(task);
   }
@@ -173,7 +174,7 @@ public final class NodeContext {
     return membership;
   }
 
-  /// Available from [Service#start] on.
+  /// The TVU's receiver. Available from [Service#start] on.
   public TvuReceiver receiver() {
     return started(receiver);
   }
@@ -187,7 +188,7 @@ public final class NodeContext {
     return started(watch);
   }
 
-  /// Available from [Service#start] on.
+  /// The tracker of the finalized chain. Available from [Service#start] on.
   public FinalityTracker finality() {
     return started(finality);
   }

@@ -48,8 +48,9 @@ public interface NodeEnvironment {
     return PacketEngines.local(options);
   }
 
-  /// Whether a role (`tvu`, `retransmit` or `forward`) uses the host's network as it is. The node
-  /// may then open several TVU engines itself, and send through the TVU's AF_XDP engine.
+  /// Whether a role (`tvu`, `retransmit` or `forward`) uses the host's network directly, without a
+  /// proxy or a simulation. The node may then open several TVU engines itself, and send through the
+  /// TVU's AF_XDP engine.
   default boolean isDirect(String role) throws ConfigException {
     return equals(SYSTEM);
   }

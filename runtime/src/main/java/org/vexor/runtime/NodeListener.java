@@ -22,6 +22,6 @@ public interface NodeListener extends BlockListener, ChainListener {
   @Override
   default void gap(ChainEntry.Gap gap) {}
 
-  /// The packet backend of the TVU, at start and whenever it changes.
+  /// Called with the TVU's packet backend, at start and whenever it changes.
   default void backend(BackendReport report) {}
 }

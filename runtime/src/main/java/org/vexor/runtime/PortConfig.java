@@ -23,7 +23,8 @@ public record PortConfig(
   public static final PortConfig DEFAULT =
       new PortConfig(Optional.empty(), Optional.empty(), Optional.empty());
 
-  /// Yields the TVU to another node on the same IP address.
+  /// Creates a configuration that does not advertise the TVU if another node has one on the same IP
+  /// address.
   public PortConfig(
       Optional<Range> range, Optional<InetAddress> publicAddress, Optional<Endpoint> publicTvu) {
     this(range, publicAddress, publicTvu, false);
@@ -70,7 +71,7 @@ public record PortConfig(
     return open.apply(0);
   }
 
-  /// The address to advertise instead of `reached`.
+  /// Applies the configured public addresses to the detected address `reached`.
   Endpoint advertised(Endpoint reached, int tvuPort) {
     return publicTvu
         .filter(_ -> reached.port() == tvuPort)

@@ -29,12 +29,13 @@ final class RecentDrops {
     }
   }
 
-  /// The share of packets that were dropped in the last period. Thread-safe.
+  /// The percentage of packets that were dropped in the last period. Thread-safe.
   long percent() {
     return percent;
   }
 
-  /// Thread-safe.
+  /// Returns `row`, changed from ready to degraded with `action` as the remedy if packets are being
+  /// dropped. Thread-safe.
   ComponentStatus apply(ComponentStatus row, String action) {
     long now = percent;
     return now == 0 || row.state() != ComponentStatus.State.READY

@@ -17,7 +17,7 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.repair.RepairClient;
 import org.vexor.turbine.repair.RepairDesk;
 
-/// Requests what turbine did not deliver from the peers that gossip knows.
+/// Requests the shreds that turbine did not deliver from gossip peers.
 final class RepairService extends ReportingService {
   private final RepairDesk desk = new RepairDesk();
 

@@ -13,16 +13,17 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.retransmit.RetransmitQueue;
 
-/// Decides where retransmit and forward run. A NIC queue has one AF_XDP socket with one owner, so
-/// they send by AF_XDP on the first receive thread. On other backends each has its own engine and,
-/// unless its work is light, its own thread.
+/// Decides on which thread and engine the retransmit and forward senders run. A NIC queue has one
+/// AF_XDP socket with one owner, so with AF_XDP they run on the first receive thread. On other
+/// backends each has its own engine and, unless its work is light, its own thread.
 final class ShredSenders {
   private final List<Agent> hosted = new ArrayList<>();
 
   /// The engine to wake when another thread queues a shred for a hosted sender.
   private Optional<PacketEngine> shared = Optional.empty();
 
-  /// The TVU's engine for a guest, which may open ports but neither drives nor closes it.
+  /// A view of the TVU's engine through which a sender can open ports, but cannot drive or close
+  /// the engine.
   private static final class Borrowed extends ForwardingEngine {
     private Borrowed(PacketEngine engine) {
       super(engine);
@@ -37,7 +38,7 @@ final class ShredSenders {
     public void close() {}
   }
 
-  /// What the producer of a sender's queue writes to.
+  /// Returns a sink that adds shreds to `queue`, and wakes the receive thread if it hosts a sender.
   ShredSink sink(RetransmitQueue queue) {
     return queue.and((_, _, _) -> shared.ifPresent(PacketEngine::wakeup));
   }
@@ -50,6 +51,8 @@ final class ShredSenders {
         : node.environment().engine(role, EngineOptions.DEFAULT);
   }
 
+  /// Schedules a sender on the first receive thread, or on its own.
+  ///
   /// @param isLight whether sending a shred costs less than waking another thread for it; such a
   ///   sender runs on the TVU's thread if there is only one
   void run(

@@ -10,10 +10,10 @@ import org.vexor.runtime.tvu.IdleMode;
 /// The idle strategy of a TVU stage that reads a queue. Once traffic has stopped, it sleeps until
 /// an earlier stage wakes it.
 final class StageIdle implements IntConsumer {
-  /// About a second of the backoff strategy.
+  /// About one second of polling with the backoff strategy.
   private static final int POLLS_BEFORE_SLEEP = 1_000;
 
-  /// For timers, repair and other sources.
+  /// The maximum sleep, so that timers, repair and other shred sources are still served.
   private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private final IdleStrategy polling;

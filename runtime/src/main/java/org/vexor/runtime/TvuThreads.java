@@ -2,8 +2,9 @@ package org.vexor.runtime;
 
 /// How many threads the TVU uses beyond those of its threading mode.
 ///
-/// @param receive receive threads; on AF_XDP at most one per NIC queue
-/// @param verify verification threads; 0 for none with one receive thread, else for one
+/// @param receive the number of receive threads; on AF_XDP at most one per NIC queue
+/// @param verify the number of verification threads; with several receive threads, 0 is treated as
+///   1
 public record TvuThreads(int receive, int verify) {
   /// No additional threads.
   public static final TvuThreads DEFAULT = new TvuThreads(1, 0);

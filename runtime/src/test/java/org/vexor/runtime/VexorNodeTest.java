@@ -41,7 +41,8 @@ import org.vexor.runtime.supervisor.NodeFailure;
 import org.vexor.solana.Pubkey;
 import org.vexor.testkit.rpc.StubRpc;
 
-/// The life cycle of a node with every service, and what shows when one of its threads fails.
+/// The life cycle of a node with every service, and the status that it reports when one of its
+/// threads fails.
 final class VexorNodeTest {
   private static final List<String> THREADS =
       List.of(
@@ -164,7 +165,7 @@ final class VexorNodeTest {
       skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(6));
       while (row(node, "threads").why().contains(";")) {
         Thread.sleep(5);
-      } // the others run again
+      } // Only the blocked thread is still reported as stalled.
       ComponentStatus row = row(node, "threads");
       assertEquals(ComponentStatus.State.DEGRADED, row.state());
       assertTrue(row.why().contains("thread " + thread + " has been stalled"), row.why());

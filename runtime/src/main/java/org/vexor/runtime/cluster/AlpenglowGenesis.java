@@ -24,7 +24,8 @@ public final class AlpenglowGenesis {
     }
   }
 
-  /// Like [#slot], but fails if the RPC node lacks the method.
+  /// Returns the last slot under Tower consensus like [#slot], but fails if the RPC node lacks the
+  /// method.
   ///
   /// @throws RpcException if the RPC node does not respond or returns an error
   public static OptionalLong told(RpcClient rpc) throws RpcException {

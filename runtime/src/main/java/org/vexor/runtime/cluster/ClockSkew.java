@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// Diagnoses a wrong wall clock. Gossip peers ignore a node whose clock is 15 s off.
 public final class ClockSkew {
-  /// How to fix it.
+  /// The remedy to show to the operator.
   public static final String FIX = "synchronize the clock with NTP (timedatectl set-ntp true)";
 
   private static final Duration TOLERANCE = Duration.ofSeconds(5);

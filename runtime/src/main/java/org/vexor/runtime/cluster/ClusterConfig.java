@@ -37,8 +37,9 @@ public record ClusterConfig(
         gossipBind);
   }
 
-  /// The gossip address: by default a fixed port, unless the TVU address shows that no firewall
-  /// rule is involved.
+  /// The gossip bind address. Unless it is configured, it is the TVU's IP address with
+  /// [#DEFAULT_GOSSIP_PORT], or with an ephemeral port if the TVU is on loopback or on an ephemeral
+  /// port.
   public Endpoint gossip(Endpoint tvu) {
     boolean isEphemeral = tvu.port() == 0 || tvu.address().isLoopbackAddress();
     return gossipBind.orElse(tvu.withPort(isEphemeral ? 0 : DEFAULT_GOSSIP_PORT));

@@ -63,7 +63,7 @@ public final class ConsensusWatch implements ComponentSource {
     if (firstAlpenglowSlot.isPresent()) {
       return new Consensus.Alpenglow(firstAlpenglowSlot.getAsLong());
     }
-    // The newest block may not have been classified yet.
+    // Two blocks are required, because the newest may not have been classified yet.
     return blocks.getAsLong() > 1 ? new Consensus.Tower() : reported;
   }
 

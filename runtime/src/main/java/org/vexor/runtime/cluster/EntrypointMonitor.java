@@ -56,7 +56,8 @@ final class EntrypointMonitor {
                     address.isIpv4() == current.isIpv4() && isPublic(address) == isPublic(current))
             .distinct()
             .toList();
-    // The IP echo is not authenticated: it cannot stop a node that still receives its cluster.
+    // IP echo responses are not authenticated, so a new shred version is ignored while the node
+    // still receives traffic.
     return Optional.of(
         new Changes(
             survey.resolved(),
@@ -68,7 +69,8 @@ final class EntrypointMonitor {
                 .findFirst()));
   }
 
-  /// An entrypoint in the local network says nothing about the public address.
+  /// Whether an address is globally routable. An entrypoint in the local network sees a private
+  /// address, which must not replace a public one.
   private static boolean isPublic(Endpoint address) {
     return AddressSpace.GLOBAL.contains(address.high(), address.low());
   }

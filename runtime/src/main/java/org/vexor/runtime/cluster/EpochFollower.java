@@ -32,7 +32,8 @@ public final class EpochFollower implements AutoCloseable {
   private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long MIN_RETAINED_SLOTS = 1_024;
 
-  /// Bounds memory if the slot of [#retainFrom] stops advancing: 10 epochs of a public cluster.
+  /// Bounds memory if the slot passed to [#retainFrom] stops advancing: 10 epochs of a public
+  /// cluster.
   private static final long MAX_RETAINED_SLOTS = 4_320_000;
 
   private static final int BACKFILL_EPOCHS_PER_POLL = 8;
@@ -243,7 +244,7 @@ public final class EpochFollower implements AutoCloseable {
     return clockSkew;
   }
 
-  /// The latest failure of each RPC URL that is not in use because of it.
+  /// The latest failure of each RPC URL that is currently skipped as failed.
   List<String> endpointFailures() {
     return rpc.client().troubles();
   }

@@ -13,7 +13,7 @@ import org.vexor.solana.certificate.RankedValidator;
 /// @param configured stakes from a file, which apply to all epochs
 public record EpochStakes(
     Optional<Map<Pubkey, Long>> configured, Optional<EpochFollower> follower) {
-  /// Today's lamports by identity; empty if there is no source.
+  /// The current stakes in lamports by identity; empty if there is no source.
   public Map<Pubkey, Long> current() {
     return configured.or(() -> follower.map(EpochFollower::stakes)).orElse(Map.of());
   }
@@ -23,8 +23,8 @@ public record EpochStakes(
     return follower.isPresent() ? follower.get().epochs().epoch(slot) : 0;
   }
 
-  /// Lamports by identity in an epoch; empty if its validator set is unknown. Before Alpenglow, RPC
-  /// has no validator sets, and today's stakes are the best approximation.
+  /// The stakes of an epoch in lamports by identity; empty if its validator set is unknown. Before
+  /// Alpenglow, RPC has no validator sets, and the current stakes are the best approximation.
   public Optional<Map<Pubkey, Long>> of(long epoch) {
     if (configured.isPresent() || follower.isEmpty()) {
       return Optional.of(current());

@@ -35,7 +35,8 @@ final class GossipStartup {
     }
     for (Endpoint local :
         plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
-      // The check says nothing about a port at a proxy, or one that NAT maps to another.
+      // The reachability check does not apply to a port bound at a proxy, or to one that NAT maps
+      // to another port.
       if ((sockets.containsValue(plan.publicAddress(local))
               || tvu.equals(Optional.of(plan.publicAddress(local))))
           && plan.publicAddress(local).port() == local.port()) {

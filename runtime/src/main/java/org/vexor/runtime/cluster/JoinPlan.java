@@ -47,7 +47,7 @@ public record JoinPlan(
     entrypoints = List.copyOf(entrypoints);
   }
 
-  /// Yields the TVU to another node on the same IP address.
+  /// Creates a plan that does not advertise the TVU if another node has one on the same IP address.
   public JoinPlan(
       Keypair identity,
       int shredVersion,
@@ -60,7 +60,7 @@ public record JoinPlan(
     this(identity, shredVersion, bind, seen, entrypoints, contacts, supervision, advertised, false);
   }
 
-  /// Without configured public addresses.
+  /// Creates a plan without configured public addresses.
   public JoinPlan(
       Keypair identity,
       int shredVersion,
@@ -80,7 +80,7 @@ public record JoinPlan(
         UnaryOperator.identity());
   }
 
-  /// For a short-lived client.
+  /// Creates a plan for a short-lived client, which does not monitor the entrypoints.
   public JoinPlan(
       Keypair identity,
       int shredVersion,

@@ -35,7 +35,8 @@ import org.vexor.turbine.repair.RepairPeer;
 /// A node's gossip membership: advertises its sockets, learns its peers, and notices a cluster
 /// restart or a new public address.
 public final class Membership implements AutoCloseable {
-  /// Peers refresh their contact info every 7.5 s.
+  /// Gossip counts as silent after this long without a new value. Peers refresh their contact info
+  /// every 7.5 s.
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
 
   private final GossipService service;
@@ -280,7 +281,7 @@ public final class Membership implements AutoCloseable {
       node().entrypoints(changes.entrypoints());
     }
     if (changes.address().isPresent()) {
-      plan = plan.withSeen(changes.address().get()); // advertised by the next calls of moved()
+      plan = plan.withSeen(changes.address().get()); // The next calls of moved() advertise the new address.
     }
     if (changes.shredVersion().isEmpty()) {
       versionMismatch = Optional.empty();

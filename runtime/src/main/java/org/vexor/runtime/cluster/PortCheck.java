@@ -11,8 +11,9 @@ import org.vexor.gossip.bootstrap.IpEchoClient;
 import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
 import org.vexor.packet.Endpoint;
 
-/// Whether a UDP port is reachable from the cluster: an entrypoint is asked to send a datagram to
-/// it, as at the start of Agave. The check binds the port itself, so it runs before the node does.
+/// The result of checking whether a UDP port is reachable from the cluster. As when Agave starts,
+/// an entrypoint is asked to send a datagram to the port. The check binds the port itself, so it
+/// must run before the node binds it.
 public sealed interface PortCheck {
   /// A datagram arrived.
   record Reachable() implements PortCheck {}
@@ -23,10 +24,10 @@ public sealed interface PortCheck {
   /// The check could not be made.
   record Failed(String why) implements PortCheck {}
 
-  /// Tries twice, with different entrypoints if there are several.
+  /// Checks a port, in up to two attempts and with different entrypoints if there are several.
   ///
-  /// @param survey with at least one answer
-  /// @param timeout for the datagram, after each response
+  /// @param survey must have at least one answer
+  /// @param timeout how long to wait for the datagram after each entrypoint's response
   static PortCheck of(Endpoint bind, Entrypoints.Survey survey, Duration timeout) {
     try (var socket = new DatagramSocket(bind.toSocketAddress())) {
       socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));

@@ -16,12 +16,13 @@ import org.vexor.solana.cluster.AddressSpace;
 /// The rule does not apply to private addresses, nor to a cluster that runs on one host. One thread
 /// calls [#update]; the accessors are thread-safe.
 final class SharedAddressCheck {
-  /// Discovery must outlast the 7.5 s in which every node refreshes its contact info.
+  /// The minimum time for peer discovery. It exceeds the 7.5 s in which every node refreshes its
+  /// contact info.
   private static final long MIN_DISCOVERY_NS = TimeUnit.SECONDS.toNanos(8);
 
   private static final long MAX_DISCOVERY_NS = TimeUnit.SECONDS.toNanos(40);
 
-  /// Discovery ends when the table has not grown by 1 % for this long.
+  /// Discovery ends when the peer table has not grown by 1 % for this long.
   private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(4);
 
   private static final int MIN_HOLD_SECONDS = 10;
@@ -44,8 +45,8 @@ final class SharedAddressCheck {
 
   private final long startMs;
 
-  /// The wait after a neighbor has left. It differs by identity, so that two nodes that yielded to
-  /// each other do not advertise again at the same time.
+  /// The delay before advertising again after a neighbor has left. It differs by identity, so that
+  /// two nodes that both withdrew their TVU do not advertise again at the same time.
   private final long holdNs;
 
   private int peers;
@@ -104,7 +105,8 @@ final class SharedAddressCheck {
     return info.socket(SocketKey.GOSSIP).filter(gossip -> !isSameHost(gossip, tvu)).isPresent();
   }
 
-  /// An entry with this node's port that predates its start is its own, under an earlier identity.
+  /// Returns the peer as a neighbor if its TVU is on this node's IP address. An entry that has this
+  /// node's port and predates its start is this node under an earlier identity, and is ignored.
   private Optional<Neighbor> asNeighbor(ContactInfo info, Endpoint tvu) {
     return info.socket(SocketKey.TVU)
         .filter(other -> isSameHost(other, tvu))

@@ -83,7 +83,7 @@ final class ValidatorSets {
     return failure;
   }
 
-  /// Whether the RPC node has neither method.
+  /// Whether the RPC node supports neither the current nor the legacy method for validator sets.
   boolean isUnsupported() {
     return unsupported;
   }

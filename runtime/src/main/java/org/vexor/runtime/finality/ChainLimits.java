@@ -11,10 +11,10 @@ public record ChainLimits(boolean repairs, int backfillSlots, Duration timeout) 
   public static final int MIN_BACKFILL_SLOTS = 32;
   public static final int MAX_BACKFILL_SLOTS = 100_000;
 
-  /// 35 minutes of mainnet; nearly all peers keep two hours.
+  /// Backfills up to 35 minutes of mainnet; nearly all peers keep two hours.
   public static final ChainLimits DEFAULT = new ChainLimits(true, 10_000, Duration.ofSeconds(20));
 
-  /// Waits only for late turbine shreds.
+  /// Requests no repair, and waits only for late turbine shreds.
   public static final ChainLimits WITHOUT_REPAIR =
       new ChainLimits(false, MAX_BACKFILL_SLOTS, Duration.ofSeconds(2));
 

@@ -14,7 +14,7 @@ import org.vexor.turbine.tvu.ChainProgress;
 /// A leader can claim anything, so a claim counts only for a slot before its own block, and only if
 /// that block is not ahead of the cluster. A false claim then delays repair until it times out.
 final class ClaimedChain {
-  /// Two leader windows.
+  /// How far a claiming block may be ahead of the cluster: two leader windows.
   private static final long MAX_AHEAD_SLOTS = 8;
 
   private final FinalizedChain chain;
@@ -40,7 +40,7 @@ final class ClaimedChain {
     chain.complete(block, nowNs);
   }
 
-  /// The footer of the block in slot `carrier` claims that `block` is finalized.
+  /// Records that the footer of the block in `footerSlot` claims that `block` is finalized.
   void claim(BlockRef block, long carrier, long nowNs) {
     if (block.slot() < carrier && carrier - MAX_AHEAD_SLOTS <= head.getAsLong()) {
       chain.prove(block, FinalizedChain.Proof.DESCENDANT, nowNs);

@@ -27,7 +27,7 @@ public record FinalBlock(
     SLOW,
     /// A certificate of a descendant.
     ANCESTOR,
-    /// Only a leader's claim, since the validator set is unknown.
+    /// Unverified: only a leader's claim, since the validator set is unknown.
     NAMED
   }
 }

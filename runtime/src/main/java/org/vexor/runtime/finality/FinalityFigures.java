@@ -67,22 +67,22 @@ public final class FinalityFigures implements ChainListener {
     progress = current;
   }
 
-  /// What the chain still needs.
+  /// The chain's position and its missing blocks.
   public ChainProgress progress() {
     return progress;
   }
 
-  /// Gaps reported.
+  /// The number of gaps reported.
   public long gaps() {
     return gaps.sum();
   }
 
-  /// Slots in those gaps.
+  /// The total number of slots in all gaps.
   public long gapSlots() {
     return gapSlots.sum();
   }
 
-  /// Blocks and certificates dropped because the queue was full.
+  /// The number of blocks and certificates dropped because the tracker's queue was full.
   public long drops() {
     return dropped.sum();
   }

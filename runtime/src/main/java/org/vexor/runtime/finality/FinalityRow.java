@@ -101,7 +101,7 @@ public final class FinalityRow implements ComponentSource {
   @Override
   public List<ComponentStatus> status() {
     if (figures.newestSlot() < 0) {
-      return List.of(); // as on clusters of Tower consensus, whose blocks have no certificates
+      return List.of(); // No Alpenglow block yet. Tower blocks have no certificates, so there is no row.
     }
     Optional<FinalBlock> last = figures.last();
     Optional<Problem> problem =

@@ -28,17 +28,19 @@ import org.vexor.turbine.tvu.ChainProgress;
 public final class FinalityTracker implements Agent, BlockListener {
   private static final int MAX_TASKS = 16_384;
 
-  /// Certificates kept until their validator set is known. The newest proves the others' blocks
-  /// too.
+  /// The maximum number of certificates kept until their validator set is known. The oldest can be
+  /// dropped, because the newest also proves its ancestors.
   private static final int MAX_DEFERRED = 256;
 
-  /// Entries per [#EMIT_NS], so that a released backlog does not overrun subscribers.
+  /// The maximum number of entries emitted per [#EMIT_NS], so that a released backlog does not
+  /// overrun subscribers.
   private static final int BATCH = 16;
 
   private static final long EMIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// Unverified claims are ordered among those this close, so one distant claim blocks no others.
+  /// Unverified claims are reported in slot order only within this distance of the last one, so
+  /// that a claim for a distant slot does not suppress later ones.
   private static final long CLAIM_SLOTS = 512;
 
   private record Claim(FinalCertificate certificate, long carrier) {}
@@ -84,7 +86,7 @@ public final class FinalityTracker implements Agent, BlockListener {
     chain = new FinalizedChain(completed, limits, resumeAfter, listeners, nextEmitNs);
   }
 
-  /// Sets the consumer of what the chain still needs.
+  /// Sets the consumer of the chain's position and missing blocks.
   public void onProgress(Consumer<ChainProgress> consumer) {
     onProgress = consumer;
   }
@@ -136,7 +138,7 @@ public final class FinalityTracker implements Agent, BlockListener {
   @Override
   public void abandoned(BlockSummary partial, AbandonReason reason) {}
 
-  /// Takes a certificate that votor has verified.
+  /// Submits a certificate that votor has verified.
   public void finalized(Finality finality) {
     submit(() -> prove(finality, OptionalLong.empty()));
   }
@@ -267,7 +269,7 @@ public final class FinalityTracker implements Agent, BlockListener {
         : OptionalLong.of(clockNs.getAsLong() - here.timeNs());
   }
 
-  /// For status and metrics. Thread-safe.
+  /// The chain's statistics, for status and metrics. Thread-safe.
   public FinalityFigures figures() {
     return figures;
   }

@@ -24,8 +24,8 @@ final class FinalizedChain {
   /// Completion times are kept this long, for the latency of late votes.
   private static final long RETAINED_SLOTS = 64;
 
-  /// Timeouts stop running this long after the last new certificate: during an outage of this node,
-  /// silence says nothing about its peers.
+  /// Timeouts are paused once no new certificate has arrived for this long: the node itself may be
+  /// offline, so missing responses do not show that peers lack a block.
   private static final long ONLINE_NS = TimeUnit.SECONDS.toNanos(2);
 
   /// Why a block is finalized.
@@ -43,7 +43,8 @@ final class FinalizedChain {
   /// Finalized blocks that have not been emitted.
   private final NavigableMap<Long, Link> links = new TreeMap<>();
 
-  /// The links that are incomplete, with the online time of the last progress towards each.
+  /// The finalized slots whose blocks are incomplete, each with the value of `onlineNs` at its last
+  /// progress.
   private final NavigableMap<Long, Long> missing = new TreeMap<>();
 
   private long firstSlot = -1;
@@ -68,7 +69,7 @@ final class FinalizedChain {
     finalizedNs = nowNs;
   }
 
-  /// A block is complete.
+  /// Records a complete block.
   void complete(CompletedBlocks.Completed block, long nowNs) {
     long slot = block.block().slot();
     if (slot < nextSlot) {
@@ -84,13 +85,14 @@ final class FinalizedChain {
     }
   }
 
-  /// Whether a certificate for the slot would add anything.
+  /// Whether the slot has not been emitted and has no certificate of its own yet.
   boolean needsCertificate(long slot) {
     Link link = links.get(slot);
     return slot >= nextSlot && (link == null || link.proof().equals(Proof.DESCENDANT));
   }
 
-  /// A certificate of the block was verified; in a [ClaimedChain], claimed.
+  /// Records a block as finalized, because its certificate was verified or, in a [ClaimedChain],
+  /// claimed.
   void prove(BlockRef block, Proof proof, long nowNs) {
     if (!needsCertificate(block.slot())) {
       return;
@@ -186,7 +188,7 @@ final class FinalizedChain {
     completed.removeBefore(slot - RETAINED_SLOTS);
   }
 
-  /// What the chain still needs.
+  /// The chain's position and its missing blocks.
   ChainProgress progress() {
     if (nextSlot < 0) {
       return ChainProgress.UNKNOWN;

@@ -18,7 +18,8 @@ import org.vexor.solana.entry.FinalCertificate;
 final class FooterCertificates {
   private FooterCertificates() {}
 
-  /// Empty if the certificate is malformed, forged or has too little stake.
+  /// Returns the finality that the certificate proves; empty if it is malformed, forged or has too
+  /// little stake.
   ///
   /// @param ranks the validator set of the certificate's epoch
   static Optional<Finality> verify(FinalCertificate claim, RankMap ranks, int shredVersion) {

@@ -8,12 +8,13 @@ import org.vexor.solana.certificate.RankMap;
 
 /// The validator sets that certificates are verified against. Thread-safe and non-blocking.
 public interface RankSource extends LongFunction<Optional<RankMap>> {
-  /// Why a set that is unknown now is not expected soon; empty if it is being fetched.
+  /// Why a missing validator set is not expected soon; empty if it is being fetched.
   default Optional<String> failure() {
     return Optional.empty();
   }
 
-  /// A file's set for its own epoch, and the RPC node's for all others.
+  /// Returns a source that uses the file's validator set for its epoch, and the RPC node's for all
+  /// others.
   static RankSource of(Optional<RankMap> file, Optional<EpochFollower> rpc) {
     return new RankSource() {
       @Override

@@ -32,7 +32,8 @@ import org.vexor.turbine.store.StoreRecorder;
 /// Stores a running node's data shreds, received or recovered, and its finalized chain. Coding
 /// shreds are not stored.
 public final class Ledger implements ComponentSource, AutoCloseable {
-  /// A ledger without a record of finality may have holes in its last slots.
+  /// The number of slots fetched again at the end of a ledger that has no finality record, since
+  /// they may have holes.
   private static final int UNCERTAIN_SLOTS = 32;
 
   private static final System.Logger LOG = System.getLogger(Ledger.class.getName());
@@ -92,7 +93,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     recorder = new StoreRecorder(store, clockNs, () -> unixMs.getAsLong() * 1_000_000);
   }
 
-  /// Limits the ledger to nine tenths of the space that it could take.
+  /// Limits the ledger to 90 % of the disk space available to it.
   private static long limitToDisk(Path directory, long maxBytes) throws IOException {
     FileStore disk = Files.getFileStore(DurableFile.createDirectories(directory));
     if (disk.getUsableSpace() / 10 * 9 >= maxBytes) {
@@ -199,7 +200,8 @@ public final class Ledger implements ComponentSource, AutoCloseable {
         : Math.max(content().ceilingSlot(0).orElse(0) - 1, last.getAsLong() - UNCERTAIN_SLOTS);
   }
 
-  /// Records how far the chain is stored by the leaders' unverified claims. Thread-safe.
+  /// Records the slot up to which the chain is stored, according to the leaders' unverified claims.
+  /// Thread-safe.
   public void unverified(long slot) {
     recorder.unverified(slot);
   }

@@ -18,7 +18,8 @@ final class Detour {
   /// How often the direct path is probed while the tunnel is in use.
   private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// If the direct path fails again within this time, returning to it was a mistake.
+  /// If the direct path fails again within this time after a return to it, the recovery was false
+  /// and the hold time doubles.
   private static final long STABLE_NS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long MIN_HOLD_NS = TimeUnit.SECONDS.toNanos(10);

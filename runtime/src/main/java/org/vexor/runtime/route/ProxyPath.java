@@ -7,7 +7,7 @@ import org.vexor.quic.QuicClient;
 import org.vexor.quic.path.Route;
 import org.vexor.quic.path.RoutePolicy;
 
-/// The node's proxy, as the roles that send see it. Thread-safe.
+/// The node's proxy, as used by the components that send through it. Thread-safe.
 public interface ProxyPath {
   /// The name in logs, such as `tunnel by proxy.example:4443`.
   String name();

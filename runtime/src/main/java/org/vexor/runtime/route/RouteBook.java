@@ -31,7 +31,7 @@ public final class RouteBook implements RouteListener, ComponentSource {
   /// The current route of each role that sends datagrams.
   private final Map<String, String> roles = new TreeMap<>();
 
-  /// Newest first.
+  /// The recent route changes, newest first.
   private final Deque<Turn> turns = new ArrayDeque<>();
 
   private long direct;

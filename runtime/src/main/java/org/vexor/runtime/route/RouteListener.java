@@ -18,10 +18,10 @@ public interface RouteListener {
         }
       };
 
-  /// A route was chosen for a connection, or none was found.
+  /// Called when a route was chosen for a connection, or none was found.
   void decided(RouteDecision decision);
 
-  /// A role's datagrams take another route from now on.
+  /// Called when the route of a role's datagrams changes.
   ///
   /// @param role its name in logs, such as `gossip`
   /// @param route `direct`, or the tunnel's name

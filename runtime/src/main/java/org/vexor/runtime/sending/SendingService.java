@@ -64,7 +64,7 @@ public final class SendingService implements Service {
   private final NodeFeed feed = new NodeFeed();
   private final SlotClock clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
 
-  /// From the TVU and finality threads, which must not wait for the pool's lock.
+  /// Events from the TVU and finality threads, which must not wait for the transaction pool's lock.
   private final Queue<Runnable> events = new ArrayBlockingQueue<>(MAX_QUEUED_EVENTS);
 
   private final LongAdder droppedEvents = new LongAdder();
@@ -149,7 +149,8 @@ public final class SendingService implements Service {
     }
   }
 
-  /// A dropped event only delays what the RPC node reports too.
+  /// Queues an event, or drops it if the queue is full. A drop only delays a status update, since
+  /// the RPC node reports it too.
   private void enqueue(Runnable event) {
     if (!events.offer(event)) {
       droppedEvents.increment();

@@ -23,7 +23,7 @@ public record ComponentStatus(
     figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
   }
 
-  /// A status without figures.
+  /// Creates a status without metrics.
   public ComponentStatus(
       String component, State state, String why, String performance, String action) {
     this(component, state, why, performance, action, Map.of());

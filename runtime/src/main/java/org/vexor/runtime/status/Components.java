@@ -14,7 +14,7 @@ public final class Components implements ComponentSource {
     sources.add(source);
   }
 
-  /// Describes the first component whose state is worse than `than`, if any.
+  /// Describes the first component whose state is worse than the given one, if any.
   public Optional<String> worse(State than) {
     return status().stream()
         .filter(row -> row.state().compareTo(than) > 0)

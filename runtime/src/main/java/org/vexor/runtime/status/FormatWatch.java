@@ -13,9 +13,9 @@ import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.PohResult;
 
-/// Counts and reports shreds and blocks in formats that this release does not know, which is how a
-/// change of the protocol first shows. One thread passes blocks and one calls [#tick]; the status
-/// is thread-safe.
+/// Counts and reports shreds and blocks in formats that this release does not know, which is the
+/// first sign of a protocol change. One thread passes blocks and one calls [#tick]; the status is
+/// thread-safe.
 public final class FormatWatch implements BlockListener, ComponentSource {
   private static final String ADVICE =
       "if this recurs, the cluster uses a newer format: upgrade Vexor";
@@ -23,7 +23,8 @@ public final class FormatWatch implements BlockListener, ComponentSource {
   /// The interval between warnings, and how long the row stays degraded.
   private static final int QUIET_SECONDS = 60;
 
-  /// Anyone can send a packet of an unknown variant, so fewer than an FEC set are not reported.
+  /// Anyone can send a packet of an unknown variant, so fewer packets than one FEC set are not
+  /// reported.
   private static final int MIN_UNKNOWN_SHREDS = 64;
 
   private enum Fault {
@@ -99,7 +100,7 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     reported = finding;
     String warning = problem;
     if (warning.isEmpty() && shreds - reportedShreds >= MIN_UNKNOWN_SHREDS) {
-      // Unauthenticated, so this does not degrade the node.
+      // These packets are unauthenticated, so they do not degrade the node's status.
       warning =
           "dropped %,d packets with an unknown shred variant".formatted(shreds - reportedShreds);
     }
@@ -110,7 +111,7 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     }
   }
 
-  /// A row from the first finding on.
+  /// Returns one row once a faulty block has been seen, and none before.
   @Override
   public List<ComponentStatus> status() {
     if (latest.isEmpty()) {

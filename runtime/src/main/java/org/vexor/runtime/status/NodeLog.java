@@ -27,7 +27,7 @@ public interface NodeLog {
     log(System.Logger.Level.WARNING, message);
   }
 
-  /// The log of a component such as `gossip`; this one, unless the implementation uses names.
+  /// Returns the log of a component such as `gossip`. The default implementation returns this log.
   default NodeLog named(String component) {
     return this;
   }

@@ -10,7 +10,8 @@ import org.vexor.packet.DropReason;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// Diagnoses why a receiver gets no valid shreds, from the counters since the last one.
+/// Diagnoses why a receiver gets no valid shreds, from how its counters have changed since the last
+/// valid shred.
 ///
 /// One thread calls [#tick] once a second; the other methods are thread-safe.
 public final class ReceiveHealth {
@@ -28,7 +29,7 @@ public final class ReceiveHealth {
     /// The advertised TVU address.
     String address();
 
-    /// Another node that advertises the same TVU address, if any.
+    /// The identity of another node that advertises the same TVU address, if any.
     Optional<String> twin();
 
     /// Called on every tick with whether valid shreds have stopped arriving.
@@ -66,7 +67,7 @@ public final class ReceiveHealth {
     goodNs = clockNs.getAsLong();
   }
 
-  /// Adds gossip to the diagnosis.
+  /// Includes the node's gossip state in the diagnosis.
   public void joined(Company others) {
     company = Optional.of(others);
   }

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.IntFunction;
 
-/// Names the top sources of rejected packets in a status row. They are text and not figures, since
+/// Names the top sources of rejected packets in a status row. They are text and not metrics, since
 /// senders must not be able to create metric series.
 public final class RejectedSources {
   private static final int SHOWN = 3;

@@ -11,7 +11,7 @@ final class Heartbeat {
   private static final long STALL_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long BLOCKING_STALL_NS = TimeUnit.MINUTES.toNanos(3);
 
-  /// How long an exception is shown, and the minimum time between two in the log.
+  /// How long an exception stays in the status, and the minimum interval between logged exceptions.
   private static final long ERROR_NS = TimeUnit.SECONDS.toNanos(30);
 
   private final String name;

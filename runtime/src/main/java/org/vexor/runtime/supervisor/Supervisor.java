@@ -212,7 +212,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
     if (nowNs - nextTickNs < 0) {
       return 0;
     }
-    boolean wasPaused = nowNs - nextTickNs >= TICK_NS; // then the other threads probably were, too
+    boolean wasPaused = nowNs - nextTickNs >= TICK_NS; // If this thread was paused, the others probably were too, so no stall is logged.
     nextTickNs = (wasPaused ? nowNs : nextTickNs) + TICK_NS;
     for (Runnable task : ticks) {
       try {
@@ -229,7 +229,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
     return 0;
   }
 
-  /// Fails the node. The first failure counts.
+  /// Fails the node. Only the first failure is kept.
   public void fail(NodeFailure why) {
     failure.complete(why);
   }

@@ -15,7 +15,7 @@ public record Worker(Agent agent, IntConsumer idle, Runnable wakeup, Policy poli
   /// The longest that a worker should wait in `idle`.
   public static final long MAX_IDLE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// How the supervisor treats trouble.
+  /// How the supervisor handles an agent's exceptions and stalls.
   public enum Policy {
     /// The agent continues after an exception.
     RESUME,

@@ -1,5 +1,5 @@
 /// Runs and watches the agents of a node. No failure is silent: an exception is counted and logged,
-/// a stall is degraded, and an `Error` fails the node. Entry type: [Supervisor].
+/// a stall degrades the status, and an `Error` fails the node. Entry type: [Supervisor].
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.runtime.supervisor;

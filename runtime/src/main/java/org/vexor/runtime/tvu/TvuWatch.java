@@ -69,7 +69,7 @@ public final class TvuWatch {
     }
   }
 
-  /// Call once per second.
+  /// Samples the rates and logs changes. Call once per second.
   public void tick() {
     boolean _ = rates.sample();
     backend

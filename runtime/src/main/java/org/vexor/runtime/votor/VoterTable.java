@@ -23,7 +23,9 @@ final class VoterTable {
   /// @param silent the other validators, by descending stake
   record Participation(int heard, long heardStake, List<RankedValidator> silent) {}
 
-  /// @param ageNs the time since this node completed the block; empty if it has not
+  /// Records a vote.
+  ///
+  /// @param latencyNs the time since this node completed the block; empty if it has not
   synchronized void heard(Pubkey voter, OptionalLong ageNs, long nowNs) {
     lastVoteNs.put(voter, nowNs);
     ageNs.ifPresent(ns -> agesNs[votes++ % MAX_SAMPLES] = ns);
