@@ -18,10 +18,10 @@ import org.vexor.turbine.tvu.TvuReceiver;
 /// Fetches the shred version, public address and leader schedule before the other services start,
 /// and then tracks the cluster's epochs.
 final class ClusterService extends ReportingService {
-  private final List<RpcClient> opened = new CopyOnWriteArrayList<>();
+  private final List<RpcClient> openClients = new CopyOnWriteArrayList<>();
   private Optional<RpcClients> clients = Optional.empty();
   private Optional<EpochFollower> follower = Optional.empty();
-  private Optional<JoinPlan> join = Optional.empty();
+  private Optional<JoinPlan> joinPlan = Optional.empty();
 
   /// Queries the RPC node and the entrypoints, and waits while either is down.
   void connect(NodeContext node) throws ConfigException, InterruptedException {
@@ -43,7 +43,7 @@ final class ClusterService extends ReportingService {
       node.supervisor().add(epochs.worker());
     }
     if (config.joins()) {
-      join =
+      joinPlan =
           Optional.of(
               startup.plan(
                   node.identity(),
@@ -75,7 +75,7 @@ final class ClusterService extends ReportingService {
 
   Optional<RpcClient> open(NodeEnvironment host, boolean hasPriority) {
     Optional<RpcClient> client = clients.map(configured -> host.rpcClient(configured, hasPriority));
-    client.ifPresent(opened::add);
+    client.ifPresent(openClients::add);
     return client;
   }
 
@@ -83,12 +83,12 @@ final class ClusterService extends ReportingService {
     return follower;
   }
 
-  Optional<JoinPlan> join() {
-    return join;
+  Optional<JoinPlan> joinPlan() {
+    return joinPlan;
   }
 
   @Override
   public void close() {
-    opened.forEach(RpcClient::close);
+    openClients.forEach(RpcClient::close);
   }
 }

@@ -45,7 +45,7 @@ final class FinalityService extends ReportingService {
           .followClaims(
               node.ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
               node.receiver()::newestSlot,
-              entry -> claimed(node, entry));
+              entry -> onClaimedEntry(node, entry));
     }
     node.epochs().ifPresent(epochs -> epochs.compareWith(node.receiver()::newestSlot));
     boolean canVerify = node.config.hasRpc() || node.config.rankMap.isPresent();
@@ -55,7 +55,7 @@ final class FinalityService extends ReportingService {
     row = canVerify ? Optional.of(status) : Optional.empty();
   }
 
-  private static void claimed(NodeContext node, ChainEntry entry) {
+  private static void onClaimedEntry(NodeContext node, ChainEntry entry) {
     node.ledger.ifPresent(ledger -> ledger.unverified(entry.lastSlot()));
     if (entry instanceof ChainEntry.Gap gap) {
       node.finality().figures().gap(gap);

@@ -58,7 +58,11 @@ final class ForwardService implements Service {
             ? node.environment().engine("forward", EngineOptions.DEFAULT)
             : node.senders.engine(node, "forward");
     node.senders.run(
-        node, new Sending(engine, this::take), engine, queue, names.size() <= MAX_LIGHT_TARGETS);
+        node,
+        new SenderAgent(engine, this::forwardShred),
+        engine,
+        queue,
+        names.size() <= MAX_LIGHT_TARGETS);
     try {
       targets =
           IntStream.range(0, names.size())
@@ -72,19 +76,19 @@ final class ForwardService implements Service {
     targets.forEach(target -> node.supervisor().everySecond(target::everySecond));
   }
 
-  private final class Sending implements Agent {
-    private final ByteRing.Reader take;
+  private final class SenderAgent implements Agent {
+    private final ByteRing.Reader forwardShred;
 
     private final PacketEngine engine;
 
-    private Sending(PacketEngine engine, ByteRing.Reader take) {
+    private SenderAgent(PacketEngine engine, ByteRing.Reader forwardShred) {
       this.engine = engine;
-      this.take = take;
+      this.forwardShred = forwardShred;
     }
 
     @Override
     public int doWork() {
-      int work = queue.read(take, MAX_BATCH);
+      int work = queue.read(forwardShred, MAX_BATCH);
       if (work > 0) {
         flush();
       }
@@ -102,7 +106,7 @@ final class ForwardService implements Service {
     }
   }
 
-  private void take(int at, int length) {
+  private void forwardShred(int at, int length) {
     queue.copy(at, length, shred);
     List<ForwardTarget> all = targets;
     for (int i = 0; i < all.size(); i++) {

@@ -21,9 +21,9 @@ final class MembershipService extends ReportingService {
   @Override
   public void start(NodeContext node) throws ConfigException {
     NodeEnvironment host = node.environment();
-    Map<SocketKey, Endpoint> served = new EnumMap<>(SocketKey.class);
-    node.sockets.forEach((key, local) -> served.put(key, local.get()));
-    JoinPlan plan = node.cluster.join().orElseThrow();
+    Map<SocketKey, Endpoint> localAddresses = new EnumMap<>(SocketKey.class);
+    node.sockets.forEach((key, local) -> localAddresses.put(key, local.get()));
+    JoinPlan plan = node.cluster.joinPlan().orElseThrow();
     Membership gossip =
         Membership.open(
             plan.withSharedAddress(node.config.ports.advertiseSharedTvu())
@@ -33,7 +33,7 @@ final class MembershipService extends ReportingService {
                 host::currentTimeMillis,
                 host.random(),
                 host::background),
-            served,
+            localAddresses,
             node.stakes()::current,
             node.log().named("gossip"),
             why -> node.supervisor().fail(new NodeFailure(why, null)),

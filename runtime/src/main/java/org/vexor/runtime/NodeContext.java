@@ -97,7 +97,11 @@ public final class NodeContext {
   }
 
   public int shredVersion() {
-    return cluster.join().map(JoinPlan::shredVersion).or(() -> config.shredVersion).orElseThrow();
+    return cluster
+        .joinPlan()
+        .map(JoinPlan::shredVersion)
+        .or(() -> config.shredVersion)
+        .orElseThrow();
   }
 
   /// The configured TVU address; other ports bind to the same IP address.
@@ -127,7 +131,7 @@ public final class NodeContext {
 
   /// This host's address as the entrypoints saw it at start.
   public Optional<Endpoint> publicAddress() {
-    return cluster.join().map(JoinPlan::seen);
+    return cluster.joinPlan().map(JoinPlan::seen);
   }
 
   /// Leader schedules, stakes and validator sets; empty without an RPC node.
@@ -176,7 +180,7 @@ public final class NodeContext {
 
   /// The TVU's receiver. Available from [Service#start] on.
   public TvuReceiver receiver() {
-    return started(receiver);
+    return requireStarted(receiver);
   }
 
   /// The TVU's backend and rates. Available from [Service#start] on.
@@ -185,15 +189,15 @@ public final class NodeContext {
   }
 
   TvuWatch watch() {
-    return started(watch);
+    return requireStarted(watch);
   }
 
   /// The tracker of the finalized chain. Available from [Service#start] on.
   public FinalityTracker finality() {
-    return started(finality);
+    return requireStarted(finality);
   }
 
-  private static <T> T started(@Nullable T part) {
+  private static <T> T requireStarted(@Nullable T part) {
     if (part == null) {
       throw new IllegalStateException("not available before Service.start");
     }

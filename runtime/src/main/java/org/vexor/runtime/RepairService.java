@@ -65,14 +65,16 @@ final class RepairService extends ReportingService {
     metrics.put("responsive_peers", client.responsivePeers());
     metrics.put("timeouts", client.timeouts());
     metrics.put("dropped", client.dropped());
-    boolean works = client.responsivePeers() > 0;
+    boolean hasResponsivePeers = client.responsivePeers() > 0;
     return new ComponentStatus(
         "repair",
-        works ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+        hasResponsivePeers ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
         "%,d peers serve repair, %d active peers respond"
             .formatted(client.peers(), client.responsivePeers()),
         "%,d requests, %,d shreds received".formatted(client.asked(), client.answered()),
-        works ? "" : "check the Gossip row, and that the firewall passes responses to outgoing UDP",
+        hasResponsivePeers
+            ? ""
+            : "check the Gossip row, and that the firewall passes responses to outgoing UDP",
         metrics);
   }
 }

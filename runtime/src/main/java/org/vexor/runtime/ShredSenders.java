@@ -20,12 +20,12 @@ final class ShredSenders {
   private final List<Agent> hosted = new ArrayList<>();
 
   /// The engine to wake when another thread queues a shred for a hosted sender.
-  private Optional<PacketEngine> shared = Optional.empty();
+  private Optional<PacketEngine> engineToWake = Optional.empty();
 
   /// A view of the TVU's engine through which a sender can open ports, but cannot drive or close
   /// the engine.
-  private static final class Borrowed extends ForwardingEngine {
-    private Borrowed(PacketEngine engine) {
+  private static final class BorrowedEngine extends ForwardingEngine {
+    private BorrowedEngine(PacketEngine engine) {
       super(engine);
     }
 
@@ -40,14 +40,14 @@ final class ShredSenders {
 
   /// Returns a sink that adds shreds to `queue`, and wakes the receive thread if it hosts a sender.
   ShredSink sink(RetransmitQueue queue) {
-    return queue.and((_, _, _) -> shared.ifPresent(PacketEngine::wakeup));
+    return queue.and((_, _, _) -> engineToWake.ifPresent(PacketEngine::wakeup));
   }
 
   /// The engine for a role; pass it to [#run].
   PacketEngine engine(NodeContext node, String role) throws ConfigException {
     PacketEngine tvu = node.receiver().engine();
     return tvu.report().backend() == Backend.AF_XDP && node.environment().isDirect(role)
-        ? new Borrowed(tvu)
+        ? new BorrowedEngine(tvu)
         : node.environment().engine(role, EngineOptions.DEFAULT);
   }
 
@@ -58,9 +58,9 @@ final class ShredSenders {
   void run(
       NodeContext node, Agent sender, PacketEngine engine, RetransmitQueue queue, boolean isLight) {
     boolean isSingleThreaded = node.receiver().stages().size() == 1;
-    if (engine instanceof Borrowed || (isLight && isSingleThreaded)) {
+    if (engine instanceof BorrowedEngine || (isLight && isSingleThreaded)) {
       hosted.add(sender);
-      shared = isSingleThreaded ? Optional.empty() : Optional.of(engine);
+      engineToWake = isSingleThreaded ? Optional.empty() : Optional.of(engine);
     } else {
       node.supervisor().add(SenderIdle.worker(sender, queue));
     }

@@ -39,8 +39,8 @@ final class ForwardServiceTest {
         byte[] bytes = new byte[i % 2 == 0 ? 1203 : 1228];
         random.nextBytes(bytes);
         node.context().subscribe().forward.accept(bytes, 0, bytes.length);
-        assertArrayEquals(bytes, next(one));
-        assertArrayEquals(bytes, next(other));
+        assertArrayEquals(bytes, receive(one));
+        assertArrayEquals(bytes, receive(other));
       }
       assertEquals(
           0, VexorNodeTest.row(node, "forward").figures().getOrDefault("unsent", -1).intValue());
@@ -74,7 +74,7 @@ final class ForwardServiceTest {
       assertEquals(0L, VexorNodeTest.row(node, "forward").figures().get("packets"));
       address.set(Optional.of(Endpoint.loopback(receiver.getLocalPort())));
       sendUntil(node, "to receiver.test:8001 (127.0.0.1:");
-      assertEquals(1203, next(receiver).length);
+      assertEquals(1203, receive(receiver).length);
     }
   }
 
@@ -86,7 +86,7 @@ final class ForwardServiceTest {
     }
   }
 
-  private static byte[] next(DatagramSocket socket) throws Exception {
+  private static byte[] receive(DatagramSocket socket) throws Exception {
     socket.setSoTimeout(TIMEOUT_MS);
     var packet = new DatagramPacket(new byte[ShredLayout.MAX_SHRED_BYTES + 1], 1229);
     socket.receive(packet);

@@ -92,7 +92,7 @@ final class VexorNodeTest {
         .orElseThrow();
   }
 
-  private NodeConfig.Builder full(Path ledger) {
+  private NodeConfig.Builder fullConfig(Path ledger) {
     return config()
         .entrypoint(entrypoint.localEndpoint().toString())
         .rpc(rpc.url().toString())
@@ -116,12 +116,12 @@ final class VexorNodeTest {
             new Service() {
               @Override
               public void start(NodeContext node) {
-                node.supervisor().decorate(VexorNodeTest.this::faulty);
+                node.supervisor().decorate(VexorNodeTest.this::withFaultInjection);
               }
             });
   }
 
-  private Agent faulty(Agent agent) {
+  private Agent withFaultInjection(Agent agent) {
     agents.add(agent.roleName());
     return new Agent() {
       @Override
@@ -159,7 +159,7 @@ final class VexorNodeTest {
           killed.await();
           throw cause;
         });
-    try (VexorNode node = VexorNode.start(full(ledger).build())) {
+    try (VexorNode node = VexorNode.start(fullConfig(ledger).build())) {
       assertEquals(Set.copyOf(THREADS), agents);
       blocked.await();
       skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(6));
@@ -181,7 +181,7 @@ final class VexorNodeTest {
 
   @Test
   void exceptionsAreCountedLoggedOnceAndFatalIfTheyLast(@TempDir Path ledger) throws Exception {
-    try (VexorNode node = VexorNode.startEmbedded(full(ledger).build())) {
+    try (VexorNode node = VexorNode.startEmbedded(fullConfig(ledger).build())) {
       node.doWork();
       faults.put(
           "repair",
@@ -206,8 +206,8 @@ final class VexorNodeTest {
       throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     List<Thread> started;
-    try (VexorNode first = VexorNode.start(full(one).build());
-        VexorNode second = VexorNode.start(full(other).build())) {
+    try (VexorNode first = VexorNode.start(fullConfig(one).build());
+        VexorNode second = VexorNode.start(fullConfig(other).build())) {
       assertNotEquals(
           first.context().identity().publicKey(), second.context().identity().publicKey());
       started =
@@ -229,10 +229,10 @@ final class VexorNodeTest {
   @Test
   void aFailedStartReleasesTheLedger(@TempDir Path ledger) throws Exception {
     try (var taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      NodeConfig config = full(ledger).serveRepairPort(taken.getLocalPort()).build();
+      NodeConfig config = fullConfig(ledger).serveRepairPort(taken.getLocalPort()).build();
       assertThrows(ConfigException.class, () -> VexorNode.start(config));
     }
-    try (VexorNode node = VexorNode.start(full(ledger).build())) {
+    try (VexorNode node = VexorNode.start(fullConfig(ledger).build())) {
       assertEquals(Optional.of("no block is complete yet"), node.notReadyReason());
     }
   }

@@ -10,7 +10,7 @@ import org.vexor.solana.rpc.RpcException;
 public final class ClusterTerms {
   private final ClusterRpc rpc;
   private final Epochs epochs;
-  private long gatesEpoch = -1;
+  private long featureGatesEpoch = -1;
   private volatile OptionalLong slotMs = OptionalLong.empty();
   private volatile Consensus consensus = new Consensus.Unknown();
 
@@ -23,9 +23,9 @@ public final class ClusterTerms {
   void refresh(long slot) {
     long epoch = epochs.epoch(slot);
     try {
-      if (gatesEpoch != epoch) {
+      if (featureGatesEpoch != epoch) {
         slotMs = rpc.slotGates().slotMs(slot, epochs);
-        gatesEpoch = epoch;
+        featureGatesEpoch = epoch;
       }
     } catch (RpcException e) {
       // Not every RPC node serves accounts. Longer slots are then assumed, whose shred limits are

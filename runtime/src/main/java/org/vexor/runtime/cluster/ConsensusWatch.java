@@ -19,7 +19,7 @@ public final class ConsensusWatch implements ComponentSource {
   private final LongSupplier newestAlpenglow;
   private final LongSupplier blocks;
   private final NodeLog log;
-  private String logged = "";
+  private String lastLogged = "";
   private volatile OptionalLong firstAlpenglowSlot = OptionalLong.empty();
 
   /// Creates a watch.
@@ -47,9 +47,9 @@ public final class ConsensusWatch implements ComponentSource {
       firstAlpenglowSlot = OptionalLong.of(newest);
     }
     String now = describe();
-    if (!now.equals(logged) && !(consensus() instanceof Consensus.Unknown)) {
+    if (!now.equals(lastLogged) && !(consensus() instanceof Consensus.Unknown)) {
       log.info("consensus: " + now);
-      logged = now;
+      lastLogged = now;
     }
   }
 

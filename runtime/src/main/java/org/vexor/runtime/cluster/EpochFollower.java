@@ -56,8 +56,8 @@ public final class EpochFollower implements AutoCloseable {
 
   private volatile Optional<String> clockSkew = Optional.empty();
   private volatile long retainedSlot = Long.MAX_VALUE;
-  private volatile LongSupplier head = () -> -1;
-  private volatile long answeredNs;
+  private volatile LongSupplier clusterHead = () -> -1;
+  private volatile long lastResponseNs;
   private volatile Map<Pubkey, Long> stakes = Map.of();
   private volatile Known known = new Known(0, 0, -1, 0, Optional.empty());
 
@@ -144,12 +144,13 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   private void poll(int backfillEpochs) throws RpcException {
-    long slot = rpc.pollSlot(Math.max(known.slot() + 1, head.getAsLong() - HEAD_TOLERANCE_SLOTS));
+    long slot =
+        rpc.pollSlot(Math.max(known.slot() + 1, clusterHead.getAsLong() - HEAD_TOLERANCE_SLOTS));
     if (slot < 0) {
       throw new RpcException(
           source() + " reports the invalid slot " + slot, RpcException.NO_ANSWER);
     }
-    answeredNs = clockNs.getAsLong();
+    lastResponseNs = clockNs.getAsLong();
     checkClock();
     publish(slot);
     long epoch = epochs.epoch(slot);
@@ -207,7 +208,7 @@ public final class EpochFollower implements AutoCloseable {
 
   /// Sets a thread-safe source of the cluster's slot, against which RPC nodes are checked for lag.
   public void compareWith(LongSupplier clusterSlot) {
-    head = clusterSlot;
+    clusterHead = clusterSlot;
   }
 
   /// Keeps leader schedules and validator sets back to `slot`, and fetches missing ones at once if
@@ -250,8 +251,8 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   /// Time since the RPC node last reported its slot.
-  Duration answerAge() {
-    long thenNs = answeredNs;
+  Duration responseAge() {
+    long thenNs = lastResponseNs;
     return Duration.ofNanos(clockNs.getAsLong() - thenNs);
   }
 

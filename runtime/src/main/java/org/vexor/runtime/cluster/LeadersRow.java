@@ -37,7 +37,7 @@ public final class LeadersRow implements ComponentSource {
   @Override
   public List<ComponentStatus> status() {
     EpochFollower.Known known = follower.known();
-    Duration age = follower.answerAge();
+    Duration age = follower.responseAge();
     Map<String, Number> metrics = new LinkedHashMap<>();
     metrics.put("epoch", known.epoch());
     metrics.put("last_slot", known.lastSlot());

@@ -54,7 +54,7 @@ public final class Membership implements AutoCloseable {
   private volatile Map<SocketKey, Endpoint> sockets;
   private Map<Pubkey, Long> publishedStakes = Map.of();
   private int loggedPeers = -1;
-  private final SharedAddressCheck sharing;
+  private final SharedAddressCheck sharedAddressCheck;
 
   /// The TVU's public address, whether or not it is advertised.
   private volatile Optional<Endpoint> tvu;
@@ -72,7 +72,8 @@ public final class Membership implements AutoCloseable {
       Host host) {
     this.background = host.background();
     this.tvu = tvu;
-    sharing = new SharedAddressCheck(plan.identity().publicKey(), host.unixMs().getAsLong());
+    sharedAddressCheck =
+        new SharedAddressCheck(plan.identity().publicKey(), host.unixMs().getAsLong());
     this.plan = plan;
     this.sockets = Map.copyOf(sockets);
     this.service = service;
@@ -209,16 +210,16 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  private void checkSharing(Endpoint ours, long nowNs) {
-    if (sharing.update(ours, node().contacts(), nowNs) || plan.sharesAddress()) {
-      advertise(SocketKey.TVU, ours);
+  private void checkSharedAddress(Endpoint ownTvu, long nowNs) {
+    if (sharedAddressCheck.update(ownTvu, node().contacts(), nowNs) || plan.sharesAddress()) {
+      advertise(SocketKey.TVU, ownTvu);
     } else if (sockets.containsKey(SocketKey.TVU)) {
       var rest = new EnumMap<>(sockets);
       rest.remove(SocketKey.TVU);
       sockets = Map.copyOf(rest);
       boolean _ = node().sockets(rest);
     }
-    if (sharing.neighbor().isPresent() != hasNeighbor) {
+    if (sharedAddressCheck.neighbor().isPresent() != hasNeighbor) {
       hasNeighbor = !hasNeighbor;
       sharedAddress().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
     }
@@ -226,7 +227,7 @@ public final class Membership implements AutoCloseable {
 
   /// Names another node whose TVU is on this node's public IP address. Thread-safe.
   public Optional<ReceiveHealth.Trouble> sharedAddress() {
-    return sharing.neighbor().map(neighbor -> neighbor.describe(plan.sharesAddress()));
+    return sharedAddressCheck.neighbor().map(neighbor -> neighbor.describe(plan.sharesAddress()));
   }
 
   /// Sets whether the cluster runs Tower consensus, which needs additional gossip values.
@@ -244,7 +245,7 @@ public final class Membership implements AutoCloseable {
   public void tick(long nowNs) {
     supervise(nowNs);
     moved(SocketKey.GOSSIP, service.node().port().localEndpoint());
-    tvu.ifPresent(ours -> checkSharing(ours, nowNs));
+    tvu.ifPresent(ownTvu -> checkSharedAddress(ownTvu, nowNs));
     Map<Pubkey, Long> now = stakes.get();
     if (!now.equals(publishedStakes)) {
       service.node().stakes(Stakes.of(now));
@@ -281,7 +282,9 @@ public final class Membership implements AutoCloseable {
       node().entrypoints(changes.entrypoints());
     }
     if (changes.address().isPresent()) {
-      plan = plan.withSeen(changes.address().get()); // The next calls of moved() advertise the new address.
+      plan =
+          plan.withSeen(
+              changes.address().get()); // The next calls of moved() advertise the new address.
     }
     if (changes.shredVersion().isEmpty()) {
       versionMismatch = Optional.empty();
@@ -294,7 +297,8 @@ public final class Membership implements AutoCloseable {
         log.warn(why + "; update or remove --shred-version");
       } else {
         // A restart may roll slots back, which invalidates the state of every stage.
-        listener.oust("gossip: " + why + "; exiting with status 1 to rejoin at the next start");
+        listener.requestExit(
+            "gossip: " + why + "; exiting with status 1 to rejoin at the next start");
       }
     }
   }
@@ -358,7 +362,7 @@ public final class Membership implements AutoCloseable {
 
   /// Whether the node must exit: a newer process has its identity, or the cluster restarted.
   public boolean isOusted() {
-    return listener.isOusted();
+    return listener.mustExit();
   }
 
   /// Stops gossip and logs its packet counters.

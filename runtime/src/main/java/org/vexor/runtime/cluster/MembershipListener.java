@@ -9,25 +9,25 @@ import org.vexor.packet.Endpoint;
 
 /// Passes on votes, and detects a newer instance with the same identity.
 final class MembershipListener implements GossipListener {
-  private final Consumer<String> ousted;
+  private final Consumer<String> onExit;
   private final Consumer<CrdsData.Vote> votes;
-  private volatile boolean isOusted;
+  private volatile boolean mustExit;
 
-  MembershipListener(Consumer<String> ousted, Consumer<CrdsData.Vote> votes) {
-    this.ousted = ousted;
+  MembershipListener(Consumer<String> onExit, Consumer<CrdsData.Vote> votes) {
+    this.onExit = onExit;
     this.votes = votes;
   }
 
   /// Reports, once, why the node must exit.
-  void oust(String reason) {
-    if (!isOusted) {
-      isOusted = true;
-      ousted.accept(reason);
+  void requestExit(String reason) {
+    if (!mustExit) {
+      mustExit = true;
+      onExit.accept(reason);
     }
   }
 
-  boolean isOusted() {
-    return isOusted;
+  boolean mustExit() {
+    return mustExit;
   }
 
   @Override
@@ -37,7 +37,7 @@ final class MembershipListener implements GossipListener {
 
   @Override
   public void duplicateInstance(ContactInfo other) {
-    oust(
+    requestExit(
         "gossip: duplicate instance: a newer node at "
             + other.socket(SocketKey.GOSSIP).map(Endpoint::toString).orElse("no address")
             + " uses the same identity; exiting");

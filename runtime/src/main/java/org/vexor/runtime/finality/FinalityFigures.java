@@ -14,11 +14,11 @@ import org.vexor.turbine.tvu.ChainProgress;
 
 /// Statistics of the finalized chain. One writer; the accessors are thread-safe.
 public final class FinalityFigures implements ChainListener {
-  private static final int RECENT = 64;
+  private static final int LATENCY_SAMPLES = 64;
 
   private final Map<How, LongAdder> blocks = new EnumMap<>(How.class);
   private final LongAdder refused = new LongAdder();
-  private final long[] recentNs = new long[RECENT];
+  private final long[] latenciesNs = new long[LATENCY_SAMPLES];
   private long samples;
   private volatile Optional<FinalBlock> last = Optional.empty();
   private volatile long newestSlot = -1;
@@ -104,8 +104,8 @@ public final class FinalityFigures implements ChainListener {
     if (block.how() != How.ANCESTOR) {
       last = Optional.of(block);
     }
-    synchronized (recentNs) {
-      block.afterNs().ifPresent(ns -> recentNs[(int) (samples++ % RECENT)] = ns);
+    synchronized (latenciesNs) {
+      block.afterNs().ifPresent(ns -> latenciesNs[(int) (samples++ % LATENCY_SAMPLES)] = ns);
     }
   }
 
@@ -135,12 +135,12 @@ public final class FinalityFigures implements ChainListener {
 
   /// The median time from completion to finality, over recent blocks.
   public OptionalLong medianNs() {
-    synchronized (recentNs) {
-      int count = (int) Math.min(samples, RECENT);
+    synchronized (latenciesNs) {
+      int count = (int) Math.min(samples, LATENCY_SAMPLES);
       if (count == 0) {
         return OptionalLong.empty();
       }
-      long[] sorted = Arrays.copyOf(recentNs, count);
+      long[] sorted = Arrays.copyOf(latenciesNs, count);
       Arrays.sort(sorted);
       return OptionalLong.of(sorted[count / 2]);
     }

@@ -18,11 +18,12 @@ public final class FinalityRow implements ComponentSource {
   private static final Duration MAX_STALL = Duration.ofSeconds(6);
 
   private static final long MAX_LAG_SLOTS = 32;
-  private static final Duration GAP_SHOWN = Duration.ofMinutes(1);
+  private static final Duration GAP_DISPLAY_TIME = Duration.ofMinutes(1);
   private static final double NS_PER_MS = 1e6;
-  private static final String NEEDS_RANKS =
+  private static final String VALIDATOR_SET_REMEDY =
       "use --rpc URL of a node that has getVatActiveSetRankMap (Agave 4.5 or later), or --rank-map FILE of this cluster and epoch";
-  private static final String NEEDS_SHREDS = "if it persists, check the TVU and repair rows";
+  private static final String MISSING_SHREDS_REMEDY =
+      "if it persists, check the TVU and repair rows";
 
   private record Problem(String why, String action) {}
 
@@ -66,11 +67,13 @@ public final class FinalityRow implements ComponentSource {
     if (figures.last().filter(block -> block.how() == FinalBlock.How.NAMED).isPresent()) {
       return Optional.of(
           new Problem(
-              "unverified" + ranks.failure().map(why -> ": " + why).orElse(""), NEEDS_RANKS));
+              "unverified" + ranks.failure().map(why -> ": " + why).orElse(""),
+              VALIDATOR_SET_REMEDY));
     }
     if (figures.last().isEmpty() && figures.refusals() > 0) {
       return Optional.of(
-          new Problem("certificates failed verification: " + figures.refusals(), NEEDS_RANKS));
+          new Problem(
+              "certificates failed verification: " + figures.refusals(), VALIDATOR_SET_REMEDY));
     }
     Duration stall = figures.sinceAdvance();
     boolean isStalled = stall.compareTo(MAX_STALL) > 0;
@@ -87,21 +90,23 @@ public final class FinalityRow implements ComponentSource {
           new Problem(
               "%s: waiting for slots %d to %d"
                   .formatted(what, holes.getFirst().firstSlot(), holes.getFirst().last().slot()),
-              NEEDS_SHREDS));
+              MISSING_SHREDS_REMEDY));
     }
     if (ranks.apply(Math.max(0, head.getAsLong())).isEmpty()) {
-      return Optional.of(new Problem(what + ": the validator set is unknown", NEEDS_RANKS));
+      return Optional.of(
+          new Problem(what + ": the validator set is unknown", VALIDATOR_SET_REMEDY));
     }
     return Optional.of(
         figures.refusals() > 0
-            ? new Problem(what + ", and certificates failed verification", NEEDS_RANKS)
-            : new Problem(what, NEEDS_SHREDS));
+            ? new Problem(what + ", and certificates failed verification", VALIDATOR_SET_REMEDY)
+            : new Problem(what, MISSING_SHREDS_REMEDY));
   }
 
   @Override
   public List<ComponentStatus> status() {
     if (figures.newestSlot() < 0) {
-      return List.of(); // No Alpenglow block yet. Tower blocks have no certificates, so there is no row.
+      return List
+          .of(); // No Alpenglow block yet. Tower blocks have no certificates, so there is no row.
     }
     Optional<FinalBlock> last = figures.last();
     Optional<Problem> problem =
@@ -109,32 +114,32 @@ public final class FinalityRow implements ComponentSource {
             .or(
                 () ->
                     figures
-                        .gapWithin(GAP_SHOWN)
+                        .gapWithin(GAP_DISPLAY_TIME)
                         .map(
                             gap ->
                                 new Problem(
                                     gap.describe(),
                                     "fetch those blocks from an RPC node if you need them")));
-    Map<String, Number> numbers = new LinkedHashMap<>();
+    Map<String, Number> metrics = new LinkedHashMap<>();
     List<String> performance = new ArrayList<>();
-    last.ifPresent(block -> numbers.put("final_slot", block.block().slot()));
-    numbers.put("behind_slots", lagSlots());
-    numbers.put("refused_certificates", figures.refusals());
-    numbers.put("gaps", figures.gaps());
-    numbers.put("gap_slots", figures.gapSlots());
-    numbers.put("dropped", figures.drops());
+    last.ifPresent(block -> metrics.put("final_slot", block.block().slot()));
+    metrics.put("behind_slots", lagSlots());
+    metrics.put("refused_certificates", figures.refusals());
+    metrics.put("gaps", figures.gaps());
+    metrics.put("gap_slots", figures.gapSlots());
+    metrics.put("dropped", figures.drops());
     figures
         .medianNs()
         .ifPresent(
             ns -> {
-              numbers.put("median_ms", ns / NS_PER_MS);
+              metrics.put("median_ms", ns / NS_PER_MS);
               performance.add("%.0f ms after the last shred".formatted(ns / NS_PER_MS));
             });
     last.filter(block -> block.totalStake() > 0)
         .map(block -> 100.0 * block.stake() / block.totalStake())
         .ifPresent(
             percent -> {
-              numbers.put("stake_percent", percent);
+              metrics.put("stake_percent", percent);
               performance.add("by %.0f %% of stake".formatted(percent));
             });
     String what =
@@ -152,6 +157,6 @@ public final class FinalityRow implements ComponentSource {
             what + problem.map(each -> "; " + each.why()).orElse(""),
             String.join(", ", performance),
             problem.map(Problem::action).orElse(""),
-            numbers));
+            metrics));
   }
 }

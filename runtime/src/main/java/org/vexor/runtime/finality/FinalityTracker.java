@@ -32,16 +32,16 @@ public final class FinalityTracker implements Agent, BlockListener {
   /// dropped, because the newest also proves its ancestors.
   private static final int MAX_DEFERRED = 256;
 
-  /// The maximum number of entries emitted per [#EMIT_NS], so that a released backlog does not
-  /// overrun subscribers.
-  private static final int BATCH = 16;
+  /// The maximum number of entries emitted per [#EMIT_INTERVAL_NS], so that a released backlog does
+  /// not overrun subscribers.
+  private static final int MAX_BATCH = 16;
 
-  private static final long EMIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long EMIT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /// Unverified claims are reported in slot order only within this distance of the last one, so
   /// that a claim for a distant slot does not suppress later ones.
-  private static final long CLAIM_SLOTS = 512;
+  private static final long CLAIM_WINDOW_SLOTS = 512;
 
   private record Claim(FinalCertificate certificate, long carrier) {}
 
@@ -153,17 +153,18 @@ public final class FinalityTracker implements Agent, BlockListener {
   @Override
   public int doWork() {
     int work = 0;
-    for (; work < BATCH && !tasks.isEmpty(); work++) {
+    for (; work < MAX_BATCH && !tasks.isEmpty(); work++) {
       tasks.remove().run();
     }
     long nowNs = clockNs.getAsLong();
     if (nowNs - nextRetryNs >= 0) {
-      nextRetryNs = nowNs + RETRY_NS;
+      nextRetryNs = nowNs + RETRY_INTERVAL_NS;
       work += deferred.removeIf(this::verify) ? 1 : 0;
     }
     if (nowNs - nextEmitNs >= 0) {
-      int emitted = claims.isPresent() ? claims.get().emit(BATCH, nowNs) : chain.emit(BATCH, nowNs);
-      nextEmitNs = emitted == BATCH ? nowNs + EMIT_NS : nowNs;
+      int emitted =
+          claims.isPresent() ? claims.get().emit(MAX_BATCH, nowNs) : chain.emit(MAX_BATCH, nowNs);
+      nextEmitNs = emitted == MAX_BATCH ? nowNs + EMIT_INTERVAL_NS : nowNs;
       work += emitted;
     }
     if (work > 0) {
@@ -178,7 +179,8 @@ public final class FinalityTracker implements Agent, BlockListener {
   public void await() {
     sleeper = Thread.currentThread();
     if (tasks.isEmpty()) {
-      LockSupport.parkNanos(nextEmitNs - clockNs.getAsLong() > 0 ? EMIT_NS : RETRY_NS);
+      LockSupport.parkNanos(
+          nextEmitNs - clockNs.getAsLong() > 0 ? EMIT_INTERVAL_NS : RETRY_INTERVAL_NS);
     }
   }
 
@@ -237,15 +239,17 @@ public final class FinalityTracker implements Agent, BlockListener {
     long after =
         Math.max(
             figures.progress().finalizedSlot(),
-            Math.abs(slot - lastClaimed) < CLAIM_SLOTS ? lastClaimed : slot - CLAIM_SLOTS);
+            Math.abs(slot - lastClaimed) < CLAIM_WINDOW_SLOTS
+                ? lastClaimed
+                : slot - CLAIM_WINDOW_SLOTS);
     var claimed = new ArrayDeque<FinalBlock>();
     while (block.slot() > after) {
-      CompletedBlocks.Completed here = completed.find(block);
-      if (here != null || claimed.isEmpty()) {
+      CompletedBlocks.Completed completedBlock = completed.find(block);
+      if (completedBlock != null || claimed.isEmpty()) {
         claimed.addFirst(
             new FinalBlock(
                 block,
-                here == null ? -1 : here.parent().slot(),
+                completedBlock == null ? -1 : completedBlock.parent().slot(),
                 FinalBlock.How.NAMED,
                 0,
                 0,
@@ -253,20 +257,20 @@ public final class FinalityTracker implements Agent, BlockListener {
                 OptionalLong.of(claim.carrier())));
         lastClaimed = slot;
       }
-      if (here == null) {
+      if (completedBlock == null) {
         break;
       }
-      block = here.parent();
+      block = completedBlock.parent();
     }
     claimed.forEach(each -> listeners.forEach(listener -> listener.unverified(each)));
   }
 
   /// How long ago a recent block completed. Thread-safe.
   public OptionalLong sinceCompleteNs(BlockRef block) {
-    CompletedBlocks.Completed here = completed.find(block);
-    return here == null
+    CompletedBlocks.Completed completedBlock = completed.find(block);
+    return completedBlock == null
         ? OptionalLong.empty()
-        : OptionalLong.of(clockNs.getAsLong() - here.timeNs());
+        : OptionalLong.of(clockNs.getAsLong() - completedBlock.timeNs());
   }
 
   /// The chain's statistics, for status and metrics. Thread-safe.

@@ -16,7 +16,7 @@ import org.vexor.turbine.tvu.ChainProgress;
 /// thread-safe.
 final class FinalizedChain {
   /// How far before the first certificate a new chain may begin.
-  private static final long START_SLOTS = 512;
+  private static final long MAX_START_LOOKBACK_SLOTS = 512;
 
   /// A ledger that ends further ahead of the cluster than this holds another chain.
   private static final long RESUME_TOLERANCE_SLOTS = 32;
@@ -26,7 +26,7 @@ final class FinalizedChain {
 
   /// Timeouts are paused once no new certificate has arrived for this long: the node itself may be
   /// offline, so missing responses do not show that peers lack a block.
-  private static final long ONLINE_NS = TimeUnit.SECONDS.toNanos(2);
+  private static final long OFFLINE_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
 
   /// Why a block is finalized.
   record Proof(FinalBlock.How how, long stake, long totalStake, OptionalLong carrier) {
@@ -110,9 +110,11 @@ final class FinalizedChain {
 
   private void linkAncestors(BlockRef from, long nowNs) {
     BlockRef block = from;
-    for (var here = completed.find(block); here != null; here = completed.find(block)) {
+    for (var completedBlock = completed.find(block);
+        completedBlock != null;
+        completedBlock = completed.find(block)) {
       missing.remove(block.slot());
-      block = here.parent();
+      block = completedBlock.parent();
       if (block.slot() < nextSlot
           || links.putIfAbsent(block.slot(), new Link(block, Proof.DESCENDANT, nowNs)) != null) {
         return;
@@ -126,14 +128,16 @@ final class FinalizedChain {
     firstSlot =
         resumes
             ? resumeAfter + 1
-            : Math.min(finalizedSlot + 1, completed.lowestFrom(links.firstKey() - START_SLOTS));
+            : Math.min(
+                finalizedSlot + 1,
+                completed.lowestFrom(links.firstKey() - MAX_START_LOOKBACK_SLOTS));
     advanceTo(firstSlot);
   }
 
   /// Emits what is due, at most `limit` entries, and returns how many.
   int emit(int limit, long nowNs) {
-    if (!limits.repairs() || nowNs - finalizedNs < ONLINE_NS) {
-      onlineNs += Math.min(nowNs - lastNs, ONLINE_NS);
+    if (!limits.repairs() || nowNs - finalizedNs < OFFLINE_AFTER_NS) {
+      onlineNs += Math.min(nowNs - lastNs, OFFLINE_AFTER_NS);
     }
     lastNs = nowNs;
     int count = 0;
@@ -145,14 +149,14 @@ final class FinalizedChain {
 
   private boolean emitNext(Link link) {
     long slot = link.block().slot();
-    CompletedBlocks.Completed here = completed.find(link.block());
-    if (here != null) {
-      long afterNs = link.provedNs() - here.timeNs();
+    CompletedBlocks.Completed completedBlock = completed.find(link.block());
+    if (completedBlock != null) {
+      long afterNs = link.provedNs() - completedBlock.timeNs();
       Proof proof = link.proof();
       var block =
           new FinalBlock(
               link.block(),
-              here.parent().slot(),
+              completedBlock.parent().slot(),
               proof.how(),
               proof.stake(),
               proof.totalStake(),

@@ -38,7 +38,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Ledger.class.getName());
   private static final long MIN_BYTES = 1 << 20;
-  private static final int WARNING_SECONDS = 60;
+  private static final int WARNING_INTERVAL_SECONDS = 60;
 
   private final Path directory;
   private final ShredStore store;
@@ -52,7 +52,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private long reportedDrops;
   private long reportedPurges;
   private long reportedLosses;
-  private int quietSeconds;
+  private int secondsUntilNextWarning;
   private volatile String warning = "";
 
   /// Opens a ledger outside a node, and writes on its own thread until it is closed.
@@ -116,7 +116,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     long dropped = recorder.dropped();
     long purged = store.purgedForSpace();
     String failure = recorder.trouble();
-    if (quietSeconds-- > 0) {
+    if (secondsUntilNextWarning-- > 0) {
       return;
     }
     Optional<String> readFailure = content().takeReadFailure();
@@ -138,7 +138,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     reportedDrops = dropped;
     reportedPurges = purged;
     reportedLosses = lost;
-    quietSeconds = warning.isEmpty() ? 0 : WARNING_SECONDS;
+    secondsUntilNextWarning = warning.isEmpty() ? 0 : WARNING_INTERVAL_SECONDS;
     if (!warning.isEmpty()) {
       LOG.log(Level.WARNING, "ledger " + directory + ": " + warning);
     }

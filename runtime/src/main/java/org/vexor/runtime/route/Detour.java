@@ -28,17 +28,17 @@ final class Detour {
   /// How many recent destinations are remembered; a power of two.
   private static final int RECENT_PEERS = 256;
 
-  private static final long HASH = 0x9e3779b97f4a7c15L;
+  private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
 
   private final boolean tunnelOnly;
   private final long[] recentPeers = new long[RECENT_PEERS];
   private int nextPeer;
   private int unanswered;
   private long unansweredSinceNs;
-  private boolean tunnel;
-  private boolean answered;
+  private boolean usesTunnel;
+  private boolean hasDirectResponse;
   private long probedNs;
-  private boolean returned;
+  private boolean hasReturnedToDirect;
   private long returnedNs;
   private long holdNs;
   private long heldUntilNs;
@@ -54,16 +54,16 @@ final class Detour {
   /// @param tunnelOnly whether the direct path must never be used
   Detour(boolean tunnelOnly) {
     this.tunnelOnly = tunnelOnly;
-    this.tunnel = tunnelOnly;
+    this.usesTunnel = tunnelOnly;
   }
 
   boolean isTunnel() {
-    return tunnel;
+    return usesTunnel;
   }
 
   /// Whether to also send a tunnelled datagram directly, as a probe.
   boolean takeProbe(long nowNs) {
-    boolean due = !tunnelOnly && tunnel && nowNs - probedNs >= PROBE_INTERVAL_NS;
+    boolean due = !tunnelOnly && usesTunnel && nowNs - probedNs >= PROBE_INTERVAL_NS;
     if (due) {
       probedNs = nowNs;
     }
@@ -89,7 +89,7 @@ final class Detour {
     for (long each : recentPeers) {
       if (each == key) {
         unanswered = 0;
-        answered = true;
+        hasDirectResponse = true;
         return;
       }
     }
@@ -97,37 +97,37 @@ final class Detour {
 
   /// Switches the path if necessary, and returns the change.
   ///
-  /// @param usable whether the tunnel is available
-  Change evaluate(long nowNs, boolean usable) {
+  /// @param isTunnelUsable whether the tunnel is available
+  Change evaluate(long nowNs, boolean isTunnelUsable) {
     if (tunnelOnly) {
       return Change.NONE;
     }
-    boolean hasRecovered = answered && (holdNs == 0 || nowNs - heldUntilNs >= 0);
-    answered = false;
-    if (tunnel && (hasRecovered || !usable)) {
-      tunnel = false;
+    boolean hasRecovered = hasDirectResponse && (holdNs == 0 || nowNs - heldUntilNs >= 0);
+    hasDirectResponse = false;
+    if (usesTunnel && (hasRecovered || !isTunnelUsable)) {
+      usesTunnel = false;
       unanswered = 0;
-      returned = hasRecovered;
+      hasReturnedToDirect = hasRecovered;
       returnedNs = nowNs;
       return hasRecovered ? Change.TO_DIRECT : Change.PROXY_LOST;
     }
     boolean isBlocked = unanswered >= MIN_UNANSWERED && nowNs - unansweredSinceNs >= SILENCE_NS;
-    if (!tunnel && usable && isBlocked) {
-      tunnel = true;
+    if (!usesTunnel && isTunnelUsable && isBlocked) {
+      usesTunnel = true;
       probedNs = nowNs;
-      hold(nowNs);
+      updateHoldTime(nowNs);
       return Change.TO_TUNNEL;
     }
     return Change.NONE;
   }
 
-  private void hold(long nowNs) {
-    boolean wasMistaken = returned && nowNs - returnedNs < STABLE_NS;
-    holdNs = wasMistaken ? Math.clamp(2 * holdNs, MIN_HOLD_NS, MAX_HOLD_NS) : 0;
+  private void updateHoldTime(long nowNs) {
+    boolean wasFalseRecovery = hasReturnedToDirect && nowNs - returnedNs < STABLE_NS;
+    holdNs = wasFalseRecovery ? Math.clamp(2 * holdNs, MIN_HOLD_NS, MAX_HOLD_NS) : 0;
     heldUntilNs = nowNs + holdNs;
   }
 
   private static long key(long high, long low, int port) {
-    return (high * HASH ^ low) * HASH ^ port;
+    return (high * HASH_MULTIPLIER ^ low) * HASH_MULTIPLIER ^ port;
   }
 }

@@ -23,7 +23,7 @@ final class DetourEngine implements PacketEngine {
   /// Limits the wait in the direct engine, which tunnel traffic does not wake.
   private static final long TUNNEL_POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-  private static final long TUNNEL_FRAME = 1L << 62;
+  private static final long TUNNEL_FRAME_TAG = 1L << 62;
 
   private final String role;
   private final PacketEngine direct;
@@ -95,7 +95,7 @@ final class DetourEngine implements PacketEngine {
     }
 
     private DatagramHandler from(boolean throughTunnel) {
-      var view = new TaggedDatagram(throughTunnel ? TUNNEL_FRAME : 0);
+      var view = new TaggedDatagram(throughTunnel ? TUNNEL_FRAME_TAG : 0);
       return (_, datagram) -> {
         DetourPort to = port.orElseThrow();
         if (!throughTunnel) {
@@ -136,8 +136,8 @@ final class DetourEngine implements PacketEngine {
 
   @Override
   public void release(long frame) {
-    if ((frame & TUNNEL_FRAME) != 0) {
-      tunnel.release(frame & ~TUNNEL_FRAME);
+    if ((frame & TUNNEL_FRAME_TAG) != 0) {
+      tunnel.release(frame & ~TUNNEL_FRAME_TAG);
     } else {
       direct.release(frame);
     }

@@ -34,9 +34,9 @@ public final class RouteBook implements RouteListener, ComponentSource {
   /// The recent route changes, newest first.
   private final Deque<Turn> turns = new ArrayDeque<>();
 
-  private long direct;
-  private long tunnel;
-  private long unreached;
+  private long directDecisions;
+  private long tunnelDecisions;
+  private long failedDecisions;
 
   /// A route change.
   ///
@@ -91,11 +91,11 @@ public final class RouteBook implements RouteListener, ComponentSource {
 
   private void count(Optional<String> route) {
     if (route.isEmpty()) {
-      unreached++;
+      failedDecisions++;
     } else if (route.get().equals(DIRECT)) {
-      direct++;
+      directDecisions++;
     } else {
-      tunnel++;
+      tunnelDecisions++;
     }
   }
 
@@ -132,9 +132,9 @@ public final class RouteBook implements RouteListener, ComponentSource {
     metrics.put("peers_direct_now", directPeers);
     metrics.put("peers_tunnel_now", tunnelled);
     metrics.put("peers_unreached_now", unreachable);
-    metrics.put("direct_decisions", direct);
-    metrics.put("tunnel_decisions", tunnel);
-    metrics.put("unreached_decisions", unreached);
+    metrics.put("direct_decisions", directDecisions);
+    metrics.put("tunnel_decisions", tunnelDecisions);
+    metrics.put("unreached_decisions", failedDecisions);
     return List.of(
         new ComponentStatus(
             "routes",

@@ -21,7 +21,7 @@ public final class FormatWatch implements BlockListener, ComponentSource {
       "if this recurs, the cluster uses a newer format: upgrade Vexor";
 
   /// The interval between warnings, and how long the row stays degraded.
-  private static final int QUIET_SECONDS = 60;
+  private static final int WARNING_INTERVAL_SECONDS = 60;
 
   /// Anyone can send a packet of an unknown variant, so fewer packets than one FEC set are not
   /// reported.
@@ -49,7 +49,7 @@ public final class FormatWatch implements BlockListener, ComponentSource {
   private volatile String problem = "";
   private Optional<Finding> reported = Optional.empty();
   private long reportedShreds;
-  private int quietSeconds;
+  private int secondsUntilNextWarning;
 
   /// @param unknownShreds the number of packets dropped for an unknown shred variant
   public FormatWatch(LongSupplier unknownShreds, NodeLog log) {
@@ -87,7 +87,7 @@ public final class FormatWatch implements BlockListener, ComponentSource {
 
   /// Logs the latest finding, at most once a minute. Call once a second.
   public void tick() {
-    if (quietSeconds > 0 && --quietSeconds > 0) {
+    if (secondsUntilNextWarning > 0 && --secondsUntilNextWarning > 0) {
       return;
     }
     Optional<Finding> finding = latest;
@@ -107,7 +107,7 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     reportedShreds = shreds;
     if (!warning.isEmpty()) {
       log.warn(warning + "; " + ADVICE);
-      quietSeconds = QUIET_SECONDS;
+      secondsUntilNextWarning = WARNING_INTERVAL_SECONDS;
     }
   }
 

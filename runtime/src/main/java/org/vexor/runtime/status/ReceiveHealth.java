@@ -53,23 +53,23 @@ public final class ReceiveHealth {
 
   private final TvuReceiver receiver;
   private final LongSupplier clockNs;
-  private volatile Optional<Company> company = Optional.empty();
+  private volatile Optional<Company> gossip = Optional.empty();
   private volatile Optional<Trouble> trouble = Optional.empty();
-  private long goodNs;
-  private long good;
-  private long datagrams;
-  private Map<String, Long> drops = Map.of();
+  private long lastValidNs;
+  private long validShreds;
+  private long datagramsAtLastValid;
+  private Map<String, Long> dropsAtLastValid = Map.of();
 
   /// @param clockNs monotonic nanoseconds
   public ReceiveHealth(TvuReceiver receiver, LongSupplier clockNs) {
     this.receiver = receiver;
     this.clockNs = clockNs;
-    goodNs = clockNs.getAsLong();
+    lastValidNs = clockNs.getAsLong();
   }
 
   /// Includes the node's gossip state in the diagnosis.
-  public void joined(Company others) {
-    company = Optional.of(others);
+  public void joined(Company membership) {
+    gossip = Optional.of(membership);
   }
 
   /// The diagnosis; empty while shreds arrive, and before a timeout.
@@ -81,28 +81,31 @@ public final class ReceiveHealth {
   public void tick() {
     IntakeCounters counters = receiver.counters();
     long nowNs = clockNs.getAsLong();
-    long goodNow = counters.kept() + counters.duplicates() + counters.surplus();
-    company.ifPresent(
-        joined -> joined.silent(goodNow <= good && nowNs - goodNs >= INVALID_TIMEOUT_NS));
-    if (goodNow > good) {
-      good = goodNow;
-      goodNs = nowNs;
-      datagrams = counters.datagrams();
-      drops = counters.drops();
+    long validShredsNow = counters.kept() + counters.duplicates() + counters.surplus();
+    gossip.ifPresent(
+        joined ->
+            joined.silent(
+                validShredsNow <= validShreds && nowNs - lastValidNs >= INVALID_TIMEOUT_NS));
+    if (validShredsNow > validShreds) {
+      validShreds = validShredsNow;
+      lastValidNs = nowNs;
+      datagramsAtLastValid = counters.datagrams();
+      dropsAtLastValid = counters.drops();
       trouble = Optional.empty();
       return;
     }
-    long received = counters.datagrams() - datagrams;
-    if (received >= MIN_INVALID_PACKETS && nowNs - goodNs >= INVALID_TIMEOUT_NS) {
+    long received = counters.datagrams() - datagramsAtLastValid;
+    if (received >= MIN_INVALID_PACKETS && nowNs - lastValidNs >= INVALID_TIMEOUT_NS) {
       trouble = Optional.of(diagnoseInvalid(received, counters.drops()));
-    } else if (received < MIN_INVALID_PACKETS && nowNs - goodNs >= IDLE_TIMEOUT_NS) {
-      trouble = Optional.of(silent((nowNs - goodNs) / SECOND_NS));
+    } else if (received < MIN_INVALID_PACKETS && nowNs - lastValidNs >= IDLE_TIMEOUT_NS) {
+      trouble = Optional.of(silent((nowNs - lastValidNs) / SECOND_NS));
     }
   }
 
   private Trouble diagnoseInvalid(long received, Map<String, Long> dropsNow) {
     var since = new HashMap<String, Long>();
-    dropsNow.forEach((name, count) -> since.put(name, count - drops.getOrDefault(name, 0L)));
+    dropsNow.forEach(
+        (name, count) -> since.put(name, count - dropsAtLastValid.getOrDefault(name, 0L)));
     String topReason =
         since.entrySet().stream()
             .max(Map.Entry.comparingByValue())
@@ -149,24 +152,24 @@ public final class ReceiveHealth {
           what + "%d packets came from senders outside the allowlist".formatted(refused),
           "check --tvu-allow");
     }
-    Optional<Company> cluster = company;
+    Optional<Company> cluster = gossip;
     if (cluster.isEmpty()) {
       return new Trouble(
           what + "the TVU port is not advertised in gossip",
           "join a cluster with --entrypoint, or forward shreds to port " + port);
     }
-    Company others = cluster.get();
-    Optional<Trouble> known = others.diagnosis();
+    Company membership = cluster.get();
+    Optional<Trouble> known = membership.diagnosis();
     if (known.isPresent()) {
       return new Trouble(what + known.get().why(), known.get().action());
     }
-    Optional<String> twin = others.twin();
+    Optional<String> twin = membership.twin();
     if (twin.isPresent()) {
       return new Trouble(
-          what + "node " + twin.get() + " advertises the same address, " + others.address(),
+          what + "node " + twin.get() + " advertises the same address, " + membership.address(),
           "use a different --tvu-bind port for each node");
     }
-    return others.peers() == 0
+    return membership.peers() == 0
         ? new Trouble(
             what + "no gossip peer knows this node's address",
             "check that UDP passes both ways between the gossip port and the entrypoints")
@@ -175,8 +178,8 @@ public final class ReceiveHealth {
                 Locale.ROOT,
                 "%s%d gossip peers, advertised TVU address %s",
                 what,
-                others.peers(),
-                others.address()),
+                membership.peers(),
+                membership.address()),
             receiver.engine().report().backend() == Backend.TUNNEL
                 ? "set --bound-udp-ports on the MASQUE proxy, and open that UDP range in its firewall"
                 : "check that peers can reach this address, and that firewalls and NAT pass UDP port "

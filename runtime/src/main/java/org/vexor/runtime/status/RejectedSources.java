@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 /// Names the top sources of rejected packets in a status row. They are text and not metrics, since
 /// senders must not be able to create metric series.
 public final class RejectedSources {
-  private static final int SHOWN = 3;
+  private static final int MAX_SOURCES = 3;
 
   private RejectedSources() {}
 
@@ -17,7 +17,7 @@ public final class RejectedSources {
   public static String clause(IntFunction<Map<String, Long>> top) {
     var clause =
         new StringJoiner(", ", "; top sources of rejected packets: ", "").setEmptyValue("");
-    top.apply(SHOWN).forEach((address, count) -> clause.add(address + " (" + count + ")"));
+    top.apply(MAX_SOURCES).forEach((address, count) -> clause.add(address + " (" + count + ")"));
     return clause.toString();
   }
 }

@@ -22,7 +22,7 @@ public final class TvuRow implements ComponentSource {
   private final Supplier<EngineStatus> engine;
 
   /// The backend at start-up, against which a fallback is detected.
-  private final Backend first;
+  private final Backend initialBackend;
 
   private final Supplier<Optional<ReceiveHealth.Trouble>> trouble;
 
@@ -40,7 +40,7 @@ public final class TvuRow implements ComponentSource {
     this.trouble = trouble;
     this.receiver = receiver;
     this.engine = engine;
-    first = engine.get().backend().backend();
+    initialBackend = engine.get().backend().backend();
   }
 
   @Override
@@ -51,10 +51,10 @@ public final class TvuRow implements ComponentSource {
     State state = State.READY;
     String why = "port " + receiver.port().localEndpoint() + " on " + report.backend().label();
     String action = "";
-    if (report.backend().compareTo(first) > 0) {
+    if (report.backend().compareTo(initialBackend) > 0) {
       state = State.DEGRADED;
-      Attempt lost = attempt(report, first);
-      why += ", fell back from " + first.label() + ": " + lost.outcome();
+      Attempt lost = attempt(report, initialBackend);
+      why += ", fell back from " + initialBackend.label() + ": " + lost.outcome();
       action = lost.remedy();
     } else if (trouble.get().isPresent()) {
       state = State.DEGRADED;

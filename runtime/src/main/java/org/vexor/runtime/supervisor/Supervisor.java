@@ -212,7 +212,10 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
     if (nowNs - nextTickNs < 0) {
       return 0;
     }
-    boolean wasPaused = nowNs - nextTickNs >= TICK_NS; // If this thread was paused, the others probably were too, so no stall is logged.
+    boolean wasPaused =
+        nowNs - nextTickNs
+            >= TICK_NS; // If this thread was paused, the others probably were too, so no stall is
+    // logged.
     nextTickNs = (wasPaused ? nowNs : nextTickNs) + TICK_NS;
     for (Runnable task : ticks) {
       try {
@@ -260,10 +263,10 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
                 .flatMap(each -> each.problem(nowNs).stream())
                 .collect(Collectors.joining("; "));
     long errors = heartbeats.stream().mapToLong(Heartbeat::errors).sum();
-    Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("supervised", heartbeats.size());
-    figures.put("stalled", heartbeats.stream().filter(each -> each.isStalled(nowNs)).count());
-    figures.put("exceptions", errors);
+    Map<String, Number> metrics = new LinkedHashMap<>();
+    metrics.put("supervised", heartbeats.size());
+    metrics.put("stalled", heartbeats.stream().filter(each -> each.isStalled(nowNs)).count());
+    metrics.put("exceptions", errors);
     return List.of(
         new ComponentStatus(
             "threads",
@@ -273,7 +276,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
             problems.isEmpty()
                 ? ""
                 : "see the log; if it persists, take a thread dump (kill -QUIT) and restart",
-            figures));
+            metrics));
   }
 
   /// Stops the workers and closes their agents, in reverse order.

@@ -18,33 +18,36 @@ import org.vexor.turbine.tvu.TvuReceiver;
 /// Monitors a running receiver: samples its rates every second, logs them every ten seconds, and
 /// logs changes of backend. One thread calls [#tick]; [#status] is thread-safe.
 public final class TvuWatch {
-  private static final long LINE_NS = 10_000_000_000L;
+  private static final long LOG_INTERVAL_NS = 10_000_000_000L;
 
   private final TvuReceiver receiver;
   private final LongSupplier clockNs;
   private final NodeLog log;
-  private final Consumer<BackendReport> changes;
+  private final Consumer<BackendReport> onBackendChange;
   private final RateSampler rates;
   private final BackendWatch backend;
   private final ReceiveHealth hearing;
   private String lastLoggedAction = "";
-  private long lineNs;
+  private long lastLoggedNs;
   private long received;
   private long receivedBytes;
   private Map<String, Long> lost = Map.of();
 
   /// @param clockNs monotonic nanoseconds
-  /// @param changes receives the initial backend and every change
+  /// @param onBackendChange receives the initial backend and every change
   public TvuWatch(
-      TvuReceiver receiver, LongSupplier clockNs, NodeLog log, Consumer<BackendReport> changes) {
+      TvuReceiver receiver,
+      LongSupplier clockNs,
+      NodeLog log,
+      Consumer<BackendReport> onBackendChange) {
     this.receiver = receiver;
     this.clockNs = clockNs;
     this.log = log;
-    this.changes = changes;
+    this.onBackendChange = onBackendChange;
     rates = new RateSampler(receiver.engine().counters(), clockNs);
     backend = new BackendWatch(receiver.engine()::report);
     hearing = new ReceiveHealth(receiver, clockNs);
-    lineNs = clockNs.getAsLong();
+    lastLoggedNs = clockNs.getAsLong();
   }
 
   /// Whether usable shreds arrive, and if not, why. Thread-safe.
@@ -60,7 +63,7 @@ public final class TvuWatch {
   /// Logs the startup message.
   public void announce() {
     EngineStatus status = status();
-    changes.accept(status.backend());
+    onBackendChange.accept(status.backend());
     print(TvuText.start(status));
     if (status.backend().backend() == Backend.AF_XDP) {
       int port = receiver.port().localEndpoint().port();
@@ -76,7 +79,7 @@ public final class TvuWatch {
         .change()
         .ifPresent(
             report -> {
-              changes.accept(report);
+              onBackendChange.accept(report);
               log.info(TvuText.change(report));
             });
     hearing.tick();
@@ -87,9 +90,9 @@ public final class TvuWatch {
       trouble.ifPresent(now -> log.warn("TVU: " + now.why() + "; fix: " + now.action()));
     }
     long nowNs = clockNs.getAsLong();
-    if (nowNs - lineNs >= LINE_NS) {
-      logRates((nowNs - lineNs) / 1e9);
-      lineNs = nowNs;
+    if (nowNs - lastLoggedNs >= LOG_INTERVAL_NS) {
+      logRates((nowNs - lastLoggedNs) / 1e9);
+      lastLoggedNs = nowNs;
     }
   }
 

@@ -16,19 +16,19 @@ final class VoterTable {
   private static final int MAX_SAMPLES = 256;
 
   private final Map<Pubkey, Long> lastVoteNs = new HashMap<>();
-  private final long[] agesNs = new long[MAX_SAMPLES];
+  private final long[] latenciesNs = new long[MAX_SAMPLES];
   private int votes;
 
   /// @param heardStake the stake, in lamports, of the validators that voted recently
   /// @param silent the other validators, by descending stake
-  record Participation(int heard, long heardStake, List<RankedValidator> silent) {}
+  record Participation(int recordVote, long heardStake, List<RankedValidator> silent) {}
 
   /// Records a vote.
   ///
   /// @param latencyNs the time since this node completed the block; empty if it has not
-  synchronized void heard(Pubkey voter, OptionalLong ageNs, long nowNs) {
+  synchronized void recordVote(Pubkey voter, OptionalLong latencyNs, long nowNs) {
     lastVoteNs.put(voter, nowNs);
-    ageNs.ifPresent(ns -> agesNs[votes++ % MAX_SAMPLES] = ns);
+    latencyNs.ifPresent(ns -> latenciesNs[votes++ % MAX_SAMPLES] = ns);
   }
 
   synchronized Participation participation(RankMap ranks, long nowNs) {
@@ -46,9 +46,9 @@ final class VoterTable {
   }
 
   /// The median latency of the recent votes.
-  synchronized OptionalLong medianAgeNs() {
+  synchronized OptionalLong medianLatencyNs() {
     int count = Math.min(votes, MAX_SAMPLES);
-    long[] sorted = Arrays.copyOf(agesNs, count);
+    long[] sorted = Arrays.copyOf(latenciesNs, count);
     Arrays.sort(sorted);
     return count == 0 ? OptionalLong.empty() : OptionalLong.of(sorted[count / 2]);
   }

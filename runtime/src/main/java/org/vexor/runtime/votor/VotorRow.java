@@ -51,11 +51,11 @@ public final class VotorRow implements ComponentSource {
     }
     VoterTable.Participation now = watch.voters().participation(map.get(), System.nanoTime());
     double percent = 100.0 * now.heardStake() / map.get().totalStake();
-    metrics.put("heard", now.heard());
+    metrics.put("heard", now.recordVote());
     metrics.put("heard_stake_percent", percent);
-    String heard =
+    String participationText =
         "votes from %d of %d validators, %.0f %% of stake"
-            .formatted(now.heard(), map.get().validators().size(), percent);
+            .formatted(now.recordVote(), map.get().validators().size(), percent);
     String silent =
         now.silent().stream()
             .limit(MAX_NAMED_VALIDATORS)
@@ -65,16 +65,18 @@ public final class VotorRow implements ComponentSource {
         now.silent().size() > MAX_NAMED_VALIDATORS
             ? " and " + (now.silent().size() - MAX_NAMED_VALIDATORS) + " more"
             : "";
-    String age =
-        watch.voters().medianAgeNs().isPresent()
+    String latencyText =
+        watch.voters().medianLatencyNs().isPresent()
             ? "votes %.0f ms after the last shred"
-                .formatted(watch.voters().medianAgeNs().getAsLong() / NS_PER_MS)
+                .formatted(watch.voters().medianLatencyNs().getAsLong() / NS_PER_MS)
             : "";
     return List.of(
         row(
             peers > 0 ? State.READY : State.DEGRADED,
-            silent.isEmpty() ? heard : heard + "; no votes from: " + silent + more,
-            age,
+            silent.isEmpty()
+                ? participationText
+                : participationText + "; no votes from: " + silent + more,
+            latencyText,
             peers > 0 ? "" : remedy(),
             metrics));
   }

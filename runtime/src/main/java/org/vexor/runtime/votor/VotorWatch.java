@@ -33,7 +33,7 @@ public final class VotorWatch implements VotorListener {
         vote.blockId().isEmpty()
             ? OptionalLong.empty()
             : finality.sinceCompleteNs(new BlockRef(vote.slot(), vote.blockId().get()));
-    voters.heard(sender, ageNs, System.nanoTime());
+    voters.recordVote(sender, ageNs, System.nanoTime());
   }
 
   @Override

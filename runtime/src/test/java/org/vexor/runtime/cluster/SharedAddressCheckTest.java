@@ -22,10 +22,10 @@ final class SharedAddressCheckTest {
 
   private final SharedAddressCheck check = new SharedAddressCheck(Pubkey.ZERO, START_MS);
   private final List<KnownContact> contacts = new ArrayList<>();
-  private Endpoint ours = Endpoint.parse("203.0.113.1:9004");
+  private Endpoint ownTvu = Endpoint.parse("203.0.113.1:9004");
   private long nowNs;
 
-  private Pubkey add(String tvu, long wallclockMs) {
+  private Pubkey addPeer(String tvu, long wallclockMs) {
     Pubkey identity = Keypair.generate().publicKey();
     Endpoint address = Endpoint.parse(tvu);
     var sockets = Map.of(SocketKey.TVU, address, SocketKey.GOSSIP, address.withPort(8001));
@@ -35,60 +35,60 @@ final class SharedAddressCheckTest {
     return identity;
   }
 
-  private boolean after(int seconds) {
+  private boolean mayAdvertiseAfter(int seconds) {
     boolean mayAdvertise = false;
     for (int i = 0; i < seconds; i++) {
       nowNs += 1_000_000_000L;
-      mayAdvertise = check.update(ours, contacts, nowNs);
+      mayAdvertise = check.update(ownTvu, contacts, nowNs);
     }
     return mayAdvertise;
   }
 
   @Test
   void advertisesOnlyOnceThePeerTableHasSettled() {
-    assertFalse(after(100));
+    assertFalse(mayAdvertiseAfter(100));
     for (int i = 2; i < 12; i++) {
-      add("203.0.113." + i + ":9004", START_MS);
-      assertFalse(after(2));
+      addPeer("203.0.113." + i + ":9004", START_MS);
+      assertFalse(mayAdvertiseAfter(2));
     }
-    assertTrue(after(4));
+    assertTrue(mayAdvertiseAfter(4));
   }
 
   @Test
   void neverAdvertisesBesideANeighbor() {
-    add("203.0.113.2:9004", START_MS);
-    Pubkey neighbor = add("203.0.113.1:8002", START_MS - 5_000);
+    addPeer("203.0.113.2:9004", START_MS);
+    Pubkey neighbor = addPeer("203.0.113.1:8002", START_MS - 5_000);
     for (int i = 0; i < 100; i++) {
-      assertFalse(after(1));
+      assertFalse(mayAdvertiseAfter(1));
     }
     assertEquals(neighbor, check.neighbor().orElseThrow().identity());
   }
 
   @Test
   void yieldsToALaterNeighborUntilItLeaves() {
-    add("203.0.113.2:9004", START_MS);
-    assertTrue(after(10));
-    add("203.0.113.1:9004", START_MS + 60_000);
-    assertFalse(after(1));
+    addPeer("203.0.113.2:9004", START_MS);
+    assertTrue(mayAdvertiseAfter(10));
+    addPeer("203.0.113.1:9004", START_MS + 60_000);
+    assertFalse(mayAdvertiseAfter(1));
     contacts.removeLast();
-    assertFalse(after(5));
-    assertTrue(after(40));
+    assertFalse(mayAdvertiseAfter(5));
+    assertTrue(mayAdvertiseAfter(40));
   }
 
   @Test
   void anEntryFromBeforeARestartIsNotANeighbor() {
-    add("203.0.113.2:9004", START_MS);
-    add("203.0.113.1:9004", START_MS - 1);
-    assertTrue(after(10));
+    addPeer("203.0.113.2:9004", START_MS);
+    addPeer("203.0.113.1:9004", START_MS - 1);
+    assertTrue(mayAdvertiseAfter(10));
     assertEquals(Optional.empty(), check.neighbor());
   }
 
   @Test
   void clustersOnOneHostOrInAPrivateNetworkAreExempt() {
-    add("203.0.113.1:8002", START_MS + 1);
-    assertTrue(after(10));
-    ours = Endpoint.parse("10.0.0.1:9004");
-    add("10.0.0.1:8002", START_MS + 1);
-    assertTrue(after(1));
+    addPeer("203.0.113.1:8002", START_MS + 1);
+    assertTrue(mayAdvertiseAfter(10));
+    ownTvu = Endpoint.parse("10.0.0.1:9004");
+    addPeer("10.0.0.1:8002", START_MS + 1);
+    assertTrue(mayAdvertiseAfter(1));
   }
 }

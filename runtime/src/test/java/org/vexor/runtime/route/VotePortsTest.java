@@ -23,11 +23,11 @@ final class VotePortsTest {
 
   private final ChannelEngine leader = new ChannelEngine(SMALL);
   private final Set<Integer> sources = new HashSet<>();
-  private final PacketPort at =
+  private final PacketPort leaderPort =
       leader.open(
           PortOptions.bind(Endpoint.loopback(0)),
           (_, datagram) -> sources.add(datagram.sourcePort()));
-  private boolean isUsable = true;
+  private boolean isProxyUsable = true;
 
   @AfterEach
   void closeLeader() {
@@ -35,16 +35,16 @@ final class VotePortsTest {
   }
 
   private Egress egress(RoutePolicy policy) {
-    ProxyPath proxy = new FakeProxy(policy, () -> isUsable);
+    ProxyPath proxy = new FakeProxy(policy, () -> isProxyUsable);
     return new Egress(Optional.of(proxy), RouteListener.NONE);
   }
 
   private int countPaths(Egress egress) {
     sources.clear();
     try (VotePorts ports = new VotePorts(egress, Endpoint.loopback(0))) {
-      boolean accepted = ports.send(new byte[200], at.localEndpoint().toSocketAddress());
+      boolean accepted = ports.send(new byte[200], leaderPort.localEndpoint().toSocketAddress());
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
-      int expected = egress.proxy().isPresent() && isUsable ? 2 : 1;
+      int expected = egress.proxy().isPresent() && isProxyUsable ? 2 : 1;
       while (accepted && sources.size() < expected && System.nanoTime() < endNs) {
         leader.await(TimeUnit.MILLISECONDS.toNanos(10));
         int _ = leader.doWork();
@@ -61,7 +61,7 @@ final class VotePortsTest {
   void votesTakeBothPathsOnlyWithAUsableProxy() {
     assertEquals(1, countPaths(Egress.DIRECT));
     assertEquals(2, countPaths(egress(RoutePolicy.TUNNEL_IF_DIRECT_FAILS)));
-    isUsable = false;
+    isProxyUsable = false;
     assertEquals(1, countPaths(egress(RoutePolicy.TUNNEL_IF_DIRECT_FAILS)));
   }
 
@@ -69,9 +69,9 @@ final class VotePortsTest {
   void votesAreNotSentWhileARequiredProxyIsUnavailable() {
     Egress required = egress(RoutePolicy.TUNNEL_ONLY);
     assertEquals(1, countPaths(required));
-    isUsable = false;
+    isProxyUsable = false;
     try (VotePorts ports = new VotePorts(required, Endpoint.loopback(0))) {
-      assertFalse(ports.send(new byte[200], at.localEndpoint().toSocketAddress()));
+      assertFalse(ports.send(new byte[200], leaderPort.localEndpoint().toSocketAddress()));
     }
     assertTrue(sources.size() <= 1);
   }

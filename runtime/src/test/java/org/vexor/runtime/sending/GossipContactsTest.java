@@ -22,7 +22,7 @@ final class GossipContactsTest {
   private final AtomicReference<List<KnownContact>> known = new AtomicReference<>(List.of());
   private final GossipContacts contacts = new GossipContacts(known::get, _ -> true);
 
-  private KnownContact listens(Map<SocketKey, Endpoint> sockets) {
+  private KnownContact contactWith(Map<SocketKey, Endpoint> sockets) {
     ContactInfo info = ContactInfo.of(leader, 1_000, 1, 7, ClientVersion.VEXOR, sockets);
     return new KnownContact(info, 1_000, 0);
   }
@@ -32,7 +32,7 @@ final class GossipContactsTest {
     assertEquals(Optional.empty(), contacts.contact(leader));
     known.set(
         List.of(
-            listens(
+            contactWith(
                 Map.of(
                     SocketKey.TPU_QUIC, Endpoint.loopback(9_001),
                     SocketKey.TPU_VOTE, Endpoint.loopback(9_002),
@@ -45,11 +45,11 @@ final class GossipContactsTest {
 
   @Test
   void followsChangedAndRemovedContacts() {
-    known.set(List.of(listens(Map.of(SocketKey.TPU_QUIC, Endpoint.loopback(9_001)))));
+    known.set(List.of(contactWith(Map.of(SocketKey.TPU_QUIC, Endpoint.loopback(9_001)))));
     assertEquals(9_001, contacts.contact(leader).orElseThrow().tpu().orElseThrow().getPort());
-    known.set(List.of(listens(Map.of(SocketKey.TPU_QUIC, Endpoint.loopback(9_011)))));
+    known.set(List.of(contactWith(Map.of(SocketKey.TPU_QUIC, Endpoint.loopback(9_011)))));
     assertEquals(9_011, contacts.contact(leader).orElseThrow().tpu().orElseThrow().getPort());
-    known.set(List.of(listens(Map.of())));
+    known.set(List.of(contactWith(Map.of())));
     assertTrue(contacts.contact(leader).orElseThrow().tpu().isEmpty());
   }
 }

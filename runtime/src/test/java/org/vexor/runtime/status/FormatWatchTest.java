@@ -48,7 +48,7 @@ final class FormatWatchTest {
             Map.of()));
   }
 
-  private void pass(int seconds) {
+  private void advanceSeconds(int seconds) {
     for (int i = 0; i < seconds; i++) {
       watch.tick();
     }
@@ -59,10 +59,10 @@ final class FormatWatchTest {
     finish(6, true);
     assertEquals(List.of(), watch.status());
     finish(7, true, UNKNOWN_MARKER);
-    pass(1);
+    advanceSeconds(1);
     finish(8, false);
     finish(9, true, TRUNCATED_BATCH, TRUNCATED_BATCH);
-    pass(59);
+    advanceSeconds(59);
     assertEquals(1, warnings.size());
     assertTrue(warnings.getFirst().matches(".*slot 7 has a block marker.*upgrade Vexor"));
     ComponentStatus row = watch.status().getFirst();
@@ -78,7 +78,7 @@ final class FormatWatchTest {
             "broken_root_chains",
             1L),
         row.figures());
-    pass(61);
+    advanceSeconds(61);
     assertTrue(warnings.getLast().contains("slot 9"));
     assertEquals(State.READY, watch.status().getFirst().state());
   }
@@ -86,10 +86,10 @@ final class FormatWatchTest {
   @Test
   void unknownShredsAreLoggedButCannotDegradeTheNode() {
     unknownShreds = 3;
-    pass(1);
+    advanceSeconds(1);
     assertEquals(List.of(), warnings);
     unknownShreds = 1_003;
-    pass(1);
+    advanceSeconds(1);
     assertTrue(warnings.getFirst().contains("unknown shred variant"));
     assertEquals(List.of(), watch.status());
   }

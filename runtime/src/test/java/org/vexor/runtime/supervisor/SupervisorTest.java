@@ -12,7 +12,7 @@ final class SupervisorTest {
   private long nowNs;
   private final Supervisor supervisor = new Supervisor(() -> nowNs, (_, _) -> {});
 
-  private void pass(int seconds) {
+  private void advanceSeconds(int seconds) {
     for (int i = 0; i < seconds; i++) {
       nowNs += 1_000_000_000;
       supervisor.doWork();
@@ -20,10 +20,10 @@ final class SupervisorTest {
   }
 
   @Test
-  void aBlockedEventLoopIsAnObstacleUntilItRunsAgain() {
+  void aBlockedEventLoopIsReportedUntilItRunsAgain() {
     List<Runnable> queue = new ArrayList<>();
     supervisor.watch("loop", queue::add);
-    pass(6);
+    advanceSeconds(6);
     assertEquals(Optional.of("thread loop has been stalled for 6 s"), supervisor.obstacle());
     assertEquals(1, queue.size());
     queue.removeFirst().run();
@@ -37,7 +37,7 @@ final class SupervisorTest {
         _ -> {
           throw new RejectedExecutionException();
         });
-    pass(1);
+    advanceSeconds(1);
     assertEquals(
         "thread loop has terminated",
         supervisor.failure().toCompletableFuture().join().getMessage());

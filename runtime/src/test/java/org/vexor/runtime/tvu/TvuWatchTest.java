@@ -53,10 +53,10 @@ final class TvuWatchTest {
               () -> nowNs[0],
               new NodeListener() {},
               ShredSink.NONE));
-  private final StringWriter said = new StringWriter();
+  private final StringWriter log = new StringWriter();
   private final List<BackendReport> changes = new ArrayList<>();
   private final TvuWatch watch =
-      new TvuWatch(receiver, () -> nowNs[0], NodeLog.to(new PrintWriter(said)), changes::add);
+      new TvuWatch(receiver, () -> nowNs[0], NodeLog.to(new PrintWriter(log)), changes::add);
 
   @AfterEach
   void close() {
@@ -64,7 +64,7 @@ final class TvuWatchTest {
     senders.close();
   }
 
-  private void second(int datagrams) {
+  private void runOneSecond(int datagrams) {
     for (int i = 0; i < datagrams; i++) {
       MemorySegment bytes = MemorySegment.ofArray(new byte[125]);
       assertTrue(sender.send(bytes, 0, 125, receiver.port().localEndpoint()));
@@ -76,71 +76,71 @@ final class TvuWatchTest {
   }
 
   @Test
-  void saysTheMeasuredRateEveryTenSeconds() {
+  void logsTheMeasuredRateEveryTenSeconds() {
     for (int i = 0; i < 25; i++) {
-      second(i < 10 ? 100 : 40);
+      runOneSecond(i < 10 ? 100 : 40);
     }
     assertEquals(
         List.of(
             "TVU 100 packets/s, 0.1 Mbit/s, dropped 1000 (unknown_variant 1000) in 10 s, blocks complete 0",
             "TVU 40 packets/s, 0.0 Mbit/s, dropped 400 (unknown_variant 400) in 10 s, blocks complete 0"),
-        said.toString().lines().filter(line -> line.contains("packets/s")).toList());
+        log.toString().lines().filter(line -> line.contains("packets/s")).toList());
     assertEquals(40, watch.status().lastSecond().orElseThrow().receivedPackets());
-    assertEquals((10 * 100 + 15 * 40) / 25.0, minute(), 1e-9);
+    assertEquals((10 * 100 + 15 * 40) / 25.0, lastMinuteRate(), 1e-9);
   }
 
   @Test
-  void saysWhyNothingThatComesIsOfUse() {
+  void reportsWhyAllPacketsAreInvalid() {
     for (int i = 0; i < 12; i++) {
-      second(2);
+      runOneSecond(2);
     }
     List<String> lines =
-        said.toString().lines().filter(line -> line.startsWith("warning: TVU:")).toList();
-    assertEquals(1, lines.size(), said::toString);
+        log.toString().lines().filter(line -> line.startsWith("warning: TVU:")).toList();
+    assertEquals(1, lines.size(), log::toString);
     assertTrue(lines.getFirst().contains("(unknown_variant): they are not valid"), lines::toString);
     assertTrue(watch.hearing().trouble().isPresent());
   }
 
   @Test
-  void saysWhyNothingComes() {
+  void reportsWhyNoPacketsArrive() {
     for (int i = 0; i < 29; i++) {
-      second(0);
+      runOneSecond(0);
     }
     assertTrue(watch.hearing().trouble().isEmpty(), "too early to tell");
-    second(0);
+    runOneSecond(0);
     assertTrue(watch.hearing().trouble().orElseThrow().action().contains("--entrypoint"));
-    watch.hearing().joined(new Known(3, Optional.empty()));
-    second(0);
+    watch.hearing().joined(new FakeGossip(3, Optional.empty()));
+    runOneSecond(0);
     Trouble unreached = watch.hearing().trouble().orElseThrow();
     assertTrue(unreached.why().contains("3 gossip peers, advertised TVU address 192.0.2.1:9004"));
     assertTrue(unreached.action().contains("firewalls"), unreached::action);
-    watch.hearing().joined(new Known(3, Optional.of("Twin")));
-    second(0);
+    watch.hearing().joined(new FakeGossip(3, Optional.of("Twin")));
+    runOneSecond(0);
     assertTrue(
         watch.hearing().trouble().orElseThrow().why().contains("node Twin advertises the same"));
   }
 
-  private record Known(int peers, Optional<String> twin) implements ReceiveHealth.Company {
+  private record FakeGossip(int peers, Optional<String> twin) implements ReceiveHealth.Company {
     @Override
     public String address() {
       return "192.0.2.1:9004";
     }
   }
 
-  private double minute() {
+  private double lastMinuteRate() {
     return watch.status().lastMinute().orElseThrow().receivedPackets();
   }
 
   @Test
   void theFirstLineNamesTheBackend() {
     watch.announce();
-    assertEquals("TVU started with memory", said.toString().lines().findFirst().orElse(""));
-    assertTrue(said.toString().contains("  port          10.0.0.2:9004"), said::toString);
+    assertEquals("TVU started with memory", log.toString().lines().findFirst().orElse(""));
+    assertTrue(log.toString().contains("  port          10.0.0.2:9004"), log::toString);
     assertEquals(1, changes.size());
   }
 
   @Test
-  void aChangeOfBackendIsSeenOnceAndSaysWhy() {
+  void aBackendChangeIsReportedOnceWithItsReason() {
     var attempts = List.of(Attempt.inUse(Backend.AF_XDP));
     var first = new BackendReport(Backend.AF_XDP, "native, copy", Instant.EPOCH, attempts);
     var lost =
