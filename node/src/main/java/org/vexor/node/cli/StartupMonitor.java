@@ -41,15 +41,23 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// During a normal start only `/livez` succeeds, so that no client sees partial metrics.
+  /// Serves `/livez`, and `/metrics` during a wait. All other requests get 503 with the reason, so
+  /// that no client takes an empty dashboard or partial metrics for a running node.
   private HttpSite site(PageFeed feed) throws IOException {
-    HttpAnswer starting = HttpAnswer.of("text/plain", STARTING + "\n").withStatus(503);
     return new Watched(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
         .site()
         .guard(
-            call ->
-                Optional.of(starting)
-                    .filter(_ -> waitReason.isEmpty() && !call.path().equals("/livez")));
+            call -> {
+              Optional<String> reason = waitReason;
+              boolean isServed =
+                  call.path().equals("/livez")
+                      || (call.path().equals("/metrics") && reason.isPresent());
+              return isServed
+                  ? Optional.empty()
+                  : Optional.of(
+                      HttpAnswer.of("text/plain; charset=utf-8", reason.orElse(STARTING) + "\n")
+                          .withStatus(503));
+            });
   }
 
   /// Sets what the node is waiting for; empty when the wait has ended.

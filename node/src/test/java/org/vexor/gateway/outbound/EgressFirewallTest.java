@@ -73,9 +73,12 @@ final class EgressFirewallTest {
       permitOnly(office, "tcp dport 3128");
       VexorProcess node = startNode(office, httpProxy, "proxy.example", entrypoint, "behind-http");
       var _ = find(node, "(waiting for the MASQUE proxy)");
-      assertTrue(status().contains("waiting for the MASQUE proxy proxy.example"), status());
+      node.await(() -> status().contains("waiting for the MASQUE proxy proxy.example"));
       assertTrue(get(office, "livez").startsWith("HTTP/1.1 200"));
-      assertTrue(get(office, "readyz").matches("(?s)HTTP/1.1 503.*waiting for the MASQUE proxy.*"));
+      for (String path : List.of("", "readyz")) {
+        assertTrue(get(office, path).matches("(?s)HTTP/1.1 503.*waiting for the MASQUE proxy.*"));
+      }
+      assertTrue(get(office, "metrics").contains("vexor_ready 0"));
       var _ = startProxy(server);
       var _ = find(node, "(ready over HTTP/2)");
       assertFollows(node, office, aggregator, "behind-http");
