@@ -40,7 +40,8 @@ import org.vexor.quic.tls.TlsOptions;
 /// It starts two daemon threads: `masque-packets` for HTTP/3, and `masque-tcp` for HTTP/2 and
 /// HTTP/1.1. Thread-safe. Callbacks run on these threads and must not block or call [#close].
 public final class ProxyClient implements AutoCloseable {
-  /// Frames exceed any QUIC packet on Ethernet, and suffice for a burst of a few milliseconds.
+  /// Each frame holds any QUIC packet on Ethernet, and there are enough frames for a burst of a few
+  /// milliseconds.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 4_096, 1_024);
 
   private static final long SHUTDOWN_TIMEOUT_MS = 50;

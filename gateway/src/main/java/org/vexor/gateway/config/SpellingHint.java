@@ -8,7 +8,7 @@ import java.util.Locale;
 public final class SpellingHint {
   private SpellingHint() {}
 
-  /// A message suffix such as "; did you mean 'listen'?"; empty if `known` is.
+  /// A message suffix such as "; did you mean 'listen'?", or an empty string if `known` is empty.
   public static String of(String given, Collection<String> known) {
     String lowerCase = given.toLowerCase(Locale.ROOT);
     return known.stream()

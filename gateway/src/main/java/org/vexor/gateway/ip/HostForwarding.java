@@ -200,7 +200,8 @@ final class HostForwarding {
     }
   }
 
-  /// Merges the table into [#changes], less what another program has set since.
+  /// Merges the table into [#changes], and discards the entries that another program has
+  /// overridden.
   ///
   /// @return the table's contents
   private Set<Change> load() throws IOException {

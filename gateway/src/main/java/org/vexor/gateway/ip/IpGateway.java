@@ -93,7 +93,8 @@ public final class IpGateway {
     return List.copyOf(commands);
   }
 
-  /// The port for no egress. Packets between clients never reach it.
+  /// The port used when egress is disabled: it drops everything. Packets between clients never
+  /// reach it.
   private static final class ClientsOnly implements IpPort {
     @Override
     public void start(Receiver receiver, Optional<EngineThread> tunnels) {}

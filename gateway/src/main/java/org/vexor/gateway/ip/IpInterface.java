@@ -13,8 +13,8 @@ import org.vexor.masque.ip.client.IpConfiguration;
 import org.vexor.masque.ip.client.IpTunnelListener;
 import org.vexor.packet.Endpoint;
 
-/// Keeps a TUN interface configured as the proxy specifies, on a thread of its own. Routes and DNS
-/// settings stay while the tunnel is down, so that nothing leaks. Thread-safe.
+/// Applies the addresses, routes and MTU from the proxy to a TUN interface, on a dedicated thread.
+/// Routes and DNS settings stay while the tunnel is down, so that nothing leaks. Thread-safe.
 public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private static final long REFRESH_SECONDS = 1;
 

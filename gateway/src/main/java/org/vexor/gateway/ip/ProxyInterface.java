@@ -90,7 +90,7 @@ public final class ProxyInterface implements IpPort {
 
   /// Restores the link and addresses if another program has removed them.
   ///
-  /// @return whether it had
+  /// @return whether anything was restored
   /// @throws KernelException if the interface was deleted, or the kernel refuses
   public synchronized boolean restore() {
     needsCheck |= (events.poll() & (Change.LINKS.bit() | Change.ADDRESSES.bit())) != 0;

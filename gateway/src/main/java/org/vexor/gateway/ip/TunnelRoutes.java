@@ -54,7 +54,7 @@ final class TunnelRoutes implements AutoCloseable {
   private final Set<IpPrefix> routes = new HashSet<>();
   private final Set<IpPrefix> subnets = new HashSet<>();
 
-  /// By [IpPrefix#isIpv4].
+  /// Keyed by [IpPrefix#isIpv4].
   private final Map<Boolean, Family> families = new HashMap<>();
 
   private int linkMtu;

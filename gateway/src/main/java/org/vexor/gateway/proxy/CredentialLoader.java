@@ -22,7 +22,8 @@ public final class CredentialLoader {
   private final Optional<StakedNodes> staked;
   private Optional<Piped> piped = Optional.empty();
 
-  /// An empty file is a mistake at start-up; on a reload it revokes the last credential.
+  /// Whether credentials were loaded before. An empty file is an error at start-up; on a reload it
+  /// revokes the last credential.
   private boolean loaded;
 
   /// Creates a loader that does not admit staked nodes automatically.

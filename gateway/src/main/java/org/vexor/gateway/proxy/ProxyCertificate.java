@@ -21,7 +21,8 @@ import org.vexor.runtime.status.ConfigException;
 /// A proxy's TLS certificate. It is reloaded when its files change, and renewed if it is
 /// self-signed; open connections are unaffected. One thread calls [#poll].
 public final class ProxyCertificate {
-  /// Also without a file change, since certificates expire and host addresses change.
+  /// The certificate is reloaded this often even if no file changes, since certificates expire and
+  /// host addresses change.
   private static final Duration RELOAD_INTERVAL = Duration.ofDays(1);
 
   private final ProxyConfig config;

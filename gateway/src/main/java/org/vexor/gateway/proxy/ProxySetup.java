@@ -55,7 +55,7 @@ public final class ProxySetup {
     return options(config, new CredentialLoader(), ProxyCertificate.open(config));
   }
 
-  /// The same, with a certificate that the caller keeps reloading.
+  /// The options that are fixed at start-up, with a certificate that the caller keeps reloading.
   ///
   /// @throws ConfigException if a file is unusable
   public static ProxyOptions options(
@@ -152,7 +152,7 @@ public final class ProxySetup {
     return settings(config, new CredentialLoader());
   }
 
-  /// The same, with a loader that remembers credentials from a pipe.
+  /// The settings that can be reloaded, read with a loader that remembers credentials from a pipe.
   ///
   /// @throws ConfigException if a file is unusable, or a public listener has no authentication
   public static ProxySettings settings(ProxyConfig config, CredentialLoader clients)

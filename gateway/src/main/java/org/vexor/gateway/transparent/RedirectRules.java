@@ -54,7 +54,7 @@ public record RedirectRules(List<Network> only, List<Network> outside) {
     rules.add("add chain %s capture");
     rules.add(rule + "meta l4proto != { tcp, udp } return");
     rules.add(rule + "meta mark != 0 return");
-    // Inbound and older connections. Captured ones are never confirmed.
+    // Skips inbound and pre-existing connections. Conntrack never confirms a captured one.
     rules.add(rule + "ct status confirmed,dnat return");
     // Frames that are only bridged, and a bridge that is the uplink. nftables cannot compare
     // two variables, so a set holds each input interface paired with itself.

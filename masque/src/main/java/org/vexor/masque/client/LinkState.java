@@ -21,7 +21,8 @@ final class LinkState {
   int tunnels;
   boolean full;
 
-  /// Silent, so a replacement is being opened. Its streams stay open meanwhile.
+  /// Whether the proxy has stopped responding, so that a replacement is being opened. Its streams
+  /// stay open meanwhile.
   boolean isSuspect;
 
   private final long sinceNs;

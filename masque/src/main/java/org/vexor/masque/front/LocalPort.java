@@ -39,7 +39,8 @@ final class LocalPort {
     bootstrap.option(option, (T) value);
   }
 
-  /// Copies a received payload, which is only borrowed or pins one of the engine's frames.
+  /// Copies a received payload, because the original is valid only during the callback or holds one
+  /// of the engine's frames.
   static ByteBuf copy(Channel channel, ByteBuf payload) {
     int length = payload.readableBytes();
     return channel

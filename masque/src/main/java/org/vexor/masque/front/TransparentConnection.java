@@ -28,7 +28,8 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
   private final FrontCounters counters;
   private final FrontListener listener;
 
-  /// Epoll reads these despite disabled auto-read if the application half-closes at once.
+  /// Bytes read before the proxy's response. Epoll reads them despite disabled auto-read if the
+  /// application half-closes at once.
   private final Deque<ByteBuf> early = new ArrayDeque<>();
 
   private boolean inputDone;

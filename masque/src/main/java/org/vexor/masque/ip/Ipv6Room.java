@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.vexor.masque.http.UdpFlow;
 
-/// Tracks whether a tunnel's path carries the 1,280-byte packets that IPv6 requires (RFC 8200 §5,
-/// RFC 9484 §7.2). Confined to the stream's event loop.
+/// Tracks whether a tunnel's MTU is sufficient for IPv6, which requires 1,280-byte packets (RFC
+/// 8200 §5, RFC 9484 §7.2). Confined to the stream's event loop.
 public final class Ipv6Room {
   /// The minimum MTU of IPv6.
   public static final int LEAST_BYTES = 1_280;

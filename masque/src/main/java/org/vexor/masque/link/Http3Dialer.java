@@ -62,7 +62,7 @@ public final class Http3Dialer implements Dialer {
                     addresses, this::begin, link -> link.close("another address connected first")));
   }
 
-  /// On a virtual thread, because binding an endpoint blocks.
+  /// Connects on a virtual thread, because binding an endpoint blocks.
   private CompletionStage<ProxyLink> begin(InetAddress address) {
     return CompletableFuture.supplyAsync(() -> dial(address), Thread::startVirtualThread)
         .thenCompose(Function.identity());

@@ -31,7 +31,7 @@ public final class PageStream implements ServerStream {
   private boolean isDone;
 
   /// @param client the stream of the request
-  /// @param head without an [OriginHead#obstacle]
+  /// @param head a request that has passed the checks of [OriginHead#obstacle]
   /// @param proxy the proxy's name in `Proxy-Status`
   /// @param via its entry in the `Via` field; empty for none
   /// @param status receives the response's status code

@@ -37,7 +37,7 @@ public record ProxyOptions(
   /// paths use less.
   public static final int PACKET_BYTES = 1_452;
 
-  /// Frames exceed any QUIC packet on Ethernet. Few are needed, since QUIC releases each at once
+  /// Each frame holds any QUIC packet on Ethernet. Few are needed, since QUIC releases each at once
   /// and bursts wait in the socket buffers.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 2_048, 1_024);
 

@@ -41,7 +41,8 @@ public final class BindDesk implements TunnelService {
   private final BindService service;
   private final AtomicInteger nextPort = new AtomicInteger();
 
-  /// The bound ports, through which clients may always reach each other.
+  /// The open bound ports, by public and by local address. Clients may always reach each other
+  /// through them.
   private final Map<Endpoint, Endpoint> localByPublic = new ConcurrentHashMap<>();
 
   private final Map<Endpoint, Endpoint> publicByLocal = new ConcurrentHashMap<>();

@@ -20,7 +20,7 @@ public final class PacketQueue {
   private final LongAdder drops;
   private volatile boolean closed;
 
-  /// Whether the consumer is owed a `packetsRead`. Confined to the event loop.
+  /// Whether packets were delivered since the last `packetsRead` call. Confined to the event loop.
   private boolean needsFlush;
 
   /// Receives the packets on the event loop.

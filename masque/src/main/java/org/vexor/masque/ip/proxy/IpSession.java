@@ -212,12 +212,12 @@ final class IpSession implements IpFlowHandler {
     session.over(end.toString(), counters.receivedBytes(), counters.sentBytes());
   }
 
-  /// Thread-safe.
+  /// The client's authenticated name or address. Thread-safe.
   String owner() {
     return owner;
   }
 
-  /// Thread-safe.
+  /// Whether the client has sent no packet for [#SILENT_NS]. Thread-safe.
   boolean isSilent() {
     return System.nanoTime() - receivedNs.get() >= SILENT_NS;
   }

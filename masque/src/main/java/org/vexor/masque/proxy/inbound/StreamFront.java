@@ -44,8 +44,8 @@ public final class StreamFront implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StreamFront.class.getName());
   private static final int BACKLOG = 1_024;
 
-  /// As long as clients wait. In TLS 1.3 a client considers the handshake complete before the
-  /// server does.
+  /// Matches the clients' handshake timeout. In TLS 1.3 a client considers the handshake complete
+  /// before the server does.
   private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
 
   private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofMinutes(1);

@@ -14,7 +14,8 @@ import org.vexor.packet.PortException;
 /// A target socket on another event loop than its stream. Payloads are copied and passed as tasks,
 /// with a bound in each direction.
 final class CrossLoopSocket implements TargetSocket {
-  /// Per direction; more than one TCP window delivers at once.
+  /// The maximum number of pending payloads per direction; more than one TCP window delivers at
+  /// once.
   private static final int MAX_PENDING = 512;
 
   private final EventLoop streamLoop;
@@ -71,7 +72,7 @@ final class CrossLoopSocket implements TargetSocket {
     return new SocketListener();
   }
 
-  /// Call it on the socket's loop.
+  /// Sets the socket. Call it on the socket's loop.
   void socket(TargetSocket made) {
     socket = made;
   }

@@ -36,7 +36,7 @@ public final class LoopSockets {
     loop = own;
   }
 
-  /// Thread-safe.
+  /// The event loop. Thread-safe.
   public EventLoop loop() {
     if (loop == null) {
       throw new IllegalStateException("the event loop has not started");

@@ -11,8 +11,8 @@ import org.vexor.masque.proxy.request.Gatekeeper;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// The path that every request takes: it is counted, checked by the [Gatekeeper], and then refused
-/// and logged, or given a [Session]. Thread-safe; each request runs on its stream's event loop.
+/// Admits requests: each is counted, checked by the [Gatekeeper], and then refused and logged, or
+/// given a [Session]. Thread-safe; each request runs on its stream's event loop.
 public final class Admission {
   private final Gatekeeper gate;
   private final AccessLog log;

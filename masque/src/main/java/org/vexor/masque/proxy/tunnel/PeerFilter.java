@@ -16,7 +16,8 @@ public final class PeerFilter {
   /// The golden ratio, for Fibonacci hashing.
   private static final long MIXER = 0x9e3779b97f4a7c15L;
 
-  /// The host's own addresses, which are denied, change without a reload.
+  /// How long a verdict is cached. It expires because the host's own addresses, which are denied,
+  /// change without a reload.
   private static final long VERDICT_NS = 1_000_000_000;
 
   private static final int MAX_PEERS = 16_384;
