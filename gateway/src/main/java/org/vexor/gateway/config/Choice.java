@@ -10,19 +10,20 @@ public final class Choice {
 
   /// The value with the given keyword.
   ///
-  /// @param what the option's name for the error message, such as `--backend`
+  /// @param optionName the option's name for the error message, such as `--backend`
   /// @throws IllegalArgumentException listing the valid keywords
-  public static <T> T of(String what, String given, T[] values, Function<T, String> word) {
+  public static <T> T of(
+      String optionName, String given, T[] values, Function<T, String> keywordOf) {
     for (T value : values) {
-      if (word.apply(value).equals(given)) {
+      if (keywordOf.apply(value).equals(given)) {
         return value;
       }
     }
     throw new IllegalArgumentException(
-        what
+        optionName
             + " '"
             + given
             + "' is not one of "
-            + Arrays.stream(values).map(word).collect(Collectors.joining(", ")));
+            + Arrays.stream(values).map(keywordOf).collect(Collectors.joining(", ")));
   }
 }

@@ -45,9 +45,9 @@ public final class TomlTable {
   ///
   /// @throws ConfigException if the file is unreadable or not valid TOML
   public static TomlTable read(Path file) throws ConfigException {
-    String text = plainSpaces(String.join("\n", TextFile.lines(file)) + "\n");
+    String text = replaceUnicodeSpaces(String.join("\n", TextFile.lines(file)) + "\n");
     try {
-      return new TomlTable(file, "", underscored(file, new TomlMapper().readTree(text)));
+      return new TomlTable(file, "", normalizeKeys(file, new TomlMapper().readTree(text)));
     } catch (JsonProcessingException e) {
       // A violated limit of the parser, such as the nesting depth, has no location.
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
@@ -58,14 +58,14 @@ public final class TomlTable {
   }
 
   /// Accepts `-` in keys for `_`, as in option names.
-  private static JsonNode underscored(Path file, JsonNode value) throws ConfigException {
+  private static JsonNode normalizeKeys(Path file, JsonNode value) throws ConfigException {
     if (!value.isObject()) {
       return value;
     }
     ObjectNode table = JsonNodeFactory.instance.objectNode();
     for (Map.Entry<String, JsonNode> entry : value.properties()) {
       String key = entry.getKey().replace('-', '_');
-      if (table.replace(key, underscored(file, entry.getValue())) != null) {
+      if (table.replace(key, normalizeKeys(file, entry.getValue())) != null) {
         throw new ConfigException(
             file + ": " + key + " is set twice, with '-' and with '_'; remove one");
       }
@@ -74,7 +74,7 @@ public final class TomlTable {
   }
 
   /// Replaces Unicode spaces outside strings, which come with text copied from web pages.
-  private static String plainSpaces(String text) {
+  private static String replaceUnicodeSpaces(String text) {
     return SPACE_OR_TEXT
         .matcher(text)
         .replaceAll(

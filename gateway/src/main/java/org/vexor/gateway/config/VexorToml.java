@@ -40,17 +40,17 @@ public final class VexorToml {
   /// @param keys the keys that the table may have
   /// @throws ConfigException if the file is unreadable or has an unknown name
   public static TomlTable table(Path file, String name, Set<String> keys) throws ConfigException {
-    TomlTable all = TomlTable.read(file);
+    TomlTable root = TomlTable.read(file);
     var known = new TreeSet<>(TABLES);
     known.add(name);
-    for (String key : all.keys()) {
-      if (!known.contains(key) && (keys.contains(key) || !all.isTable(key))) {
+    for (String key : root.keys()) {
+      if (!known.contains(key) && (keys.contains(key) || !root.isTable(key))) {
         throw new ConfigException(
-            all.isTable(key)
+            root.isTable(key)
                 ? "%s: unknown table [%s]; write [%s.%s]".formatted(file, key, name, key)
                 : "%s: key %s is outside a table; add [%s] above it".formatted(file, key, name));
       }
     }
-    return all.requireKnownKeys(known).table(name).requireKnownKeys(keys);
+    return root.requireKnownKeys(known).table(name).requireKnownKeys(keys);
   }
 }

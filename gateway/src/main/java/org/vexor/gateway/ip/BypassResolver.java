@@ -34,7 +34,7 @@ public final class BypassResolver implements ProxyResolver {
 
   private final MarkedSockets sockets;
   private final AtomicBoolean refreshing = new AtomicBoolean();
-  private volatile List<InetAddress> known = List.of();
+  private volatile List<InetAddress> lastAddresses = List.of();
   private long resolvedNs;
 
   public BypassResolver(MarkedSockets sockets) {
@@ -43,15 +43,17 @@ public final class BypassResolver implements ProxyResolver {
 
   @Override
   public synchronized List<InetAddress> resolve(String host) throws UnknownHostException {
-    if (known.isEmpty() || NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
-      known = SYSTEM.resolve(host);
+    if (lastAddresses.isEmpty()
+        || NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host)) {
+      lastAddresses = SYSTEM.resolve(host);
     } else if (System.nanoTime() - resolvedNs < CACHE_NS) {
-      return known;
+      return lastAddresses;
     } else if (!query(host) && refreshing.compareAndSet(false, true)) {
       Thread.ofPlatform().daemon().name("resolve-proxy").start(() -> refresh(host));
     }
     resolvedNs = System.nanoTime();
-    return known;
+    return lastAddresses;
   }
 
   private boolean query(String host) {
@@ -71,7 +73,7 @@ public final class BypassResolver implements ProxyResolver {
             .build()) {
       Future<List<InetAddress>> result = resolver.resolveAll(host);
       if (result.awaitUninterruptibly(TIMEOUT_MS) && result.isSuccess()) {
-        known = List.copyOf(result.getNow());
+        lastAddresses = List.copyOf(result.getNow());
         return true;
       }
       LOG.log(System.Logger.Level.DEBUG, "cannot resolve " + host, result.cause());
@@ -83,7 +85,7 @@ public final class BypassResolver implements ProxyResolver {
 
   private void refresh(String host) {
     try {
-      known = SYSTEM.resolve(host);
+      lastAddresses = SYSTEM.resolve(host);
     } catch (UnknownHostException e) {
       LOG.log(System.Logger.Level.DEBUG, "keeping the last addresses of " + host, e);
     } finally {

@@ -68,7 +68,7 @@ final class HostForwarding {
       this.after = after;
     }
 
-    String set() {
+    String setName() {
       return family + "_" + key;
     }
 
@@ -76,7 +76,7 @@ final class HostForwarding {
       return NET.resolve(family, "conf", device, key);
     }
 
-    boolean is(String device, String value) {
+    boolean hasValue(String device, String value) {
       try (BufferedReader reader = Files.newBufferedReader(path(device))) {
         return value.equals(reader.readLine());
       } catch (IOException _) {
@@ -100,11 +100,11 @@ final class HostForwarding {
       }
     }
 
-    List<Change> needed() throws IOException {
+    List<Change> pendingChanges() throws IOException {
       try (Stream<Path> devices = Files.list(NET.resolve(family, "conf"))) {
         return devices
             .map(each -> each.getFileName().toString())
-            .filter(each -> !Set.of(ALL, "default", "lo").contains(each) && is(each, before))
+            .filter(each -> !Set.of(ALL, "default", "lo").contains(each) && hasValue(each, before))
             .map(each -> new Change(this, each))
             .toList();
       }
@@ -132,7 +132,7 @@ final class HostForwarding {
 
   /// Whether the global switch of an address family is on.
   static boolean isEnabled(boolean ipv4) {
-    return (ipv4 ? Sysctl.IPV4 : Sysctl.IPV6_GLOBAL).is(ALL, "1");
+    return (ipv4 ? Sysctl.IPV4 : Sysctl.IPV6_GLOBAL).hasValue(ALL, "1");
   }
 
   /// The commands with which an operator enables forwarding.
@@ -141,7 +141,7 @@ final class HostForwarding {
       return List.of("sysctl -w net.ipv4.ip_forward=1");
     }
     return Stream.concat(
-            Sysctl.ACCEPT_RA.needed().stream()
+            Sysctl.ACCEPT_RA.pendingChanges().stream()
                 .filter(each -> !each.device().startsWith(IpGateway.PREFIX))
                 .map(each -> "net/ipv6/conf/" + each.device() + "/accept_ra=2")
                 .map(
@@ -154,24 +154,24 @@ final class HostForwarding {
   /// Enables forwarding. Repeated calls cover new interfaces and restore a deleted table.
   void enable(boolean ipv4, boolean ipv6) throws IOException {
     Set<Change> recorded = load();
-    var needed = new ArrayList<Change>();
+    var pendingChanges = new ArrayList<Change>();
     if (ipv4 && !isEnabled(true)) {
-      needed.addAll(Sysctl.IPV4.needed());
+      pendingChanges.addAll(Sysctl.IPV4.pendingChanges());
     }
     if (ipv6 && !isEnabled(false)) {
       if (perInterfaceIpv6) {
-        needed.addAll(Sysctl.IPV6.needed());
+        pendingChanges.addAll(Sysctl.IPV6.pendingChanges());
       } else {
-        needed.addAll(Sysctl.ACCEPT_RA.needed());
-        needed.add(new Change(Sysctl.IPV6_GLOBAL, ALL));
+        pendingChanges.addAll(Sysctl.ACCEPT_RA.pendingChanges());
+        pendingChanges.add(new Change(Sysctl.IPV6_GLOBAL, ALL));
       }
     }
-    needed.removeIf(each -> !isSupported(each.device()));
-    changes.addAll(needed);
+    pendingChanges.removeIf(each -> !isSupported(each.device()));
+    changes.addAll(pendingChanges);
     if (!changes.equals(recorded)) {
       store();
     }
-    for (Change each : needed) {
+    for (Change each : pendingChanges) {
       each.sysctl().write(each.device(), each.sysctl().after);
     }
   }
@@ -208,10 +208,10 @@ final class HostForwarding {
     var recorded = new HashSet<Change>();
     String listing = CommandResult.nft("list table " + TABLE).output();
     for (Sysctl sysctl : Sysctl.values()) {
-      Matcher set = Pattern.compile("set " + sysctl.set() + " \\{([^}]*)").matcher(listing);
-      if (set.find()) {
+      Matcher elements = Pattern.compile("set " + sysctl.setName() + " \\{([^}]*)").matcher(listing);
+      if (elements.find()) {
         QUOTED
-            .matcher(set.group(1))
+            .matcher(elements.group(1))
             .results()
             .forEach(each -> recorded.add(new Change(sysctl, each.group(1))));
       }
@@ -222,7 +222,8 @@ final class HostForwarding {
       if (sysctl == Sysctl.IPV6 && isEnabled(false)) {
         sysctl.write(each.device(), sysctl.before);
       }
-      if (!sysctl.is(each.device(), sysctl.after) || (sysctl == Sysctl.IPV4 && isEnabled(true))) {
+      if (!sysctl.hasValue(each.device(), sysctl.after)
+          || (sysctl == Sysctl.IPV4 && isEnabled(true))) {
         changes.remove(each);
       }
     }
@@ -235,14 +236,15 @@ final class HostForwarding {
     if (!changes.isEmpty()) {
       script.add("add table " + TABLE);
       for (Sysctl sysctl : Sysctl.values()) {
-        script.add("add set %s %s { type ifname; }".formatted(TABLE, sysctl.set()));
+        script.add("add set %s %s { type ifname; }".formatted(TABLE, sysctl.setName()));
       }
       // With br_netfilter, frames that are only bridged pass the forward hook too.
       script.add("add set %s bridged { type ifname . ifname; }".formatted(TABLE));
       script.add(RULES.replace("TABLE", TABLE));
       for (Change each : changes) {
         script.add(
-            "add element %s %s { \"%s\" }".formatted(TABLE, each.sysctl().set(), each.device()));
+            "add element %s %s { \"%s\" }"
+                .formatted(TABLE, each.sysctl().setName(), each.device()));
         script.add(
             "add element %1$s bridged { \"%2$s\" . \"%2$s\" }".formatted(TABLE, each.device()));
         if (each.sysctl() == Sysctl.IPV6_GLOBAL) {

@@ -21,7 +21,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private final String name;
   private final RouteOptions options;
   private final TunnelRoutes routes;
-  private final Consumer<String> lines;
+  private final Consumer<String> logger;
   private final AtomicReference<@Nullable IpConfiguration> pending = new AtomicReference<>();
   private final ScheduledExecutorService worker =
       new ScheduledThreadPoolExecutor(
@@ -35,23 +35,23 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private volatile Optional<String> failure = Optional.empty();
 
   /// @param name of an existing interface
-  /// @param lines receives state changes and warnings
+  /// @param logger receives state changes and warnings
   /// @throws KernelException if policy routing cannot be set up
-  public IpInterface(String name, RouteOptions options, Consumer<String> lines) {
+  public IpInterface(String name, RouteOptions options, Consumer<String> logger) {
     this.name = name;
     this.options = options;
-    this.lines = lines;
+    this.logger = logger;
     routes = new TunnelRoutes(name, options);
-    replies = new InboundReplies(name, routes.interfaceIndex(), lines);
+    replies = new InboundReplies(name, routes.interfaceIndex(), logger);
     var _ =
         worker.scheduleWithFixedDelay(
             this::update, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override
-  public void configured(IpConfiguration now) {
+  public void configured(IpConfiguration configuration) {
     outage = Optional.empty();
-    if (pending.getAndSet(now) == null) {
+    if (pending.getAndSet(configuration) == null) {
       worker.execute(this::update);
     }
   }
@@ -70,7 +70,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private void report(String line) {
     if (!line.equals(reported)) {
       reported = line;
-      lines.accept(line);
+      logger.accept(line);
     }
   }
 
@@ -81,7 +81,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
       if (next != null) {
         apply(next);
       } else if (routes.refresh()) {
-        lines.accept("restored the link and routes that another program had removed");
+        logger.accept("restored the link and routes that another program had removed");
         useNameServers();
       }
       failure = Optional.empty();
@@ -92,14 +92,15 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     }
   }
 
-  private void apply(IpConfiguration now) {
-    String summary = routes.apply(now);
+  private void apply(IpConfiguration configuration) {
+    String summary = routes.apply(configuration);
     if (!configured) {
       useNameServers();
     }
     configured = true;
     boolean ipv6 =
-        now.addresses().stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
+        configuration.addresses().stream()
+            .anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
     report(
         summary
             + (!routes.capturesIpv6()
@@ -109,7 +110,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   private void useNameServers() {
     if (!options.dns().isEmpty()) {
-      NameServers.use(name, options.dns()).ifPresent(lines);
+      NameServers.use(name, options.dns()).ifPresent(logger);
     }
   }
 

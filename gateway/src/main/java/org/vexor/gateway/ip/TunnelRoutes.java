@@ -89,13 +89,13 @@ final class TunnelRoutes implements AutoCloseable {
   /// Applies a configuration; may be repeated after a failure.
   ///
   /// @return a summary for the user
-  String apply(IpConfiguration now) {
-    int mtu = Math.min(now.mtu(), options.mtu());
+  String apply(IpConfiguration configuration) {
+    int mtu = Math.min(configuration.mtu(), options.mtu());
     // Below 1,280 the kernel deletes the IPv6 routes, so a smaller MTU is set on the IPv4 routes.
     linkMtu = Math.max(mtu, Ipv6Room.LEAST_BYTES);
     bringUp();
     List<Network> usable =
-        now.addresses().stream().filter(each -> addAddress(prefix(each))).toList();
+        configuration.addresses().stream().filter(each -> addAddress(prefix(each))).toList();
     applyRules();
     for (boolean ipv4 : new boolean[] {true, false}) {
       List<IpPrefix> assigned =
@@ -103,7 +103,9 @@ final class TunnelRoutes implements AutoCloseable {
       if (!assigned.isEmpty()) {
         applyFamily(
             assigned,
-            options.select(now.routes()).stream().filter(each -> each.isIpv4() == ipv4).toList(),
+            options.select(configuration.routes()).stream()
+                .filter(each -> each.isIpv4() == ipv4)
+                .toList(),
             ipv4 ? mtu : linkMtu);
       }
     }
@@ -126,7 +128,7 @@ final class TunnelRoutes implements AutoCloseable {
     boolean isDefault = ranges.stream().anyMatch(TunnelRoutes::startsAtZero);
     for (IpRange range : ranges) {
       List<Network> networks = range.networks();
-      networks.forEach(each -> remember(routes, prefix(each)));
+      networks.forEach(each -> addBounded(routes, prefix(each)));
       if (!isDefault && networks.size() == 1) {
         subnets.add(prefix(networks.getFirst()));
       }
@@ -162,7 +164,7 @@ final class TunnelRoutes implements AutoCloseable {
     return range.startHigh() == 0 && range.startLow() == (range.isIpv4() ? Endpoint.ipv4Low(0) : 0);
   }
 
-  private static void remember(Set<IpPrefix> all, IpPrefix next) {
+  private static void addBounded(Set<IpPrefix> all, IpPrefix next) {
     if (all.size() >= MAX_ENTRIES && !all.contains(next)) {
       throw new IllegalStateException(
           "the proxy sent more than "
@@ -186,7 +188,7 @@ final class TunnelRoutes implements AutoCloseable {
       families.remove(false);
       return false;
     }
-    remember(sources, host(address));
+    addBounded(sources, host(address));
     addresses.add(address);
     return true;
   }

@@ -27,53 +27,53 @@ public final class ClientRow implements ComponentSource {
 
   @Override
   public List<ComponentStatus> status() {
-    ClientStatus now = client.status();
-    if (now.phase() == ClientStatus.Phase.READY && refused.last().isPresent()) {
-      return List.of(refusing(now, refused.last().get()));
+    ClientStatus status = client.status();
+    if (status.phase() == ClientStatus.Phase.READY && refused.last().isPresent()) {
+      return List.of(refusedStatus(status, refused.last().get()));
     }
     return List.of(
         new ComponentStatus(
             "MASQUE client",
-            state(now),
-            now.toString(),
-            "for " + Duration.between(now.since(), Instant.now()).toSeconds() + " s",
-            action(client, now),
-            metrics(now)));
+            state(status),
+            status.toString(),
+            "for " + Duration.between(status.since(), Instant.now()).toSeconds() + " s",
+            action(client, status),
+            metrics(status)));
   }
 
   /// The row of a client that is connected, but whose tunnels are refused.
-  private static ComponentStatus refusing(ClientStatus now, RefusedTunnel.Refusal refusal) {
+  private static ComponentStatus refusedStatus(ClientStatus status, RefusedTunnel.Refusal refusal) {
     return new ComponentStatus(
         "MASQUE client",
         refusal.affectsAll() ? ComponentStatus.State.OFF : ComponentStatus.State.DEGRADED,
         "no tunnel to " + refusal.target() + ": " + refusal.reason(),
-        now.toString(),
+        status.toString(),
         refusal.affectsAll()
             ? "set valid proxy credentials: --auth FILE"
             : "check the target and the proxy's --allow and --deny rules",
-        metrics(now));
+        metrics(status));
   }
 
-  static ComponentStatus.State state(ClientStatus now) {
-    return switch (now.phase()) {
+  static ComponentStatus.State state(ClientStatus status) {
+    return switch (status.phase()) {
       case READY -> ComponentStatus.State.READY;
       case DEGRADED -> ComponentStatus.State.DEGRADED;
       case CONNECTING, UNREACHABLE, CLOSED -> ComponentStatus.State.OFF;
     };
   }
 
-  static String action(MasqueClient client, ClientStatus now) {
-    return switch (now.phase()) {
+  static String action(MasqueClient client, ClientStatus status) {
+    return switch (status.phase()) {
       case DEGRADED, UNREACHABLE ->
           "run vexor doctor --proxy " + client.options().template().authority();
       case READY, CONNECTING, CLOSED -> "";
     };
   }
 
-  private static Map<String, Number> metrics(ClientStatus now) {
+  private static Map<String, Number> metrics(ClientStatus status) {
     var metrics = new LinkedHashMap<String, Number>();
-    metrics.put("connected_now", now.version().isPresent() ? 1 : 0);
-    metrics.put("http_version_now", now.version().map(used -> 3 - used.ordinal()).orElse(0));
+    metrics.put("connected_now", status.version().isPresent() ? 1 : 0);
+    metrics.put("http_version_now", status.version().map(used -> 3 - used.ordinal()).orElse(0));
     return metrics;
   }
 }

@@ -18,18 +18,18 @@ import org.vexor.masque.front.SocksLogin;
 final class LoopbackProxy implements AutoCloseable {
   private static final int SECRET_BYTES = 16;
 
-  private final SocksFront front;
+  private final SocksFront server;
   private final String secret;
 
-  LoopbackProxy(ProxyClient run) {
+  LoopbackProxy(ProxyClient proxyClient) {
     byte[] random = new byte[SECRET_BYTES];
     new SecureRandom().nextBytes(random);
     secret = HexFormat.of().formatHex(random);
-    front =
+    server =
         SocksFront.start(
-            run.tcpLoops(),
-            run.transport(),
-            run.client(),
+            proxyClient.tcpLoops(),
+            proxyClient.transport(),
+            proxyClient.client(),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             FrontLimits.DEFAULT,
             Optional.of(new SocksLogin(secret, secret)),
@@ -38,13 +38,13 @@ final class LoopbackProxy implements AutoCloseable {
 
   HttpProxy proxy() {
     return new HttpProxy(
-        front.address().getAddress().getHostAddress(),
-        front.address().getPort(),
+        server.address().getAddress().getHostAddress(),
+        server.address().getPort(),
         Optional.of(new PasswordAuthentication(secret, secret.toCharArray())));
   }
 
   @Override
   public void close() {
-    front.close();
+    server.close();
   }
 }

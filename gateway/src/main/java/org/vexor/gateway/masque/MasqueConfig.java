@@ -179,11 +179,12 @@ public record MasqueConfig(
   /// Appends the port to a host name or IP address, or to a URL that has no port or path.
   private String address(String name) {
     if (!name.contains("://") && name.indexOf('@') < 0) {
-      boolean bare = name.indexOf(':') >= 0 && !name.startsWith("[");
-      return (bare ? "[" + name + "]" : name) + ":" + port;
+      boolean isBareIpv6 = name.indexOf(':') >= 0 && !name.startsWith("[");
+      return (isBareIpv6 ? "[" + name + "]" : name) + ":" + port;
     }
-    String place = name.substring(Math.max(name.indexOf("://") + 3, name.lastIndexOf('@') + 1));
-    return WITH_PORT_OR_PATH.matcher(place).find() ? name : name + ":" + port;
+    String afterUserInfo =
+        name.substring(Math.max(name.indexOf("://") + 3, name.lastIndexOf('@') + 1));
+    return WITH_PORT_OR_PATH.matcher(afterUserInfo).find() ? name : name + ":" + port;
   }
 
   /// Omits the credentials.

@@ -122,10 +122,10 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
                 : config.hasBoundPorts()
                     ? "; this node is unreachable until the proxy recovers"
                     : "; continuing without the proxy";
-    return "MASQUE proxy " + proxy + " " + verdict + echo(verdict) + consequence;
+    return "MASQUE proxy " + proxy + " " + verdict + echoSuffix(verdict) + consequence;
   }
 
-  private String echo(ProxyVerdict verdict) {
+  private String echoSuffix(ProxyVerdict verdict) {
     boolean isResponding = verdict.kind() == Kind.READY || verdict.kind() == Kind.DEGRADED;
     return isResponding && config.echo().isPresent() && healthCheck.roundTripNs().isPresent()
         ? ", echo of %s in %.1f ms"

@@ -68,19 +68,19 @@ public record ProxyAccess(
   public ClientOptions options() throws ConfigException {
     try {
       String url = proxy.contains("://") ? proxy : SCHEME + proxy;
-      Matcher named = WITH_USER.matcher(url);
-      if (url.indexOf('@') >= 0 && !named.matches()) {
+      Matcher withUser = WITH_USER.matcher(url);
+      if (url.indexOf('@') >= 0 && !withUser.matches()) {
         // The URL parser's message would contain the password.
         throw new ConfigException(
             "invalid proxy URL: expected https://NAME:PASSWORD@HOST:PORT; in the name and password encode / as %2F, @ as %40 and % as %25");
       }
       UriTemplate template =
-          UriTemplate.ofProxy(named.matches() ? SCHEME + named.group("rest") : url);
+          UriTemplate.ofProxy(withUser.matches() ? SCHEME + withUser.group("rest") : url);
       ClientOptions options = ClientOptions.of(template, tls());
       if (auth.isPresent()) {
         options = options.withCredentials(CredentialText.parse(auth.get()));
-      } else if (named.matches()) {
-        options = options.withCredentials(CredentialText.fromUserInfo(named.group("user")));
+      } else if (withUser.matches()) {
+        options = options.withCredentials(CredentialText.fromUserInfo(withUser.group("user")));
       }
       return http.isEmpty() ? options : options.withVersions(versions());
     } catch (IllegalArgumentException | UncheckedIOException e) {
@@ -94,7 +94,7 @@ public record ProxyAccess(
       throw new ConfigException("a pinned proxy key and a CA file are mutually exclusive");
     }
     if (key.isPresent()) {
-      tls = tls.withTrust(new PeerTrust.PinnedKey(pinned(key.get())));
+      tls = tls.withTrust(new PeerTrust.PinnedKey(parsePinnedKey(key.get())));
     } else if (ca.isPresent()) {
       tls = tls.withTrust(PeerTrust.authorities(ca.get()));
     }
@@ -106,7 +106,7 @@ public record ProxyAccess(
         : tls;
   }
 
-  private static Ed25519Key pinned(String digits) throws ConfigException {
+  private static Ed25519Key parsePinnedKey(String digits) throws ConfigException {
     try {
       return Ed25519Key.of(HexFormat.of().parseHex(digits));
     } catch (IllegalArgumentException e) {

@@ -40,7 +40,7 @@ final class ProxyHealthCheck implements TunnelListener {
   private final AtomicLong responses = new AtomicLong();
   private volatile long respondedNs;
   private volatile long roundTripNs = -1;
-  private volatile long expected;
+  private volatile long expectedToken;
   private volatile long sentNs;
   private volatile ProxyVerdict verdict = ProxyVerdict.UNKNOWN;
   private ProxyVerdict reported = ProxyVerdict.UNKNOWN;
@@ -82,9 +82,9 @@ final class ProxyHealthCheck implements TunnelListener {
   @Override
   public void payload(UdpTunnel from, ByteBuf payload) {
     if (payload.readableBytes() == Long.BYTES
-        && payload.getLong(payload.readerIndex()) == expected) {
+        && payload.getLong(payload.readerIndex()) == expectedToken) {
       long nowNs = System.nanoTime();
-      expected = 0;
+      expectedToken = 0;
       roundTripNs = nowNs - sentNs;
       respondedNs = nowNs;
       responses.incrementAndGet();
@@ -130,7 +130,7 @@ final class ProxyHealthCheck implements TunnelListener {
           : new ProxyVerdict(Kind.UNREACHABLE, Optional.empty(), status.reason());
     }
     return switch (state) {
-      case TunnelState.Open _ -> echo.isPresent() ? echoed(status, nowNs) : healthy(status);
+      case TunnelState.Open _ -> echo.isPresent() ? evaluateEcho(status, nowNs) : healthy(status);
       case TunnelState.Refused refused -> refused(status, refused);
       case TunnelState.Opening _, TunnelState.Lost _, TunnelState.Closed _ ->
           verdict.isUsable() ? verdict : ProxyVerdict.UNKNOWN;
@@ -142,9 +142,9 @@ final class ProxyHealthCheck implements TunnelListener {
     return new ProxyVerdict(best ? Kind.READY : Kind.DEGRADED, status.version(), status.reason());
   }
 
-  private ProxyVerdict echoed(ClientStatus status, long nowNs) {
+  private ProxyVerdict evaluateEcho(ClientStatus status, long nowNs) {
     boolean answered = respondedNs - openSinceNs > 0;
-    if (nowNs - sentNs >= (answered && expected == 0 ? ECHO_INTERVAL_NS : ECHO_RETRY_NS)) {
+    if (nowNs - sentNs >= (answered && expectedToken == 0 ? ECHO_INTERVAL_NS : ECHO_RETRY_NS)) {
       sendEcho(nowNs);
     }
     if (answered && nowNs - respondedNs < ECHO_INTERVAL_NS + ECHO_TIMEOUT_NS) {
@@ -158,7 +158,7 @@ final class ProxyHealthCheck implements TunnelListener {
 
   private void sendEcho(long nowNs) {
     sentNs = nowNs;
-    expected = nowNs | 1; // 0 means that no response is outstanding
+    expectedToken = nowNs | 1; // 0 means that no response is outstanding
     boolean _ = tunnel.send(Unpooled.directBuffer(Long.BYTES).writeLong(nowNs | 1));
   }
 

@@ -19,30 +19,30 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
   private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(6);
 
   private final MasqueNode node;
-  private final RouteBook book;
-  private Optional<LoopbackProxy> front = Optional.empty();
+  private final RouteBook routeLog;
+  private Optional<LoopbackProxy> loopbackProxy = Optional.empty();
 
   /// @param node closed with this object
-  /// @param lines receives a log line for each route change
-  public ProxyUse(MasqueNode node, Consumer<String> lines) {
+  /// @param logger receives a log line for each route change
+  public ProxyUse(MasqueNode node, Consumer<String> logger) {
     this.node = node;
-    this.book = new RouteBook(lines);
+    this.routeLog = new RouteBook(logger);
   }
 
   /// The routes for UDP and QUIC.
-  public Egress way() {
-    return new Egress(Optional.of(node), book);
+  public Egress egress() {
+    return new Egress(Optional.of(node), routeLog);
   }
 
   /// Adds the status rows of the proxy and the routes.
-  public void show(Components components) {
+  public void addStatusRows(Components components) {
     components.add(node);
-    components.add(book);
+    components.add(routeLog);
   }
 
   /// Recent route changes, latest first.
   public List<RouteBook.Turn> decisions() {
-    return book.turns();
+    return routeLog.turns();
   }
 
   public MasqueNode node() {
@@ -51,10 +51,10 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
 
   @Override
   public synchronized HttpProxy proxy() {
-    if (front.isEmpty()) {
-      front = Optional.of(node.openLoopbackProxy());
+    if (loopbackProxy.isEmpty()) {
+      loopbackProxy = Optional.of(node.openLoopbackProxy());
     }
-    return front.get().proxy();
+    return loopbackProxy.get().proxy();
   }
 
   @Override
@@ -69,7 +69,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
 
   @Override
   public void onRouteChanged(Target target, String failure) {
-    book.turned(
+    routeLog.turned(
         (target.kind() == Target.Kind.IP_ECHO ? "IP echo to " : "TCP to ") + target,
         failure.isEmpty() ? RouteBook.DIRECT : node.name(),
         failure.isEmpty()
@@ -81,7 +81,7 @@ public final class ProxyUse implements AutoCloseable, TunnelRoute {
   public void close() {
 
     synchronized (this) {
-      front.ifPresent(LoopbackProxy::close);
+      loopbackProxy.ifPresent(LoopbackProxy::close);
     }
     node.close();
   }

@@ -39,8 +39,8 @@ final class ProxyVariables {
     if (isExcluded(target)) {
       return Optional.empty();
     }
-    String own = target.kind() == Target.Kind.HTTP ? "http_proxy" : "https_proxy";
-    String variable = value(own).isPresent() ? own : "all_proxy";
+    String preferred = target.kind() == Target.Kind.HTTP ? "http_proxy" : "https_proxy";
+    String variable = value(preferred).isPresent() ? preferred : "all_proxy";
     try {
       return value(variable).map(String::strip).map(HttpProxy::parse);
     } catch (IllegalArgumentException e) {
@@ -61,11 +61,11 @@ final class ProxyVariables {
                     || authority.equals(each)
                     || host.endsWith("." + each)
                     || authority.endsWith("." + each)
-                    || (each.indexOf('/') > 0 && isIn(host, each)));
+                    || (each.indexOf('/') > 0 && isInNetwork(host, each)));
   }
 
   /// Whether `host` is an IP address in a CIDR block.
-  private static boolean isIn(String host, String network) {
+  private static boolean isInNetwork(String host, String network) {
     try {
       Endpoint address = Endpoint.of(InetAddress.ofLiteral(host), 0);
       return Network.parse(network).contains(address.high(), address.low());

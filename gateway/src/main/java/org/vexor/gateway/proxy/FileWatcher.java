@@ -16,11 +16,11 @@ final class FileWatcher {
 
   FileWatcher(List<Path> files) {
     this.files = List.copyOf(files);
-    reported = now();
+    reported = modificationTimes();
     last = reported;
   }
 
-  private List<Optional<FileTime>> now() {
+  private List<Optional<FileTime>> modificationTimes() {
     var times = new ArrayList<Optional<FileTime>>();
     for (Path file : files) {
       times.add(time(file));
@@ -39,7 +39,7 @@ final class FileWatcher {
 
   /// Whether a file has changed since the last reported change. False while one is missing.
   boolean changed() {
-    last = now();
+    last = modificationTimes();
     boolean changed = !last.equals(reported) && last.stream().allMatch(Optional::isPresent);
     if (changed) {
       reported = last;
@@ -51,7 +51,7 @@ final class FileWatcher {
   /// written one after another.
   boolean settled() {
     List<Optional<FileTime>> before = last;
-    last = now();
+    last = modificationTimes();
     boolean settled =
         last.equals(before)
             && !last.equals(reported)

@@ -74,9 +74,9 @@ public final class ProxyCertificate {
     Set<InetAddress> addresses = addresses();
     Instant now = Instant.now();
     var random = new SecureRandom();
-    Optional<LocalAuthority> known;
+    Optional<LocalAuthority> existing;
     try {
-      known = LocalAuthority.load(directory);
+      existing = LocalAuthority.load(directory);
     } catch (IllegalArgumentException e) {
       // An interrupted renewal leaves the new key with the old certificate.
       LocalAuthority reissued =
@@ -84,21 +84,21 @@ public final class ProxyCertificate {
       reissued.save(directory);
       return reissued.server();
     }
-    if (known.isEmpty()) {
-      LocalAuthority made =
+    if (existing.isEmpty()) {
+      LocalAuthority created =
           LocalAuthority.reissue(directory, names, addresses, now, random)
               .orElseGet(() -> LocalAuthority.create(names, addresses, now, random));
-      made.save(directory);
-      return made.server();
+      created.save(directory);
+      return created.server();
     }
     Optional<LocalAuthority> renewed =
-        known.get().isGoodFor(names, addresses, now)
+        existing.get().isGoodFor(names, addresses, now)
             ? Optional.empty()
-            : known.get().renewed(names, addresses, now, random);
+            : existing.get().renewed(names, addresses, now, random);
     if (renewed.isPresent()) {
       renewed.get().save(directory);
     }
-    return renewed.orElse(known.get()).server();
+    return renewed.orElse(existing.get()).server();
   }
 
   private Set<String> names() {

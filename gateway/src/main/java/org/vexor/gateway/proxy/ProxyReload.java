@@ -13,9 +13,9 @@ import org.vexor.runtime.status.ConfigException;
 /// Reloads a running proxy's settings when a file changes, or on request. One thread calls [#poll].
 public final class ProxyReload {
   private final MasqueProxy proxy;
-  private final ProxyConfig started;
+  private final ProxyConfig initialConfig;
   private final Source source;
-  private final CredentialLoader clients;
+  private final CredentialLoader credentials;
   private final FileWatcher files;
   private final boolean requestsClientKeys;
   private volatile boolean reloadRequested;
@@ -26,25 +26,26 @@ public final class ProxyReload {
     ProxyConfig read() throws ConfigException;
   }
 
-  /// @param started the configuration at start-up
+  /// @param initialConfig the configuration at start-up
   /// @param files watched for changes
-  public ProxyReload(MasqueProxy proxy, ProxyConfig started, Source source, List<Path> files) {
-    this(proxy, started, source, files, new CredentialLoader());
+  public ProxyReload(
+      MasqueProxy proxy, ProxyConfig initialConfig, Source source, List<Path> files) {
+    this(proxy, initialConfig, source, files, new CredentialLoader());
   }
 
-  /// @param started the configuration at start-up
+  /// @param initialConfig the configuration at start-up
   /// @param files watched for changes
-  /// @param clients the loader that was used at start-up
+  /// @param credentials the loader that was used at start-up
   public ProxyReload(
       MasqueProxy proxy,
-      ProxyConfig started,
+      ProxyConfig initialConfig,
       Source source,
       List<Path> files,
-      CredentialLoader clients) {
+      CredentialLoader credentials) {
     this.proxy = proxy;
-    this.started = started;
+    this.initialConfig = initialConfig;
     this.source = source;
-    this.clients = clients;
+    this.credentials = credentials;
     this.files = new FileWatcher(files);
     requestsClientKeys = proxy.settings().access().usesKeys();
   }
@@ -74,8 +75,8 @@ public final class ProxyReload {
     reloadRequested = false;
     try {
       ProxyConfig config = source.read();
-      ProxySettings settings = ProxySetup.settings(config, clients);
-      List<String> needRestart = new ArrayList<>(config.changesNeedingRestart(started));
+      ProxySettings settings = ProxySetup.settings(config, credentials);
+      List<String> needRestart = new ArrayList<>(config.changesNeedingRestart(initialConfig));
       if (settings.access().usesKeys() && !requestsClientKeys) {
         needRestart.add("the first key credential in auth");
       }

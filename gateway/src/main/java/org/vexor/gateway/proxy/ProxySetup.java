@@ -59,10 +59,10 @@ public final class ProxySetup {
   ///
   /// @throws ConfigException if a file is unusable
   public static ProxyOptions options(
-      ProxyConfig config, CredentialLoader clients, ProxyCertificate certificate)
+      ProxyConfig config, CredentialLoader credentials, ProxyCertificate certificate)
       throws ConfigException {
     return options(
-        config, clients.read(config), TlsOptions.of("h3").withIdentity(certificate.identity()));
+        config, credentials.read(config), TlsOptions.of("h3").withIdentity(certificate.identity()));
   }
 
   /// Checks the settings of [#options] and [#packets], without creating a CA or an interface.
@@ -155,10 +155,10 @@ public final class ProxySetup {
   /// The settings that can be reloaded, read with a loader that remembers credentials from a pipe.
   ///
   /// @throws ConfigException if a file is unusable, or a public listener has no authentication
-  public static ProxySettings settings(ProxyConfig config, CredentialLoader clients)
+  public static ProxySettings settings(ProxyConfig config, CredentialLoader credentials)
       throws ConfigException {
     Endpoint listen = listen(config);
-    AccessList access = clients.read(config);
+    AccessList access = credentials.read(config);
     if (access.isOpen() && !listen.address().isLoopbackAddress()) {
       throw new ConfigException(
           "--listen "

@@ -99,9 +99,9 @@ public final class StakedNodes {
     if (isDue && refreshing.compareAndSet(false, true)) {
       var _ = Thread.startVirtualThread(this::refresh);
     }
-    boolean was = changed;
+    boolean hasChanged = changed;
     changed = false;
-    return was;
+    return hasChanged;
   }
 
   private void refresh() {

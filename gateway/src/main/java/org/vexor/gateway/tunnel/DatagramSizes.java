@@ -15,8 +15,8 @@ final class DatagramSizes {
 
   private int lastSample;
   private int reported;
-  private boolean dropped;
-  private long droppedNs;
+  private boolean hasWarned;
+  private long lastWarningNs;
 
   /// Samples the maximum size, which grows during path MTU discovery.
   ///
@@ -33,17 +33,17 @@ final class DatagramSizes {
   }
 
   /// Rate-limits the warnings about oversized datagrams.
-  boolean isDue(long nowNs) {
-    if (dropped && nowNs - droppedNs < WARNING_INTERVAL_NS) {
+  boolean isWarningDue(long nowNs) {
+    if (hasWarned && nowNs - lastWarningNs < WARNING_INTERVAL_NS) {
       return false;
     }
-    dropped = true;
-    droppedNs = nowNs;
+    hasWarned = true;
+    lastWarningNs = nowNs;
     return true;
   }
 
   /// The warning about an oversized datagram.
-  static String dropped(UdpTarget target, int bytes, int largestBytes) {
+  static String dropWarning(UdpTarget target, int bytes, int largestBytes) {
     return "a datagram of %d bytes to %s was dropped: at most %d fit the tunnel. Lower the MTU of the program (WireGuard: MTU = %d at both ends)"
         .formatted(bytes, target, largestBytes, largestBytes - WIREGUARD_BYTES);
   }

@@ -87,7 +87,7 @@ public final class TunnelEvents implements FrontListener {
 
   @Override
   public synchronized void tooLarge(UdpTarget target, int bytes, int largestBytes) {
-    if (sizes.isDue(System.nanoTime())) {
+    if (sizes.isWarningDue(System.nanoTime())) {
       emit(
           Level.WARNING,
           TOO_LARGE,
@@ -98,7 +98,7 @@ public final class TunnelEvents implements FrontListener {
               Integer.toString(bytes),
               "largest",
               Integer.toString(largestBytes)),
-          DatagramSizes.dropped(target, bytes, largestBytes));
+          DatagramSizes.dropWarning(target, bytes, largestBytes));
     }
   }
 

@@ -82,7 +82,7 @@ final class ProxyAccessTest {
     "https://bob:hunter2@proxy.example:4443, proxy.example:4443",
     "https://bob:hunter2@[::1]:4443/, [::1]:4443"
   })
-  void sendersTakeAUrlToo(String host, String authority) throws Exception {
+  void proxyHostAcceptsAUrl(String host, String authority) throws Exception {
     MasqueConfig none = MasqueConfig.DEFAULT;
     var config =
         new MasqueConfig(

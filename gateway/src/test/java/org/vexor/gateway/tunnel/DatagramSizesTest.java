@@ -26,10 +26,10 @@ final class DatagramSizesTest {
   @Test
   void rateLimitsOversizeWarnings() {
     long firstNs = Long.MAX_VALUE - 5;
-    assertTrue(sizes.isDue(firstNs));
-    assertFalse(sizes.isDue(firstNs + TimeUnit.SECONDS.toNanos(9)));
-    assertTrue(sizes.isDue(firstNs + TimeUnit.SECONDS.toNanos(10)));
-    String line = DatagramSizes.dropped(UdpTarget.of("192.0.2.7:51820"), 1_452, 1_406);
+    assertTrue(sizes.isWarningDue(firstNs));
+    assertFalse(sizes.isWarningDue(firstNs + TimeUnit.SECONDS.toNanos(9)));
+    assertTrue(sizes.isWarningDue(firstNs + TimeUnit.SECONDS.toNanos(10)));
+    String line = DatagramSizes.dropWarning(UdpTarget.of("192.0.2.7:51820"), 1_452, 1_406);
     assertTrue(line.contains("1452") && line.contains("1406") && line.contains("MTU = 1374"), line);
   }
 }

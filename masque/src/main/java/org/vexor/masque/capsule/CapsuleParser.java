@@ -68,7 +68,7 @@ public final class CapsuleParser implements AutoCloseable {
         int lengthBytes = Varint.lengthOfForm(header[typeBytes]);
         if (headerBytes == typeBytes + lengthBytes) {
           headerBytes = 0;
-          begin(decodeVarint(0, typeBytes), decodeVarint(typeBytes, lengthBytes));
+          beginCapsule(decodeVarint(0, typeBytes), decodeVarint(typeBytes, lengthBytes));
           return;
         }
       }
@@ -83,7 +83,7 @@ public final class CapsuleParser implements AutoCloseable {
     return bits & (1L << (length * Byte.SIZE - 2)) - 1;
   }
 
-  private void begin(long newType, long lengthBytes) {
+  private void beginCapsule(long newType, long lengthBytes) {
     type = newType;
     remainingBytes = lengthBytes;
     boolean wanted = receiver.wants(newType, lengthBytes);

@@ -19,7 +19,7 @@ final class LinkState {
 
   final ProxyLink link;
   int tunnels;
-  boolean full;
+  boolean isAtStreamLimit;
 
   /// Whether the proxy has stopped responding, so that a replacement is being opened. Its streams
   /// stay open meanwhile.
@@ -58,9 +58,9 @@ final class LinkState {
     probedNs = nowNs;
   }
 
-  /// Whether the consecutive missed probes span more than `longest`.
-  boolean isSilent(Duration interval, Duration longest) {
-    return missedProbes > longest.dividedBy(interval);
+  /// Whether the consecutive missed probes span more than `timeout`.
+  boolean isSilent(Duration interval, Duration timeout) {
+    return missedProbes > timeout.dividedBy(interval);
   }
 
   boolean isLost(Duration interval) {

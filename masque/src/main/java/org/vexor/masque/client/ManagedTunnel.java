@@ -24,7 +24,7 @@ final class ManagedTunnel implements UdpTunnel {
 
   private final UdpTarget target;
   private final TunnelListener listener;
-  private final ProxyConnections keeper;
+  private final ProxyConnections connections;
   private final int initialQueue;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -46,12 +46,12 @@ final class ManagedTunnel implements UdpTunnel {
   ManagedTunnel(
       UdpTarget target,
       TunnelListener listener,
-      ProxyConnections keeper,
+      ProxyConnections connections,
       int queue,
       int initialQueue) {
     this.target = target;
     this.listener = listener;
-    this.keeper = keeper;
+    this.connections = connections;
     this.initialQueue = Math.min(queue, initialQueue);
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, queue));
   }
@@ -279,7 +279,7 @@ final class ManagedTunnel implements UdpTunnel {
     }
     state(new TunnelState.Closed());
     closed = true;
-    keeper.closed(this);
+    connections.closed(this);
     active()
         .ifPresentOrElse(
             flow ->

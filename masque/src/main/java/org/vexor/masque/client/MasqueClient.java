@@ -29,10 +29,10 @@ public final class MasqueClient implements AutoCloseable {
 
   private final ClientOptions options;
   private final Optional<QuicEndpoints> endpoints;
-  private final Optional<TcpDialer> streams;
+  private final Optional<TcpDialer> tcpDialer;
   private final EventLoop control;
-  private final StatusPublisher board;
-  private final ProxyConnections keeper;
+  private final StatusPublisher statusPublisher;
+  private final ProxyConnections connections;
 
   private MasqueClient(
       ClientOptions options,
@@ -53,14 +53,14 @@ public final class MasqueClient implements AutoCloseable {
                 new Http3Dialer(proxy, each::of, options.http3(), options.times().handshake())));
     List<HttpVersion> overTcp =
         options.versions().stream().filter(version -> version != HttpVersion.HTTP_3).toList();
-    streams =
+    tcpDialer =
         overTcp.isEmpty()
             ? Optional.empty()
             : tcp.map(
                 each ->
                     new TcpDialer(
                         proxy, each, options.tls(), overTcp, options.times().handshake()));
-    streams.ifPresent(dialers::add);
+    tcpDialer.ifPresent(dialers::add);
     if (dialers.isEmpty()) {
       throw new IllegalArgumentException(
           "no transport for HTTP versions "
@@ -72,8 +72,9 @@ public final class MasqueClient implements AutoCloseable {
             .or(() -> tcp.map(TcpTransport::loops))
             .orElseThrow()
             .next();
-    board = new StatusPublisher(options.template().authority(), options.versions().getFirst());
-    keeper = new ProxyConnections(control, options, dialers, board);
+    statusPublisher =
+        new StatusPublisher(options.template().authority(), options.versions().getFirst());
+    connections = new ProxyConnections(control, options, dialers, statusPublisher);
   }
 
   /// Starts connecting.
@@ -93,15 +94,15 @@ public final class MasqueClient implements AutoCloseable {
       Optional<TcpTransport> tcp,
       ProxyResolver resolver) {
     var client = new MasqueClient(options, udp, tcp, resolver);
-    client.control.execute(client.keeper::start);
+    client.control.execute(client.connections::start);
     return client;
   }
 
   /// Opens a UDP tunnel, which is reopened whenever it is lost.
   public UdpTunnel open(UdpTarget target, TunnelListener listener) {
     var tunnel =
-        new ManagedTunnel(target, listener, keeper, options.queue(), options.initialQueue());
-    control.execute(() -> keeper.tunnels().add(tunnel));
+        new ManagedTunnel(target, listener, connections, options.queue(), options.initialQueue());
+    control.execute(() -> connections.tunnels().add(tunnel));
     return tunnel;
   }
 
@@ -110,8 +111,9 @@ public final class MasqueClient implements AutoCloseable {
   /// tunnel is reopened.
   public UdpTunnel bind(TunnelListener listener) {
     var tunnel =
-        new ManagedTunnel(ANY_TARGET, listener, keeper, options.queue(), options.initialQueue());
-    control.execute(() -> keeper.tunnels().add(tunnel));
+        new ManagedTunnel(
+            ANY_TARGET, listener, connections, options.queue(), options.initialQueue());
+    control.execute(() -> connections.tunnels().add(tunnel));
     return tunnel;
   }
 
@@ -120,24 +122,25 @@ public final class MasqueClient implements AutoCloseable {
   /// @param target `HOST:PORT`
   /// @param handler called on the stream's event loop
   public void connectTcp(String target, ResponseHandler handler) {
-    keeper.request(RequestHead.connectTcp(target, options.credentials().fields(false)), handler);
+    connections.request(
+        RequestHead.connectTcp(target, options.credentials().fields(false)), handler);
   }
 
   /// Sends any other request.
   ///
   /// @param handler called on the stream's event loop
   public void request(RequestHead head, ResponseHandler handler) {
-    keeper.request(head, handler);
+    connections.request(head, handler);
   }
 
   /// The state of the connection to the proxy.
   public ClientStatus status() {
-    return board.status();
+    return statusPublisher.status();
   }
 
   /// Adds a listener for changes of [#status], which is called on the control loop.
   public void onStatus(Consumer<ClientStatus> listener) {
-    board.listen(listener);
+    statusPublisher.listen(listener);
   }
 
   public ClientOptions options() {
@@ -146,18 +149,18 @@ public final class MasqueClient implements AutoCloseable {
 
   /// The tunnels that are not closed.
   public List<UdpTunnel> tunnels() {
-    return onControl(() -> List.copyOf(keeper.tunnels().all()));
+    return onControl(() -> List.copyOf(connections.tunnels().all()));
   }
 
   /// The number of connections to the proxy.
   public int links() {
-    return onControl(keeper::linkCount);
+    return onControl(connections::linkCount);
   }
 
   /// The maximum UDP payload of a new tunnel, which grows during path MTU discovery; 0 without a
   /// connection.
   public int maxPayloadBytes() {
-    return onControl(keeper::maxPayloadBytes);
+    return onControl(connections::maxPayloadBytes);
   }
 
   private <T> T onControl(Supplier<T> query) {
@@ -169,8 +172,8 @@ public final class MasqueClient implements AutoCloseable {
   /// Closes all tunnels and connections.
   @Override
   public void close() {
-    CompletableFuture.runAsync(keeper::close, control).join();
+    CompletableFuture.runAsync(connections::close, control).join();
     endpoints.ifPresent(QuicEndpoints::close);
-    streams.ifPresent(TcpDialer::close);
+    tcpDialer.ifPresent(TcpDialer::close);
   }
 }

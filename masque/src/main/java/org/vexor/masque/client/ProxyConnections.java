@@ -36,7 +36,7 @@ final class ProxyConnections {
   private final List<LinkState> links = new ArrayList<>();
   private final Set<LinkState> retired = new LinkedHashSet<>();
   private Optional<LinkRace> race = Optional.empty();
-  private boolean dialling;
+  private boolean isDialing;
   private int failures;
   private boolean closed;
 
@@ -64,12 +64,12 @@ final class ProxyConnections {
 
   void start() {
     race();
-    every(options.times().probeInterval(), this::probe);
-    every(options.times().probeInterval(), this::checkCapsules);
-    every(options.times().returnInterval(), this::tryPreferredVersion);
+    schedulePeriodic(options.times().probeInterval(), this::probe);
+    schedulePeriodic(options.times().probeInterval(), this::checkCapsules);
+    schedulePeriodic(options.times().returnInterval(), this::tryPreferredVersion);
   }
 
-  private void every(Duration interval, Runnable task) {
+  private void schedulePeriodic(Duration interval, Runnable task) {
     var _ =
         control.scheduleWithFixedDelay(
             () -> {
@@ -83,10 +83,10 @@ final class ProxyConnections {
   }
 
   private void race() {
-    if (closed || dialling || !links.isEmpty()) {
+    if (closed || isDialing || !links.isEmpty()) {
       return;
     }
-    dialling = true;
+    isDialing = true;
     var next =
         new LinkRace(
             control,
@@ -95,7 +95,7 @@ final class ProxyConnections {
             new LinkRace.Outcome() {
               @Override
               public void won(ProxyLink link) {
-                dialling = false;
+                isDialing = false;
                 failures = 0;
                 onConnected(link);
               }
@@ -112,7 +112,7 @@ final class ProxyConnections {
 
               @Override
               public void lost(String why) {
-                dialling = false;
+                isDialing = false;
                 failures++;
                 status.unreachable(why);
                 var _ =
@@ -131,17 +131,17 @@ final class ProxyConnections {
       link.close("the client was closed");
       return;
     }
-    var held = new LinkState(link, System.nanoTime());
-    var _ = link.closed().thenAcceptAsync(why -> onClosed(held, why), control);
-    use(held);
+    var linkState = new LinkState(link, System.nanoTime());
+    var _ = link.closed().thenAcceptAsync(why -> onClosed(linkState, why), control);
+    use(linkState);
   }
 
-  private void use(LinkState held) {
-    links.add(held);
+  private void use(LinkState linkState) {
+    links.add(linkState);
     links.sort(Comparator.comparing(each -> each.link.version()));
     retireWorse();
-    status.connected(held.link.version());
-    tunnels.linkUp();
+    status.connected(linkState.link.version());
+    tunnels.onConnected();
     requests.retryQueued();
   }
 
@@ -150,10 +150,10 @@ final class ProxyConnections {
   private void retireWorse() {
     ProxyLink best = links.getFirst().link;
     links.removeIf(
-        held -> {
-          boolean worse = held.link.version().compareTo(best.version()) > 0;
+        linkState -> {
+          boolean worse = linkState.link.version().compareTo(best.version()) > 0;
           if (worse) {
-            retired.add(held);
+            retired.add(linkState);
           }
           return worse;
         });
@@ -164,20 +164,20 @@ final class ProxyConnections {
   /// since it may recover first.
   void closeUnused() {
     retired.removeIf(
-        held -> {
-          boolean unused = held.isUnused() && !(held.isSuspect && links.isEmpty());
+        linkState -> {
+          boolean unused = linkState.isUnused() && !(linkState.isSuspect && links.isEmpty());
           if (unused) {
-            held.link.close("no longer used");
+            linkState.link.close("no longer used");
           }
           return unused;
         });
   }
 
   /// Called when a connection closes or receives GOAWAY. After GOAWAY its tunnels continue.
-  private void onClosed(LinkState held, String why) {
-    boolean had = links.remove(held);
-    retired.remove(held);
-    if (had) {
+  private void onClosed(LinkState linkState, String why) {
+    boolean wasActive = links.remove(linkState);
+    retired.remove(linkState);
+    if (wasActive) {
       reconnect(why);
     }
   }
@@ -193,32 +193,32 @@ final class ProxyConnections {
 
   private void cancelRace() {
     race.ifPresent(LinkRace::cancel);
-    dialling = false;
+    isDialing = false;
     failures = 0;
   }
 
   /// Marks a silent connection as suspect, and starts replacing it. Tunnels that can will move; TCP
   /// tunnels wait.
-  private void suspect(LinkState held) {
-    held.isSuspect = true;
-    boolean _ = links.remove(held);
-    boolean _ = retired.add(held);
-    tunnels.suspect(held, silence());
-    reconnect(silence());
+  private void suspect(LinkState linkState) {
+    linkState.isSuspect = true;
+    boolean _ = links.remove(linkState);
+    boolean _ = retired.add(linkState);
+    tunnels.suspect(linkState, silenceReason());
+    reconnect(silenceReason());
   }
 
-  private String silence() {
+  private String silenceReason() {
     return "no response from the proxy for " + options.times().deadAfter().toMillis() + " ms";
   }
 
   /// Called when a suspect connection responds again.
-  private void recover(LinkState held) {
-    held.isSuspect = false;
-    tunnels.recover(held);
+  private void recover(LinkState linkState) {
+    linkState.isSuspect = false;
+    tunnels.recover(linkState);
     if (links.isEmpty()) {
       cancelRace();
-      boolean _ = retired.remove(held);
-      use(held);
+      boolean _ = retired.remove(linkState);
+      use(linkState);
     }
   }
 
@@ -238,7 +238,7 @@ final class ProxyConnections {
                       .whenCompleteAsync(
                           (link, failure) -> {
                             if (failure == null) {
-                              redialled(link);
+                              onRedialed(link);
                             }
                           },
                           control);
@@ -248,7 +248,7 @@ final class ProxyConnections {
             TimeUnit.NANOSECONDS);
   }
 
-  private void redialled(ProxyLink link) {
+  private void onRedialed(ProxyLink link) {
     boolean worse =
         !links.isEmpty() && links.getFirst().link.version().compareTo(link.version()) <= 0;
     if (worse) {
@@ -262,20 +262,20 @@ final class ProxyConnections {
   private void probe() {
     long nowNs = System.nanoTime();
     Duration interval = options.times().probeInterval();
-    for (LinkState held : all()) {
-      held.probe(nowNs);
-      boolean silent = held.isSilent(interval, options.times().deadAfter());
-      if (held.isLost(interval)) {
-        held.link.close("the connection to the proxy timed out");
-      } else if (silent && links.contains(held)) {
-        suspect(held);
-      } else if (!silent && held.isSuspect) {
-        recover(held);
-      } else if (held.isSuspect && !links.isEmpty()) {
-        held.migrateTo(links.getFirst(), nowNs, silence());
+    for (LinkState linkState : all()) {
+      linkState.probe(nowNs);
+      boolean silent = linkState.isSilent(interval, options.times().deadAfter());
+      if (linkState.isLost(interval)) {
+        linkState.link.close("the connection to the proxy timed out");
+      } else if (silent && links.contains(linkState)) {
+        suspect(linkState);
+      } else if (!silent && linkState.isSuspect) {
+        recover(linkState);
+      } else if (linkState.isSuspect && !links.isEmpty()) {
+        linkState.migrateTo(links.getFirst(), nowNs, silenceReason());
       }
       // The proxy raises its stream limit without notice.
-      held.full = false;
+      linkState.isAtStreamLimit = false;
     }
     closeUnused();
     tunnels.openNextQueued();
@@ -298,19 +298,19 @@ final class ProxyConnections {
     boolean worse =
         !links.isEmpty()
             && links.getFirst().link.version().compareTo(options.versions().getFirst()) > 0;
-    if (worse && !dialling) {
+    if (worse && !isDialing) {
       dial(dialers.getFirst());
     }
   }
 
   private void dial(Dialer dialer) {
-    dialling = true;
+    isDialing = true;
     var _ =
         dialer
             .dial()
             .whenCompleteAsync(
                 (link, failure) -> {
-                  dialling = false;
+                  isDialing = false;
                   if (failure == null) {
                     onConnected(link);
                   } else {
@@ -324,16 +324,17 @@ final class ProxyConnections {
   /// A connection with capacity for a stream. If there is none, opens another within the limit, and
   /// returns empty.
   Optional<LinkState> availableLink() {
-    Optional<LinkState> found = links.stream().filter(held -> !held.full).findFirst();
-    if (found.isEmpty() && !links.isEmpty() && links.size() < options.links() && !dialling) {
+    Optional<LinkState> found =
+        links.stream().filter(linkState -> !linkState.isAtStreamLimit).findFirst();
+    if (found.isEmpty() && !links.isEmpty() && links.size() < options.links() && !isDialing) {
       boolean best = links.getFirst().link.version() == options.versions().getFirst();
       dial(best ? dialers.getFirst() : dialers.getLast());
     }
     return found;
   }
 
-  boolean isActive(LinkState held) {
-    return links.contains(held);
+  boolean isActive(LinkState linkState) {
+    return links.contains(linkState);
   }
 
   /// Sends a request that is not a managed UDP tunnel. Thread-safe.
@@ -343,7 +344,7 @@ final class ProxyConnections {
 
   /// Called when the user closes a tunnel. Thread-safe.
   void closed(ManagedTunnel tunnel) {
-    control.execute(() -> tunnels.forget(tunnel));
+    control.execute(() -> tunnels.remove(tunnel));
   }
 
   void close() {
@@ -353,7 +354,7 @@ final class ProxyConnections {
     List<LinkState> all = all();
     links.clear();
     retired.clear();
-    all.forEach(held -> held.link.close("the client was closed"));
+    all.forEach(linkState -> linkState.link.close("the client was closed"));
     status.closed();
     requests.retryQueued();
   }

@@ -22,13 +22,13 @@ final class RequestDispatcher {
 
   private static final int MAX_ATTEMPTS = 4;
 
-  private final ProxyConnections keeper;
-  private final StatusPublisher board;
+  private final ProxyConnections connections;
+  private final StatusPublisher statusPublisher;
   private final Queue<Pending> waiting = new ArrayDeque<>();
 
-  RequestDispatcher(ProxyConnections keeper, StatusPublisher board) {
-    this.keeper = keeper;
-    this.board = board;
+  RequestDispatcher(ProxyConnections connections, StatusPublisher statusPublisher) {
+    this.connections = connections;
+    this.statusPublisher = statusPublisher;
   }
 
   void send(RequestHead head, ResponseHandler handler) {
@@ -46,8 +46,8 @@ final class RequestDispatcher {
     private final RequestHead head;
     private final ResponseHandler handler;
     private final long sinceNs = System.nanoTime();
-    private Optional<LinkState> held = Optional.empty();
-    private int tries;
+    private Optional<LinkState> linkState = Optional.empty();
+    private int attempts;
 
     private Pending(RequestHead head, ResponseHandler handler) {
       this.head = head;
@@ -55,16 +55,17 @@ final class RequestDispatcher {
     }
 
     private void send() {
-      held = keeper.availableLink();
-      if (held.isPresent()) {
-        held.get().link.request(head, this);
+      linkState = connections.availableLink();
+      if (linkState.isPresent()) {
+        linkState.get().link.request(head, this);
         return;
       }
-      boolean linked = keeper.linkCount() > 0;
+      boolean isConnected = connections.linkCount() > 0;
       long waitedNs = System.nanoTime() - sinceNs;
-      if (waitedNs < (linked ? STREAM_WAIT_NS : CONNECTION_WAIT_NS) && !keeper.isClosed()) {
+      if (waitedNs < (isConnected ? STREAM_WAIT_NS : CONNECTION_WAIT_NS)
+          && !connections.isClosed()) {
         waiting.add(this);
-      } else if (linked) {
+      } else if (isConnected) {
         handler.failed(
             new RequestFailure(
                 RequestFailure.Kind.NO_STREAM, 0, "the proxy's stream limit is reached"));
@@ -73,14 +74,14 @@ final class RequestDispatcher {
             new RequestFailure(
                 RequestFailure.Kind.CONNECTION,
                 0,
-                "no connection to the proxy: " + board.status()));
+                "no connection to the proxy: " + statusPublisher.status()));
       }
     }
 
     @Override
     public StreamListener response(RequestStream stream, ResponseHead response) {
       if (handler instanceof MovableRequest movable) {
-        keeper.control().execute(() -> held.ifPresent(link -> link.addMovable(movable)));
+        connections.control().execute(() -> linkState.ifPresent(link -> link.addMovable(movable)));
       }
       return handler.response(stream, response);
     }
@@ -88,16 +89,16 @@ final class RequestDispatcher {
     @Override
     public void failed(RequestFailure failure) {
       switch (failure.kind()) {
-        case NO_STREAM, CONNECTION -> keeper.control().execute(() -> retry(failure));
+        case NO_STREAM, CONNECTION -> connections.control().execute(() -> retry(failure));
         case STREAM, MALFORMED, UNSUPPORTED -> handler.failed(failure);
       }
     }
 
     private void retry(RequestFailure failure) {
       boolean full = failure.kind() == RequestFailure.Kind.NO_STREAM;
-      held.ifPresent(link -> link.full |= full);
-      tries++;
-      if (full || tries < MAX_ATTEMPTS) {
+      linkState.ifPresent(link -> link.isAtStreamLimit |= full);
+      attempts++;
+      if (full || attempts < MAX_ATTEMPTS) {
         send();
       } else {
         handler.failed(failure);

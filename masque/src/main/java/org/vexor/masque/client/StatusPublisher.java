@@ -20,15 +20,15 @@ final class StatusPublisher {
           + "support them";
 
   private final String proxy;
-  private final HttpVersion best;
+  private final HttpVersion preferredVersion;
   private final List<Consumer<ClientStatus>> listeners = new CopyOnWriteArrayList<>();
   private final Map<String, String> dialFailures = new LinkedHashMap<>();
   private volatile ClientStatus status =
       new ClientStatus(Phase.CONNECTING, Optional.empty(), "", Instant.now());
 
-  StatusPublisher(String proxy, HttpVersion best) {
+  StatusPublisher(String proxy, HttpVersion preferredVersion) {
     this.proxy = proxy;
-    this.best = best;
+    this.preferredVersion = preferredVersion;
   }
 
   ClientStatus status() {
@@ -39,22 +39,22 @@ final class StatusPublisher {
     listeners.add(listener);
   }
 
-  void dialFailed(String how, String why) {
-    dialFailures.put(how, why);
+  void dialFailed(String dialerName, String why) {
+    dialFailures.put(dialerName, why);
     if (status.phase() == Phase.DEGRADED && status.reason().isEmpty()) {
-      change(Phase.DEGRADED, status.version(), how + ": " + why);
+      change(Phase.DEGRADED, status.version(), dialerName + ": " + why);
     }
   }
 
   void connected(HttpVersion version) {
-    if (version == best) {
+    if (version == preferredVersion) {
       dialFailures.clear();
       change(Phase.READY, Optional.of(version), "");
     } else {
       String why =
-          Optional.ofNullable(dialFailures.get(best.label()))
-              .map(reason -> best.label() + ": " + reason)
-              .orElse(best.label() + ": no response yet");
+          Optional.ofNullable(dialFailures.get(preferredVersion.label()))
+              .map(reason -> preferredVersion.label() + ": " + reason)
+              .orElse(preferredVersion.label() + ": no response yet");
       change(Phase.DEGRADED, Optional.of(version), why);
     }
   }

@@ -23,7 +23,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   private final Outcome outcome;
   private Optional<UdpFlow> currentFlow = Optional.empty();
   private List<Endpoint> addresses = List.of();
-  private boolean used;
+  private boolean wasActivated;
 
   /// Receives the attempt's result, on the stream's event loop.
   interface Outcome {
@@ -56,29 +56,29 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
       return flow;
     }
     currentFlow = Optional.of(flow);
-    Optional<UdpFlow> before = tunnel.active();
-    if (before.isEmpty()) {
-      use(flow, head);
+    Optional<UdpFlow> previous = tunnel.active();
+    if (previous.isEmpty()) {
+      activate(flow, head);
     } else {
-      replace(before.get(), flow, head);
+      replace(previous.get(), flow, head);
     }
     return flow;
   }
 
   /// Deactivates the previous flow on its event loop, and then activates the new one on its own.
-  private void replace(UdpFlow before, UdpFlow flow, ResponseHead head) {
+  private void replace(UdpFlow previous, UdpFlow flow, ResponseHead head) {
     EventLoop loop = flow.stream().eventLoop();
-    before.stream()
+    previous.stream()
         .eventLoop()
         .execute(
             () -> {
-              boolean _ = tunnel.deactivate(before);
-              before.close();
-              loop.execute(() -> use(flow, head));
+              boolean _ = tunnel.deactivate(previous);
+              previous.close();
+              loop.execute(() -> activate(flow, head));
             });
   }
 
-  private void use(UdpFlow flow, ResponseHead head) {
+  private void activate(UdpFlow flow, ResponseHead head) {
     if (tunnel.isClosed()) {
       flow.close();
       return;
@@ -87,7 +87,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
       outcome.lost(new FlowEnd(FlowEnd.Kind.FINISHED, 0, ""));
       return;
     }
-    used = true;
+    wasActivated = true;
     if (tunnel.isBound()) {
       tunnel.publicAddresses(addresses);
       BoundRequest.begin(flow);
@@ -135,7 +135,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   @Override
   public void ended(FlowEnd end) {
     boolean wasActive = currentFlow.isPresent() && tunnel.deactivate(currentFlow.get());
-    if (used && wasActive && !tunnel.isClosed()) {
+    if (wasActivated && wasActive && !tunnel.isClosed()) {
       outcome.lost(end);
     }
   }

@@ -23,17 +23,17 @@ final class TunnelEntry {
   }
 
   void moveTo(LinkState next) {
-    leave();
+    detach();
     link = Optional.of(next);
     next.tunnels++;
   }
 
-  void leave() {
+  void detach() {
     link.ifPresent(
-        held -> {
-          held.tunnels--;
+        current -> {
+          current.tunnels--;
           // A stream has become available.
-          held.full = false;
+          current.isAtStreamLimit = false;
         });
     link = Optional.empty();
   }

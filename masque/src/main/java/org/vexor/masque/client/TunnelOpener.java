@@ -26,15 +26,15 @@ final class TunnelOpener {
 
   private static final long SILENCE_NS = 5_000_000_000L;
 
-  private final ProxyConnections keeper;
+  private final ProxyConnections connections;
   private final ClientOptions options;
   private final Backoff lossBackoff;
   private final Backoff refusalBackoff;
   private final Map<ManagedTunnel, TunnelEntry> entries = new LinkedHashMap<>();
   private final Set<TunnelEntry> waiting = new LinkedHashSet<>();
 
-  TunnelOpener(ProxyConnections keeper, ClientOptions options) {
-    this.keeper = keeper;
+  TunnelOpener(ProxyConnections connections, ClientOptions options) {
+    this.connections = connections;
     this.options = options;
     ClientTimes times = options.times();
     var random = new SecureRandom();
@@ -48,16 +48,16 @@ final class TunnelOpener {
     open(entry);
   }
 
-  private boolean isWanted(TunnelEntry entry) {
+  private boolean isRegistered(TunnelEntry entry) {
     return entries.containsKey(entry.tunnel);
   }
 
   /// Opens a tunnel on an available connection, or queues it.
   private void open(TunnelEntry entry) {
-    if (!isWanted(entry) || entry.opening) {
+    if (!isRegistered(entry) || entry.opening) {
       return;
     }
-    Optional<LinkState> available = keeper.availableLink();
+    Optional<LinkState> available = connections.availableLink();
     if (available.isPresent()) {
       openOn(entry, available.get());
     } else {
@@ -65,9 +65,9 @@ final class TunnelOpener {
     }
   }
 
-  private void openOn(TunnelEntry entry, LinkState held) {
+  private void openOn(TunnelEntry entry, LinkState linkState) {
     waiting.remove(entry);
-    entry.moveTo(held);
+    entry.moveTo(linkState);
     entry.opening = true;
     FieldLines credentials = options.credentials().fields(true);
     RequestHead head =
@@ -77,16 +77,17 @@ final class TunnelOpener {
                 options.template().authority(),
                 options.template().path(entry.tunnel.target()),
                 credentials);
-    held.link.request(head, new TunnelAttempt(entry.tunnel, new AttemptOutcome(entry, held)));
+    linkState.link.request(
+        head, new TunnelAttempt(entry.tunnel, new AttemptOutcome(entry, linkState)));
   }
 
   /// Called for a new connection: opens the queued tunnels, and moves those on retired connections.
-  void linkUp() {
+  void onConnected() {
     List<TunnelEntry> all = new ArrayList<>(waiting);
     waiting.clear();
     all.forEach(this::open);
     for (TunnelEntry entry : List.copyOf(entries.values())) {
-      boolean elsewhere = entry.link.filter(keeper::isActive).isEmpty();
+      boolean elsewhere = entry.link.filter(connections::isActive).isEmpty();
       if (elsewhere && !entry.opening && !waiting.contains(entry)) {
         open(entry);
       }
@@ -101,7 +102,7 @@ final class TunnelOpener {
   private void retryLater(TunnelEntry entry, Backoff pause) {
     entry.failures++;
     var _ =
-        keeper
+        connections
             .control()
             .schedule(
                 () -> open(entry), pause.pause(entry.failures).toNanos(), TimeUnit.NANOSECONDS);
@@ -109,27 +110,27 @@ final class TunnelOpener {
 
   /// Detaches a tunnel from its connection, which may free a stream for a queued one.
   private void detach(TunnelEntry entry) {
-    entry.leave();
-    keeper.closeUnused();
+    entry.detach();
+    connections.closeUnused();
     openNextQueued();
   }
 
   /// Reports the tunnels of a silent connection as lost.
-  void suspect(LinkState held, String why) {
-    on(held).forEach(entry -> entry.tunnel.suspect(why));
+  void suspect(LinkState linkState, String why) {
+    entriesOn(linkState).forEach(entry -> entry.tunnel.suspect(why));
   }
 
-  void recover(LinkState held) {
-    on(held).forEach(entry -> entry.tunnel.recover());
+  void recover(LinkState linkState) {
+    entriesOn(linkState).forEach(entry -> entry.tunnel.recover());
   }
 
-  private List<TunnelEntry> on(LinkState held) {
+  private List<TunnelEntry> entriesOn(LinkState linkState) {
     return entries.values().stream()
-        .filter(entry -> entry.link.filter(held::equals).isPresent())
+        .filter(entry -> entry.link.filter(linkState::equals).isPresent())
         .toList();
   }
 
-  void forget(ManagedTunnel tunnel) {
+  void remove(ManagedTunnel tunnel) {
     TunnelEntry entry = entries.remove(tunnel);
     if (entry != null) {
       waiting.remove(entry);
@@ -140,15 +141,15 @@ final class TunnelOpener {
   /// Passes an attempt's result to the control loop.
   private final class AttemptOutcome implements TunnelAttempt.Outcome {
     private final TunnelEntry entry;
-    private final LinkState held;
+    private final LinkState linkState;
 
-    private AttemptOutcome(TunnelEntry entry, LinkState held) {
+    private AttemptOutcome(TunnelEntry entry, LinkState linkState) {
       this.entry = entry;
-      this.held = held;
+      this.linkState = linkState;
     }
 
     private void onControl(Runnable task) {
-      keeper.control().execute(task);
+      connections.control().execute(task);
     }
 
     @Override
@@ -157,9 +158,9 @@ final class TunnelOpener {
           () -> {
             entry.opening = false;
             entry.openedNs = System.nanoTime();
-            keeper.closeUnused();
+            connections.closeUnused();
             // A better connection may have been established meanwhile.
-            if (!keeper.isActive(held)) {
+            if (!connections.isActive(linkState)) {
               open(entry);
             }
             openNextQueued();
@@ -185,8 +186,8 @@ final class TunnelOpener {
           () -> {
             entry.opening = false;
             if (failure.kind() == RequestFailure.Kind.NO_STREAM) {
-              entry.leave();
-              held.full = true;
+              entry.detach();
+              linkState.isAtStreamLimit = true;
               open(entry);
               return;
             }
@@ -212,13 +213,13 @@ final class TunnelOpener {
     /// @param connection whether the connection failed; then there is no backoff, since
     ///   reconnecting has its own
     private void reopen(String why, boolean connection) {
-      if (!isWanted(entry)) {
+      if (!isRegistered(entry)) {
         return;
       }
       if (entry.tunnel.active().isEmpty()) {
         entry.tunnel.state(new TunnelState.Lost(why));
       }
-      if (connection && !keeper.isActive(held)) {
+      if (connection && !connections.isActive(linkState)) {
         open(entry);
       } else {
         retryLater(entry, lossBackoff);

@@ -22,25 +22,25 @@ public final class AddressRace<A, T> {
 
   private final Queue<A> remaining;
   private final Function<A, CompletionStage<T>> attempt;
-  private final Consumer<T> surplus;
+  private final Consumer<T> closeSurplus;
   private final CompletableFuture<T> result = new CompletableFuture<>();
   private int started;
   private int pending;
 
   private AddressRace(
-      List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> surplus) {
+      List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> closeSurplus) {
     this.remaining = new ArrayDeque<>(addresses);
     this.attempt = attempt;
-    this.surplus = surplus;
+    this.closeSurplus = closeSurplus;
   }
 
   /// Starts a race. The stage completes with the first success, or the last failure.
   ///
   /// @param addresses at least one, in order of preference
-  /// @param surplus closes the results of later successes
+  /// @param closeSurplus closes the results of later successes
   public static <A, T> CompletionStage<T> run(
-      List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> surplus) {
-    var race = new AddressRace<>(addresses, attempt, surplus);
+      List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> closeSurplus) {
+    var race = new AddressRace<>(addresses, attempt, closeSurplus);
     race.next();
     return race.result;
   }
@@ -78,7 +78,7 @@ public final class AddressRace<A, T> {
       started++;
       sequence = started;
     }
-    var _ = attempt.apply(address).whenComplete(this::ended);
+    var _ = attempt.apply(address).whenComplete(this::onAttemptComplete);
     CompletableFuture.delayedExecutor(ATTEMPT_DELAY_MS, TimeUnit.MILLISECONDS)
         .execute(() -> nextAfter(sequence));
   }
@@ -93,10 +93,10 @@ public final class AddressRace<A, T> {
     }
   }
 
-  private void ended(T reached, Throwable failure) {
+  private void onAttemptComplete(T value, Throwable failure) {
     if (failure == null) {
-      if (!result.complete(reached)) {
-        surplus.accept(reached);
+      if (!result.complete(value)) {
+        closeSurplus.accept(value);
       }
       return;
     }

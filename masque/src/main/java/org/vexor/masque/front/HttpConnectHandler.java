@@ -15,7 +15,7 @@ import org.vexor.masque.relay.TcpRelay;
 
 /// Serves an HTTP CONNECT request (RFC 9110 §9.3.6) on the SOCKS port.
 final class HttpConnectHandler extends FrontConnection {
-  private boolean asked;
+  private boolean requestReceived;
 
   private HttpConnectHandler(SocksServices services) {
     super(services);
@@ -29,8 +29,8 @@ final class HttpConnectHandler extends FrontConnection {
 
   @Override
   void message(ChannelHandlerContext context, Object message) {
-    if (!asked && message instanceof HttpRequest request) {
-      asked = true;
+    if (!requestReceived && message instanceof HttpRequest request) {
+      requestReceived = true;
       request(context, request);
     } else {
       ReferenceCountUtil.release(message);

@@ -93,7 +93,7 @@ final class HttpForwarding implements RequestHandler {
     private final Queue<ByteBuf> early = new ArrayDeque<>();
     private StreamListener relay = Unheard.STREAM;
     private @Nullable RequestStream origin;
-    private boolean isOver;
+    private boolean isClosed;
 
     private Tunnel(PageStream page) {
       this.page = page;
@@ -101,13 +101,13 @@ final class HttpForwarding implements RequestHandler {
 
     /// Called on the event loop of `granted`.
     private StreamListener onGranted(RequestStream granted) {
-      var both = new StreamRelay(page, granted, (_, _, _, _) -> {});
-      SocksConnect.runOn(channel.eventLoop(), () -> attach(granted, both.near()));
-      return both.far();
+      var streamRelay = new StreamRelay(page, granted, (_, _, _, _) -> {});
+      SocksConnect.runOn(channel.eventLoop(), () -> attach(granted, streamRelay.near()));
+      return streamRelay.far();
     }
 
     private void attach(RequestStream granted, StreamListener near) {
-      if (isOver) {
+      if (isClosed) {
         near.closed();
         return;
       }
@@ -124,14 +124,14 @@ final class HttpForwarding implements RequestHandler {
 
     private void onRefused(Socks5CommandStatus failure) {
       services.counters().requestsFailed.increment();
-      if (!isOver) {
+      if (!isClosed) {
         discard();
         var _ = reject(page, HttpRequests.status(failure), FieldLines.EMPTY);
       }
     }
 
     private void discard() {
-      isOver = true;
+      isClosed = true;
       early.forEach(ByteBuf::release);
       early.clear();
     }
@@ -140,7 +140,7 @@ final class HttpForwarding implements RequestHandler {
     public void data(ByteBuf bytes) {
       if (origin != null) {
         relay.data(bytes);
-      } else if (!isOver) {
+      } else if (!isClosed) {
         early.add(bytes.retainedSlice());
       }
     }

@@ -28,7 +28,7 @@ final class SocksDatagram {
     }
     int reserved = datagram.readShort();
     int fragment = datagram.readByte();
-    boolean whole = reserved == 0 && fragment == 0;
+    boolean isUnfragmented = reserved == 0 && fragment == 0;
     int addressType = datagram.readByte();
     int length =
         switch (addressType) {
@@ -37,7 +37,7 @@ final class SocksDatagram {
           case NAME -> datagram.readUnsignedByte();
           default -> -1;
         };
-    if (!whole || length < 1 || datagram.readableBytes() < length + PORT_BYTES) {
+    if (!isUnfragmented || length < 1 || datagram.readableBytes() < length + PORT_BYTES) {
       return Optional.empty();
     }
     byte[] address = new byte[length];
@@ -46,10 +46,12 @@ final class SocksDatagram {
     if (port == 0) {
       return Optional.empty();
     }
-    return addressType == NAME ? named(address, port) : Optional.of(numbered(address, port));
+    return addressType == NAME
+        ? hostNameTarget(address, port)
+        : Optional.of(addressTarget(address, port));
   }
 
-  private static Optional<UdpTarget> named(byte[] name, int port) {
+  private static Optional<UdpTarget> hostNameTarget(byte[] name, int port) {
     String host = new String(name, StandardCharsets.ISO_8859_1);
     return switch (UdpTarget.parse(host, Integer.toString(port))) {
       // An address literal is the same target, and uses the same tunnel, in any spelling.
@@ -59,7 +61,7 @@ final class SocksDatagram {
     };
   }
 
-  private static UdpTarget numbered(byte[] address, int port) {
+  private static UdpTarget addressTarget(byte[] address, int port) {
     try {
       return UdpTarget.of(InetAddress.getByAddress(address), port);
     } catch (UnknownHostException e) {
@@ -73,12 +75,12 @@ final class SocksDatagram {
         from.address()
             .map(InetAddress::getAddress)
             .orElseGet(() -> from.host().getBytes(StandardCharsets.ISO_8859_1));
-    boolean named = from.address().isEmpty();
-    int addressType = named ? NAME : address.length == IPV4_BYTES ? IPV4 : IPV6;
-    byte[] header = new byte[FIXED_BYTES + (named ? 1 : 0) + address.length + PORT_BYTES];
+    boolean isHostName = from.address().isEmpty();
+    int addressType = isHostName ? NAME : address.length == IPV4_BYTES ? IPV4 : IPV6;
+    byte[] header = new byte[FIXED_BYTES + (isHostName ? 1 : 0) + address.length + PORT_BYTES];
     header[FIXED_BYTES - 1] = (byte) addressType;
     int at = FIXED_BYTES;
-    if (named) {
+    if (isHostName) {
       header[at++] = (byte) address.length;
     }
     System.arraycopy(address, 0, header, at, address.length);

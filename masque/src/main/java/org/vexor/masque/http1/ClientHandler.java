@@ -45,15 +45,15 @@ final class ClientHandler extends TunnelHandler {
   @Override
   void message(Object message) {
     try {
-      if (message instanceof HttpResponse started) {
-        int status = started.status().code();
+      if (message instanceof HttpResponse httpResponse) {
+        int status = httpResponse.status().code();
         boolean interim = status < FIRST_FINAL && status != SWITCHING_PROTOCOLS;
-        response = interim ? Optional.empty() : Optional.of(started);
-        if (response.isPresent() && !started.decoderResult().isSuccess()) {
+        response = interim ? Optional.empty() : Optional.of(httpResponse);
+        if (response.isPresent() && !httpResponse.decoderResult().isSuccess()) {
           malformed("malformed HTTP response");
-        } else if (response.isPresent() && !isTunnel(started)) {
+        } else if (response.isPresent() && !isTunnel(httpResponse)) {
           // The body of a refusal is ignored.
-          onResponse(Heads.response(started, head));
+          onResponse(Heads.response(httpResponse, head));
         }
       } else if (message instanceof LastHttpContent && response.isPresent()) {
         onResponse(Heads.response(response.get(), head));
@@ -63,8 +63,8 @@ final class ClientHandler extends TunnelHandler {
     }
   }
 
-  private boolean isTunnel(HttpResponse started) {
-    int status = started.status().code();
+  private boolean isTunnel(HttpResponse httpResponse) {
+    int status = httpResponse.status().code();
     return head.protocol().isPresent()
         ? status == SWITCHING_PROTOCOLS
         : status >= FIRST_FINAL && status < 300;

@@ -40,21 +40,22 @@ final class ServerHandler extends TunnelHandler {
   @Override
   void message(Object message) {
     try {
-      if (stream.page.isPresent()) {
-        stream.page.get().received(message);
+      if (stream.forwarded.isPresent()) {
+        stream.forwarded.get().received(message);
       } else if (complete) {
         // A client must not send anything between a tunnel request and its response.
         var _ = stream.channel().close();
-      } else if (message instanceof HttpRequest started) {
-        request = Optional.of(started);
-        head = Heads.request(started);
-        head.filter(RequestHead::isPage).ifPresent(parsed -> page(started, parsed));
+      } else if (message instanceof HttpRequest httpRequest) {
+        request = Optional.of(httpRequest);
+        head = Heads.request(httpRequest);
+        head.filter(RequestHead::isPage).ifPresent(parsed -> startForwarding(httpRequest, parsed));
       }
       // The decoder emits nothing after a malformed head.
       boolean last =
           message instanceof LastHttpContent
-              || (message instanceof HttpRequest started && started.decoderResult().isFailure());
-      if (last && stream.page.isEmpty() && request.isPresent() && !complete) {
+              || (message instanceof HttpRequest httpRequest
+                  && httpRequest.decoderResult().isFailure());
+      if (last && stream.forwarded.isEmpty() && request.isPresent() && !complete) {
         complete = true;
         dispatch(request.get());
       }
@@ -63,27 +64,27 @@ final class ServerHandler extends TunnelHandler {
     }
   }
 
-  private void page(HttpRequest sent, RequestHead parsed) {
-    var exchange = new ForwardedExchange(stream, sent.protocolVersion());
-    stream.page = Optional.of(exchange);
+  private void startForwarding(HttpRequest httpRequest, RequestHead parsed) {
+    var exchange = new ForwardedExchange(stream, httpRequest.protocolVersion());
+    stream.forwarded = Optional.of(exchange);
     stream.listener(requests.request(stream, parsed));
   }
 
   /// Closing in the middle of a forwarded request aborts it.
   @Override
   void finished(StreamListener listener) {
-    stream.page.ifPresentOrElse(ForwardedExchange::finished, listener::finished);
+    stream.forwarded.ifPresentOrElse(ForwardedExchange::finished, listener::finished);
   }
 
-  private void dispatch(HttpRequest sent) {
-    HttpHeaders headers = sent.headers();
+  private void dispatch(HttpRequest httpRequest) {
+    HttpHeaders headers = httpRequest.headers();
     boolean content =
         headers.contains("transfer-encoding")
             || headers.getAll("content-length").stream().anyMatch(length -> !length.equals("0"));
     boolean tunnel = head.filter(each -> each.method().equals(RequestHead.CONNECT)).isPresent();
     if (head.isEmpty() || (tunnel && content)) {
       stream.respond(
-          new ResponseHead(Http1Connection.rejection(sent).code(), FieldLines.EMPTY), true);
+          new ResponseHead(Http1Connection.rejection(httpRequest).code(), FieldLines.EMPTY), true);
       return;
     }
     stream.protocol = head.get().protocol();
@@ -109,7 +110,7 @@ final class ServerHandler extends TunnelHandler {
   private static final class ResponseStream extends Http1Stream implements ServerStream {
     private final HttpServerCodec codec;
     private Optional<String> protocol = Optional.empty();
-    private Optional<ForwardedExchange> page = Optional.empty();
+    private Optional<ForwardedExchange> forwarded = Optional.empty();
     private boolean responded;
     private boolean granted;
 
@@ -124,8 +125,8 @@ final class ServerHandler extends TunnelHandler {
         throw new IllegalStateException("the response was already sent");
       }
       responded = true;
-      if (page.isPresent() && !last) {
-        page.get().respond(head);
+      if (forwarded.isPresent() && !last) {
+        forwarded.get().respond(head);
         return;
       }
       HttpResponse response = Heads.of(head, protocol);
@@ -135,7 +136,7 @@ final class ServerHandler extends TunnelHandler {
         response.headers().set("content-length", "0");
       }
       var _ = channel().write(response);
-      var sent = channel().writeAndFlush(new DefaultLastHttpContent());
+      var written = channel().writeAndFlush(new DefaultLastHttpContent());
       if (granted) {
         // At once, because the next bytes written belong to the tunnel.
         channel().pipeline().remove(codec);
@@ -144,20 +145,20 @@ final class ServerHandler extends TunnelHandler {
         }
         begin();
       } else {
-        page.ifPresentOrElse(
-            exchange -> exchange.closeAfter(sent),
-            () -> sent.addListener(ChannelFutureListener.CLOSE));
+        forwarded.ifPresentOrElse(
+            exchange -> exchange.closeAfter(written),
+            () -> written.addListener(ChannelFutureListener.CLOSE));
       }
     }
 
     @Override
     public void interim(ResponseHead head) {
-      page.ifPresent(exchange -> exchange.interim(head));
+      forwarded.ifPresent(exchange -> exchange.interim(head));
     }
 
     @Override
     void closeWhenSent() {
-      page.ifPresentOrElse(ForwardedExchange::close, super::closeWhenSent);
+      forwarded.ifPresentOrElse(ForwardedExchange::close, super::closeWhenSent);
     }
 
     /// Resumes reading once the tunnel is granted and has a listener.

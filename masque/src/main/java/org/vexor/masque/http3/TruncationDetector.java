@@ -18,7 +18,7 @@ final class TruncationDetector extends ChannelInboundHandlerAdapter {
   private int varintBytesLeft;
 
   private boolean typeRead;
-  private long number;
+  private long varint;
   private long payloadLeft;
 
   TruncationDetector(Http3Connection connection) {
@@ -42,22 +42,22 @@ final class TruncationDetector extends ChannelInboundHandlerAdapter {
         payloadLeft -= skipped;
         at += skipped;
       } else {
-        number(bytes.getByte(at));
+        readVarintByte(bytes.getByte(at));
         at++;
       }
     }
   }
 
-  private void number(byte next) {
+  private void readVarintByte(byte next) {
     if (varintBytesLeft == 0) {
       varintBytesLeft = 1 << (Byte.toUnsignedInt(next) >>> PREFIX_SHIFT);
-      number = next & FIRST_BITS;
+      varint = next & FIRST_BITS;
     } else {
-      number = number << Byte.SIZE | Byte.toUnsignedInt(next);
+      varint = varint << Byte.SIZE | Byte.toUnsignedInt(next);
     }
     varintBytesLeft--;
     if (varintBytesLeft == 0) {
-      payloadLeft = typeRead ? number : 0;
+      payloadLeft = typeRead ? varint : 0;
       typeRead = !typeRead;
     }
   }

@@ -173,10 +173,10 @@ public sealed interface IpCapsule {
       long endHigh = IpAddresses.high(value, end, version);
       long endLow = IpAddresses.low(value, end, version);
       int protocol = value.skipBytes(2 * length).readUnsignedByte();
-      boolean other =
+      boolean isMapped =
           IpAddresses.isMappedIpv4(version, startHigh, startLow)
               || IpAddresses.isMappedIpv4(version, endHigh, endLow);
-      if (other || IpRange.compare(startHigh, startLow, endHigh, endLow) > 0) {
+      if (isMapped || IpRange.compare(startHigh, startLow, endHigh, endLow) > 0) {
         return Optional.empty();
       }
       ranges.add(new IpRange(startHigh, startLow, endHigh, endLow, protocol));

@@ -59,11 +59,13 @@ public final class Http3Dialer implements Dialer {
         .thenCompose(
             addresses ->
                 AddressRace.run(
-                    addresses, this::begin, link -> link.close("another address connected first")));
+                    addresses,
+                    this::dialAsync,
+                    link -> link.close("another address connected first")));
   }
 
   /// Connects on a virtual thread, because binding an endpoint blocks.
-  private CompletionStage<ProxyLink> begin(InetAddress address) {
+  private CompletionStage<ProxyLink> dialAsync(InetAddress address) {
     return CompletableFuture.supplyAsync(() -> dial(address), Thread::startVirtualThread)
         .thenCompose(Function.identity());
   }
@@ -86,12 +88,12 @@ public final class Http3Dialer implements Dialer {
           new DialException(DialException.Stage.CONNECTION, DialException.reason(e)));
     }
     return connected
-        .exceptionallyCompose(failure -> CompletableFuture.failedStage(refusal(failure)))
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(handshakeFailure(failure)))
         .thenCombine(connection, (_, http3) -> http3)
         .thenCompose(this::awaitSettings);
   }
 
-  private static DialException refusal(Throwable failure) {
+  private static DialException handshakeFailure(Throwable failure) {
     Throwable cause = failure.getCause() instanceof ConnectException ? failure.getCause() : failure;
     return new DialException(
         DialException.Stage.HANDSHAKE,

@@ -69,9 +69,9 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   /// Created lazily: the JDK's first TLS context is slow, and is not needed while HTTP/3 works.
   private synchronized TcpTlsContext preferred() {
-    TcpTlsContext made = preferred.orElseGet(() -> context(versions));
-    preferred = Optional.of(made);
-    return made;
+    TcpTlsContext created = preferred.orElseGet(() -> context(versions));
+    preferred = Optional.of(created);
+    return created;
   }
 
   private TcpTlsContext context(List<HttpVersion> wanted) {
@@ -86,7 +86,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   @Override
   public CompletionStage<ProxyLink> dial() {
-    return connect(this::preferred, this::link, TcpDialer::drop).thenCompose(Function.identity());
+    return connect(this::preferred, this::link, TcpDialer::closeSurplus)
+        .thenCompose(Function.identity());
   }
 
   /// Closes all channels. Call it before shutting down the event loops, and not on one of them.
@@ -104,8 +105,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     var _ = channel.close();
   }
 
-  private static void drop(CompletionStage<ProxyLink> link) {
-    var _ = link.thenAccept(made -> made.close("another address connected first"));
+  private static void closeSurplus(CompletionStage<ProxyLink> link) {
+    var _ = link.thenAccept(created -> created.close("another address connected first"));
   }
 
   /// Connects directly, or through the HTTP proxy that the [Connector] selects.

@@ -26,7 +26,7 @@ final class OriginResponse implements AutoCloseable {
   private final Reader reader;
   private final EmbeddedChannel decoder;
   private boolean interim;
-  private boolean over;
+  private boolean isDone;
 
   /// Receives the parts of the response.
   interface Reader {
@@ -43,11 +43,11 @@ final class OriginResponse implements AutoCloseable {
     void complete();
 
     /// The last call for a malformed or truncated response.
-    void broken();
+    void malformed();
   }
 
-  /// @param toHead whether the request was HEAD, whose response never has a body
-  OriginResponse(boolean toHead, Reader reader) {
+  /// @param isHeadRequest whether the request was HEAD, whose response never has a body
+  OriginResponse(boolean isHeadRequest, Reader reader) {
     this.reader = reader;
     decoder =
         new EmbeddedChannel(
@@ -58,14 +58,14 @@ final class OriginResponse implements AutoCloseable {
                     .setMaxChunkSize(MAX_CHUNK_BYTES)) {
               @Override
               protected boolean isContentAlwaysEmpty(HttpMessage message) {
-                return toHead || super.isContentAlwaysEmpty(message);
+                return isHeadRequest || super.isContentAlwaysEmpty(message);
               }
             });
   }
 
   /// Decodes bytes, and releases them.
   void read(ByteBuf bytes) {
-    if (over) {
+    if (isDone) {
       bytes.release();
       return;
     }
@@ -75,12 +75,12 @@ final class OriginResponse implements AutoCloseable {
 
   /// Signals that the origin has closed its direction.
   void end() {
-    if (!over) {
+    if (!isDone) {
       boolean _ = decoder.finish();
       drain();
     }
-    if (!over) {
-      over(false);
+    if (!isDone) {
+      isDone(false);
     }
   }
 
@@ -89,7 +89,7 @@ final class OriginResponse implements AutoCloseable {
     while (next != null) {
       try {
         // After a 101 the decoder emits raw bytes, which are ignored.
-        if (!over && next instanceof HttpObject part) {
+        if (!isDone && next instanceof HttpObject part) {
           handle(part);
         }
       } finally {
@@ -101,18 +101,18 @@ final class OriginResponse implements AutoCloseable {
 
   private void handle(HttpObject next) {
     if (next.decoderResult().isFailure()) {
-      over(false);
+      isDone(false);
       return;
     }
     if (next instanceof HttpResponse response) {
       head(response);
     }
-    if (!over && next instanceof HttpContent content && !interim) {
+    if (!isDone && next instanceof HttpContent content && !interim) {
       if (content.content().isReadable()) {
         reader.body(content.content().retain());
       }
       if (next instanceof LastHttpContent) {
-        over(true);
+        isDone(true);
       }
     }
   }
@@ -123,7 +123,7 @@ final class OriginResponse implements AutoCloseable {
     var head =
         new ResponseHead(status, OriginHead.endToEnd(FieldLines.of(response.headers().entries())));
     if (status == SWITCHING_PROTOCOLS) {
-      over(false); // no upgrade was requested
+      isDone(false); // no upgrade was requested
     } else if (interim) {
       reader.interim(head);
     } else {
@@ -131,19 +131,19 @@ final class OriginResponse implements AutoCloseable {
     }
   }
 
-  private void over(boolean isComplete) {
-    over = true;
+  private void isDone(boolean isComplete) {
+    isDone = true;
     if (isComplete) {
       reader.complete();
     } else {
-      reader.broken();
+      reader.malformed();
     }
   }
 
   /// Releases buffered data.
   @Override
   public void close() {
-    over = true;
+    isDone = true;
     boolean _ = decoder.finishAndReleaseAll();
   }
 }

@@ -153,7 +153,7 @@ public final class PageStream implements ServerStream {
     }
 
     @Override
-    public void broken() {
+    public void malformed() {
       PageStream.this.broken("the origin server's response is malformed or truncated");
       endTunnel();
     }

@@ -68,10 +68,10 @@ public final class MasqueProxy implements AutoCloseable {
 
   private final ProxyOptions options;
   private final Gatekeeper gate;
-  private final OwnAddresses host = OwnAddresses.ofHost();
+  private final OwnAddresses ownAddresses = OwnAddresses.ofHost();
   private final EventLoopGroup tcpLoops;
   private final TargetSockets sockets;
-  private final FrontDesk desk;
+  private final FrontDesk dispatcher;
   private final Optional<IpDesk> ip;
   private final Optional<BindDesk> bound;
   private final Set<Http3Connection> connections = ConcurrentHashMap.newKeySet();
@@ -96,7 +96,7 @@ public final class MasqueProxy implements AutoCloseable {
     sockets =
         new TargetSockets(
             options.cores(), new DefaultThreadFactory("proxy-packets", true), options.packets());
-    desk =
+    dispatcher =
         new FrontDesk(
             gate,
             new TargetFinder(resolver, this::isListenAddress),
@@ -119,7 +119,7 @@ public final class MasqueProxy implements AutoCloseable {
       shutDownLoops();
       throw e;
     }
-    ip.ifPresent(desk -> desk.start(sockets.only().map(LoopSockets::thread)));
+    ip.ifPresent(dispatcher -> dispatcher.start(sockets.only().map(LoopSockets::thread)));
   }
 
   /// Binds the ports and starts serving.
@@ -197,7 +197,7 @@ public final class MasqueProxy implements AutoCloseable {
         .noneMatch(each -> each.engine().report().backend() == Backend.AF_XDP)) {
       transport = transport.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
     }
-    Application application = Http3Connection.server(Http3Options.SERVER, this::accepted);
+    Application application = Http3Connection.server(Http3Options.SERVER, this::onAccepted);
     return QuicServer.bind(
         transport,
         options.listen(),
@@ -218,7 +218,7 @@ public final class MasqueProxy implements AutoCloseable {
     return new StreamFront(address, tcpLoops, options.tls(), limits, this::requests);
   }
 
-  private RequestHandler accepted(Http3Connection connection) {
+  private RequestHandler onAccepted(Http3Connection connection) {
     connections.add(connection);
     connection.watchSilence(SilenceTimes.lostAfter(gate.settings().limits().silenceTime()));
     var _ = connection.quic().closed().thenRun(() -> connections.remove(connection));
@@ -227,7 +227,7 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// The request handler of a connection.
   private RequestHandler requests(Client client) {
-    return desk.requests(
+    return dispatcher.requests(
         client, Stream.<TunnelService>concat(ip.stream(), bound.stream()).toList());
   }
 
@@ -238,7 +238,7 @@ public final class MasqueProxy implements AutoCloseable {
   }
 
   private boolean isLocalAddress(Endpoint target) {
-    return target.address().isLoopbackAddress() || host.contains(target);
+    return target.address().isLoopbackAddress() || ownAddresses.contains(target);
   }
 
   /// The listening address.
@@ -266,7 +266,7 @@ public final class MasqueProxy implements AutoCloseable {
   }
 
   public ProxyCounters counters() {
-    return desk.counters();
+    return dispatcher.counters();
   }
 
   /// Sockets and event loops, for their counters.

@@ -75,8 +75,8 @@ public final class StreamRelay {
     @Override
     public void data(ByteBuf bytes) {
       read += bytes.readableBytes();
-      ByteBuf kept = bytes.retainedSlice();
-      other().run(() -> other().write(kept));
+      ByteBuf retained = bytes.retainedSlice();
+      other().run(() -> other().write(retained));
     }
 
     private void write(ByteBuf bytes) {

@@ -51,7 +51,7 @@ public final class BoundEngine implements PacketEngine {
   private final TrafficCounters counters = new TrafficCounters();
 
   private final List<BoundPort> ports = new CopyOnWriteArrayList<>();
-  private long nextNumber;
+  private long nextId;
   private boolean closed;
 
   /// @param bindTimeout how long [#open] waits for the proxy to allocate a port
@@ -69,13 +69,13 @@ public final class BoundEngine implements PacketEngine {
     if (closed) {
       throw new PortException("port not opened: the engine is closed");
     }
-    long number = nextNumber++;
+    long id = nextId++;
     UdpTunnel tunnel =
         client.bind(
             new TunnelListener() {
               @Override
               public void payload(UdpTunnel from, ByteBuf payload) {
-                queue.offer(number, payload);
+                queue.offer(id, payload);
               }
 
               @Override
@@ -84,7 +84,7 @@ public final class BoundEngine implements PacketEngine {
               }
             });
     awaitPort(tunnel);
-    var port = new BoundPort(this, options, number, tunnel, handler, new TrafficCounters(counters));
+    var port = new BoundPort(this, options, id, tunnel, handler, new TrafficCounters(counters));
     ports.add(port);
     return port;
   }
@@ -145,7 +145,7 @@ public final class BoundEngine implements PacketEngine {
   private boolean onPayload(long tunnelId, int offset, int length) {
     int end = offset + length;
     for (BoundPort port : ports) {
-      if (port.number() == tunnelId) {
+      if (port.id() == tunnelId) {
         if (header.read(window.setIndex(offset, end))) {
           int at = window.readerIndex();
           deliver(port, at, end - at);

@@ -18,34 +18,34 @@ import org.vexor.packet.frame.SendRing;
 /// A port of a [BoundEngine].
 final class BoundPort extends RingPort {
   private final BoundEngine engine;
-  private final long number;
+  private final long id;
   private final UdpTunnel tunnel;
   private final DatagramHandler handler;
 
   /// A reusable view of the send ring, from which Netty copies each datagram.
   private final ByteBuffer outbound;
 
-  private volatile Endpoint last;
+  private volatile Endpoint lastEndpoint;
 
   /// @param tunnel must be open
   BoundPort(
       BoundEngine engine,
       EngineOptions options,
-      long number,
+      long id,
       UdpTunnel tunnel,
       DatagramHandler handler,
       TrafficCounters counters) {
     super(SendRing.allocate(options, counters), counters, options.maxPayloadBytes());
     this.engine = engine;
-    this.number = number;
+    this.id = id;
     this.tunnel = tunnel;
     this.handler = handler;
     this.outbound = ring().segment().asByteBuffer();
-    this.last = tunnel.publicAddresses().getFirst();
+    this.lastEndpoint = tunnel.publicAddresses().getFirst();
   }
 
-  long number() {
-    return number;
+  long id() {
+    return id;
   }
 
   /// The public address; the last known one while the tunnel is lost.
@@ -53,9 +53,9 @@ final class BoundPort extends RingPort {
   public Endpoint localEndpoint() {
     List<Endpoint> now = tunnel.publicAddresses();
     if (!now.isEmpty()) {
-      last = now.getFirst();
+      lastEndpoint = now.getFirst();
     }
-    return last;
+    return lastEndpoint;
   }
 
   void received(FrameDatagram datagram) {

@@ -11,7 +11,7 @@ import org.vexor.packet.Endpoint;
 /// A port's tunnel to one destination. The listener methods run on the client's event loops, all
 /// others on the engine's thread.
 final class PortTunnel implements TunnelListener {
-  private final long number;
+  private final long id;
   private final TunnelPort owner;
   private final long high;
   private final long low;
@@ -22,13 +22,13 @@ final class PortTunnel implements TunnelListener {
   private volatile boolean refused;
 
   PortTunnel(
-      long number,
+      long id,
       TunnelPort owner,
       Endpoint destination,
       MasqueClient client,
       ReceiveQueue queue,
       long nowNs) {
-    this.number = number;
+    this.id = id;
     this.owner = owner;
     this.high = destination.high();
     this.low = destination.low();
@@ -40,7 +40,7 @@ final class PortTunnel implements TunnelListener {
 
   @Override
   public void payload(UdpTunnel from, ByteBuf payload) {
-    queue.offer(number, payload);
+    queue.offer(id, payload);
   }
 
   @Override
@@ -56,8 +56,8 @@ final class PortTunnel implements TunnelListener {
     }
   }
 
-  long number() {
-    return number;
+  long id() {
+    return id;
   }
 
   TunnelPort owner() {
@@ -94,10 +94,10 @@ final class PortTunnel implements TunnelListener {
 
   /// Returns and clears the flag that the proxy has refused the tunnel.
   boolean takeRefused() {
-    boolean was = refused;
-    if (was) {
+    boolean wasRefused = refused;
+    if (wasRefused) {
       refused = false;
     }
-    return was;
+    return wasRefused;
   }
 }

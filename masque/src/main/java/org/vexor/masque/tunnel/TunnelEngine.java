@@ -94,7 +94,7 @@ public final class TunnelEngine implements PacketEngine {
     }
     var tunnel =
         new PortTunnel(nextTunnel++, port, new Endpoint(high, low, number), client, queue, nowNs);
-    tunnels.put(tunnel.number(), tunnel);
+    tunnels.put(tunnel.id(), tunnel);
     port.tunnels().put(tunnel);
     return tunnel;
   }
@@ -148,7 +148,7 @@ public final class TunnelEngine implements PacketEngine {
   }
 
   private void retire(PortTunnel tunnel) {
-    tunnels.remove(tunnel.number());
+    tunnels.remove(tunnel.id());
     tunnel.owner().tunnels().remove(tunnel);
     tunnel.tunnel().close();
   }

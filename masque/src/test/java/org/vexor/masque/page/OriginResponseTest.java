@@ -42,7 +42,7 @@ final class OriginResponseTest {
     }
 
     @Override
-    public void broken() {
+    public void malformed() {
       text.append(" broken");
       ends++;
     }

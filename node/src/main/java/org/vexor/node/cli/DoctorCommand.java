@@ -256,7 +256,7 @@ final class DoctorCommand implements Callable<Integer> {
       ProxyDiagnosisText.print(out, diagnosis);
     }
     out.flush();
-    return diagnosis.isBest() ? 0 : PROBLEMS_FOUND;
+    return diagnosis.isOptimal() ? 0 : PROBLEMS_FOUND;
   }
 
   /// The backend selection of `vexor run` with the same options.

@@ -156,7 +156,7 @@ final class MasqueOptions implements Validated {
       throw new UserException("cannot use the required MASQUE proxy: " + verdict);
     }
     isStarting.set(false);
-    return new Outward(proxy.way(), Optional.of(proxy));
+    return new Outward(proxy.egress(), Optional.of(proxy));
   }
 
   /// Refuses the options of the command that would send past a required proxy.

@@ -63,7 +63,7 @@ final class MonitoringService implements Service {
 
   @Override
   public void start(NodeContext node) throws ConfigException {
-    proxy.use().ifPresent(use -> use.show(proxyRows));
+    proxy.use().ifPresent(use -> use.addStatusRows(proxyRows));
     var components = new Components();
     components.add(node::status);
     try {

@@ -22,7 +22,7 @@ record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements Nod
   }
 
   Egress routes() throws ConfigException {
-    return use().map(ProxyUse::way).orElse(Egress.DIRECT);
+    return use().map(ProxyUse::egress).orElse(Egress.DIRECT);
   }
 
   @Override

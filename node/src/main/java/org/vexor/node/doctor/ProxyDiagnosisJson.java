@@ -17,7 +17,7 @@ public final class ProxyDiagnosisJson {
   public static ObjectNode of(ProxyDiagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("proxy", diagnosis.proxy());
-    json.put("best", diagnosis.isBest());
+    json.put("best", diagnosis.isOptimal());
     diagnosis
         .choice()
         .ifPresentOrElse(used -> json.put("http", used.label()), () -> json.putNull("http"));
@@ -30,7 +30,7 @@ public final class ProxyDiagnosisJson {
       ObjectNode each = versions.addObject();
       each.put("http", version.label());
       each.put("usable", diagnosis.usable().contains(version));
-      each.put("obstacle", diagnosis.obstacle(version).map(Finding::topic).orElse(""));
+      each.put("obstacle", diagnosis.failureOf(version).map(Finding::topic).orElse(""));
     }
     return json;
   }

@@ -24,7 +24,7 @@ public final class ProxyDiagnosisText {
             version.label(),
             chosen ? "the newest version that works" : "fallback if newer versions fail");
       } else {
-        String why = diagnosis.obstacle(version).map(Finding::fact).orElse("cannot open a tunnel");
+        String why = diagnosis.failureOf(version).map(Finding::fact).orElse("cannot open a tunnel");
         lines.line("not used", version.label(), why);
       }
     }

@@ -27,7 +27,7 @@ public record ProxyDiagnosis(
   }
 
   /// Whether the preferred version works without warnings.
-  public boolean isBest() {
+  public boolean isOptimal() {
     return choice().isPresent()
         && choice().get() == versions.getFirst()
         && findings.stream()
@@ -40,7 +40,7 @@ public record ProxyDiagnosis(
   }
 
   /// The finding that explains why a version does not work; empty if it works.
-  public Optional<Finding> obstacle(HttpVersion version) {
+  public Optional<Finding> failureOf(HttpVersion version) {
     return usable.contains(version)
         ? Optional.empty()
         : findings.stream()

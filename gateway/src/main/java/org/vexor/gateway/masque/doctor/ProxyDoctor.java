@@ -37,7 +37,7 @@ public final class ProxyDoctor implements AutoCloseable {
   /// A few frames, each larger than any QUIC packet on Ethernet.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 256, 256);
 
-  private static final long QUIET_MS = 20;
+  private static final long SHUTDOWN_TIMEOUT_MS = 20;
   private static final double NS_PER_MS = 1e6;
 
   private final ClientOptions options;
@@ -75,19 +75,21 @@ public final class ProxyDoctor implements AutoCloseable {
     List<InetAddress> addresses = resolve(findings, via.isPresent());
     List<HttpVersion> overTcp =
         options.versions().stream().filter(version -> version != HttpVersion.HTTP_3).toList();
-    ClientOptions tried =
+    ClientOptions checkedOptions =
         via.isPresent() && addresses.isEmpty() && !overTcp.isEmpty()
             ? options.withVersions(overTcp.toArray(HttpVersion[]::new))
             : options;
-    for (HttpVersion version : tried.versions()) {
+    for (HttpVersion version : checkedOptions.versions()) {
       boolean isRelayed = via.isPresent() && version != HttpVersion.HTTP_3;
       if ((isRelayed || !addresses.isEmpty())
-          && new VersionCheck(tried, version, addresses, dialer(version), echo, findings::add)
+          && new VersionCheck(
+                  checkedOptions, version, addresses, dialer(version), echo, findings::add)
               .run(isRelayed)) {
         usable.add(version);
       }
     }
-    return new ProxyDiagnosis(options.template().authority(), findings, tried.versions(), usable);
+    return new ProxyDiagnosis(
+        options.template().authority(), findings, checkedOptions.versions(), usable);
   }
 
   private Optional<HttpProxy> httpProxy(List<Finding> findings) {
@@ -166,7 +168,9 @@ public final class ProxyDoctor implements AutoCloseable {
   @Override
   public void close() {
     endpoints.close();
-    var _ = tcp.shutdownGracefully(0, QUIET_MS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    var _ =
+        tcp.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+            .awaitUninterruptibly();
     packets.close();
   }
 }

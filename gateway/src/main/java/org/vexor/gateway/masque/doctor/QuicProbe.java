@@ -57,15 +57,15 @@ final class QuicProbe {
 
   private final int[] sizes;
   private final boolean[] answered;
-  private final byte[] ids;
+  private final byte[] connectionId;
   private final long startNs = System.nanoTime();
   private long firstAnswerNs = -1;
 
   private QuicProbe(int[] sizes) {
     this.sizes = sizes;
     answered = new boolean[sizes.length];
-    ids = new byte[ID_BYTES];
-    RandomGenerator.getDefault().nextBytes(ids);
+    connectionId = new byte[ID_BYTES];
+    RandomGenerator.getDefault().nextBytes(connectionId);
   }
 
   /// Sends probes, and blocks for at most `timeout`.
@@ -121,18 +121,18 @@ final class QuicProbe {
   }
 
   /// Encodes the index of the size in the source connection ID, which the response echoes.
-  private byte[] packet(int size) {
-    var packet = ByteBuffer.allocate(sizes[size]);
+  private byte[] packet(int sizeIndex) {
+    var packet = ByteBuffer.allocate(sizes[sizeIndex]);
     packet.put(FIRST_BYTE).putInt(RESERVED_VERSION);
-    packet.put((byte) ID_BYTES).put(ids);
-    packet.put((byte) ID_BYTES).put(sourceId(size));
+    packet.put((byte) ID_BYTES).put(connectionId);
+    packet.put((byte) ID_BYTES).put(sourceId(sizeIndex));
     return packet.array();
   }
 
-  private byte[] sourceId(int size) {
-    byte[] id = ids.clone();
-    id[ID_BYTES - 1] = (byte) size;
-    return id;
+  private byte[] sourceId(int sizeIndex) {
+    byte[] connectionIdBytes = connectionId.clone();
+    connectionIdBytes[ID_BYTES - 1] = (byte) sizeIndex;
+    return connectionIdBytes;
   }
 
   private void receive(DatagramSocket socket, Duration timeout) throws IOException {
@@ -148,10 +148,10 @@ final class QuicProbe {
       } catch (SocketTimeoutException _) {
         return;
       }
-      answeredSize(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()))
+      answeredSizeIndex(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()))
           .ifPresent(
-              size -> {
-                answered[size] = true;
+              sizeIndex -> {
+                answered[sizeIndex] = true;
                 if (firstAnswerNs < 0) {
                   firstAnswerNs = System.nanoTime();
                 }
@@ -161,27 +161,27 @@ final class QuicProbe {
 
   /// The size index of the probe that a Version Negotiation packet responds to; empty for any other
   /// packet.
-  private OptionalInt answeredSize(ByteBuffer packet) {
+  private OptionalInt answeredSizeIndex(ByteBuffer packet) {
     int needed = 1 + Integer.BYTES + 2 * (1 + ID_BYTES);
     if (packet.remaining() < needed || packet.get() >= 0 || packet.getInt() != 0) {
       return OptionalInt.empty();
     }
-    byte[] to = id(packet);
-    byte[] from = id(packet);
-    int size = to.length == ID_BYTES ? to[ID_BYTES - 1] : -1;
+    byte[] to = connectionIdBytes(packet);
+    byte[] from = connectionIdBytes(packet);
+    int sizeIndex = to.length == ID_BYTES ? to[ID_BYTES - 1] : -1;
     boolean ours =
-        size >= 0
-            && size < sizes.length
-            && Arrays.equals(to, sourceId(size))
-            && Arrays.equals(from, ids);
-    return ours ? OptionalInt.of(size) : OptionalInt.empty();
+        sizeIndex >= 0
+            && sizeIndex < sizes.length
+            && Arrays.equals(to, sourceId(sizeIndex))
+            && Arrays.equals(from, connectionId);
+    return ours ? OptionalInt.of(sizeIndex) : OptionalInt.empty();
   }
 
-  private static byte[] id(ByteBuffer packet) {
+  private static byte[] connectionIdBytes(ByteBuffer packet) {
     int length = packet.get();
-    var id = new byte[length == ID_BYTES ? ID_BYTES : 0];
-    packet.get(id);
-    return id;
+    var connectionIdBytes = new byte[length == ID_BYTES ? ID_BYTES : 0];
+    packet.get(connectionIdBytes);
+    return connectionIdBytes;
   }
 
   private Outcome outcome() {

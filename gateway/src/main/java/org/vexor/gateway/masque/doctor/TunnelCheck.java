@@ -41,38 +41,42 @@ final class TunnelCheck {
   private final HttpVersion version;
   private final State failureState;
   private final UdpTarget target;
-  private final boolean echoes;
+  private final boolean isEchoTarget;
   private final Consumer<Finding> findings;
 
   /// @param failureState the state that a failure is reported with
-  /// @param echoes whether the target is an echo server rather than an unassigned address
+  /// @param isEchoTarget whether the target is an echo server rather than an unassigned address
   TunnelCheck(
       HttpVersion version,
       State failureState,
       UdpTarget target,
-      boolean echoes,
+      boolean isEchoTarget,
       Consumer<Finding> findings) {
     this.version = version;
     this.failureState = failureState;
     this.target = target;
-    this.echoes = echoes;
+    this.isEchoTarget = isEchoTarget;
     this.findings = findings;
   }
 
   /// Runs the checks, and returns whether tunnels work.
   ///
   /// @param pathBytes the largest packet that is known to reach the proxy
-  boolean run(TunnelProbe trial, Optional<Integer> pathBytes) throws InterruptedException {
-    return switch (trial.answer(RESPONSE_TIMEOUT)) {
+  boolean run(TunnelProbe probe, Optional<Integer> pathBytes) throws InterruptedException {
+    return switch (probe.answer(RESPONSE_TIMEOUT)) {
       case Answer.Failed(String why) -> {
         report(
-            "tunnel", failureState, "CONNECT-UDP: " + why, "UDP cannot be tunneled", otherServer());
+            "tunnel",
+            failureState,
+            "CONNECT-UDP: " + why,
+            "UDP cannot be tunneled",
+            templateRemedy());
         yield false;
       }
       case Answer.Answered answered -> {
         settings(answered.datagrams());
         yield answered.head().isSuccess()
-            ? granted(trial, answered, pathBytes)
+            ? granted(probe, answered, pathBytes)
             : refused(answered, pathBytes);
       }
     };
@@ -101,7 +105,7 @@ final class TunnelCheck {
     }
   }
 
-  private boolean granted(TunnelProbe trial, Answer.Answered answered, Optional<Integer> pathBytes)
+  private boolean granted(TunnelProbe probe, Answer.Answered answered, Optional<Integer> pathBytes)
       throws InterruptedException {
     Optional<String> obstacle = answered.head().capsuleObstacle();
     if (obstacle.isPresent()) {
@@ -110,7 +114,7 @@ final class TunnelCheck {
           failureState,
           obstacle.get(),
           "the proxy's response does not establish a tunnel",
-          otherServer());
+          templateRemedy());
       return false;
     }
     report(
@@ -118,17 +122,17 @@ final class TunnelCheck {
         State.OK,
         "CONNECT-UDP to %s accepted in %.1f ms".formatted(target, answered.tookNs() / NS_PER_MS),
         "the proxy accepts this client");
-    boolean through = !echoes || echo(trial);
+    boolean isForwarded = !isEchoTarget || echo(probe);
     if (answered.datagrams()) {
-      pathMtu(trial, pathBytes, echoes && through);
+      pathMtu(probe, pathBytes, isEchoTarget && isForwarded);
     }
-    return through;
+    return isForwarded;
   }
 
   private boolean refused(Answer.Answered answered, Optional<Integer> pathBytes) {
     var refusal = new TunnelState.Refused(answered.head().status(), answered.head().proxyStatus());
     RefusalMeaning meaning = RefusalMeaning.of(refusal.status(), refusal.proxyStatus());
-    if (meaning == RefusalMeaning.DESTINATION && !echoes) {
+    if (meaning == RefusalMeaning.DESTINATION && !isEchoTarget) {
       report(
           "tunnel",
           State.OK,
@@ -157,18 +161,18 @@ final class TunnelCheck {
 
   private static Remedy remedy(int status) {
     return switch (status) {
-      case BAD_REQUEST, NOT_FOUND, NOT_ALLOWED, NOT_IMPLEMENTED -> otherServer();
+      case BAD_REQUEST, NOT_FOUND, NOT_ALLOWED, NOT_IMPLEMENTED -> templateRemedy();
       case UNAVAILABLE -> Remedy.advice("raise the limit that the proxy reports, or retry later");
       default -> Remedy.advice("check the proxy's log");
     };
   }
 
-  private static Remedy otherServer() {
+  private static Remedy templateRemedy() {
     return Remedy.advice("if the proxy uses a custom URI template, pass it as --proxy");
   }
 
-  private boolean echo(TunnelProbe trial) throws InterruptedException {
-    Optional<Long> tookNs = trial.echo(ECHO_BYTES);
+  private boolean echo(TunnelProbe probe) throws InterruptedException {
+    Optional<Long> tookNs = probe.echo(ECHO_BYTES);
     if (tookNs.isPresent()) {
       report(
           "echo",
@@ -187,24 +191,24 @@ final class TunnelCheck {
     return tookNs.isPresent();
   }
 
-  private void pathMtu(TunnelProbe trial, Optional<Integer> pathBytes, boolean byEcho)
+  private void pathMtu(TunnelProbe probe, Optional<Integer> pathBytes, boolean measureWithEcho)
       throws InterruptedException {
-    int largest = trial.maxPayloadBytes();
+    int largest = probe.maxPayloadBytes();
     for (int poll = 0; poll < MTU_POLLS && largest < INNER_QUIC_BYTES; poll++) {
       TimeUnit.MILLISECONDS.sleep(MTU_POLL_INTERVAL_MS);
-      largest = trial.maxPayloadBytes();
+      largest = probe.maxPayloadBytes();
     }
     String reach = pathBytes.map(", packets of %d bytes reach the proxy"::formatted).orElse("");
-    if (!byEcho) {
+    if (!measureWithEcho) {
       reportMtu(largest, "payloads of %d bytes fit".formatted(largest) + reach);
       return;
     }
-    int back = trial.longestEcho(ECHO_BYTES, largest);
+    int largestEchoed = probe.findLargestEcho(ECHO_BYTES, largest);
     String fact =
-        back == largest
-            ? "payloads of %d bytes pass in both directions".formatted(back)
-            : "maximum payload: %d bytes outbound, %d inbound".formatted(largest, back);
-    reportMtu(Math.min(back, largest), fact + reach);
+        largestEchoed == largest
+            ? "payloads of %d bytes pass in both directions".formatted(largestEchoed)
+            : "maximum payload: %d bytes outbound, %d inbound".formatted(largest, largestEchoed);
+    reportMtu(Math.min(largestEchoed, largest), fact + reach);
   }
 
   private void reportMtu(int payloadBytes, String fact) {

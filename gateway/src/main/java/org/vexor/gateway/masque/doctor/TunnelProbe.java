@@ -34,7 +34,7 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
   private final CompletableFuture<Answer> answer = new CompletableFuture<>();
   private final long startNs = System.nanoTime();
   private volatile Optional<UdpFlow> flow = Optional.empty();
-  private volatile Echoes echoes = new Echoes(0, 0);
+  private volatile EchoRound echoes = new EchoRound(0, 0);
 
   /// The result of the request.
   sealed interface Answer {
@@ -51,9 +51,9 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
 
   /// Requests a tunnel.
   static TunnelProbe request(ProxyLink link, RequestHead head) {
-    var trial = new TunnelProbe();
-    link.request(head, trial);
-    return trial;
+    var probe = new TunnelProbe();
+    link.request(head, probe);
+    return probe;
   }
 
   /// Waits for the proxy's response.
@@ -72,9 +72,9 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
   /// @return the round-trip time in nanoseconds; empty without a response
   Optional<Long> echo(int lengthBytes) throws InterruptedException {
     for (int i = 0; i < ECHO_ATTEMPTS; i++) {
-      Echoes round = round(new int[] {lengthBytes});
+      EchoRound round = round(new int[] {lengthBytes});
       if (round.largest() == lengthBytes) {
-        return Optional.of(round.backNs - round.mark);
+        return Optional.of(round.receivedNs - round.sentNs);
       }
     }
     return Optional.empty();
@@ -84,13 +84,13 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
   ///
   /// @param from a length that is known to be echoed
   /// @param to the largest length that can be sent
-  int longestEcho(int from, int to) throws InterruptedException {
-    int longest = longestOf(from, to, COARSE_BYTES);
-    return longestOf(longest, Math.min(to, longest + COARSE_BYTES - 1), 1);
+  int findLargestEcho(int from, int to) throws InterruptedException {
+    int longest = probeLengths(from, to, COARSE_BYTES);
+    return probeLengths(longest, Math.min(to, longest + COARSE_BYTES - 1), 1);
   }
 
   /// Sends all lengths in one burst, which fits the initial congestion window, and retries once.
-  private int longestOf(int from, int to, int step) throws InterruptedException {
+  private int probeLengths(int from, int to, int step) throws InterruptedException {
     int longest = from;
     for (int i = 0; i < 2 && longest < to; i++) {
       var lengths =
@@ -100,8 +100,8 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     return longest;
   }
 
-  private Echoes round(int[] lengths) throws InterruptedException {
-    var round = new Echoes(System.nanoTime(), lengths.length);
+  private EchoRound round(int[] lengths) throws InterruptedException {
+    var round = new EchoRound(System.nanoTime(), lengths.length);
     echoes = round;
     flow.ifPresent(
         open ->
@@ -110,7 +110,7 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
                 .execute(
                     () -> {
                       for (int length : lengths) {
-                        send(open, round.mark, length);
+                        send(open, round.sentNs, length);
                       }
                       open.flush();
                     }));
@@ -119,14 +119,14 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
   }
 
   /// One burst of echo requests and its responses.
-  private static final class Echoes {
-    private final long mark;
+  private static final class EchoRound {
+    private final long sentNs;
     private final CountDownLatch missing;
     private final AtomicInteger largest = new AtomicInteger();
-    private volatile long backNs;
+    private volatile long receivedNs;
 
-    private Echoes(long mark, int count) {
-      this.mark = mark;
+    private EchoRound(long sentNs, int count) {
+      this.sentNs = sentNs;
       missing = new CountDownLatch(count);
     }
 
@@ -134,15 +134,15 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
       return largest.get();
     }
 
-    private void back(int lengthBytes) {
-      backNs = System.nanoTime();
+    private void onResponse(int lengthBytes) {
+      receivedNs = System.nanoTime();
       int _ = largest.accumulateAndGet(lengthBytes, Math::max);
       missing.countDown();
     }
   }
 
-  private static void send(UdpFlow open, long mark, int lengthBytes) {
-    ByteBuf payload = Unpooled.buffer(lengthBytes).writeLong(mark);
+  private static void send(UdpFlow open, long sentNs, int lengthBytes) {
+    ByteBuf payload = Unpooled.buffer(lengthBytes).writeLong(sentNs);
     payload.writeZero(lengthBytes - Long.BYTES);
     var _ = open.send(payload);
   }
@@ -153,10 +153,10 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     if (open == null) {
       return 0;
     }
-    var asked = new CompletableFuture<Integer>();
-    open.stream().eventLoop().execute(() -> asked.complete(open.maxPayloadBytes()));
+    var result = new CompletableFuture<Integer>();
+    open.stream().eventLoop().execute(() -> result.complete(open.maxPayloadBytes()));
     try {
-      return asked.get(1, TimeUnit.SECONDS);
+      return result.get(1, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException _) {
       return 0; // the connection is closed
     }
@@ -182,10 +182,10 @@ final class TunnelProbe implements ResponseHandler, UdpFlowHandler, AutoCloseabl
 
   @Override
   public void payload(ByteBuf payload) {
-    Echoes round = echoes;
+    EchoRound round = echoes;
     if (payload.readableBytes() >= Long.BYTES
-        && payload.getLong(payload.readerIndex()) == round.mark) {
-      round.back(payload.readableBytes());
+        && payload.getLong(payload.readerIndex()) == round.sentNs) {
+      round.onResponse(payload.readableBytes());
     }
   }
 

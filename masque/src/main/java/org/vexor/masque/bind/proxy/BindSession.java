@@ -40,7 +40,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
 
   private static final long NO_CONTEXT = -1;
 
-  private final BindDesk desk;
+  private final BindDesk service;
   private final ServerStream stream;
   private final Session session;
   private final PeerFilter filter;
@@ -58,15 +58,15 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private Optional<PublicPort> port = Optional.empty();
   private boolean isClosed;
 
-  BindSession(BindDesk desk, ServerStream stream, Session session) {
-    this.desk = desk;
+  BindSession(BindDesk service, ServerStream stream, Session session) {
+    this.service = service;
     this.stream = stream;
     this.session = session;
     this.filter = new PeerFilter(session, CACHED_VERDICTS);
-    this.address = desk.addresses().acquire(session.owner());
+    this.address = service.addresses().acquire(session.owner());
     this.behindNat = !address.local().equals(address.announced());
     this.flow =
-        new UdpFlow(stream, this, new FlowCounters(desk.sockets().flows(stream.eventLoop())));
+        new UdpFlow(stream, this, new FlowCounters(service.sockets().flows(stream.eventLoop())));
   }
 
   StreamListener listener() {
@@ -78,7 +78,8 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
       return;
     }
     var _ =
-        desk.openPort(stream.eventLoop(), address.local(), this)
+        service
+            .openPort(stream.eventLoop(), address.local(), this)
             .whenComplete(
                 (opened, failure) -> {
                   if (opened == null) {
@@ -88,7 +89,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
                   } else if (isClosed) {
                     opened.close();
                   } else {
-                    granted(opened);
+                    onPortOpened(opened);
                   }
                 });
   }
@@ -103,10 +104,10 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
   }
 
-  private void granted(PublicPort opened) {
+  private void onPortOpened(PublicPort opened) {
     port = Optional.of(opened);
     Endpoint advertised = Endpoint.of(address.announced(), opened.local().port());
-    desk.add(opened.local(), advertised);
+    service.add(opened.local(), advertised);
     session.assigned(List.of(advertised.toString()));
     session.granted();
     stream.respond(BoundRequest.granted(List.of(advertised)), false);
@@ -181,7 +182,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     if (peer.port() == 0 || peer.isIpv4() != (address.local() instanceof Inet4Address)) {
       return null;
     }
-    Endpoint client = desk.localPort(peer);
+    Endpoint client = service.localPort(peer);
     if (client != null) {
       return client;
     }
@@ -229,7 +230,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
     filter.received(header.high(), header.low());
     // Other clients of this proxy are known by their public address.
-    Endpoint translated = behindNat ? desk.publicPort(header.endpoint()) : null;
+    Endpoint translated = behindNat ? service.publicPort(header.endpoint()) : null;
     Long context =
         contexts.isEmpty()
             ? null
@@ -260,10 +261,10 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     isClosed = true;
     port.ifPresent(
         open -> {
-          desk.remove(open.local());
+          service.remove(open.local());
           open.close();
         });
-    desk.addresses().release(session.owner());
+    service.addresses().release(session.owner());
     session.over(end.toString(), flow.counters().receivedBytes(), flow.counters().sentBytes());
   }
 }

@@ -161,7 +161,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
                 .map(AssignedAddress::network)
                 .distinct()
                 .toList();
-        List<Network> before = wasAssigned || now.isEmpty() ? List.of() : tunnel.takeFormer();
+        List<Network> before =
+            wasAssigned || now.isEmpty() ? List.of() : tunnel.takePreviousAddresses();
         wasAssigned |= !now.isEmpty();
         if (now.containsAll(before)) {
           assigned(now);
@@ -239,7 +240,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   }
 
   /// Queues a packet from the host. Called on the port's thread.
-  void fromPort(ByteBuf packet) {
+  void onHostPacket(ByteBuf packet) {
     outbound.ifPresent(queue -> queue.add(packet));
   }
 

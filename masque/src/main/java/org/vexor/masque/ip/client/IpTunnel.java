@@ -35,7 +35,7 @@ public final class IpTunnel implements AutoCloseable {
   private volatile Optional<IpLink> link = Optional.empty();
   private volatile boolean closed;
   private volatile int failures;
-  private volatile List<Network> former = List.of();
+  private volatile List<Network> previousAddresses = List.of();
 
   private IpTunnel(
       MasqueClient client, RequestHead request, IpPort port, IpTunnelListener listener) {
@@ -84,15 +84,15 @@ public final class IpTunnel implements AutoCloseable {
             template.expand(scope.values()),
             client.options().credentials().fields(true));
     var tunnel = new IpTunnel(client, request, port, listener);
-    port.start(tunnel::fromPort, tunnels);
+    port.start(tunnel::onHostPacket, tunnels);
     tunnel.connect();
     return tunnel;
   }
 
-  private void fromPort(ByteBuf packet) {
+  private void onHostPacket(ByteBuf packet) {
     Optional<IpLink> current = link;
     if (current.isPresent()) {
-      current.get().fromPort(packet);
+      current.get().onHostPacket(packet);
     } else {
       dropped.increment();
     }
@@ -117,14 +117,14 @@ public final class IpTunnel implements AutoCloseable {
   /// Called when the proxy has configured the tunnel.
   void onConfigured(List<Network> addresses) {
     failures = 0;
-    former = addresses;
+    previousAddresses = addresses;
   }
 
   /// Returns the previous addresses only once, because connect-ip-go 0.1.0 closes a tunnel that
   /// requests them.
-  List<Network> takeFormer() {
-    List<Network> last = former;
-    former = List.of();
+  List<Network> takePreviousAddresses() {
+    List<Network> last = previousAddresses;
+    previousAddresses = List.of();
     return last;
   }
 

@@ -80,7 +80,7 @@ public final class TunPort implements IpPort {
     PacketEngine engine = tunnels.engine();
     var reader = new Reader(receiver, engine::leave);
     Executor loop = tunnels.executor();
-    stop = () -> CompletableFuture.runAsync(() -> leave(reader, engine), loop).join();
+    stop = () -> CompletableFuture.runAsync(() -> detach(reader, engine), loop).join();
     loop.execute(
         () -> {
           if (!engine.attend(reader)) {
@@ -90,7 +90,7 @@ public final class TunPort implements IpPort {
         });
   }
 
-  private static void leave(Reader reader, PacketEngine engine) {
+  private static void detach(Reader reader, PacketEngine engine) {
     engine.leave(reader);
     reader.close();
   }

@@ -103,20 +103,20 @@ public final class IpDesk implements TunnelService, AutoCloseable {
 
   private void openAndResolve(IpSession session, ServerStream stream, IpScope scope) {
     session.open();
-    CompletionStage<Resolution> found =
+    CompletionStage<Resolution> resolved =
         scope
             .host()
             .map(resolver::resolve)
             .orElseGet(() -> CompletableFuture.completedFuture(new Resolution.Busy()));
     var _ =
-        found.thenAccept(
+        resolved.thenAccept(
             resolution -> stream.eventLoop().execute(() -> session.onResolved(scope, resolution)));
   }
 
   /// The resolved addresses, as host routes.
   static List<Network> hosts(Resolution resolution) {
-    return resolution instanceof Resolution.Addresses found
-        ? found.addresses().stream()
+    return resolution instanceof Resolution.Addresses resolved
+        ? resolved.addresses().stream()
             .map(each -> Endpoint.of(each, 0))
             .map(each -> new Network(each.high(), each.low(), 128))
             .toList()
@@ -177,8 +177,8 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     if (lease.isPresent()) {
       sessions.set(number, Optional.of(session));
       sessions.set(old.number(), Optional.empty());
-      service.pool().forget(old);
-      stale.ifPresent(IpSession::replaced);
+      service.pool().discard(old);
+      stale.ifPresent(IpSession::onReplaced);
     }
     return lease;
   }

@@ -27,7 +27,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   private static final int PORT_BYTES = 4;
   private static final int CACHED_VERDICTS = 256;
 
-  private final IpDesk desk;
+  private final IpDesk service;
   private final IpFlow flow;
   private final Session session;
   private final IpHeader header = new IpHeader();
@@ -37,8 +37,8 @@ final class IpForwarder implements PacketQueue.Consumer {
   private IpRules rules = IpRules.NONE;
   private boolean forwarded;
 
-  IpForwarder(IpDesk desk, IpFlow flow, Session session) {
-    this.desk = desk;
+  IpForwarder(IpDesk service, IpFlow flow, Session session) {
+    this.service = service;
     this.flow = flow;
     this.session = session;
     filter = new PeerFilter(session, CACHED_VERDICTS);
@@ -83,7 +83,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   private boolean isAllowed(ByteBuf packet, long nowNs) {
-    if (!isOffered() || header.hasTruncatedHeaders()) {
+    if (!isTransportEnabled() || header.hasTruncatedHeaders()) {
       return false;
     }
     int port = 0;
@@ -99,7 +99,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   /// A proxy that is restricted to one transport carries only that and ICMP.
-  private boolean isOffered() {
+  private boolean isTransportEnabled() {
     Set<Transport> offered = session.settings().transports();
     return switch (header.protocol()) {
       case TCP -> offered.contains(Transport.TCP);
@@ -109,27 +109,27 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   private void drop(IpDrop reason) {
-    desk.counters().drops(reason).increment();
+    service.counters().drops(reason).increment();
   }
 
   /// Whether it is ICMP for the proxy's own tunnel address, which may be pinged.
   private boolean isForProxy() {
     return header.isIcmp()
-        && desk.service().pool().own().stream()
+        && service.service().pool().own().stream()
             .anyMatch(each -> each.contains(header.targetHigh(), header.targetLow()));
   }
 
   private void forward(ByteBuf packet, long nowNs) {
     forwarded = true;
-    desk.counters().fromClients.increment();
-    desk.counters().fromClientsBytes.add(packet.readableBytes());
-    if (desk.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
-      desk.service().port().send(packet); // the kernel decrements the hop limit
+    service.counters().fromClients.increment();
+    service.counters().fromClientsBytes.add(packet.readableBytes());
+    if (service.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
+      service.service().port().send(packet); // the kernel decrements the hop limit
     } else if (header.hopLimit() <= 1) {
       refuse(packet, IpDrop.HOP_LIMIT, IcmpError.HOP_LIMIT, nowNs);
     } else {
       header.takeHop(packet);
-      if (!desk.deliver(packet, header)) {
+      if (!service.deliver(packet, header)) {
         drop(IpDrop.NOBODY);
       }
     }
@@ -137,7 +137,7 @@ final class IpForwarder implements PacketQueue.Consumer {
 
   /// The proxy's tunnel address of the packet's IP version.
   private Optional<Network> proxyAddress() {
-    return desk.service().pool().own().stream()
+    return service.service().pool().own().stream()
         .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == header.isIpv4())
         .findFirst();
   }
@@ -185,7 +185,7 @@ final class IpForwarder implements PacketQueue.Consumer {
               header.targetHigh(),
               header.targetLow(),
               flow.packets().maxPayloadBytes());
-      desk.service().port().send(reply);
+      service.service().port().send(reply);
       boolean _ = reply.release();
     }
   }
@@ -201,7 +201,7 @@ final class IpForwarder implements PacketQueue.Consumer {
       return;
     }
     filter.received(header.sourceHigh(), header.sourceLow());
-    if (!isOffered()) {
+    if (!isTransportEnabled()) {
       drop(IpDrop.PROHIBITED);
     } else if (!session.withinRate(packet.readableBytes())) {
       drop(IpDrop.RATE);
@@ -214,8 +214,8 @@ final class IpForwarder implements PacketQueue.Consumer {
     int length = packet.readableBytes();
     UdpFlow.Sent sent = flow.packets().send(packet);
     if (sent == UdpFlow.Sent.QUEUED) {
-      desk.counters().toClients.increment();
-      desk.counters().toClientsBytes.add(length);
+      service.counters().toClients.increment();
+      service.counters().toClientsBytes.add(length);
     } else if (sent == UdpFlow.Sent.TOO_LARGE) {
       packet.readerIndex(packet.writerIndex() - length);
       sendTooBig(packet);

@@ -28,7 +28,7 @@ public final class IpPool {
   private final Deque<ReleasedLease> free = new ArrayDeque<>();
 
   /// Offsets that are leased, or released and remembered for their client.
-  private final BitSet known = new BitSet();
+  private final BitSet allocated = new BitSet();
 
   /// @param number the offset in each network
   /// @param lastClient its last holder
@@ -97,9 +97,9 @@ public final class IpPool {
       return Optional.of(lease(last.get().number()));
     }
     // Unused offsets first, so that returning clients find theirs free.
-    int next = known.nextClearBit(FIRST_OFFSET);
+    int next = allocated.nextClearBit(FIRST_OFFSET);
     if (next <= highest) {
-      known.set(next);
+      allocated.set(next);
       return Optional.of(lease(next));
     }
     ReleasedLease oldest = free.poll();
@@ -111,16 +111,16 @@ public final class IpPool {
   /// @return empty if it is outside the pool, in use, or remembered for another client
   synchronized Optional<Lease> lend(String client, long high, long low) {
     int number = number(high, low);
-    if (number == 0 || (known.get(number) && !free.remove(new ReleasedLease(number, client)))) {
+    if (number == 0 || (allocated.get(number) && !free.remove(new ReleasedLease(number, client)))) {
       return Optional.empty();
     }
-    known.set(number);
+    allocated.set(number);
     return Optional.of(lease(number));
   }
 
   /// Releases a lease without remembering its client.
-  synchronized void forget(Lease lease) {
-    known.clear(lease.number());
+  synchronized void discard(Lease lease) {
+    allocated.clear(lease.number());
   }
 
   int perClient() {

@@ -35,29 +35,29 @@ final class IpSession implements IpFlowHandler {
   /// Idle time after which a new tunnel of the same client may take over the address.
   private static final long SILENT_NS = 1_000_000_000;
 
-  private final IpDesk desk;
+  private final IpDesk service;
   private final ServerStream stream;
   private final Session session;
   private final String owner;
   private final AtomicLong receivedNs = new AtomicLong(System.nanoTime());
   private final IpFlow flow;
-  private final IpForwarder packets;
+  private final IpForwarder forwarder;
   private final PacketQueue inbound;
   private final Ipv6Room ipv6Mtu;
   private Optional<IpPool.Lease> lease = Optional.empty();
   private List<IpRange> routes = List.of();
   private boolean isClosed;
 
-  IpSession(IpDesk desk, ServerStream stream, Session session) {
-    this.desk = desk;
+  IpSession(IpDesk service, ServerStream stream, Session session) {
+    this.service = service;
     this.stream = stream;
     this.session = session;
     owner = session.owner();
     flow = new IpFlow(stream, this, new FlowCounters());
-    packets = new IpForwarder(desk, flow, session);
-    ipv6Mtu = new Ipv6Room(flow.packets(), desk.service().pathKnown(), this::onMtuChanged);
+    forwarder = new IpForwarder(service, flow, session);
+    ipv6Mtu = new Ipv6Room(flow.packets(), service.service().pathKnown(), this::onMtuChanged);
     inbound =
-        new PacketQueue(stream.eventLoop(), packets, desk.counters().drops(IpDrop.QUEUE_FULL));
+        new PacketQueue(stream.eventLoop(), forwarder, service.counters().drops(IpDrop.QUEUE_FULL));
   }
 
   StreamListener listener() {
@@ -81,24 +81,24 @@ final class IpSession implements IpFlowHandler {
       refuse(Refusal.of(RefusalReason.DNS_ERROR, "the target's host name does not resolve"));
       return;
     }
-    routes = scope.of(desk.service().routes(), hosts);
+    routes = scope.of(service.service().routes(), hosts);
     if (routes.isEmpty()) {
       refuse(
           Refusal.of(
               RefusalReason.PROHIBITED, "the proxy has no route within the requested scope"));
       return;
     }
-    lease = desk.assign(this);
+    lease = service.assign(this);
     if (lease.isEmpty()) {
       refuse(
-          desk.isAtQuota(owner)
+          service.isAtQuota(owner)
               ? Refusal.of(
                   RefusalReason.TOO_MANY_TUNNELS_OF_CLIENT, "per-client address limit reached")
               : Refusal.of(
                   RefusalReason.TOO_MANY_TUNNELS, "the proxy's address pool is exhausted"));
       return;
     }
-    desk.counters().opened.increment();
+    service.counters().opened.increment();
     session.granted();
     stream.respond(ResponseHead.tunnel(FieldLines.EMPTY), false);
     advertise();
@@ -113,14 +113,14 @@ final class IpSession implements IpFlowHandler {
   /// Sends the current addresses and routes.
   private void advertise() {
     assign(List.of());
-    flow.send(IpCapsule.RouteAdvertisement.of(packets.rules().routes()));
+    flow.send(IpCapsule.RouteAdvertisement.of(forwarder.rules().routes()));
   }
 
   /// @param answers the responses to an ADDRESS_REQUEST
   private void assign(List<AssignedAddress> answers) {
-    packets.setRules(rules());
+    forwarder.setRules(rules());
     var all = new ArrayList<>(answers);
-    packets.rules().sources().stream()
+    forwarder.rules().sources().stream()
         .filter(each -> answers.stream().noneMatch(a -> a.network().equals(each)))
         .forEach(each -> all.add(new AssignedAddress(0, each)));
     flow.send(new IpCapsule.AddressAssign(all));
@@ -145,7 +145,7 @@ final class IpSession implements IpFlowHandler {
     if (rules().sources().isEmpty()) {
       flow.packets()
           .abort(StreamError.CONNECT, "the tunnel MTU is below the 1280 bytes that IPv6 needs");
-    } else if (!rules().equals(packets.rules())) {
+    } else if (!rules().equals(forwarder.rules())) {
       advertise();
     }
   }
@@ -157,8 +157,8 @@ final class IpSession implements IpFlowHandler {
       List<AssignedAddress> requested = request.addresses();
       // An address that was used is never exchanged, so the access log accounts for all traffic.
       requested.stream()
-          .filter(each -> !each.isNone() && !packets.hasForwarded())
-          .flatMap(each -> desk.move(lease.get(), each.network(), this).stream())
+          .filter(each -> !each.isNone() && !forwarder.hasForwarded())
+          .flatMap(each -> service.move(lease.get(), each.network(), this).stream())
           .findFirst()
           .ifPresent(other -> lease = Optional.of(other));
       var answers = new ArrayList<AssignedAddress>();
@@ -182,7 +182,7 @@ final class IpSession implements IpFlowHandler {
   public void payload(ByteBuf packet) {
     long nowNs = System.nanoTime();
     receivedNs.lazySet(nowNs);
-    packets.fromClient(packet, nowNs);
+    forwarder.fromClient(packet, nowNs);
   }
 
   @Override
@@ -201,12 +201,12 @@ final class IpSession implements IpFlowHandler {
     inbound.close();
     lease.ifPresent(
         own -> {
-          desk.release(own, this);
+          service.release(own, this);
           session.assigned(
               own.addresses().stream()
                   .map(each -> NetUtil.toAddressString(Endpoint.address(each.high(), each.low())))
                   .toList());
-          desk.counters().closed.increment();
+          service.counters().closed.increment();
         });
     FlowCounters counters = flow.packets().counters();
     session.over(end.toString(), counters.receivedBytes(), counters.sentBytes());
@@ -223,7 +223,7 @@ final class IpSession implements IpFlowHandler {
   }
 
   /// Closes the tunnel because another one took over its address. Thread-safe.
-  void replaced() {
+  void onReplaced() {
     stream
         .eventLoop()
         .execute(() -> flow.packets().abort(StreamError.CANCELLED, "replaced by a new tunnel"));

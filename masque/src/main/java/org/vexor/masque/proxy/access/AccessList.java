@@ -20,15 +20,15 @@ public final class AccessList {
   private static final int MAX_FIELD_LENGTH = 8_192;
 
   private final boolean open;
-  private final boolean authorities;
+  private final boolean trustsClientCa;
   private final List<Credential> credentials;
 
   /// Client names by the digest of their public key. Keys are not secret, and may number thousands.
   private final Map<String, String> keys = new HashMap<>();
 
-  private AccessList(boolean open, boolean authorities, List<Credential> credentials) {
+  private AccessList(boolean open, boolean trustsClientCa, List<Credential> credentials) {
     this.open = open;
-    this.authorities = authorities;
+    this.trustsClientCa = trustsClientCa;
     this.credentials = List.copyOf(credentials);
     credentials.stream()
         .filter(each -> each.kind() == CredentialLine.Kind.KEY)
@@ -42,10 +42,11 @@ public final class AccessList {
 
   /// Parses the lines of a credentials file; the package description shows the format.
   ///
-  /// @param authorities whether a client certificate that TLS verified against a CA is sufficient
+  /// @param trustsClientCa whether a client certificate that TLS verified against a CA is
+  ///   sufficient
   /// @throws IllegalArgumentException for a malformed line; the message has its number and no
   ///   secret
-  public static AccessList parse(List<String> lines, boolean authorities) {
+  public static AccessList parse(List<String> lines, boolean trustsClientCa) {
     var credentials = new ArrayList<Credential>();
     for (int i = 0; i < lines.size(); i++) {
       try {
@@ -54,7 +55,7 @@ public final class AccessList {
         throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
       }
     }
-    return new AccessList(false, authorities, credentials);
+    return new AccessList(false, trustsClientCa, credentials);
   }
 
   /// Whether any client is identified by its key, so that TLS must request a certificate.
@@ -77,7 +78,7 @@ public final class AccessList {
     if (open) {
       return new AccessDecision.Granted("");
     }
-    if (authorities && !peer.untrustedIssuer() && !peer.certificates().isEmpty()) {
+    if (trustsClientCa && !peer.untrustedIssuer() && !peer.certificates().isEmpty()) {
       return new AccessDecision.Granted(
           peer.certificates().getFirst().getSubjectX500Principal().getName());
     }

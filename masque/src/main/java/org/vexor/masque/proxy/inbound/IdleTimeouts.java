@@ -15,17 +15,18 @@ final class IdleTimeouts {
   /// Closes an HTTP/1.1 connection unless a request arrives in time.
   ///
   /// @return a handler that cancels the timeout and delegates to `handler`
-  static RequestHandler firstRequest(Channel channel, Duration timeout, RequestHandler handler) {
-    Future<?> end = end(channel, timeout);
+  static RequestHandler withFirstRequestTimeout(
+      Channel channel, Duration timeout, RequestHandler handler) {
+    Future<?> timer = closeAfter(channel, timeout);
     return (stream, head) -> {
-      boolean _ = end.cancel(false);
+      boolean _ = timer.cancel(false);
       return handler.request(stream, head);
     };
   }
 
   /// Closes a channel after a timeout, unless the returned future is cancelled.
-  static Future<?> end(Channel channel, Duration timeout) {
-    Future<?> end =
+  static Future<?> closeAfter(Channel channel, Duration timeout) {
+    Future<?> timer =
         channel
             .eventLoop()
             .schedule(
@@ -34,12 +35,12 @@ final class IdleTimeouts {
                 },
                 timeout.toNanos(),
                 TimeUnit.NANOSECONDS);
-    channel.closeFuture().addListener(_ -> end.cancel(false));
-    return end;
+    channel.closeFuture().addListener(_ -> timer.cancel(false));
+    return timer;
   }
 
   /// Closes an HTTP/2 connection that has no streams and receives nothing for too long.
-  static void streams(Http2Connection connection, Duration timeout) {
+  static void closeWhenIdle(Http2Connection connection, Duration timeout) {
     Channel channel = connection.channel();
     Future<?> checks =
         channel

@@ -25,7 +25,7 @@ final class PrefaceDetector extends ByteToMessageDecoder {
   PrefaceDetector(Channel channel, Duration timeout, Runnable http2, Runnable http1) {
     this.http2 = http2;
     this.http1 = http1;
-    deadline = IdleTimeouts.end(channel, timeout);
+    deadline = IdleTimeouts.closeAfter(channel, timeout);
   }
 
   @Override

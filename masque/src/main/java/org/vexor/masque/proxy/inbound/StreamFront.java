@@ -205,13 +205,13 @@ public final class StreamFront implements AutoCloseable {
           Http2Connection.server(
               channel, Http2Options.SERVER.withStreams(limits.streamsPerConnection()), handler);
       http2.add(connection);
-      IdleTimeouts.streams(connection, limits.idleTime());
+      IdleTimeouts.closeWhenIdle(connection, limits.idleTime());
       channel.closeFuture().addListener(_ -> http2.remove(connection));
     }
 
     private void http1(Channel channel, RequestHandler handler) {
       Http1Connection.server(
-          channel, IdleTimeouts.firstRequest(channel, FIRST_REQUEST_TIMEOUT, handler));
+          channel, IdleTimeouts.withFirstRequestTimeout(channel, FIRST_REQUEST_TIMEOUT, handler));
     }
   }
 

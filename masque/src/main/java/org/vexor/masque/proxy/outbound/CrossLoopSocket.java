@@ -73,8 +73,8 @@ final class CrossLoopSocket implements TargetSocket {
   }
 
   /// Sets the socket. Call it on the socket's loop.
-  void socket(TargetSocket made) {
-    socket = made;
+  void socket(TargetSocket opened) {
+    socket = opened;
   }
 
   private void toStream(Runnable task) {

@@ -15,15 +15,15 @@ import org.vexor.packet.select.Selection;
 record LoopEngine(PacketEngine engine, ConnectedSockets sockets) {
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   static LoopEngine open(Selection selection) {
-    List<ConnectedSockets> made = new ArrayList<>();
+    List<ConnectedSockets> created = new ArrayList<>();
     PacketEngine engine =
         PacketEngines.open(
             selection,
-            beneath -> {
-              var connected = new ConnectedEngine(beneath);
-              made.add(connected.sockets());
+            delegate -> {
+              var connected = new ConnectedEngine(delegate);
+              created.add(connected.sockets());
               return connected;
             });
-    return new LoopEngine(engine, made.getLast());
+    return new LoopEngine(engine, created.getLast());
   }
 }

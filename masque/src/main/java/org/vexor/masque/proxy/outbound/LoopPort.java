@@ -26,15 +26,15 @@ final class LoopPort implements PublicPort {
   private final EventLoop streamLoop;
   private final LoopSockets sockets;
   private final Listener listener;
-  private final PacketQueue outward;
-  private final PacketQueue inward;
+  private final PacketQueue outbound;
+  private final PacketQueue inbound;
   private final PeerHeader header = new PeerHeader();
   private Endpoint local;
 
   /// Confined to the packet loop.
   private @Nullable PacketPort port;
 
-  private boolean batchDue;
+  private boolean batchReadScheduled;
 
   private LoopPort(
       EventLoop streamLoop,
@@ -46,8 +46,8 @@ final class LoopPort implements PublicPort {
     this.sockets = sockets;
     this.local = bind;
     this.listener = listener;
-    this.outward = new PacketQueue(sockets.loop(), new Outward(), drops);
-    this.inward = new PacketQueue(streamLoop, new Inward(), drops);
+    this.outbound = new PacketQueue(sockets.loop(), new OutboundConsumer(), drops);
+    this.inbound = new PacketQueue(streamLoop, new InboundConsumer(), drops);
   }
 
   /// Opens a port. The stage completes on `streamLoop`, or fails with [PortException].
@@ -58,7 +58,7 @@ final class LoopPort implements PublicPort {
       Listener listener,
       LongAdder drops) {
     var result = new CompletableFuture<PublicPort>();
-    var made = new LoopPort(streamLoop, sockets, bind, listener, drops);
+    var loopPort = new LoopPort(streamLoop, sockets, bind, listener, drops);
     sockets
         .loop()
         .execute(
@@ -67,13 +67,13 @@ final class LoopPort implements PublicPort {
                 PacketPort opened =
                     sockets
                         .engine()
-                        .open(PortOptions.bind(bind), (_, datagram) -> made.received(datagram));
-                made.port = opened;
+                        .open(PortOptions.bind(bind), (_, datagram) -> loopPort.received(datagram));
+                loopPort.port = opened;
                 sockets.boundPorts.opened(opened.counters());
-                made.local = opened.localEndpoint();
-                made.toStream(() -> result.complete(made));
+                loopPort.local = opened.localEndpoint();
+                loopPort.toStream(() -> result.complete(loopPort));
               } catch (PortException e) {
-                made.toStream(() -> result.completeExceptionally(e));
+                loopPort.toStream(() -> result.completeExceptionally(e));
               }
             });
     return result;
@@ -111,16 +111,16 @@ final class LoopPort implements PublicPort {
     framed.writerIndex(framed.writerIndex() + length);
     if (streamLoop.inEventLoop()) {
       listener.received(framed);
-      if (!batchDue) {
-        batchDue = true;
+      if (!batchReadScheduled) {
+        batchReadScheduled = true;
         streamLoop.execute(
             () -> {
-              batchDue = false;
+              batchReadScheduled = false;
               listener.batchRead();
             });
       }
     } else {
-      inward.add(framed);
+      inbound.add(framed);
     }
     boolean _ = framed.release();
   }
@@ -134,7 +134,7 @@ final class LoopPort implements PublicPort {
     ByteBuf framed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + payload.readableBytes());
     PeerHeader.write(framed, to.high(), to.low(), to.port());
     framed.writeBytes(payload);
-    outward.add(framed);
+    outbound.add(framed);
     boolean _ = framed.release();
   }
 
@@ -185,12 +185,12 @@ final class LoopPort implements PublicPort {
 
   @Override
   public void close() {
-    outward.close();
-    inward.close();
+    outbound.close();
+    inbound.close();
     sockets.loop().execute(this::closePort);
   }
 
-  private final class Outward implements PacketQueue.Consumer {
+  private final class OutboundConsumer implements PacketQueue.Consumer {
     @Override
     public void packet(ByteBuf framed) {
       if (header.read(framed)) {
@@ -204,7 +204,7 @@ final class LoopPort implements PublicPort {
     }
   }
 
-  private final class Inward implements PacketQueue.Consumer {
+  private final class InboundConsumer implements PacketQueue.Consumer {
     @Override
     public void packet(ByteBuf framed) {
       listener.received(framed);

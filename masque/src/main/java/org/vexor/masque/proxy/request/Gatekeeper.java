@@ -154,7 +154,7 @@ public final class Gatekeeper {
       refusal = Optional.of(Refusal.of(RefusalReason.NOT_OFFERED, "UDP tunnels are not enabled"));
     }
     if (refusal.isEmpty()) {
-      refusal = content(head).map(words -> Refusal.of(RefusalReason.BAD_REQUEST, words));
+      refusal = contentError(head).map(reason -> Refusal.of(RefusalReason.BAD_REQUEST, reason));
     }
     if (refusal.isPresent()) {
       return new IpDecision.Refused(refusal.get());
@@ -211,9 +211,9 @@ public final class Gatekeeper {
     if (!now.transports().contains(transport)) {
       return refused(RefusalReason.NOT_OFFERED, transport + " tunnels are not enabled");
     }
-    Optional<String> obstacle = head.isPage() ? OriginHead.obstacle(head) : content(head);
-    if (obstacle.isPresent()) {
-      return refused(RefusalReason.BAD_REQUEST, obstacle.get());
+    Optional<String> error = head.isPage() ? OriginHead.obstacle(head) : contentError(head);
+    if (error.isPresent()) {
+      return refused(RefusalReason.BAD_REQUEST, error.get());
     }
     String authority = head.isPage() ? PageUrl.target(head.authority()) : head.authority();
     UdpTarget.Parsed parsed =
@@ -233,7 +233,7 @@ public final class Gatekeeper {
 
   /// Why a tunnel request's content is invalid. Libraries send CONNECT with `Content-Length: 0`,
   /// which is no content (RFC 9110 §8.6).
-  private static Optional<String> content(RequestHead head) {
+  private static Optional<String> contentError(RequestHead head) {
     boolean hasContent =
         head.isConnectTcp()
             ? head.fields().contains("transfer-encoding")
@@ -246,9 +246,9 @@ public final class Gatekeeper {
   /// Whether a `Via` line (`protocol name, protocol name (comment)`) lists this proxy.
   private boolean listsThisProxy(String via) {
     for (String hop : via.split(",", -1)) {
-      String[] words = hop.strip().split("\\s+", -1);
-      if (words.length > 1
-          && (words[1].equalsIgnoreCase(proxy) || words[1].equalsIgnoreCase(pseudonym))) {
+      String[] reason = hop.strip().split("\\s+", -1);
+      if (reason.length > 1
+          && (reason[1].equalsIgnoreCase(proxy) || reason[1].equalsIgnoreCase(pseudonym))) {
         return true;
       }
     }

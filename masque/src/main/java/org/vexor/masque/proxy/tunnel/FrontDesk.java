@@ -73,7 +73,7 @@ public final class FrontDesk {
   private StreamListener open(
       ServerStream stream, RequestHead head, Wanted wanted, Session session) {
     session.target(wanted.target().toString());
-    session.require(policy -> finder.judgeUnresolved(wanted.target(), policy).isEmpty());
+    session.setPolicyCheck(policy -> finder.judgeUnresolved(wanted.target(), policy).isEmpty());
     List<String> via = upstream.isPresent() ? gate.via(head) : List.of();
     if (wanted.transport() == Wanted.Transport.UDP) {
       var tunnel = new UdpTunnel(this, stream, session, wanted, via);
@@ -86,7 +86,8 @@ public final class FrontDesk {
       return tcp(stream, session, wanted, via);
     }
     var page =
-        new PageStream(stream, head, gate.proxy(), gate.via(head).getLast(), session::answered);
+        new PageStream(
+            stream, head, gate.proxy(), gate.via(head).getLast(), session::setOriginStatus);
     return page.begin(tcp(page, session, wanted, via));
   }
 

@@ -17,7 +17,7 @@ public final class ProxyCounters {
   private final Map<RefusalReason, LongAdder> refused = adders(RefusalReason.class);
   private final Map<TunnelDrop, LongAdder> drops = adders(TunnelDrop.class);
   private final LongAdder abandoned = new LongAdder();
-  private final LongAdder targetsGone = new LongAdder();
+  private final LongAdder endedByTarget = new LongAdder();
   private final LongAdder idle = new LongAdder();
   private final LongAdder tcpToTarget = new LongAdder();
   private final LongAdder tcpToClient = new LongAdder();
@@ -59,8 +59,8 @@ public final class ProxyCounters {
     abandoned.increment();
   }
 
-  void addTargetGone() {
-    targetsGone.increment();
+  void addEndedByTarget() {
+    endedByTarget.increment();
   }
 
   void addIdle() {
@@ -112,7 +112,7 @@ public final class ProxyCounters {
 
   /// Tunnels that ended because the target was unreachable or its connection failed.
   public long endedByTarget() {
-    return targetsGone.sum();
+    return endedByTarget.sum();
   }
 
   /// Tunnels that reached the idle timeout.

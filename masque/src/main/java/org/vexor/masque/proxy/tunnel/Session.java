@@ -64,13 +64,13 @@ public final class Session {
 
   private void recheck() {
     ProxySettings now = settings();
-    boolean offered =
+    boolean isEnabled =
         switch (kind) {
           case UDP, BIND -> now.transports().contains(Wanted.Transport.UDP);
           case TCP -> now.transports().contains(Wanted.Transport.TCP);
           case IP -> true; // checked for each packet
         };
-    if (!over && !(offered && permitted.test(now.policy()))) {
+    if (!over && !(isEnabled && permitted.test(now.policy()))) {
       denied = true;
       listener.aborted(StreamError.CANCELLED.http3());
       stream.abort(StreamError.CANCELLED);
@@ -78,13 +78,13 @@ public final class Session {
   }
 
   /// Closes the tunnel when a reloaded policy fails this check.
-  void require(Predicate<AddressPolicy> check) {
+  void setPolicyCheck(Predicate<AddressPolicy> check) {
     permitted = check;
   }
 
   /// Closes the tunnel when a reloaded policy denies this destination.
   void connectedTo(InetAddress address, int port) {
-    require(policy -> policy.judge(address, port) instanceof Verdict.Allowed);
+    setPolicyCheck(policy -> policy.judge(address, port) instanceof Verdict.Allowed);
   }
 
   /// The current settings.
@@ -120,7 +120,7 @@ public final class Session {
   }
 
   /// Records the origin's status for a forwarded HTTP request.
-  void answered(int newStatus) {
+  void setOriginStatus(int newStatus) {
     originStatus = newStatus;
   }
 

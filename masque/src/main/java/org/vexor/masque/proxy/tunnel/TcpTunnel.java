@@ -34,10 +34,10 @@ import org.vexor.packet.Endpoint;
 /// A plain CONNECT request (RFC 9110 §9.3.6): resolves and connects to its target, and then
 /// delegates to a relay. Confined to the stream's event loop.
 final class TcpTunnel implements StreamListener {
-  private final FrontDesk desk;
+  private final FrontDesk dispatcher;
   private final ThrottledStream stream;
   private final Session session;
-  private final Wanted wanted;
+  private final Wanted request;
   private final List<String> via;
 
   /// Data that arrived with the request. Reading is paused until the response.
@@ -49,23 +49,33 @@ final class TcpTunnel implements StreamListener {
   /// Replaced by the relay once the tunnel is granted.
   private StreamListener relay = Unheard.STREAM;
 
-  TcpTunnel(FrontDesk desk, ServerStream stream, Session session, Wanted wanted, List<String> via) {
-    this.wanted = wanted;
+  TcpTunnel(
+      FrontDesk dispatcher,
+      ServerStream stream,
+      Session session,
+      Wanted request,
+      List<String> via) {
+    this.request = request;
     this.via = via;
-    this.desk = desk;
-    this.stream = new ThrottledStream(stream, wanted.place().allowance(), this::writable);
+    this.dispatcher = dispatcher;
+    this.stream = new ThrottledStream(stream, request.place().allowance(), this::writable);
     this.session = session;
   }
 
   void begin() {
     stream.setReading(false);
-    if (desk.upstream().isPresent()) {
-      desk.refusal(wanted)
+    if (dispatcher.upstream().isPresent()) {
+      dispatcher
+          .refusal(request)
           .ifPresentOrElse(
               this::refuse,
-              () -> desk.upstream().get().connect(wanted.target(), via, new UpstreamResponse()));
+              () ->
+                  dispatcher
+                      .upstream()
+                      .get()
+                      .connect(request.target(), via, new UpstreamResponse()));
     } else {
-      desk.find(wanted, stream.eventLoop(), this::onResolved);
+      dispatcher.find(request, stream.eventLoop(), this::onResolved);
     }
   }
 
@@ -92,7 +102,7 @@ final class TcpTunnel implements StreamListener {
             if (over) {
               newRelay.near().closed();
             } else {
-              granted(wanted.target().host(), newRelay.near());
+              granted(request.target().host(), newRelay.near());
             }
           });
       return newRelay.far();
@@ -127,10 +137,11 @@ final class TcpTunnel implements StreamListener {
 
   private void dial(List<Endpoint> endpoints) {
     var _ =
-        desk.dialer()
+        dispatcher
+            .dialer()
             .dial(
                 endpoints,
-                desk.gate().settings().limits().connectTime(),
+                dispatcher.gate().settings().limits().connectTime(),
                 ChannelInboundHandlerAdapter::new)
             .whenComplete(
                 (channel, failure) -> {
@@ -179,7 +190,7 @@ final class TcpTunnel implements StreamListener {
   }
 
   private void granted(Channel channel) {
-    String next =
+    String nextHop =
         channel.remoteAddress() instanceof InetSocketAddress at
             ? at.getAddress().getHostAddress()
             : "";
@@ -187,17 +198,18 @@ final class TcpTunnel implements StreamListener {
       session.connectedTo(remote.getAddress(), remote.getPort());
     }
     var newRelay = new TcpRelay(stream, channel, StreamError.CONNECT, this::over);
-    granted(next, newRelay);
+    granted(nextHop, newRelay);
     newRelay.begin();
   }
 
-  private void granted(String next, StreamListener newRelay) {
+  private void granted(String nextHop, StreamListener newRelay) {
     session.granted();
     stream.respond(
         new ResponseHead(
             200,
             FieldLines.EMPTY.with(
-                ProxyStatus.NAME, ProxyStatus.success(desk.gate().proxy(), next).format())),
+                ProxyStatus.NAME,
+                ProxyStatus.success(dispatcher.gate().proxy(), nextHop).format())),
         false);
     relay = newRelay;
     for (ByteBuf bytes : early) {
@@ -213,9 +225,9 @@ final class TcpTunnel implements StreamListener {
 
   private void over(String how, boolean byTarget, long toTarget, long toClient) {
     if (byTarget) {
-      desk.counters().addTargetGone();
+      dispatcher.counters().addEndedByTarget();
     }
-    desk.counters().addTcp(toTarget, toClient);
+    dispatcher.counters().addTcp(toTarget, toClient);
     session.over(how, toTarget, toClient);
   }
 

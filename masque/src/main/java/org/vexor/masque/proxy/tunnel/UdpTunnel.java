@@ -33,10 +33,10 @@ import org.vexor.packet.Endpoint;
 
 /// The proxy's side of a CONNECT-UDP request (RFC 9298). Confined to the stream's event loop.
 final class UdpTunnel implements UdpFlowHandler, TargetListener {
-  private final FrontDesk desk;
+  private final FrontDesk dispatcher;
   private final ServerStream stream;
   private final Session session;
-  private final Wanted wanted;
+  private final Wanted request;
   private final List<String> via;
   private final ProxyLimits limits;
 
@@ -47,16 +47,21 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   private long datagramsAtLastCheck;
   private boolean isClosed;
 
-  UdpTunnel(FrontDesk desk, ServerStream stream, Session session, Wanted wanted, List<String> via) {
-    this.wanted = wanted;
+  UdpTunnel(
+      FrontDesk dispatcher,
+      ServerStream stream,
+      Session session,
+      Wanted request,
+      List<String> via) {
+    this.request = request;
     this.via = via;
-    this.desk = desk;
+    this.dispatcher = dispatcher;
     this.stream = stream;
     this.session = session;
-    this.limits = desk.gate().settings().limits();
+    this.limits = dispatcher.gate().settings().limits();
 
     this.flow =
-        new UdpFlow(stream, this, new FlowCounters(desk.sockets().flows(stream.eventLoop())));
+        new UdpFlow(stream, this, new FlowCounters(dispatcher.sockets().flows(stream.eventLoop())));
   }
 
   StreamListener listener() {
@@ -68,22 +73,24 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
       return;
     }
     flow.open();
-    if (desk.upstream().isPresent()) {
-      desk.refusal(wanted).ifPresentOrElse(this::refuse, () -> openUpstream(desk.upstream().get()));
+    if (dispatcher.upstream().isPresent()) {
+      dispatcher
+          .refusal(request)
+          .ifPresentOrElse(this::refuse, () -> openUpstream(dispatcher.upstream().get()));
     } else {
-      desk.find(wanted, stream.eventLoop(), this::onResolved);
+      dispatcher.find(request, stream.eventLoop(), this::onResolved);
     }
   }
 
   private void openUpstream(Upstream next) {
     var _ =
-        next.open(stream.eventLoop(), wanted.target(), via, this)
+        next.open(stream.eventLoop(), request.target(), via, this)
             .whenComplete(
                 (opened, failure) -> {
                   if (isClosed) {
                     Optional.ofNullable(opened).ifPresent(TargetSocket::close);
                   } else if (opened != null) {
-                    granted(opened, wanted.target().host());
+                    granted(opened, request.target().host());
                   } else {
                     refuse(TcpTunnel.refusal(failure));
                   }
@@ -104,7 +111,8 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   private void open(Iterator<Endpoint> addresses) {
     Endpoint next = addresses.next();
     var _ =
-        desk.sockets()
+        dispatcher
+            .sockets()
             .open(stream.eventLoop(), next, this)
             .whenComplete(
                 (opened, failure) -> {
@@ -122,9 +130,9 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   }
 
   private static Refusal refusal(Throwable failure) {
-    boolean descriptors =
+    boolean isOutOfDescriptors =
         failure.getCause() instanceof KernelException kernel && kernel.errno() == Errno.EMFILE;
-    return descriptors
+    return isOutOfDescriptors
         ? Refusal.of(RefusalReason.NO_SOCKET, "the proxy is out of sockets")
         : Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
   }
@@ -140,7 +148,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     stream.respond(
         ResponseHead.tunnel(
             FieldLines.EMPTY.with(
-                ProxyStatus.NAME, ProxyStatus.success(desk.gate().proxy(), next).format())),
+                ProxyStatus.NAME, ProxyStatus.success(dispatcher.gate().proxy(), next).format())),
         false);
     while (!early.isEmpty()) {
       ByteBuf payload = early.remove();
@@ -164,7 +172,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     }
     long now = flow.counters().received() + flow.counters().sent();
     if (now == datagramsAtLastCheck) {
-      desk.counters().addIdle();
+      dispatcher.counters().addIdle();
       flow.close();
     } else {
       datagramsAtLastCheck = now;
@@ -179,7 +187,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     } else if (early.size() < limits.earlyDatagrams()) {
       early.add(payload.copy());
     } else {
-      desk.counters().addDropped(TunnelDrop.EARLY_FULL, 1);
+      dispatcher.counters().addDropped(TunnelDrop.EARLY_FULL, 1);
     }
   }
 
@@ -188,7 +196,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     if (limits.unanswered() > 0
         && counters.sent() == 0
         && counters.received() > limits.unanswered()) {
-      desk.counters().addDropped(TunnelDrop.UNANSWERED, 1);
+      dispatcher.counters().addDropped(TunnelDrop.UNANSWERED, 1);
     } else if (withinRate(payload)) {
       to.send(payload);
     }
@@ -198,7 +206,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     if (session.withinRate(payload.readableBytes())) {
       return true;
     }
-    desk.counters().addDropped(TunnelDrop.RATE, 1);
+    dispatcher.counters().addDropped(TunnelDrop.RATE, 1);
     return false;
   }
 
@@ -225,9 +233,9 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   public void failed(int errno) {
     if (errno == Errno.EMSGSIZE) {
       // Too large for the path: the datagram is dropped, and the tunnel stays open (RFC 9298 §3.1).
-      desk.counters().addDropped(TunnelDrop.TOO_LARGE, 1);
+      dispatcher.counters().addDropped(TunnelDrop.TOO_LARGE, 1);
     } else if (!isClosed) {
-      desk.counters().addTargetGone();
+      dispatcher.counters().addEndedByTarget();
       flow.abort(StreamError.CONNECT, "target: errno " + errno);
     }
   }
@@ -243,7 +251,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
       boolean _ = idleCheck.cancel(false);
     }
     if (!early.isEmpty()) {
-      desk.counters().addDropped(TunnelDrop.EARLY_UNUSED, early.size());
+      dispatcher.counters().addDropped(TunnelDrop.EARLY_UNUSED, early.size());
       early.forEach(ByteBuf::release);
       early.clear();
     }

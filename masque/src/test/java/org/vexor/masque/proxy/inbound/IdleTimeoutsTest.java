@@ -25,7 +25,8 @@ final class IdleTimeoutsTest {
 
   private static EmbeddedChannel http1(String sent) {
     var channel = new EmbeddedChannel();
-    Http1Connection.server(channel, IdleTimeouts.firstRequest(channel, TIMEOUT, UNREACHED));
+    Http1Connection.server(
+        channel, IdleTimeouts.withFirstRequestTimeout(channel, TIMEOUT, UNREACHED));
     boolean _ = channel.writeInbound(Unpooled.copiedBuffer(sent, StandardCharsets.US_ASCII));
     return channel;
   }
@@ -48,7 +49,7 @@ final class IdleTimeoutsTest {
   void anHttp2ConnectionWithoutStreamsEnds() {
     var channel = new EmbeddedChannel();
     Http2Connection connection = Http2Connection.server(channel, Http2Options.SERVER, UNREACHED);
-    IdleTimeouts.streams(connection, Duration.ZERO.plusNanos(2));
+    IdleTimeouts.closeWhenIdle(connection, Duration.ZERO.plusNanos(2));
     advance(channel, Duration.ofMillis(1));
     assertFalse(channel.isOpen());
   }

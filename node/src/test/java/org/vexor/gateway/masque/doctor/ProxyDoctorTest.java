@@ -77,7 +77,7 @@ final class ProxyDoctorTest {
           ProxyDoctor.examine(
               options(proxy.localAddress().getPort(), HttpVersion.values()),
               Optional.of(UdpTarget.of(InetAddress.getLoopbackAddress(), echo.port())));
-      assertTrue(diagnosis.isBest(), diagnosis::toString);
+      assertTrue(diagnosis.isOptimal(), diagnosis::toString);
       assertEquals(List.of(HttpVersion.values()), diagnosis.usable());
       Map<State, Long> states =
           diagnosis.findings().stream()
@@ -103,7 +103,7 @@ final class ProxyDoctorTest {
     try (MasqueProxy proxy = proxy("")) {
       ProxyDiagnosis diagnosis =
           examine(options(proxy.localAddress().getPort(), HttpVersion.HTTP_3));
-      assertTrue(diagnosis.isBest(), diagnosis::toString);
+      assertTrue(diagnosis.isOptimal(), diagnosis::toString);
       assertTrue(last(diagnosis).fact().equals("packets of 1472 bytes reach the proxy"));
     }
   }
@@ -116,7 +116,7 @@ final class ProxyDoctorTest {
       var eve = new Credentials.Basic("eve", "guess");
       for (HttpVersion version : HttpVersion.values()) {
         ProxyDiagnosis refused = examine(options(port, version).withCredentials(eve));
-        assertFalse(refused.isBest());
+        assertFalse(refused.isOptimal());
         assertEquals("tunnel", last(refused).topic(), refused::toString);
         assertTrue(last(refused).remedies().getFirst().text().contains("--auth"));
         assertFalse(refused.toString().contains("guess"));
@@ -142,14 +142,14 @@ final class ProxyDoctorTest {
       port = silent.getLocalPort();
       ProxyDiagnosis diagnosis = examineWithShortTimeouts(port);
       assertEquals(List.of(), diagnosis.usable());
-      Finding udp = diagnosis.obstacle(HttpVersion.HTTP_3).orElseThrow();
+      Finding udp = diagnosis.failureOf(HttpVersion.HTTP_3).orElseThrow();
       assertEquals("udp_reach", udp.topic());
       assertTrue(udp.fact().contains("does not respond"), udp::fact);
-      Finding tcp = diagnosis.obstacle(HttpVersion.HTTP_2).orElseThrow();
+      Finding tcp = diagnosis.failureOf(HttpVersion.HTTP_2).orElseThrow();
       assertEquals(State.WARN, tcp.state());
       assertTrue(tcp.fact().contains("TCP port is closed"), tcp::fact);
     }
-    Finding closed = examineWithShortTimeouts(port).obstacle(HttpVersion.HTTP_3).orElseThrow();
+    Finding closed = examineWithShortTimeouts(port).failureOf(HttpVersion.HTTP_3).orElseThrow();
     assertTrue(closed.fact().contains("UDP port is closed"), closed::fact);
   }
 
@@ -162,6 +162,6 @@ final class ProxyDoctorTest {
     assertEquals(State.PROBLEM, last(diagnosis).state());
     assertEquals(
         Arrays.stream(HttpVersion.values()).map(_ -> Optional.of(last(diagnosis))).toList(),
-        Arrays.stream(HttpVersion.values()).map(diagnosis::obstacle).toList());
+        Arrays.stream(HttpVersion.values()).map(diagnosis::failureOf).toList());
   }
 }
