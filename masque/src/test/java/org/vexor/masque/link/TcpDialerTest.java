@@ -31,8 +31,7 @@ final class TcpDialerTest {
         assertTrue(accepted.getInputStream().read() >= 0, "a handshake begins");
         client.close();
         accepted.setSoTimeout(
-            5_000); // Shorter than the handshake timeout, so only `close` can end the connection in
-        // time.
+            5_000); // Shorter than the handshake timeout, so only `close` can cause the EOF.
         while (accepted.getInputStream().read() >= 0) {}
       }
     }
