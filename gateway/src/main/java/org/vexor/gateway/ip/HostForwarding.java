@@ -208,7 +208,8 @@ final class HostForwarding {
     var recorded = new HashSet<Change>();
     String listing = CommandResult.nft("list table " + TABLE).output();
     for (Sysctl sysctl : Sysctl.values()) {
-      Matcher elements = Pattern.compile("set " + sysctl.setName() + " \\{([^}]*)").matcher(listing);
+      Matcher elements =
+          Pattern.compile("set " + sysctl.setName() + " \\{([^}]*)").matcher(listing);
       if (elements.find()) {
         QUOTED
             .matcher(elements.group(1))

@@ -18,7 +18,7 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.packet.Endpoint;
 
 final class BindCapsuleTest {
-  private static Optional<BindCapsule> again(BindCapsule capsule) {
+  private static Optional<BindCapsule> roundTrip(BindCapsule capsule) {
     ByteBuf encoded = capsule.encode(UnpooledByteBufAllocator.DEFAULT);
     long type = Varint.read(encoded);
     assertEquals(Varint.read(encoded), encoded.readableBytes());
@@ -37,19 +37,19 @@ final class BindCapsuleTest {
     assertEquals(
         Optional.of(expected),
         BindCapsule.read(0x11, Unpooled.wrappedBuffer(HexFormat.of().parseHex(value))));
-    assertEquals(Optional.of(expected), again(expected));
+    assertEquals(Optional.of(expected), roundTrip(expected));
   }
 
   @ParameterizedTest
   @CsvSource({"17, ''", "17, 02", "17, 020000", "17, 0204c0000201d4", "17, 0205", "18, 0200"})
-  void whatIsShortOrLongIsMalformed(long type, String value) {
+  void rejectsTruncatedAndOversizedValues(long type, String value) {
     assertEquals(
         Optional.empty(),
         BindCapsule.read(type, Unpooled.wrappedBuffer(HexFormat.of().parseHex(value))));
   }
 
   @Test
-  void theProxySaysWhereOthersReachTheClient() {
+  void theResponseListsThePublicAddresses() {
     List<Endpoint> both =
         List.of(Endpoint.parse("192.0.2.45:54321"), Endpoint.parse("[2001:db8::1]:54321"));
     ResponseHead head = BoundRequest.granted(both);
@@ -61,10 +61,10 @@ final class BindCapsuleTest {
   }
 
   @FuzzTest
-  void anyValueIsReadOrRefused(byte[] bytes) {
+  void anyValueIsParsedOrRejected(byte[] bytes) {
     for (long type = 0x11; type <= 0x13; type++) {
       Optional<BindCapsule> read = BindCapsule.read(type, Unpooled.wrappedBuffer(bytes));
-      read.ifPresent(capsule -> assertEquals(read, again(capsule)));
+      read.ifPresent(capsule -> assertEquals(read, roundTrip(capsule)));
     }
   }
 }

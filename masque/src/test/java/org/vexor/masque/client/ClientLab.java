@@ -86,9 +86,10 @@ abstract class ClientLab {
     assertArrayEquals(RecordedTunnel.bytes(length), recorder.received.remove());
   }
 
-  static void phase(MasqueClient client, Phase phase) {
+  static void awaitPhase(MasqueClient client, Phase awaitPhase) {
     MasqueLab.await(
-        () -> phase + ", it is " + client.status(), () -> client.status().phase() == phase);
+        () -> awaitPhase + ", it is " + client.status(),
+        () -> client.status().phase() == awaitPhase);
   }
 
   static void start(EchoProxy proxy, HttpVersion version) {

@@ -73,7 +73,7 @@ final class ClientTrustTest extends ClientLab {
                 ClientOptions.of(
                         template, MasqueLab.clientTls().withTrust(new PeerTrust.PinnedKey(other)))
                     .withTimes(TIMES));
-    phase(client, Phase.UNREACHABLE);
+    awaitPhase(client, Phase.UNREACHABLE);
     String reason = client.status().reason();
     assertTrue(reason.contains("HTTP/3: ") && reason.contains("HTTP/2 and HTTP/1.1: "), reason);
     assertTrue(reason.contains(other.toString()), reason);
@@ -107,7 +107,7 @@ final class ClientTrustTest extends ClientLab {
       // With TLS 1.3 over TCP, the client sees the rejection only on its first read.
       MasqueLab.await("the loss", () -> tunnel.state() instanceof TunnelState.Lost);
     } else {
-      phase(unknown, Phase.UNREACHABLE);
+      awaitPhase(unknown, Phase.UNREACHABLE);
     }
     assertEquals(1, echo.flows.size());
   }

@@ -70,11 +70,11 @@ final class MasqueClientTest extends ClientLab {
     for (int i = 0; i < 3; i++) {
       assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[10])));
     }
-    phase(client, Phase.DEGRADED);
+    awaitPhase(client, Phase.DEGRADED);
     assertTrue(client.status().toString().contains("capsules get no response"));
     assertEquals(3, tunnel.counters().capsulesSent());
     tunnel.close();
-    phase(client, Phase.READY);
+    awaitPhase(client, Phase.READY);
   }
 
   /// Accepts every tunnel and discards its data.
@@ -123,7 +123,7 @@ final class MasqueClientTest extends ClientLab {
     EchoProxy proxy = proxy(echo, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
     MasqueClient client = client(proxy, options -> options);
     long startNs = System.nanoTime();
-    phase(client, Phase.DEGRADED);
+    awaitPhase(client, Phase.DEGRADED);
     assertTrue(
         System.nanoTime() - startNs < Duration.ofSeconds(3).toNanos(), "before HTTP/3 gives up");
     assertEquals(Optional.of(HttpVersion.HTTP_2), client.status().version());
@@ -134,7 +134,7 @@ final class MasqueClientTest extends ClientLab {
 
     lab.register(new EchoProxy(lab, echo, proxy.port()), EchoProxy::close)
         .http3(Http3Options.SERVER, 100);
-    phase(client, Phase.READY);
+    awaitPhase(client, Phase.READY);
     awaitOpenOver(tunnel, HttpVersion.HTTP_3);
     assertEcho(tunnel, recorder, 200);
     MasqueLab.await("the old link to go", () -> client.links() == 1);
@@ -211,7 +211,7 @@ final class MasqueClientTest extends ClientLab {
       assertEcho(tunnels.get(i), recorders.get(i), 100 + i);
     }
     assertEquals(2, tunnels.getFirst().counters().opened());
-    phase(client, Phase.READY);
+    awaitPhase(client, Phase.READY);
   }
 
   @ParameterizedTest

@@ -55,7 +55,7 @@ final class TwoHosts implements AutoCloseable {
   private TwoHosts(VirtualHosts hosts) {
     this.hosts = hosts;
     this.packets =
-        on(
+        callIn(
             hosts.right(),
             () -> {
               PortLoops started =
@@ -75,7 +75,7 @@ final class TwoHosts implements AutoCloseable {
 
   /// Runs a task in the host's namespace. Sockets and threads that it creates stay in that
   /// namespace.
-  private static <T> T on(VirtualHosts.Host host, Callable<T> work) {
+  private static <T> T callIn(VirtualHosts.Host host, Callable<T> work) {
     var task =
         new FutureTask<>(
             () -> {
@@ -100,7 +100,7 @@ final class TwoHosts implements AutoCloseable {
   /// Starts a proxy on the given backend.
   MasqueProxy proxy(String address, Wanted backend) {
     var listen = new InetSocketAddress(address, 0);
-    return on(
+    return callIn(
         hosts.left(),
         () ->
             MasqueProxy.start(
@@ -127,7 +127,7 @@ final class TwoHosts implements AutoCloseable {
   /// Starts a UDP echo server in the proxy's namespace.
   DatagramSocket echo(String address) {
     DatagramSocket socket =
-        on(
+        callIn(
             hosts.left(),
             () -> new DatagramSocket(new InetSocketAddress(InetAddress.getByName(address), 0)));
     Thread.ofPlatform()
@@ -163,7 +163,7 @@ final class TwoHosts implements AutoCloseable {
         Optional.of(packets.transport()),
         Optional.of(
             new TcpTransport(
-                loops, () -> on(host, () -> new NioSocketChannel(SocketChannel.open())))));
+                loops, () -> callIn(host, () -> new NioSocketChannel(SocketChannel.open())))));
   }
 
   private static String literal(String address) {

@@ -165,7 +165,7 @@ final class DatagramRegistryTest {
   }
 
   @FuzzTest(maxDuration = "30s")
-  void everyDatagramHasAFate(byte[] bytes) {
+  void neverThrowsOrRetainsTheBuffer(byte[] bytes) {
     if (bytes == null) {
       return;
     }

@@ -71,9 +71,10 @@ final class OutageTest {
     }
   }
 
-  private static void phase(FrontLab lab, Phase phase) {
+  private static void awaitPhase(FrontLab lab, Phase awaitPhase) {
     MasqueLab.await(
-        () -> phase + ", it is " + lab.client.status(), () -> lab.client.status().phase() == phase);
+        () -> awaitPhase + ", it is " + lab.client.status(),
+        () -> lab.client.status().phase() == awaitPhase);
   }
 
   @ParameterizedTest
@@ -94,11 +95,11 @@ final class OutageTest {
           Socket accepted = target.accept()) {
         for (int outage = 0; outage < 2; outage++) {
           cut(true);
-          phase(lab, Phase.UNREACHABLE);
+          awaitPhase(lab, Phase.UNREACHABLE);
           assertEquals(TunnelState.Lost.class, tunnel.state().getClass());
           application.getOutputStream().write(outage);
           cut(false);
-          phase(lab, Phase.READY);
+          awaitPhase(lab, Phase.READY);
           assertEquals(outage, accepted.getInputStream().read());
           accepted.getOutputStream().write(outage);
           assertEquals(outage, application.getInputStream().read());

@@ -38,7 +38,7 @@ final class SocksDatagramTest {
   }
 
   @FuzzTest(maxDuration = "5s")
-  void anyBytesAreATargetOrNone(byte[] bytes) {
+  void anyParsedTargetRoundTrips(byte[] bytes) {
     ByteBuf datagram = Unpooled.wrappedBuffer(bytes);
     Optional<UdpTarget> target = SocksDatagram.read(datagram);
     if (target.isPresent()) {
@@ -49,6 +49,6 @@ final class SocksDatagramTest {
 
   @Test
   void anAddressLiteralSentAsANameIsNormalized() {
-    anyBytesAreATargetOrNone(HexFormat.of().parseHex("0000000304453a3a450035"));
+    anyParsedTargetRoundTrips(HexFormat.of().parseHex("0000000304453a3a450035"));
   }
 }

@@ -60,20 +60,20 @@ final class TransferTest {
     }
   }
 
-  static Stream<PathProfile> ways() {
-    List<PathProfile> ways = new ArrayList<>();
+  static Stream<PathProfile> paths() {
+    List<PathProfile> paths = new ArrayList<>();
     for (HttpVersion version : HttpVersion.values()) {
       for (int roundTripMs : ROUNDS == 0 ? new int[] {0, 40} : new int[] {0, 40, 300}) {
-        ways.add(new PathProfile(version, roundTripMs, 0, 0));
+        paths.add(new PathProfile(version, roundTripMs, 0, 0));
         if (version == HttpVersion.HTTP_3 && (ROUNDS > 0 || roundTripMs > 0)) {
-          ways.add(new PathProfile(version, roundTripMs, 0.02, 0));
+          paths.add(new PathProfile(version, roundTripMs, 0.02, 0));
         }
       }
       if (ROUNDS > 0) {
-        ways.add(new PathProfile(version, 40, 0, 1_000_000));
+        paths.add(new PathProfile(version, 40, 0, 1_000_000));
       }
     }
-    return ways.stream();
+    return paths.stream();
   }
 
   /// Creates a lab whose client reaches the proxy over the given path.
@@ -183,7 +183,7 @@ final class TransferTest {
   }
 
   @ParameterizedTest
-  @MethodSource("ways")
+  @MethodSource("paths")
   void everyByteArrives(PathProfile path) throws Exception {
     try (FrontLab lab = lab(path)) {
       SocksFront front = front(lab);
@@ -208,7 +208,7 @@ final class TransferTest {
     }
   }
 
-  private static String endAfter(Socket socket) throws IOException {
+  private static String describeEnd(Socket socket) throws IOException {
     try {
       return "an orderly end after " + count(socket.getInputStream());
     } catch (SocketException e) {
@@ -232,7 +232,7 @@ final class TransferTest {
           assertEquals(1, other.getInputStream().read());
           resetting.setSoLinger(true, 0);
           resetting.close();
-          assertEquals("broken", endAfter(other), clientResets ? "the target" : "the program");
+          assertEquals("broken", describeEnd(other), clientResets ? "the target" : "the program");
         }
       }
     }
@@ -248,7 +248,7 @@ final class TransferTest {
         try (Socket accepted = target.accept()) {
           accepted.getOutputStream().write(RecordedTunnel.bytes(1_000));
         }
-        assertEquals("an orderly end after 1000", endAfter(client));
+        assertEquals("an orderly end after 1000", describeEnd(client));
       }
     }
   }

@@ -55,7 +55,7 @@ final class OriginRequestTest {
     return new RequestHead(method, Optional.empty(), "http", "a.test", path, fields);
   }
 
-  private OriginRequest begun(String method, FieldLines fields) {
+  private OriginRequest startRequest(String method, FieldLines fields) {
     var request = new OriginRequest(head(method, "/", fields), "1.1 lab", wire);
     request.begin();
     return request;
@@ -68,7 +68,7 @@ final class OriginRequestTest {
   /// HTTP/2 and HTTP/3 requests can have a body without Content-Length.
   @Test
   void chunksABodyOfUnknownLength() {
-    OriginRequest request = begun("POST", FieldLines.EMPTY);
+    OriginRequest request = startRequest("POST", FieldLines.EMPTY);
     assertEquals("", wire.text());
     assertTrue(request.data(bytes("abc")) && request.data(bytes("")) && request.data(bytes("d")));
     assertTrue(request.finish());
@@ -83,7 +83,7 @@ final class OriginRequestTest {
 
   @Test
   void omitsFramingWithoutABody() {
-    assertTrue(begun("GET", FieldLines.EMPTY).finish());
+    assertTrue(startRequest("GET", FieldLines.EMPTY).finish());
     assertEquals(
         "GET / HTTP/1.1\r\nHost: a.test\r\n" + VIA + "Connection: close\r\n\r\n", wire.text());
   }
@@ -91,10 +91,10 @@ final class OriginRequestTest {
   @Test
   void detectsAContentLengthMismatch() {
     FieldLines three = FieldLines.EMPTY.with("content-length", "3");
-    OriginRequest shorter = begun("POST", three);
+    OriginRequest shorter = startRequest("POST", three);
     assertTrue(shorter.data(bytes("ab")));
     assertFalse(shorter.finish());
-    OriginRequest longer = begun("POST", three);
+    OriginRequest longer = startRequest("POST", three);
     assertTrue(longer.data(bytes("ab")));
     assertFalse(longer.data(bytes("cd")));
     assertFalse(wire.text().contains("cd"));

@@ -60,7 +60,8 @@ final class ProxyRefusalTest {
         resolver);
   }
 
-  private static void refused(RecordedTunnel tunnel, int status, String error) throws Exception {
+  private static void assertRefused(RecordedTunnel tunnel, int status, String error)
+      throws Exception {
     ResponseHead head = MasqueLab.await(tunnel.head);
     assertEquals(status, head.status());
     ProxyStatus proxyStatus = head.proxyStatus().getFirst();
@@ -95,17 +96,18 @@ final class ProxyRefusalTest {
             "240.0.0.1",
             "255.255.255.255");
     for (String each : denied) {
-      refused(client.udp(UdpTarget.of(each + ":53")), 403, "destination_ip_prohibited");
-      refused(
+      assertRefused(client.udp(UdpTarget.of(each + ":53")), 403, "destination_ip_prohibited");
+      assertRefused(
           client.udp(UdpTarget.of("[::ffff:" + each + "]:53")), 403, "destination_ip_prohibited");
-      refused(
+      assertRefused(
           client.udp(UdpTarget.of(each.replace('.', 'x') + ".test:53")),
           403,
           "destination_ip_prohibited");
     }
     for (String each :
         List.of("::1", "::", "fe80::1", "fc00::1", "ff02::1", "2001:db8::1", "2002:7f00:1::")) {
-      refused(client.udp(UdpTarget.of("[" + each + "]:53")), 403, "destination_ip_prohibited");
+      assertRefused(
+          client.udp(UdpTarget.of("[" + each + "]:53")), 403, "destination_ip_prohibited");
     }
     assertEquals(3L * denied.size() + 7, proxy.counters().refused(RefusalReason.PROHIBITED));
     assertEquals(0, proxy.sockets().openSockets());
@@ -126,7 +128,7 @@ final class ProxyRefusalTest {
     UdpTarget changing = UdpTarget.of("changing.test:" + echo.port());
     client.udp(changing).assertEchoes(5);
     assertEquals(1, lookups.get());
-    refused(client.udp(changing), 403, "destination_ip_prohibited");
+    assertRefused(client.udp(changing), 403, "destination_ip_prohibited");
   }
 
   @Test
@@ -154,7 +156,7 @@ final class ProxyRefusalTest {
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
     for (Case each : cases) {
       RecordedTunnel tunnel = client.udp(UdpTarget.of("name.test:53"));
-      refused(tunnel, each.status(), each.error());
+      assertRefused(tunnel, each.status(), each.error());
       Optional<String> rcode = tunnel.head.join().proxyStatus().getFirst().rcode();
       assertEquals(each.resolution() instanceof Resolution.NotFound, rcode.isPresent());
     }
@@ -173,9 +175,9 @@ final class ProxyRefusalTest {
             always(new Resolution.TimedOut()));
     UdpTarget target = lab.echo();
     RecordedTunnel missing = lab.client(version, proxy).udp(target);
-    refused(missing, 407, "http_request_denied");
+    assertRefused(missing, 407, "http_request_denied");
     assertEquals(2, missing.head.join().fields().values("proxy-authenticate").size());
-    refused(
+    assertRefused(
         lab.client(version, proxy)
             .udp(target, FieldLines.EMPTY.with("proxy-authorization", "Bearer wrong")),
         407,
@@ -199,7 +201,7 @@ final class ProxyRefusalTest {
     client.udp(target).assertEchoes(1);
     RecordedTunnel second = client.udp(target);
     second.assertEchoes(1);
-    refused(client.udp(target), 503, "connection_limit_reached");
+    assertRefused(client.udp(target), 503, "connection_limit_reached");
     second.flow.join().stream().eventLoop().execute(second.flow.join()::close);
     MasqueLab.await("a free slot", () -> proxy.gate().ledger().tunnels() == 1);
     client.udp(target).assertEchoes(1);
@@ -215,7 +217,7 @@ final class ProxyRefusalTest {
     proxy.settings(
         ProxyLab.settings(
             AccessList.everybody(), ProxyLimits.DEFAULT, Rule.parse(target.toString())));
-    refused(client.udp(lab.echo()), 403, "destination_ip_prohibited");
+    assertRefused(client.udp(lab.echo()), 403, "destination_ip_prohibited");
     tunnel.assertEchoes(2);
   }
 
@@ -227,7 +229,8 @@ final class ProxyRefusalTest {
     tunnel.assertEchoes(1);
     assertTrue(!proxy.drain(Duration.ofMillis(1)), "a tunnel is still there");
     tunnel.assertEchoes(2);
-    refused(lab.client(HttpVersion.HTTP_2, proxy).udp(target), 503, "destination_unavailable");
+    assertRefused(
+        lab.client(HttpVersion.HTTP_2, proxy).udp(target), 503, "destination_unavailable");
     tunnel.flow.join().stream().eventLoop().execute(tunnel.flow.join()::close);
     assertTrue(proxy.drain(Duration.ofSeconds(10)));
   }
@@ -237,31 +240,31 @@ final class ProxyRefusalTest {
     MasqueProxy proxy = open(always(new Resolution.TimedOut()));
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
     UdpTarget own = UdpTarget.of(proxy.localAddress().getAddress(), proxy.localAddress().getPort());
-    refused(client.udp(own), 508, "proxy_loop_detected");
-    refused(
+    assertRefused(client.udp(own), 508, "proxy_loop_detected");
+    assertRefused(
         client.udp(lab.echo(), FieldLines.EMPTY.with("via", "1.1 other, 3 lab (x)")),
         508,
         "proxy_loop_detected");
     var get = new RecordedTunnel();
     client.send(
         new RequestHead("GET", Optional.empty(), "https", "localhost", "/", FieldLines.EMPTY), get);
-    refused(get, 405, "http_request_error");
+    assertRefused(get, 405, "http_request_error");
     var other = new RecordedTunnel();
     client.send(
         new RequestHead(
             "CONNECT", Optional.of("connect-foo"), "https", "localhost", "/", FieldLines.EMPTY),
         other);
-    refused(other, 501, "http_request_error");
+    assertRefused(other, 501, "http_request_error");
     var path = new RecordedTunnel();
     client.send(RequestHead.connectUdp("localhost", "/elsewhere", FieldLines.EMPTY), path);
-    refused(path, 400, "http_request_error");
+    assertRefused(path, 400, "http_request_error");
     var tcp = new RecordedTunnel();
     client.send(RequestHead.connectTcp("host", FieldLines.EMPTY), tcp);
-    refused(tcp, 400, "http_request_error");
+    assertRefused(tcp, 400, "http_request_error");
   }
 
   @Test
-  void theSamePortOfAnotherHostIsNoLoop() throws Exception {
+  void theSamePortOnAnotherHostIsNotALoop() throws Exception {
     MasqueProxy proxy =
         lab.start(
             new InetSocketAddress("0.0.0.0", 0),
@@ -269,7 +272,7 @@ final class ProxyRefusalTest {
             always(new Resolution.TimedOut()));
     int port = proxy.localAddress().getPort();
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_2, proxy);
-    refused(client.udp(UdpTarget.of("127.0.0.2:" + port)), 508, "proxy_loop_detected");
+    assertRefused(client.udp(UdpTarget.of("127.0.0.2:" + port)), 508, "proxy_loop_detected");
     // The proxy only opens a socket; nothing is sent to this address.
     RecordedTunnel elsewhere = client.udp(UdpTarget.of("192.0.2.1:" + port));
     assertNotEquals(508, MasqueLab.await(elsewhere.head).status());

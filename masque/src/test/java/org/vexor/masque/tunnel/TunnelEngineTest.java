@@ -173,7 +173,7 @@ final class TunnelEngineTest {
   }
 
   @Test
-  void refusesDestinationsBeyondItsTunnels() {
+  void dropsDatagramsBeyondTheTunnelLimit() {
     near.close();
     near = new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT.withTunnels(1));
     PacketPort port = port();

@@ -125,7 +125,7 @@ final class AccessListTest {
   }
 
   @Test
-  void twoLinesAreAmbiguousAndNoneIsMissing() {
+  void rejectsDuplicateAndMissingFields() {
     FieldLines two =
         authorization("proxy-authorization", "Bearer s3cr3t")
             .with("proxy-authorization", "Bearer s3cr3t");
@@ -162,7 +162,7 @@ final class AccessListTest {
   }
 
   @Test
-  void secretsAreInNoMessage() {
+  void messagesOmitSecrets() {
     String secret = "sha256:topsecret";
     var refused =
         assertThrows(
@@ -175,7 +175,7 @@ final class AccessListTest {
   }
 
   @FuzzTest(maxDuration = "30s")
-  void noFieldLetsAnybodyInByChance(byte[] bytes) {
+  void aPresentFieldIsNeverReportedAsMissing(byte[] bytes) {
     if (bytes == null) {
       return;
     }

@@ -80,7 +80,7 @@ final class AddressPolicyTest {
           "223.255.255.255");
 
   @Test
-  void deniesSpecialIpv4RangesAndNothingBesideThem() {
+  void deniesExactlyTheSpecialIpv4Ranges() {
     DENIED.forEach(each -> assertTrue(!allowed(DEFAULTS, each, 53), each));
     ALLOWED.forEach(each -> assertTrue(allowed(DEFAULTS, each, 53), each));
   }
@@ -99,7 +99,7 @@ final class AddressPolicyTest {
   }
 
   @Test
-  void deniesThemInEveryIpv6Form() {
+  void deniesSpecialIpv4RangesEmbeddedInIpv6() {
     for (String each : DENIED) {
       List<InetAddress> forms =
           List.of(
