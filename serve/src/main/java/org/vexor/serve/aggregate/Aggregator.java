@@ -24,7 +24,7 @@ import org.vexor.serve.page.Watched;
 /// Receives the reports of nodes, and serves the fleet's dashboard and metrics. Thread-safe.
 public final class Aggregator {
 
-  /// Fits the gossip table of a large cluster.
+  /// Large enough for the gossip table of a large cluster.
   private static final int MAX_MESSAGE_BYTES = 2 << 20;
 
   private final JsonMapper mapper = new JsonMapper();
@@ -53,7 +53,7 @@ public final class Aggregator {
     return authenticator.map(site::guard).orElse(site);
   }
 
-  /// The aggregator itself as a monitored program.
+  /// The dashboard feed, metrics and readiness of the aggregator itself.
   public Watched self() {
     return new Watched(overview, () -> "", Optional::empty);
   }

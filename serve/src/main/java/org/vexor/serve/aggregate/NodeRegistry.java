@@ -31,7 +31,7 @@ public final class NodeRegistry implements ComponentSource {
   private static final String NAME_RULE =
       "a node name has 1 to 64 ASCII letters, digits, inner spaces and . : @ _ -";
 
-  /// Nodes report every 5 s.
+  /// More than two report intervals, which are 5 s each.
   private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(12);
 
   final Map<String, NodeView> nodes = new ConcurrentSkipListMap<>();

@@ -47,7 +47,7 @@ public record TokenAuthenticator(String reportToken, String readToken)
       String text = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
       return text.substring(text.indexOf(':') + 1);
     } catch (IllegalArgumentException e) {
-      return ""; // no token is empty
+      return ""; // Matches nothing, because a token is never empty.
     }
   }
 

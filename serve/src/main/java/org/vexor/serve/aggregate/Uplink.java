@@ -33,7 +33,8 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   static final String PATH = "/nodes";
   static final String METRICS = "metrics";
 
-  /// Messages from the aggregator.
+  /// Messages from the aggregator: send all topics, send only the summary, or the connection is
+  /// refused.
   static final String LIVELY = "lively";
 
   static final String CALM = "calm";

@@ -53,7 +53,8 @@ final class BufferBudget {
       this.channel = channel;
     }
 
-    /// Returns false if the connection is closed, possibly by this call.
+    /// Adds `size` bytes to the account. Returns false if the connection is closed, possibly by
+    /// this call.
     boolean charge(long size) {
       boolean isOverLimit;
       boolean isOpen;

@@ -34,7 +34,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
     response
         .headers()
         .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
-        .set("X-Accel-Buffering", "no") // or nginx buffers the stream
+        .set("X-Accel-Buffering", "no") // Without this header, nginx buffers the stream.
         .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
     var _ = context.writeAndFlush(response);
     reader =

@@ -68,7 +68,7 @@ public final class HttpAnswer {
     return status;
   }
 
-  /// Excludes `Content-Length`.
+  /// The headers, without `Content-Length`.
   Map<String, String> headers() {
     return headers;
   }

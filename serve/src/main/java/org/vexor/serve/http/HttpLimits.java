@@ -14,20 +14,21 @@ import java.time.Duration;
 
 /// The limits of an [HttpPort].
 ///
-/// @param connections further ones get status 503
+/// @param connections the maximum number of connections; further ones get status 503
 /// @param clientBufferBytes a connection is closed if it has more than this unsent when the next
 ///   message is queued
-/// @param totalBufferBytes of requests and responses on all connections; beyond it, the connection
-///   with the most is closed
-/// @param writeTimeout for each part of a streamed response
-/// @param idleTimeout without traffic; a WebSocket is pinged after a quarter of it
+/// @param totalBufferBytes the limit for the requests and responses of all connections; beyond it,
+///   the connection that buffers the most is closed
+/// @param writeTimeout the timeout for each chunk of a streamed response
+/// @param idleTimeout closes a connection without traffic; a WebSocket is pinged after a quarter of
+///   it
 public record HttpLimits(
     int connections,
     long clientBufferBytes,
     long totalBufferBytes,
     Duration writeTimeout,
     Duration idleTimeout) {
-  /// Single sign-on redirects carry tokens in the URL.
+  /// Generous, because single sign-on redirects carry tokens in the URL.
   public static final int MAX_REQUEST_LINE_BYTES = 64 << 10;
 
   /// Single sign-on cookies can exceed Netty's default of 8 KiB.

@@ -7,6 +7,6 @@ import java.io.IOException;
 public interface Responder {
   /// Returns the response.
   ///
-  /// @throws IOException is logged, and the client gets status 500
+  /// @throws IOException on a failure, which is logged; the client gets status 500
   HttpAnswer answer(HttpCall call) throws IOException;
 }

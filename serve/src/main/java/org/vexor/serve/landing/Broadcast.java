@@ -38,13 +38,15 @@ public final class Broadcast implements AutoCloseable {
 
   private static final int SLOTS_AHEAD = 2 * Epochs.LEADER_WINDOW_SLOTS;
 
-  /// Discovery ends when no new voter has appeared for this long, since each votes every slot.
+  /// Discovery ends when no new voter has appeared for this long, which suffices because every
+  /// voter votes in every slot.
   private static final long SETTLED_NS = 1_500_000_000L;
 
   private static final long VOTELESS_NS = 4_000_000_000L;
 
-  /// Every node pushes its contact info within 7.5 s. Until then a newcomer may know only the
-  /// entrypoint, and would take it for the only leader.
+  /// The minimum discovery time without a leader schedule. Every node pushes its contact info
+  /// within 7.5 s; until then a new node may know only the entrypoint, and would take it for the
+  /// only leader.
   private static final long DISCOVERY_NS = 9_000_000_000L;
 
   private static final long POLL_INTERVAL_NS = 20_000_000;
@@ -90,7 +92,7 @@ public final class Broadcast implements AutoCloseable {
     }
   }
 
-  /// Blocks may arrive before the broadcast exists.
+  /// Forwards blocks to the broadcast, and discards those that arrive before it exists.
   private static final class LateListener implements ClusterFeed.CompleteBlocks {
     private volatile ClusterFeed.CompleteBlocks listener = (slot, all) -> {};
 
@@ -188,7 +190,7 @@ public final class Broadcast implements AutoCloseable {
     if (!link.voters().all().isEmpty()) {
       return reachable(link.voters().all());
     }
-    // With more nodes than that, a sample would rarely contain the leader.
+    // With more than `maxTargets` nodes, a sample would rarely contain the leader.
     List<Pubkey> tpuNodes = link.takers();
     return tpuNodes.size() <= maxTargets ? reachable(tpuNodes) : List.of();
   }

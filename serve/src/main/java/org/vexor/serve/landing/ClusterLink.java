@@ -121,12 +121,13 @@ public final class ClusterLink implements ClusterFeed {
     return tvu.isPresent();
   }
 
-  /// Of the cluster that is joined.
+  /// The shred version of the cluster.
   public int shredVersion() {
     return plan.shredVersion();
   }
 
-  /// Where nodes serve something, as gossip knows it.
+  /// The address that each node advertises in gossip for `key`, omitting addresses that must not be
+  /// contacted.
   public Map<Pubkey, InetSocketAddress> sockets(SocketKey key) {
     Map<Pubkey, InetSocketAddress> sockets = new HashMap<>();
     membership.map(joined -> joined.node().contacts()).orElse(List.of()).stream()
@@ -139,12 +140,12 @@ public final class ClusterLink implements ClusterFeed {
     return sockets;
   }
 
-  /// Who votes in this cluster.
+  /// The nodes whose votes arrive through gossip.
   public GossipVoters voters() {
     return voters;
   }
 
-  /// Who takes transactions, voting or not: the leaders are among them.
+  /// The other nodes that advertise a TPU QUIC port, voting or not. They include the leaders.
   public List<Pubkey> takers() {
     return membership.map(joined -> joined.node().contacts()).orElse(List.of()).stream()
         .map(KnownContact::info)
@@ -154,7 +155,7 @@ public final class ClusterLink implements ClusterFeed {
         .toList();
   }
 
-  /// Whether a whole block came, or none is to come.
+  /// Whether a complete block has arrived; always true without a TVU address.
   public boolean bringsBlocks() {
     return tvu.isEmpty()
         || node.filter(open -> open.context().receiver().finishedBlocks() > 0).isPresent();
@@ -165,7 +166,7 @@ public final class ClusterLink implements ClusterFeed {
     return feed.newestSlot();
   }
 
-  /// Whether gossip knows all of these leaders, and there are some.
+  /// Whether `leaders` is not empty and gossip has contact info for all of them.
   public boolean knows(List<PlannedLeader> leaders) {
     return !leaders.isEmpty()
         && leaders.stream()
@@ -189,7 +190,7 @@ public final class ClusterLink implements ClusterFeed {
                                 wallclockMs)));
   }
 
-  /// Leaves, and closes the ports.
+  /// Leaves gossip and closes the ports.
   @Override
   public void close() {
     node.ifPresentOrElse(VexorNode::close, () -> membership.ifPresent(Membership::close));

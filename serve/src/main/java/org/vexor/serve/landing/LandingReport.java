@@ -35,7 +35,8 @@ public final class LandingReport {
     this(history, signatures, _ -> false, _ -> true);
   }
 
-  /// A report that requires an execution result at the commitment of the rules.
+  /// Creates a report that requires an execution result at the commitment level that `rules`
+  /// specify.
   public LandingReport(Landing landing, List<Signature> signatures, LandingRules rules) {
     this(landing.history(), signatures, landing::wasBefore, rules::isSatisfiedBy);
   }

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.version.BuildInfo;
 
-/// Exports every status row, with the declarations of the [MetricCatalog].
+/// Exports the status rows as Prometheus metrics, with the names and types that [MetricCatalog]
+/// declares.
 public final class ComponentMetrics {
   /// Rows named `KIND NAME` share their metrics, and have a label `KIND`.
   private static final List<String> LABELLED = List.of("source", "output", "token");
@@ -66,7 +67,8 @@ public final class ComponentMetrics {
     }
     families.forEach(
         (name, family) -> {
-          // Collectors append _total to a counter, which would rename these released metrics.
+          // Counters are exported as untyped: collectors append _total to a counter, which would
+          // rename these released metrics.
           if (family.metric().type() == Metric.Type.COUNTER) {
             out.untyped(name, family.metric().help());
           } else {

@@ -2,10 +2,10 @@ package org.vexor.serve.metrics;
 
 import java.util.Arrays;
 
-/// The declaration of one number in a status row.
+/// The declaration of one value in a status row.
 ///
-/// @param figure its field in `vexor status --json`, which ends in its unit. A last word in upper
-///   case, such as `REASON`, stands for any text.
+/// @param figure its field name in `vexor status --json`, which ends in its unit. An upper-case
+///   last word, such as `REASON`, is a placeholder for any text.
 public record Metric(String figure, Type type, String help) {
 
   /// Whether the value only grows.
@@ -14,7 +14,7 @@ public record Metric(String figure, Type type, String help) {
     GAUGE
   }
 
-  /// Units by the suffix of a figure, with the base units that Prometheus expects.
+  /// Maps the unit suffix of a field name to the base unit that Prometheus expects.
   private enum Unit {
     MILLISECONDS("_ms", "_seconds", 1e3),
     MICROSECONDS("_us", "_seconds", 1e6),
@@ -41,7 +41,7 @@ public record Metric(String figure, Type type, String help) {
     return new Metric(figure, Type.GAUGE, help);
   }
 
-  /// Whether this declares a figure, by its name or by a placeholder.
+  /// Whether this declaration applies to a field name, exactly or through its placeholder.
   boolean matches(String name) {
     int end = figure.length();
     while (end > 0 && Character.isUpperCase(figure.charAt(end - 1))) {
@@ -50,12 +50,12 @@ public record Metric(String figure, Type type, String help) {
     return end == figure.length() ? name.equals(figure) : name.regionMatches(0, figure, 0, end);
   }
 
-  /// The declaration of a figure that [#matches].
+  /// A copy for a concrete field name that [#matches] this declaration.
   Metric of(String name) {
     return new Metric(name, type, help);
   }
 
-  /// The name in Prometheus as a number of the row of `component`.
+  /// The Prometheus name of this value in the status row of `component`.
   public String componentName(String component) {
     Unit unit = unit();
     return "vexor_component_"

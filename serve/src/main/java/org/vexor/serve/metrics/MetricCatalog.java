@@ -14,7 +14,7 @@ import org.vexor.packet.Backend;
 /// Declares the numbers in status rows. Prometheus and docs/metrics.md take name, type, unit and
 /// description from here. The first matching declaration applies.
 public final class MetricCatalog {
-  /// The description of a figure without a declaration.
+  /// The help text of a value without a declaration.
   public static final String UNDECLARED = "See 'vexor status --json'";
 
   /// Stands for the rows `af_xdp`, `io_uring` and `udp`.
@@ -309,7 +309,8 @@ public final class MetricCatalog {
     return COMPONENTS.getOrDefault(isBackend ? BACKEND : component, List.of());
   }
 
-  /// The declaration of a figure. An undeclared one is still exported, with [#UNDECLARED] as help.
+  /// The declaration for a field name. An undeclared value is still exported, with [#UNDECLARED] as
+  /// help.
   static Metric find(List<Metric> declared, String figure) {
     return declared.stream()
         .filter(metric -> metric.matches(figure))

@@ -15,7 +15,7 @@ public final class MetricsSite {
   /// Adds the routes.
   ///
   /// @param metrics called for each request
-  /// @param obstacle why the program is not ready; empty if it is
+  /// @param obstacle why the program is not ready; empty if it is ready
   public static HttpSite on(
       HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
     return site.get(

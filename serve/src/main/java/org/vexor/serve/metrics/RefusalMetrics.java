@@ -7,7 +7,7 @@ import org.vexor.serve.http.Refusals;
 final class RefusalMetrics {
   private RefusalMetrics() {}
 
-  /// Of the port that serves the metrics and the dashboard.
+  /// The refusals of the port that serves the metrics and the dashboard.
   static String ofHttp(Refusals refusals) {
     var out = new Exposition();
     write(out, "vexor_http_refusals_total", "this HTTP port", refusals);

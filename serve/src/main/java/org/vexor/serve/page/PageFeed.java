@@ -18,8 +18,8 @@ import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.metrics.ComponentMetrics;
 
-/// The dashboard's event stream. Polls its topics on its own thread, and except for the history
-/// only while it has subscribers.
+/// The dashboard's event stream. It polls its topics on its own thread while it has subscribers;
+/// the history is sampled even without any.
 public final class PageFeed implements EventSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(PageFeed.class.getName());
   private static final int TICK_MS = 500;

@@ -23,7 +23,8 @@ final class BatchResponse extends InputStream {
   private final List<Call> calls;
   private final boolean isArray;
 
-  /// By index; null for a call that has not started or is already read.
+  /// The calls that were started ahead of the reader, by index; null for a call that has not
+  /// started or is already read.
   private final List<@Nullable CompletableFuture<RpcAnswer>> started;
 
   private InputStream current = InputStream.nullInputStream();

@@ -24,10 +24,11 @@ import org.vexor.solana.Signature;
 /// The subscriptions of WebSocket clients. Signatures and slots are served here; other
 /// subscriptions are relayed by the source. Thread-safe.
 final class PubSub implements SocketListener, Subscribers {
-  /// Of all clients together.
+  /// The limit for all clients together.
   static final int MAX_SUBSCRIPTIONS = 20_000;
 
-  /// Per poll; with more subscriptions, they take turns.
+  /// The maximum number of signatures per poll. Further subscriptions are polled in round-robin
+  /// order.
   private static final int MAX_POLLED = 8 * RpcMethods.MAX_SIGNATURES;
 
   private final RpcSource source;
@@ -40,10 +41,10 @@ final class PubSub implements SocketListener, Subscribers {
   private final Map<SocketClient, PubSubClient> clients = new ConcurrentHashMap<>();
   private final Map<Long, PubSubClient> slotSubscriptions = new ConcurrentHashMap<>();
 
-  /// Those that still wait for their `receivedSignature` notification.
+  /// The subscriptions that still wait for their `receivedSignature` notification.
   private final Map<Long, SignatureSubscription> awaitingReceipt = new ConcurrentHashMap<>();
 
-  /// In the order of their last poll. Guarded by itself.
+  /// The signature subscriptions, in the order of their last poll. Guarded by itself.
   private final SequencedMap<Long, SignatureSubscription> signatures = new LinkedHashMap<>();
 
   private record SignatureSubscription(

@@ -28,13 +28,14 @@ import org.vexor.solana.rpc.RpcException;
 final class RpcDispatcher {
   static final int MAX_BATCH_SIZE = 100;
 
-  /// Of all clients together. Each may hold an upstream connection and the start of a response.
+  /// The limit for all clients together. Each call may hold an upstream connection and the start of
+  /// a response.
   static final int MAX_CONCURRENT_CALLS = 512;
 
   /// A longer response is streamed over HTTP.
   private static final int MAX_BUFFERED_BYTES = 128 << 10;
 
-  /// A WebSocket response cannot be streamed.
+  /// The maximum size of a WebSocket response, which cannot be streamed.
   private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
   private static final int MAX_DEPTH = 32;
@@ -70,8 +71,9 @@ final class RpcDispatcher {
 
   /// The response to a request.
   ///
-  /// @param start all of it if there is no rest; empty if the request needs no response
-  /// @param rest the caller's to close
+  /// @param start the first bytes, or all of them if `rest` is empty; empty if the request needs no
+  ///   response
+  /// @param rest the remaining bytes; the caller must close the stream
   /// @param retryAfter in seconds, if every call was refused by a rate limit
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Reply(byte[] start, Optional<InputStream> rest, OptionalLong retryAfter) {}
@@ -176,7 +178,7 @@ final class RpcDispatcher {
         : Optional.empty();
   }
 
-  /// Such calls run in the order of their batch, and never wait behind reads.
+  /// Calls with side effects run in the order of their batch, and never wait behind reads.
   private static boolean hasSideEffects(String method) {
     return method.equals("sendTransaction")
         || method.endsWith("Subscribe")

@@ -175,7 +175,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
     Optional<RpcAnswer> upstream = forward("isBlockhashValid", params);
     if (upstream.isPresent()) {
-      return upstream.get(); // with the context slot and the commitment that the result holds for
+      return upstream.get(); // The upstream response has the context slot and the commitment for which the result is valid.
     }
     params.requireReached(1, Commitment.PROCESSED, source);
     Optional<Boolean> valid = source.isBlockhashValid(blockhash);

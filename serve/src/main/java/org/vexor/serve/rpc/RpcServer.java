@@ -12,8 +12,8 @@ import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.Refusals;
 
-/// Serves JSON-RPC over HTTP and WebSocket, both on the given port and on the next, since SDKs
-/// derive the WebSocket port by adding one.
+/// Serves JSON-RPC over HTTP and WebSocket. It listens on the given port and on that port plus one,
+/// where SDKs expect the WebSocket.
 public final class RpcServer implements AutoCloseable {
   private static final String CORS_MAX_AGE_SECONDS = "86400";
 

@@ -85,7 +85,7 @@ final class MulticastMembership {
         interfaceIndex = index(interfaceName.get());
         boolean _ = port.get().join(group, interfaceIndex);
       }
-      int _ = engine.doWork(); // what has just reached the old socket
+      int _ = engine.doWork(); // Drains the datagrams that have just reached the old socket.
       joined();
     } finally {
       old.ifPresent(PacketPort::close);
@@ -134,7 +134,8 @@ final class MulticastMembership {
             "bring up the feed's interface and route; the join is retried every second");
   }
 
-  /// A wildcard socket also gets unicast, and the groups and interfaces that other sockets joined.
+  /// Filters by group and interface: a wildcard socket also receives unicast, and the traffic of
+  /// groups that other sockets joined.
   private void onDatagram(PacketPort from, Datagram datagram) {
     boolean isUnknown = (datagram.targetLow() | datagram.targetHigh()) == 0;
     boolean isGroup = datagram.targetLow() == group.low() && datagram.targetHigh() == group.high();

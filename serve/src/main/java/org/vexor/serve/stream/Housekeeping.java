@@ -24,7 +24,9 @@ final class Housekeeping implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("stream-files").factory());
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
-  /// @param what completes "cannot …"
+  /// Runs a task periodically.
+  ///
+  /// @param what a verb phrase for the error message "cannot …"
   void every(Duration period, String what, Task task) {
     var _ =
         thread.scheduleWithFixedDelay(

@@ -109,12 +109,12 @@ final class Outputs implements ComponentSource {
             stored.map(blocks -> blocks));
   }
 
-  /// Takes verified shreds, on the verifying thread.
+  /// The sink for verified shreds, called on the verifying thread.
   ShredSink sink() {
     return entries;
   }
 
-  /// Takes the outcome of their blocks, on the same thread.
+  /// The listener for finished, abandoned and replaced blocks, called on the verifying thread.
   BlockListener blocks() {
     return new BlockListener() {
       @Override
@@ -153,7 +153,8 @@ final class Outputs implements ComponentSource {
     node.blocks(blocks());
     node.chain(this::finalized);
     if (history.stored().isEmpty()) {
-      // With a ledger, dropped shreds are read back, whereas a paused repair times out as a gap.
+      // Back pressure applies only without a ledger. With one, dropped shreds are read back,
+      // whereas a paused repair would time out as a gap.
       node.backPressure(this::isCongested);
     }
   }
@@ -175,14 +176,16 @@ final class Outputs implements ComponentSource {
     seenDrops = drops;
   }
 
-  /// The `streams` row first.
+  /// The status rows, of which `streams` is the first.
   @Override
   public List<ComponentStatus> status() {
     return status(0, Optional.empty());
   }
 
-  /// @param refusedConnections by the ports
-  /// @param fileFailure of a periodic task
+  /// The status rows, including the state of the ports and files.
+  ///
+  /// @param refusedConnections the connections that the ports refused
+  /// @param fileFailure the error of a periodic file task, if any
   List<ComponentStatus> status(long refusedConnections, Optional<String> fileFailure) {
     Map<String, Number> metrics = new LinkedHashMap<>();
     access.report(metrics);

@@ -79,7 +79,8 @@ public final class StreamService implements Service {
             node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)));
   }
 
-  /// No validator set is needed until the first Alpenglow block, since others have no certificates.
+  /// Why the validator set of a slot is missing. None is needed until the first Alpenglow block,
+  /// since earlier blocks have no certificates.
   private static Optional<String> missingValidatorSet(NodeContext node, long slot) {
     RankSource ranks = node.ranks();
     return ranks

@@ -145,7 +145,8 @@ final class Streams implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// The executor would swallow the exception and carry on, with subscribers missing an event.
+  /// Reports a task's exception to `onFailure`. The executor would swallow it and continue, and
+  /// subscribers would miss an event.
   private void guarded(Runnable task) {
     try {
       task.run();

@@ -27,7 +27,8 @@ public record BuildInfo(String version, String commit) {
     }
   }
 
-  /// Maven leaves the placeholder of an undefined property in the file.
+  /// Parses the build properties. The commit is validated, because Maven leaves the placeholder of
+  /// an undefined property in the file.
   static BuildInfo of(Properties properties) {
     String commit = properties.getProperty("commit", "");
     String suffix = Boolean.parseBoolean(properties.getProperty("dirty")) ? "-dirty" : "";

@@ -19,7 +19,7 @@ final class LandedAfterTest {
   private static final TpuTarget LEADER =
       new TpuTarget(Pubkey.ZERO, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9));
 
-  /// Sent in slot 100.
+  /// The history of a transaction that was sent in slot 100 and landed in `slot`.
   private static Optional<TransactionStory> landedIn(long slot) {
     var history =
         new TransactionHistory(16, () -> 0, () -> 100, _ -> Optional.empty(), HistoryListener.NONE);

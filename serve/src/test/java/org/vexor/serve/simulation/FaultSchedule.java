@@ -18,16 +18,16 @@ record FaultSchedule(List<Fault> faults) {
     RPC_OUTAGE(45),
     /// The node is killed, and restarted at the end.
     CRASH(30),
-    /// Turbine delivers the block that loses instead of the finalized one.
+    /// Turbine delivers the losing block instead of the finalized one.
     EQUIVOCATION(40),
-    /// Turbine delivers shreds of both.
+    /// Turbine delivers shreds of both the losing and the finalized block.
     MIXED_EQUIVOCATION(40),
     PREMATURE_BLOCK(1),
     /// Neither turbine nor any peer has the blocks.
     WITHHELD(6),
     /// The RPC node's accounts are 25 slots behind. This and the later kinds affect only consumers.
     RPC_LAG(45),
-    /// Long enough, at its worst, to fill the ring buffer.
+    /// The stream thread stalls; at its maximum length, long enough to fill the ring buffer.
     STREAM_THREAD_STALL(48),
     STALLED_CLIENTS(45),
     SLOW_CLIENTS(45),

@@ -136,7 +136,7 @@ final class Simulation implements NodeListener {
             .build());
   }
 
-  /// The next life sees only what is on disk now.
+  /// Simulates a crash: the restarted node sees only what is on disk now.
   private void kill() throws IOException {
     isKilled = true;
     Path next = Files.createDirectory(ledger(lives + 1));
@@ -186,8 +186,8 @@ final class Simulation implements NodeListener {
     note("requests " + cluster.requests());
   }
 
-  /// A gap may hold only unreadable blocks, withheld ones, and those whose certificates they
-  /// carried.
+  /// Checks that a gap has only unreadable blocks, withheld blocks, and blocks whose certificates
+  /// were in withheld ones.
   private void checkUnavoidable(ChainEntry.Gap gap) {
     for (long slot : chain.blocks.subMap(gap.firstSlot(), gap.lastSlot() + 1).keySet()) {
       assertTrue(

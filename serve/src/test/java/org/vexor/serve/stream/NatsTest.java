@@ -100,7 +100,8 @@ final class NatsTest {
     return node(name, config("", Optional.empty()), usesLedger);
   }
 
-  /// The stream, with `SLOT` for a batch, `SLOT*` for one of a replacement, and the statuses.
+  /// The messages of the stream as text: `SLOT` for a batch, `SLOT*` for a batch of a replacement
+  /// block, and `STATUS:SLOT` for a status.
   private String stream() {
     List<String> words = new ArrayList<>();
     try {

@@ -72,7 +72,7 @@ final class StreamRig implements AutoCloseable {
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
   record Call<R>(BlockingQueue<R> updates, CompletableFuture<Status> end) {
-    /// The updates up to and including one.
+    /// Takes the updates up to and including the first that matches `isLast`.
     List<R> until(Predicate<R> isLast) throws InterruptedException {
       List<R> taken = new ArrayList<>();
       do {

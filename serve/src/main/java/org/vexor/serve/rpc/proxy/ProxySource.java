@@ -43,7 +43,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// upstream; the node's own blocks provide earlier slots and `receivedSignature` notifications.
 /// Thread-safe.
 final class ProxySource implements RpcSource, AutoCloseable {
-  /// The life of a blockhash in blocks, plus a tenth for skipped slots.
+  /// The lifetime of a blockhash in slots: 150 blocks, plus a tenth for skipped slots.
   private static final long BLOCKHASH_LIFE_SLOTS = 165;
 
   /// After this many slots without a new complete block, the slot comes from upstream.

@@ -59,7 +59,7 @@ public final class AccessControl {
     this.file = file;
     this.limits = limits;
     reload();
-    if (file.isPresent() && clients.isEmpty()) { // on a reload, this revokes the last token
+    if (file.isPresent() && clients.isEmpty()) { // Fails only at start-up: on a reload, an empty file revokes the last token.
       throw new IOException(
           "--stream-tokens " + file.get() + " has no tokens: add a line 'NAME TOKEN'");
     }
@@ -173,10 +173,11 @@ public final class AccessControl {
       this.usage = usage;
     }
 
-    /// Accounts for a request in place of the previous one.
+    /// Replaces the filter and account counts of the previous request with those of a new one.
     ///
     /// @throws StatusRuntimeException `INVALID_ARGUMENT` if the request alone exceeds a limit,
-    ///   which clients do not retry; `RESOURCE_EXHAUSTED` if it does with the other subscriptions
+    ///   which clients do not retry; `RESOURCE_EXHAUSTED` if it does so together with the other
+    ///   subscriptions
     public void resize(int filters, int newAccounts) {
       synchronized (AccessControl.this) {
         if (!usage.permits.contains(this)) {
@@ -219,7 +220,7 @@ public final class AccessControl {
       }
     }
 
-    /// Returns the share. Further calls have no effect.
+    /// Releases this subscription's share of the limits. Idempotent.
     public void release() {
       synchronized (AccessControl.this) {
         if (usage.permits.remove(this)) {

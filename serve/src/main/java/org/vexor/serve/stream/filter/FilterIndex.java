@@ -48,7 +48,7 @@ public final class FilterIndex<T> {
   /// Allocated with the first filter.
   private volatile @Nullable AtomicReferenceArray<@Nullable Link<T>> buckets;
 
-  /// Adds the indexable ones of some filters.
+  /// Adds the values whose filters can be indexed, and ignores the others.
   ///
   /// @return a task that removes them
   public Runnable add(List<T> values, Function<T, TransactionFilter> filterOf) {
@@ -75,8 +75,8 @@ public final class FilterIndex<T> {
     return () -> IntStream.of(used).forEach(bucket -> unlink(bucket, members));
   }
 
-  /// Keys of which every match has one. Of the choices, takes the one that the fewest filters
-  /// share: the wallet rather than the program.
+  /// The key hashes under which a filter is indexed; every matching transaction has one of them.
+  /// Prefers the keys that the fewest filters share, such as a wallet rather than a program.
   private IntStream anchors(TransactionFilter filter, Map<Integer, Integer> uses) {
     if (filter.signature.isPresent()) {
       return IntStream.of(hash(filter.signature.get().bytes(), 0));

@@ -32,12 +32,13 @@ final class Filters {
 
   static final Filters NONE = new Filters();
 
-  /// Of each kind that costs time or bytes on every update.
+  /// The maximum number of filters of each kind that has no index, and so costs time or bytes on
+  /// every update.
   private static final int MAX_UNINDEXED = 32;
 
-  /// Added by the TypeScript client 7 and the Rust client 13. They hold back the replay of an
-  /// interrupted block until its meta arrives, but first drop updates that have only this name, and
-  /// so lose the block. An update without names gets through.
+  /// The name of a filter that the TypeScript client 7 and the Rust client 13 add. They hold back
+  /// the replay of an interrupted block until its meta arrives, but first drop updates that have
+  /// only this name, and so lose the block. An update without names gets through.
   private static final String RECONNECT_FILTER = "__autoreconnect";
 
   private static final int MAX_NAME_LENGTH = 128;

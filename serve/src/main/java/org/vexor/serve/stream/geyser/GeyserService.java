@@ -17,7 +17,7 @@ public final class GeyserService {
   /// @param withMeta whether transactions of `Subscribe` carry a placeholder `meta`
   public GeyserService(
       History history, FinalitySource finality, Optional<ClusterRpc> rpc, boolean withMeta) {
-    deshred = new DeshredFeed(history); // first, as the more latency-sensitive
+    deshred = new DeshredFeed(history); // Created first, so that this more latency-sensitive feed gets each event first.
     geyser = new GeyserFeed(history, finality, withMeta);
     unary = new UnaryCalls(history, finality.isConfigured(), rpc);
   }

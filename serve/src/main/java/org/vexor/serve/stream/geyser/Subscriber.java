@@ -42,12 +42,12 @@ class Subscriber {
 
   final Outbox outbox;
 
-  // Worker thread.
+  // Confined to the worker thread.
   private final AccessControl.Permit permit;
   private final FilterIndex<Route> index;
   private final ArrayDeque<Runnable> removals = new ArrayDeque<>();
 
-  // Stream thread.
+  // Confined to the stream thread.
   Filters filters = Filters.NONE;
   List<Route> unindexed = List.of();
 

@@ -84,8 +84,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     }
   }
 
-  /// A subscriber waits at its position while it cannot defer more transactions, and while later
-  /// data must not overtake the deferred ones.
+  /// Delivery to a subscriber pauses while it cannot defer more transactions, and while later data
+  /// must not overtake the deferred ones.
   @Override
   public final boolean hasRoom(Subscriber subscriber) {
     return !subscriber.isPaused

@@ -22,7 +22,7 @@ import org.vexor.solana.transaction.TransactionView;
 /// with an unknown lookup table is deferred for those whose result may depend on the table. If the
 /// table does not arrive in time, their calls end.
 final class TransactionRouter {
-  /// What the updates need of lookup tables, apart from filtering.
+  /// How updates include the addresses loaded from lookup tables, regardless of filtering.
   enum LoadedAddresses {
     OMITTED,
     IF_KNOWN,
@@ -46,7 +46,8 @@ final class TransactionRouter {
   private static final int TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
   private static final int RETRY_TICKS = 500 / Feed.TICK_MS;
 
-  /// 20 MB of version 0 transactions. At this limit, subscribers wait at their position.
+  /// About 20 MB of version 0 transactions. At this limit, delivery pauses for subscribers with
+  /// deferred transactions.
   private static final int MAX_DEFERRED = 16_384;
 
   final AtomicLong deferredCount = new AtomicLong();
@@ -238,7 +239,8 @@ final class TransactionRouter {
     return true;
   }
 
-  /// Drops what is deferred or held of a slot's void part.
+  /// Drops the deferred transactions of a slot before `beforeShred`, and the slot's retractable
+  /// held updates.
   void retract(List<Subscriber> audience, long slot, int beforeShred) {
     for (Deferred late : deferred) {
       if (late.position().slot() == slot && late.position().firstShred() < beforeShred) {

@@ -106,7 +106,8 @@ final class TransactionWriter {
         .toByteArray();
   }
 
-  /// All or none, since instructions refer to accounts by position.
+  /// Writes the addresses loaded from lookup tables: all or none, since instructions refer to
+  /// accounts by position.
   private void loaded(
       TransactionView view, TransactionAccounts accounts, int writableField, int readonlyField) {
     for (int i = view.accountCount(); accounts.isComplete() && i < accounts.count(); i++) {

@@ -45,7 +45,8 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
         next);
   }
 
-  /// Most libraries advertise gzip by default, and it costs far more CPU than the message itself.
+  /// Selects gzip only if the request itself uses it: most libraries advertise gzip by default, and
+  /// it costs far more CPU than producing the message. Otherwise selects zstd, if accepted.
   private static Optional<String> encoding(Metadata headers) {
     if ("gzip".equals(headers.get(ENCODING))) {
       return Optional.of("gzip");

@@ -120,7 +120,7 @@ public final class Outbox {
     }
   }
 
-  /// Ends the call without the queued messages, and frees its place under the limits at once.
+  /// Ends the call, discards the queued messages, and releases its permit at once.
   void abort(Disconnect reason, Status status) {
     if (!isEnded()) {
       permit.disconnected(reason);
@@ -168,7 +168,7 @@ public final class Outbox {
   /// Writes one chunk, or the final status.
   private void write(Optional<MessageCompressor> compressor) {
     try {
-      Status status = ending; // before the queue: no chunk is added once it is set
+      Status status = ending; // Read before the queue is polled, because no chunk is added once `ending` is set.
       Chunk chunk = poll();
       if (chunk != null && !isClosed) {
         BatchWriter.send(call, chunk.messages(), compressor);
@@ -186,7 +186,8 @@ public final class Outbox {
     }
   }
 
-  /// Takes the next chunk. A writer must get none from the middle of a queue that is discarded.
+  /// Takes the next chunk. Synchronized with [#discard], so that a writer never gets a chunk from
+  /// the middle of a discarded queue.
   private synchronized @Nullable Chunk poll() {
     Chunk chunk = queue.poll();
     if (chunk != null) {
@@ -206,7 +207,7 @@ public final class Outbox {
     }
   }
 
-  /// Thread-safe.
+  /// The number of bytes in the queue. Thread-safe.
   long queuedBytes() {
     return queuedBytes.get();
   }

@@ -3,8 +3,9 @@ package org.vexor.serve.stream.grpc;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The memory of all [Outbox] queues together. Above half of it, a call has room only when its
-/// queue is empty. Above all of it, the call with the longest queue is ended. Thread-safe.
+/// Limits the memory of all [Outbox] queues together. Above half of the limit, a call accepts
+/// messages only when its queue is empty. Above the limit, the call with the longest queue is
+/// ended. Thread-safe.
 final class QueueBudget {
   /// Heap bytes per queued message besides its contents.
   private static final int OVERHEAD_BYTES = 32;

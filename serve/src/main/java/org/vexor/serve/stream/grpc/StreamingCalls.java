@@ -34,8 +34,8 @@ public final class StreamingCalls implements AutoCloseable {
   /// How long an ended call's status may wait behind data that the client does not read.
   private static final int LINGER_SECONDS = 30;
 
-  /// Such calls hold memory but no place under the subscriber limit. Further ones are reset at
-  /// once.
+  /// The maximum number of ended calls whose status is unread. They hold memory, but do not count
+  /// towards the subscriber limit. Further ones are reset at once.
   private static final int MAX_LINGERING = 256;
 
   private final Executor thread;
@@ -91,7 +91,7 @@ public final class StreamingCalls implements AutoCloseable {
       return CallSetup.refuse(call, e.getStatus());
     }
     call.setOnReadyThreshold(TRANSPORT_BYTES);
-    call.sendHeaders(new Metadata()); // clients wait for them before their first request
+    call.sendHeaders(new Metadata()); // Clients wait for the headers before they send their first request.
     call.request(1);
     var outbox = new Outbox(call, CallSetup.RESPONSE_ENCODING.get(), permit, shared);
     var listener = new Call<>(call, outbox, permit, factory.apply(outbox, permit));

@@ -39,7 +39,8 @@ final class Cursor<S> {
   /// Blockhashes of the blocks that were delivered and are not finalized yet.
   final NavigableMap<Long, Hash> delivered = new TreeMap<>();
 
-  /// Every slot below this one is settled. Negative to start wherever the chain does.
+  /// Every slot below this one has been delivered or skipped for good. Negative to start at the
+  /// beginning of the chain.
   long nextSlot;
 
   /// The length of the current wait for a missing block or for lookup tables.
@@ -219,7 +220,7 @@ final class Cursor<S> {
     progressed();
   }
 
-  /// Nothing more is delivered of the slots up to this one.
+  /// Advances past `slot`: nothing more is delivered for it or for earlier slots.
   void settle(long slot) {
     nextSlot = slot + 1;
     delivered.headMap(nextSlot).clear();

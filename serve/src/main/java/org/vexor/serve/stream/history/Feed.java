@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The delivery rule of every output: each consumer is a position in one log, with memory for
-/// recent batches and the ledger behind it.
+/// Delivers events to the consumers of one output. Each consumer has a position in the shared log,
+/// which keeps recent batches in memory and reads older ones from the ledger.
 ///
 /// An event goes out at once to the consumers that are up to date and have room. The others keep
 /// their position and catch up in later turns of the stream thread, one batch per turn. If a batch
@@ -20,7 +20,8 @@ public final class Feed<S> {
   /// The period of [History#tick].
   public static final int TICK_MS = 100;
 
-  /// A consumer without room releases the batches that only it holds after this long.
+  /// After this many ticks without room, a consumer releases the batches that only it keeps in
+  /// memory.
   private static final int RELEASE_TICKS = 1_000 / TICK_MS;
 
   private static final int MAX_EVENTS_PER_TURN = 16;
@@ -263,7 +264,7 @@ public final class Feed<S> {
     return oldest;
   }
 
-  /// Moves all consumers to a sequence number at least, so that the log can drop earlier events.
+  /// Advances all consumers to at least `sequence`, so that the log can drop earlier events.
   void overrun(long sequence) {
     for (Position<S> position : List.copyOf(positions.values())) {
       if (position.sequence >= sequence) {

@@ -36,7 +36,7 @@ public final class Gaps {
     return count.get();
   }
 
-  /// The latest gap, for a minute.
+  /// The latest gap, if it occurred within the last minute.
   public Optional<ChainEntry.Gap> recent() {
     return recent;
   }

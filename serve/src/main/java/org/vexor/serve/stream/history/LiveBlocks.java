@@ -43,7 +43,8 @@ public final class LiveBlocks implements EntryListener {
   private volatile long newestSlot = -1;
   private volatile long finalizedSlot = -1;
 
-  /// @param maxBytes of complete blocks, which should still be here when they are finalized
+  /// @param maxBytes the limit for complete blocks, which should stay in memory until they are
+  ///   finalized
   LiveBlocks(Consumer<StreamEvent> log, long maxBytes) {
     this.maxBytes = maxBytes;
     this.log = log;
@@ -110,7 +111,7 @@ public final class LiveBlocks implements EntryListener {
     }
   }
 
-  /// Emits the batches that have just received their position.
+  /// Emits the batches whose position in the block has just become known.
   private void release(StreamBlock block, int from, int arrivedShred) {
     for (StreamBlock.Batch batch : block.batches().subList(from, block.batches().size())) {
       log.accept(event(block, batch, batch.firstShred() == arrivedShred));

@@ -33,7 +33,7 @@ final class Position<S> {
   int ledgerTicks;
   boolean awaitsLedger;
 
-  /// Slots that lack a batch. Their events are withheld up to their retraction.
+  /// Slots for which a batch was lost. Their events are withheld until the slot is retracted.
   private final NavigableSet<Long> skipped = new TreeSet<>();
 
   private final NavigableSet<Long> incompleteBanks = new TreeSet<>();
@@ -49,7 +49,7 @@ final class Position<S> {
     }
   }
 
-  /// A void batch was left out, so its block must not appear complete before it is retracted.
+  /// Withholds the completion of a block, because one of its retracted batches was skipped.
   void withholdEnd(StreamEvent.Batch batch) {
     incompleteBanks.add(batch.bankId());
     if (incompleteBanks.size() > MAX_SKIPPED) {
@@ -65,7 +65,7 @@ final class Position<S> {
     }
   }
 
-  /// Whether the consumer receives an event that is next.
+  /// Whether its next event is to be delivered to the consumer, rather than skipped.
   boolean accepts(StreamEvent event, boolean isOrdered) {
     if (backlog.isEmpty() && event.slot() < firstLiveSlot) {
       return false;
@@ -96,7 +96,7 @@ final class Position<S> {
     }
   }
 
-  /// Whether an event that is still to come makes a batch void.
+  /// Whether a later event retracts the batch.
   boolean isRetractedLater(StreamEvent.Batch batch, EventLog log) {
     return Stream.concat(backlog.stream(), LongStream.range(sequence, log.end()).mapToObj(log::get))
         .anyMatch(

@@ -21,7 +21,8 @@ import org.vexor.turbine.store.StoreContent;
 final class Replays<S> {
   private static final int TABLE_TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
-  /// The finalized chain normally decides first, with the block or with a gap.
+  /// How long to wait for a missing block. Normally the finalized chain reports the block or a gap
+  /// earlier.
   private static final int REPAIR_TIMEOUT_TICKS = 300_000 / Feed.TICK_MS;
 
   private static final int REORDER_TIMEOUT_TICKS = 5_000 / Feed.TICK_MS;
@@ -144,7 +145,8 @@ final class Replays<S> {
     } else if (cursor.prefetch.isDone()
         && cursor.prefetchedSlot < slot + PREFETCH_SLOTS / 2
         && !live.complete().containsKey(slot)) {
-      // One RPC round trip per block would be slower than the cluster.
+      // Prefetches the tables of later blocks: one RPC round trip per block would be slower than
+      // the cluster.
       long first = Math.max(slot, cursor.prefetchedSlot) + 1;
       cursor.prefetchedSlot = slot + PREFETCH_SLOTS;
       cursor.prefetch = stored.scan(first, cursor.prefetchedSlot, this::requestTables);

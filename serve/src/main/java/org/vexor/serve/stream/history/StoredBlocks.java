@@ -22,7 +22,8 @@ import org.vexor.turbine.store.StoreContent;
 
 /// Reads blocks from the ledger off the stream thread, once for subscribers at the same position.
 public final class StoredBlocks implements EntryStream.Store {
-  /// A slot's contents at one time: the number of shreds changes with every write.
+  /// Identifies the stored contents of a slot at one time: the number of shreds changes with every
+  /// write.
   record Version(long slot, int shreds, int resets) {}
 
   record Load(Version version, CompletableFuture<Optional<StreamBlock>> result) {}
@@ -80,7 +81,7 @@ public final class StoredBlocks implements EntryStream.Store {
     return resets.get();
   }
 
-  /// The listener runs on another thread when a load has finished or the chain has grown.
+  /// Adds a listener, which runs on another thread when a load has finished or the chain has grown.
   void subscribe(Runnable listener) {
     listeners.add(listener);
   }
@@ -174,7 +175,7 @@ public final class StoredBlocks implements EntryStream.Store {
     return ledger;
   }
 
-  /// The highest slot of earlier runs; negative if there is none. Thread-safe.
+  /// The highest slot that the ledger held at start-up; negative if there is none. Thread-safe.
   public long lastSlotAtStart() {
     return lastSlotAtStart;
   }

@@ -110,7 +110,7 @@ final class StreamBlock {
     parent = named >= 0 && named < slot ? named : parent;
   }
 
-  /// Returns the batch without its position.
+  /// Adds a batch, and returns it without its position in the block.
   Batch add(int first, int last, byte[] contents) {
     bytes += contents.length;
     var added = new Batch(first, last, contents, -1, -1);
@@ -152,7 +152,7 @@ final class StreamBlock {
     return id;
   }
 
-  /// Whether a batch that is not void could not be parsed.
+  /// Whether a batch that has not been retracted could not be parsed.
   boolean isUnreadable() {
     return lastUnreadable >= voidBefore;
   }

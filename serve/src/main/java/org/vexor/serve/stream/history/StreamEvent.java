@@ -7,7 +7,7 @@ import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// What an [Output] receives, alike for live and replayed blocks. Immutable.
+/// An event that an [Output] receives, the same for live and replayed blocks. Immutable.
 ///
 /// A bank id distinguishes the blocks of one slot within this process.
 public sealed interface StreamEvent {
@@ -66,7 +66,7 @@ public sealed interface StreamEvent {
     }
   }
 
-  /// The batches before `firstShred` are void, and the block has a new bank id.
+  /// The batches before `firstShred` are retracted, and the block has a new bank id.
   record ParentUpdated(
       long slot, long clearedBankId, long bankId, long parent, int firstShred, UpdateParent marker)
       implements StreamEvent {}
@@ -92,7 +92,7 @@ public sealed interface StreamEvent {
       long resumeSlot)
       implements StreamEvent {}
 
-  /// Everything delivered of the slot is void.
+  /// Everything that was delivered for the slot is retracted.
   ///
   /// @param replacement the id of the block that follows instead, if it is known
   record Dead(long slot, long bankId, String reason, Optional<Hash> replacement)

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
-/// Recent acknowledgements, to find out what a server has lost. JetStream acknowledges a message
-/// before it is on disk, so a power failure can take back the last minutes. Not thread-safe.
+/// Records recent acknowledgements, to detect which messages a server has lost. JetStream
+/// acknowledges a message before it is on disk, so a power failure can lose the last minutes. Not
+/// thread-safe.
 final class AckHistory {
   /// The lost messages.
   ///
@@ -14,7 +15,7 @@ final class AckHistory {
 
   /// The highest sequence number at some time, and the slots published since the previous mark.
   ///
-  /// @param checkpointBefore at the previous mark
+  /// @param checkpointBefore the checkpoint at the previous mark
   private record Mark(
       long sequence, String id, long firstSlot, long lastSlot, long checkpointBefore) {}
 
@@ -26,7 +27,9 @@ final class AckHistory {
   /// Whether the latest mark takes further acknowledgements.
   private boolean isOpen;
 
-  /// @param checkpoint before this message
+  /// Records an acknowledgement.
+  ///
+  /// @param checkpoint the checkpoint before this message
   void add(long sequence, String id, long slot, long checkpoint) {
     Mark last = marks.peekLast();
     boolean isHighest = last == null || sequence > last.sequence();
@@ -54,7 +57,7 @@ final class AckHistory {
     return marks.isEmpty() ? 0 : marks.getLast().sequence();
   }
 
-  /// Compares the marks with the stream, and removes those that it has lost.
+  /// Compares the marks with the stream, and removes the marks whose messages the server has lost.
   Optional<Loss> verify(Broker broker) throws IOException {
     long lastSequence = broker.lastSequence();
     int lost = 0;

@@ -41,7 +41,7 @@ final class CheckpointFile {
     return OptionalLong.empty();
   }
 
-  /// Thread-safe.
+  /// Writes the slot if it has changed. Thread-safe.
   synchronized void save(long slot) throws IOException {
     if (slot != saved) {
       DurableFile.replace(path, (prefix + slot + "\n").getBytes(StandardCharsets.US_ASCII));

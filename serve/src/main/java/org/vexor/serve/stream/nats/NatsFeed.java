@@ -41,10 +41,10 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private volatile long lagSlots;
   private final AtomicInteger degradedTicks = new AtomicInteger();
 
-  // Stream thread.
+  // Confined to the stream thread.
   private long seenLosses;
 
-  // Publishing thread.
+  // Confined to the publishing thread.
   private boolean isConnected;
   private boolean hasWarned;
 
@@ -95,10 +95,11 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Publishes the queued events, on a new connection if the last call failed. The client's own
-  /// reconnection has been seen to lose acknowledgements. For one thread.
+  /// Publishes the queued events, on a new connection if the last call failed. The NATS client's
+  /// own reconnection is not used, since it has been seen to lose acknowledgements. Call from one
+  /// thread only.
   ///
-  /// @param timeoutMs to wait for the first event
+  /// @param timeoutMs how long to wait for the first event
   /// @return false after a failure
   public boolean publish(long timeoutMs) throws InterruptedException {
     try {

@@ -32,7 +32,7 @@ final class NatsPublisher {
   private final long finalizedAtStart;
   private final StreamContents contents;
 
-  /// What the server lost and the ledger's chain cannot restore.
+  /// Slots that the server lost and the ledger cannot restore, until their gap is published.
   private Optional<ChainEntry.Gap> unreported = Optional.empty();
 
   private boolean hasSettled;
@@ -55,11 +55,12 @@ final class NatsPublisher {
     contents = writer.contents;
   }
 
-  /// Finds out where the stream stands. Call after every connection.
+  /// Detects lost messages and recovers the checkpoint from the stream. Call after every
+  /// connection.
   void connected() throws IOException, InterruptedException {
     writer.acks.verify(broker).ifPresent(this::rolledBack);
     if (rewind.isPresent() && writer.acks.highest() == 0) {
-      // Nothing of this run is in the stream, so only the stream knows what it has of earlier ones.
+      // The stream has no message of this run yet, so read the checkpoint of earlier runs from it.
       long limit = hasSettled ? writer.checkpoint : finalizedAtStart;
       broker
           .lastHeader(prefix + ".slots", NatsWriter.CHECKPOINT)
@@ -183,7 +184,7 @@ final class NatsPublisher {
     }
   }
 
-  /// The ids of this node's stored batches that are not void.
+  /// The ids of this node's stored batches that have not been retracted.
   private static Set<String> ownBatches(StreamContents.Slot slot, StreamEvent.Completed end) {
     return slot.own.entrySet().stream()
         .filter(batch -> batch.getValue() >= end.voidBefore())
@@ -204,7 +205,7 @@ final class NatsPublisher {
     boolean hasContents = !event.contents().isEmpty();
     boolean isPublished = hasContents ? fill(slot, id, event.contents()) : isIntact(slot, id);
     if (!isPublished && !hasContents && rewind.isPresent()) {
-      return; // the ledger's chain brings the block
+      return; // The block will be replayed from the ledger's finalized chain.
     }
     for (var skipped : List.copyOf(contents.upTo(number - 1).entrySet())) {
       if (skipped.getKey() > event.block().parent()
@@ -241,7 +242,8 @@ final class NatsPublisher {
                 batch -> batch.getValue() >= end.voidBefore() && !ids.contains(batch.getKey()));
   }
 
-  /// Publishes what the stream lacks of a block, and returns whether it has all of it then.
+  /// Publishes the parts of a block that the stream lacks, and returns whether the stream then has
+  /// the whole block.
   private boolean fill(StreamContents.Slot slot, Hash id, List<StreamEvent> events)
       throws IOException, InterruptedException {
     var end = (StreamEvent.Completed) events.getLast();
@@ -299,7 +301,10 @@ final class NatsPublisher {
     slot.isLost = true;
   }
 
-  /// @param isSettled whether the gap is the next entry of the chain
+  /// Publishes a gap.
+  ///
+  /// @param isSettled whether the gap is the next entry of the finalized chain, and so advances the
+  ///   checkpoint
   private void gap(ChainEntry.Gap gap, boolean isSettled) throws IOException, InterruptedException {
     String fields =
         ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""

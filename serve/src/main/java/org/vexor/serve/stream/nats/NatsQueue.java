@@ -16,8 +16,9 @@ import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// The consumers behind the NATS output, and their short queue to the publisher's thread. While it
-/// is full, they wait at their position. Confined to the stream thread, except where noted.
+/// Passes live and finalized events to the NATS publisher's thread through a short queue. Each
+/// [Lane] is one consumer of the [Feed], and is paused while the queue is full. Confined to the
+/// stream thread, except where noted.
 final class NatsQueue implements Output<NatsQueue.Lane> {
   enum Lane {
     /// Batches and statuses, earliest first.
@@ -175,7 +176,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     return event;
   }
 
-  /// Thread-safe.
+  /// The number of queued events. Thread-safe.
   int size() {
     return events.size();
   }

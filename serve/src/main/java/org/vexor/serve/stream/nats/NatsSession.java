@@ -53,7 +53,8 @@ public final class NatsSession implements Broker {
   private final JetStreamOptions jetStream;
   private @Nullable Connection connection;
 
-  /// The last error that the server sent on this connection. A request that it concerns times out.
+  /// The last error that the server sent on this connection. The request that caused it only times
+  /// out.
   private volatile String serverError = "";
 
   private boolean canRead;

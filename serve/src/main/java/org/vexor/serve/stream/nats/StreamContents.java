@@ -41,7 +41,7 @@ final class StreamContents {
 
   private static final int MAX_SLOTS = 4_096;
 
-  /// How many messages of other publishers are read at once; 13 s of mainnet.
+  /// The maximum number of other publishers' messages that one scan reads; 13 s of mainnet.
   private static final int MAX_SCAN = 1_024;
 
   private static final int MAX_ACKNOWLEDGED = 1 << 16;
@@ -64,7 +64,7 @@ final class StreamContents {
     return slot;
   }
 
-  /// The slots up to a number. Changes write through.
+  /// A modifiable view of the slots up to and including `number`.
   NavigableMap<Long, Slot> upTo(long number) {
     return slots.headMap(number, true);
   }

@@ -31,7 +31,8 @@ import org.vexor.serve.stream.access.Disconnect;
 /// One HTTP connection: authenticates its request and then carries events. Confined to its event
 /// loop, except where noted.
 public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest> {
-  /// Events that are on their way from the stream thread.
+  /// The maximum number of events that the stream thread has passed to the event loop and that are
+  /// not written yet.
   private static final int MAX_IN_FLIGHT = 32;
 
   private static final int STALL_TIMEOUT_SECONDS = 120;
@@ -133,7 +134,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     bytes.release();
   }
 
-  /// Thread-safe.
+  /// Whether the connection can take another event. Thread-safe.
   boolean hasRoom() {
     return inFlight.get() < MAX_IN_FLIGHT && channel.isWritable();
   }

@@ -26,7 +26,10 @@ final class SseEvents {
     this.tables = tables;
   }
 
-  /// @param hasFinality whether finality sets the ids; a complete block may still be replaced
+  /// Formats one event.
+  ///
+  /// @param hasFinality whether only finalized blocks carry an event id, since a complete block may
+  ///   still be replaced
   String render(StreamEvent event, boolean hasFinality) {
     ObjectNode data = JsonNodeFactory.instance.objectNode().put("slot", event.slot());
     return switch (event) {

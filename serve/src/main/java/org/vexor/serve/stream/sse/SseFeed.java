@@ -42,7 +42,7 @@ public final class SseFeed implements Output<SseConnection> {
     return new SseConnection(channel, this, access);
   }
 
-  /// Thread-safe.
+  /// Starts delivery to a connection, from a slot or live. Thread-safe.
   void join(SseConnection connection, Optional<Long> fromSlot) {
     streamThread.execute(
         () -> {
@@ -63,7 +63,7 @@ public final class SseFeed implements Output<SseConnection> {
         });
   }
 
-  /// Thread-safe.
+  /// Stops delivery to a connection. Thread-safe.
   void leave(SseConnection connection) {
     streamThread.execute(
         () -> {
@@ -72,7 +72,7 @@ public final class SseFeed implements Output<SseConnection> {
         });
   }
 
-  /// Thread-safe.
+  /// Resumes delivery to the connections that have room again. Thread-safe.
   void wake() {
     feed.wake();
   }

@@ -40,7 +40,8 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   private static final int MAX_ADDRESSES = 256;
 
-  /// After a request that was not full: 25 calls in 10 s, of the 40 that public endpoints allow.
+  /// The pause after a request with fewer than the maximum number of keys. It allows 25 calls in 10
+  /// s; public endpoints allow 40.
   private static final Duration PAUSE = Duration.ofMillis(400);
 
   /// Shorter failures are normal, since the RPC node is often a few slots behind the shreds.
@@ -67,7 +68,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   private final EntryBatchReader reader = new EntryBatchReader();
 
-  /// Of open slots, by the first shred of their batch.
+  /// The table changes of incomplete blocks, by slot and by the first shred of their batch.
   private final Map<Long, NavigableMap<Integer, List<TableChange>>> changes = new HashMap<>();
 
   private final Thread fetcher =
@@ -157,7 +158,8 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     for (AddressTable table : response.tables()) {
       byte[] addresses = append(EMPTY, table.addresses());
       byte[] known = tables.get(table.key());
-      // A prefix of what is known comes from an RPC node that lags.
+      // A response that is a prefix of the cached table comes from a lagging RPC node, and is
+      // ignored.
       if (known == null || Arrays.mismatch(known, addresses) != addresses.length) {
         tables.put(table.key(), addresses);
       }

@@ -28,14 +28,14 @@ final class TableRequests {
 
   private final LongSupplier clockNs;
 
-  /// Tables for which any RPC node will do. Most exist long before their use, and the RPC node is
-  /// always a little behind the shreds.
+  /// Tables that are requested without `minContextSlot`. Most exist long before their use, and the
+  /// RPC node is always a little behind the shreds.
   private final LinkedHashMap<Pubkey, Long> firstAttempts = new LinkedHashMap<>();
 
   /// Tables that a response lacked, with the slot that the RPC node must have reached.
   private final LinkedHashMap<Pubkey, Long> retries = new LinkedHashMap<>();
 
-  // Both oldest first.
+  // Both maps are ordered oldest first.
   private final LinkedHashMap<Pubkey, Long> requestedNs = new LinkedHashMap<>();
   private final LinkedHashMap<Pubkey, Response> responses = new LinkedHashMap<>();
 

@@ -26,7 +26,8 @@ import org.vexor.serve.http.SocketListener;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// Against an upstream node that refuses one kind of subscription, and can drop the connection.
+/// Tests the feed against an upstream node that refuses one kind of subscription, and can drop the
+/// connection.
 final class UpstreamFeedTest {
   private static final JsonNode KEY = JsonNodeFactory.instance.arrayNode().add("key");
 
@@ -42,7 +43,7 @@ final class UpstreamFeedTest {
         HttpPort.start(
             new HttpSite().socket("/", new Granting()),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    // Its WebSocket is on the port after that of its JSON-RPC.
+    // The feed expects the WebSocket on the JSON-RPC port plus one.
     feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (node.address().getPort() - 1)));
   }
 
@@ -56,7 +57,7 @@ final class UpstreamFeedTest {
     public void received(SocketClient client, String text) {
       JsonNode request = read(text);
       client.send(answer(request));
-      asked.add(request.path("method").asText()); // by now it is granted
+      asked.add(request.path("method").asText()); // Recorded only after the confirmation has been sent.
     }
 
     @Override
