@@ -262,7 +262,7 @@ final class LandingOptions {
       warnings.accept(
           "the next leaders are not in gossip yet; using their addresses from the RPC node");
     }
-    if (link.isPresent() && !awaited(link.get()::bringsBlocks)) {
+    if (link.isPresent() && !awaited(link.get()::hasReceivedBlock)) {
       warnings.accept(
           "no complete block from turbine yet; using the RPC node for transaction status");
     }

@@ -84,7 +84,7 @@ public final class LocalnetRpc implements RpcSource {
   }
 
   @Override
-  public Optional<TransactionStatus> seen(Signature signature) {
+  public Optional<TransactionStatus> cachedStatus(Signature signature) {
     OptionalLong slot = view.slotOf(signature);
     if (slot.isEmpty()) {
       return Optional.empty();
@@ -179,7 +179,7 @@ public final class LocalnetRpc implements RpcSource {
   }
 
   @Override
-  public Optional<String> trouble() {
+  public Optional<String> unhealthyReason() {
     return view.blocks().latest().slot() == 0
         ? Optional.of("no block has been produced yet")
         : Optional.empty();

@@ -116,9 +116,9 @@ public final class Aggregator {
     @Override
     public void joined(HttpCall call, SocketClient client) {
       String name = parameter(call, "name").orElse("");
-      Optional<String> obstacle = obstacle(call, name);
-      if (obstacle.isPresent()) {
-        client.send(Uplink.REFUSED + obstacle.get());
+      Optional<String> rejectionReason = rejectionReason(call, name);
+      if (rejectionReason.isPresent()) {
+        client.send(Uplink.REFUSED + rejectionReason.get());
         client.close();
         return;
       }
@@ -127,7 +127,7 @@ public final class Aggregator {
       node.connected(client, parameter(call, "run").orElse(""));
     }
 
-    private Optional<String> obstacle(HttpCall call, String name) {
+    private Optional<String> rejectionReason(HttpCall call, String name) {
       if (call.header("Origin").isPresent()) {
         return Optional.of("reports from browsers are not accepted");
       }
@@ -169,7 +169,7 @@ public final class Aggregator {
 
     @Override
     public void left(SocketClient client) {
-      Optional.ofNullable(reporting.remove(client)).ifPresent(node -> node.lost(client));
+      Optional.ofNullable(reporting.remove(client)).ifPresent(node -> node.disconnected(client));
     }
   }
 }

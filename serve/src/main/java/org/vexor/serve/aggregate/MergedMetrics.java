@@ -18,7 +18,7 @@ final class MergedMetrics {
               .formatted(NAME, LABEL));
 
   /// The suffixes of a histogram's samples.
-  private static final Pattern PART = Pattern.compile("(?:_bucket|_sum|_count)?");
+  private static final Pattern HISTOGRAM_SUFFIX = Pattern.compile("(?:_bucket|_sum|_count)?");
 
   private static final Pattern NODE_LABEL = Pattern.compile("(^|,)node=");
   private static final int MAX_LINE_LENGTH = 2_000;
@@ -30,26 +30,30 @@ final class MergedMetrics {
   /// Adds the metrics of a node.
   MergedMetrics add(String node, String text) {
     String label = "node=\"" + node.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
-    String described = "";
+    String currentMetric = "";
     boolean isNew = false;
     for (String line : text.lines().filter(each -> each.length() <= MAX_LINE_LENGTH).toList()) {
       Matcher metadata = METADATA.matcher(line);
       if (metadata.matches()) {
         isNew =
-            metadata.group(2).equals(described) ? isNew : !metrics.containsKey(metadata.group(2));
-        described = metadata.group(2);
+            metadata.group(2).equals(currentMetric)
+                ? isNew
+                : !metrics.containsKey(metadata.group(2));
+        currentMetric = metadata.group(2);
         if (isNew) {
-          metric(described).metadata().append(line).append('\n');
+          metric(currentMetric).metadata().append(line).append('\n');
         }
         continue;
       }
       Matcher sample = SAMPLE.matcher(line);
-      if (sample.matches() && !described.isEmpty() && isOf(described, sample.group(1))) {
+      if (sample.matches()
+          && !currentMetric.isEmpty()
+          && isSampleOf(currentMetric, sample.group(1))) {
         String labels =
             sample.group(2) == null || sample.group(2).isEmpty()
                 ? ""
                 : "," + NODE_LABEL.matcher(sample.group(2)).replaceAll("$1exported_node=");
-        metric(described)
+        metric(currentMetric)
             .samples()
             .append(sample.group(1))
             .append('{')
@@ -63,8 +67,9 @@ final class MergedMetrics {
     return this;
   }
 
-  private static boolean isOf(String metric, String sample) {
-    return sample.startsWith(metric) && PART.matcher(sample.substring(metric.length())).matches();
+  private static boolean isSampleOf(String metric, String sample) {
+    return sample.startsWith(metric)
+        && HISTOGRAM_SUFFIX.matcher(sample.substring(metric.length())).matches();
   }
 
   private Metric metric(String name) {

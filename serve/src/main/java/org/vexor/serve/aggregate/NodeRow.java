@@ -18,9 +18,9 @@ final class NodeRow {
   private String backend = "";
   private ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
   private long slot = -1;
-  private long lastFinal = -1;
+  private long finalizedSlot = -1;
   private long dropped;
-  private long in;
+  private long receivedPackets;
   private long atMs;
   private double inPerSecond;
 
@@ -34,7 +34,7 @@ final class NodeRow {
       case "slots" -> {
         JsonNode slots = state.path("slots");
         slot = slots.path(slots.size() - 1).path(0).asLong(-1);
-        lastFinal = state.path("final").asLong(-1);
+        finalizedSlot = state.path("final").asLong(-1);
       }
       case "traffic" -> traffic(state);
       default -> {
@@ -45,11 +45,11 @@ final class NodeRow {
 
   private void traffic(JsonNode state) {
     double seconds = (state.path("atMs").asLong() - atMs) / MS_PER_SECOND;
-    long now = state.path("in").asLong();
+    long totalReceived = state.path("in").asLong();
     if (atMs > 0 && seconds > 0) {
-      inPerSecond = Math.max(0, (now - in) / seconds);
+      inPerSecond = Math.max(0, (totalReceived - receivedPackets) / seconds);
     }
-    in = now;
+    receivedPackets = totalReceived;
     backend = shortened(state.path("by").path("backend").asText());
     atMs = state.path("atMs").asLong();
     dropped = 0;
@@ -76,7 +76,7 @@ final class NodeRow {
   }
 
   ObjectNode json() {
-    String needs =
+    String alertSummary =
         alerts
             .valueStream()
             .map(alert -> alert.path("name").asText() + ": " + alert.path("why").asText())
@@ -87,10 +87,10 @@ final class NodeRow {
         .put("version", version)
         .put("backend", backend)
         .put("slot", slot)
-        .put("final", lastFinal)
+        .put("final", finalizedSlot)
         .put("inPerSecond", Math.round(inPerSecond))
         .put("dropped", dropped)
-        .put("needs", shortened(needs))
+        .put("needs", shortened(alertSummary))
         .set("alerts", alerts);
   }
 }

@@ -32,14 +32,14 @@ final class NodeView {
   NodeView(String name, LongSupplier clockNs) {
     this.name = name;
     this.clockNs = clockNs;
-    changed();
+    publishConnectionState();
   }
 
   synchronized void disconnectIfSilent(long timeoutNs) {
     if (clockNs.getAsLong() - reportedNs > timeoutNs) {
       client.ifPresent(
           silent -> {
-            lost(silent);
+            disconnected(silent);
             silent.close();
           });
     }
@@ -48,23 +48,23 @@ final class NodeView {
   /// Replaces the node's connection, and closes the previous one.
   ///
   /// @param runId identifies the process, to detect two nodes with one name
-  synchronized void connected(SocketClient now, String runId) {
+  synchronized void connected(SocketClient connection, String runId) {
     reportedNs = clockNs.getAsLong();
     client.ifPresent(SocketClient::close);
-    client = Optional.of(now);
+    client = Optional.of(connection);
     run = runId;
-    changed();
-    pace();
+    publishConnectionState();
+    requestTopics();
   }
 
-  synchronized void lost(SocketClient gone) {
-    if (client.filter(gone::equals).isPresent()) {
+  synchronized void disconnected(SocketClient connection) {
+    if (client.filter(connection::equals).isPresent()) {
       client = Optional.empty();
-      changed();
+      publishConnectionState();
     }
   }
 
-  private void changed() {
+  private void publishConnectionState() {
     sinceMs = System.currentTimeMillis();
     broadcast.publish(
         "node",
@@ -77,8 +77,8 @@ final class NodeView {
   }
 
   /// Whether another live process reports under this name.
-  boolean isTaken(String by) {
-    return isLive() && !run.equals(by);
+  boolean isTaken(String otherRunId) {
+    return isLive() && !run.equals(otherRunId);
   }
 
   /// Stores a report.
@@ -103,17 +103,18 @@ final class NodeView {
 
   void join(SocketClient reader) {
     broadcast.join(reader);
-    pace();
+    requestTopics();
   }
 
   void leave(SocketClient reader) {
     broadcast.leave(reader);
-    pace();
+    requestTopics();
   }
 
   /// Asks the node for all topics while its page is open, and for the summary otherwise.
-  private void pace() {
-    client.ifPresent(node -> node.send(broadcast.hasSubscribers() ? Uplink.LIVELY : Uplink.CALM));
+  private void requestTopics() {
+    client.ifPresent(
+        node -> node.send(broadcast.hasSubscribers() ? Uplink.SEND_ALL : Uplink.SEND_SUMMARY));
   }
 
   String name() {

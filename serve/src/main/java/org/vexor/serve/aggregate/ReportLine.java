@@ -27,7 +27,7 @@ final class ReportLine implements WebSocket.Listener {
   private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
 
   /// This field and the following ones are written by the HTTP client's threads.
-  private volatile Optional<String> end = Optional.empty();
+  private volatile Optional<String> closeReason = Optional.empty();
 
   private volatile boolean isViewed;
   private volatile boolean isAccepted;
@@ -46,9 +46,9 @@ final class ReportLine implements WebSocket.Listener {
   }
 
   /// Why the connection has ended; empty while it is open or connecting.
-  Optional<String> end() {
-    if (end.isPresent()) {
-      return end;
+  Optional<String> closeReason() {
+    if (closeReason.isPresent()) {
+      return closeReason;
     }
     if (socket.isCompletedExceptionally()) {
       return Optional.of(reason(socket.exceptionNow()));
@@ -119,9 +119,9 @@ final class ReportLine implements WebSocket.Listener {
     String message = text.toString();
     receivedNs = System.nanoTime();
     if (message.startsWith(Uplink.REFUSED)) {
-      end = Optional.of(message.substring(Uplink.REFUSED.length()));
+      closeReason = Optional.of(message.substring(Uplink.REFUSED.length()));
     } else {
-      isViewed = message.equals(Uplink.LIVELY);
+      isViewed = message.equals(Uplink.SEND_ALL);
       isAccepted = true;
     }
     from.request(1);
@@ -137,12 +137,12 @@ final class ReportLine implements WebSocket.Listener {
 
   @Override
   public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
-    end = end.or(() -> Optional.of("the aggregator closed the connection"));
+    closeReason = closeReason.or(() -> Optional.of("the aggregator closed the connection"));
     return null;
   }
 
   @Override
   public void onError(WebSocket from, Throwable error) {
-    end = end.or(() -> Optional.of(reason(error)));
+    closeReason = closeReason.or(() -> Optional.of(reason(error)));
   }
 }

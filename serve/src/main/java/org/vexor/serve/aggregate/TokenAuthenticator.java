@@ -25,21 +25,23 @@ public record TokenAuthenticator(String reportToken, String readToken)
 
   @Override
   public Optional<HttpAnswer> apply(HttpCall call) {
-    String[] words = call.header("Authorization").orElse("").split(" ", 2);
+    String[] parts = call.header("Authorization").orElse("").split(" ", 2);
     String token = call.path().equals(Uplink.PATH) ? reportToken : readToken;
-    boolean isKnown =
-        words.length == 2
-            && switch (words[0].toLowerCase(Locale.ROOT)) {
-              case "bearer" -> matches(words[1], token);
-              case "basic" -> matches(password(words[1]), token);
+    boolean isAuthenticated =
+        parts.length == 2
+            && switch (parts[0].toLowerCase(Locale.ROOT)) {
+              case "bearer" -> matches(parts[1], token);
+              case "basic" -> matches(password(parts[1]), token);
               default -> false;
             };
-    return isKnown || call.path().equals("/livez") ? Optional.empty() : Optional.of(UNAUTHORIZED);
+    return isAuthenticated || call.path().equals("/livez")
+        ? Optional.empty()
+        : Optional.of(UNAUTHORIZED);
   }
 
-  private static boolean matches(String word, String token) {
+  private static boolean matches(String presented, String token) {
     return MessageDigest.isEqual(
-        word.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
+        presented.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
   }
 
   private static String password(String credentials) {

@@ -35,9 +35,9 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   /// Messages from the aggregator: send all topics, send only the summary, or the connection is
   /// refused.
-  static final String LIVELY = "lively";
+  static final String SEND_ALL = "lively";
 
-  static final String CALM = "calm";
+  static final String SEND_SUMMARY = "calm";
   static final String REFUSED = "refused: ";
 
   /// The topics of the fleet table.
@@ -67,7 +67,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private long ticks;
 
   private int backoffTicks;
-  private Optional<ReportLine> line = Optional.empty();
+  private Optional<ReportLine> connection = Optional.empty();
   private boolean isSubscribed;
   private String lastMessage = "";
 
@@ -121,10 +121,10 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   private void tick() {
     try {
-      if (line.isEmpty()) {
+      if (connection.isEmpty()) {
         connect();
       } else {
-        poll(line.get());
+        poll(connection.get());
       }
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot report", e);
@@ -134,22 +134,22 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private void connect() {
     if (ticks++ >= backoffTicks) {
       ticks = 0;
-      line = Optional.of(ReportLine.open(connector, http, address, to.token()));
+      connection = Optional.of(ReportLine.open(connector, http, address, to.token()));
     }
   }
 
   private void poll(ReportLine open) {
-    Optional<String> end = open.end();
-    if (end.isPresent()) {
+    Optional<String> closeReason = open.closeReason();
+    if (closeReason.isPresent()) {
       open.abort();
-      failure = end.get();
-      line = Optional.empty();
+      failure = closeReason.get();
+      connection = Optional.empty();
       setSubscribed(false);
       ticks = 0;
       backoffTicks = Math.clamp(2L * backoffTicks, MIN_BACKOFF_TICKS, MAX_BACKOFF_TICKS);
       logChange(
           System.Logger.Level.WARNING,
-          "cannot report to " + address.getAuthority() + ", retrying: " + end.get());
+          "cannot report to " + address.getAuthority() + ", retrying: " + closeReason.get());
     } else if (open.isAccepted()) {
       logChange(
           System.Logger.Level.INFO, "reporting to " + address.getAuthority() + " as " + to.name());
@@ -186,10 +186,10 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     isSubscribed = wanted;
   }
 
-  private void logChange(System.Logger.Level level, String now) {
-    if (!now.equals(lastMessage)) {
-      lastMessage = now;
-      log.log(level, now);
+  private void logChange(System.Logger.Level level, String message) {
+    if (!message.equals(lastMessage)) {
+      lastMessage = message;
+      log.log(level, message);
     }
   }
 

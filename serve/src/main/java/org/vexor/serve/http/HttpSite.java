@@ -38,8 +38,8 @@ public final class HttpSite {
   }
 
   /// Sets a filter that runs before routing; it returns a response to refuse a request.
-  public HttpSite guard(Function<HttpCall, Optional<HttpAnswer>> by) {
-    guard = by;
+  public HttpSite guard(Function<HttpCall, Optional<HttpAnswer>> filter) {
+    guard = filter;
     return this;
   }
 

@@ -22,14 +22,14 @@ final class RequestDeadline extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    begin(context);
+    startTimer(context);
     context.fireChannelActive();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof HttpRequest) {
-      begin(context);
+      startTimer(context);
     }
     if (message instanceof LastHttpContent) {
       end();
@@ -42,7 +42,7 @@ final class RequestDeadline extends ChannelInboundHandlerAdapter {
     end();
   }
 
-  private void begin(ChannelHandlerContext context) {
+  private void startTimer(ChannelHandlerContext context) {
     end();
     Runnable end =
         () -> {

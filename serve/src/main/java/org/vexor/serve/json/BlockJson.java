@@ -51,7 +51,7 @@ public final class BlockJson {
     ObjectNode rejected = json.putObject("rejected");
     block
         .rejected()
-        .forEach((fate, count) -> rejected.put(fate.name().toLowerCase(Locale.ROOT), count));
+        .forEach((reason, count) -> rejected.put(reason.name().toLowerCase(Locale.ROOT), count));
     return json;
   }
 

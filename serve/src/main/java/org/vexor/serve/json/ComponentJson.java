@@ -102,7 +102,7 @@ final class ComponentJson {
   }
 
   private static <T> void set(
-      ObjectNode json, String name, Optional<T> value, Function<T, ObjectNode> form) {
-    json.set(name, value.map(form).orElse(null));
+      ObjectNode json, String name, Optional<T> value, Function<T, ObjectNode> toJson) {
+    json.set(name, value.map(toJson).orElse(null));
   }
 }

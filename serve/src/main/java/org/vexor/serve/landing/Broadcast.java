@@ -42,7 +42,7 @@ public final class Broadcast implements AutoCloseable {
   /// voter votes in every slot.
   private static final long SETTLED_NS = 1_500_000_000L;
 
-  private static final long VOTELESS_NS = 4_000_000_000L;
+  private static final long SETTLED_WITHOUT_VOTES_NS = 4_000_000_000L;
 
   /// The minimum discovery time without a leader schedule. Every node pushes its contact info
   /// within 7.5 s; until then a new node may know only the entrypoint, and would take it for the
@@ -152,14 +152,15 @@ public final class Broadcast implements AutoCloseable {
     long startNs = System.nanoTime();
     long changedNs = startNs;
     int known = 0;
-    boolean votes = false;
+    boolean hasVoters = false;
     while (System.nanoTime() - startNs < timeout.toNanos()
         && (known == 0
             || System.nanoTime() - startNs < minimumNs
-            || System.nanoTime() - changedNs < (votes ? SETTLED_NS : VOTELESS_NS))) {
+            || System.nanoTime() - changedNs
+                < (hasVoters ? SETTLED_NS : SETTLED_WITHOUT_VOTES_NS))) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
-      votes = !link.voters().all().isEmpty();
-      int now = votes ? link.voters().all().size() : link.takers().size();
+      hasVoters = !link.voters().all().isEmpty();
+      int now = hasVoters ? link.voters().all().size() : link.tpuNodes().size();
       if (now != known) {
         known = now;
         changedNs = System.nanoTime();
@@ -191,13 +192,13 @@ public final class Broadcast implements AutoCloseable {
       return reachable(link.voters().all());
     }
     // With more than `maxTargets` nodes, a sample would rarely contain the leader.
-    List<Pubkey> tpuNodes = link.takers();
+    List<Pubkey> tpuNodes = link.tpuNodes();
     return tpuNodes.size() <= maxTargets ? reachable(tpuNodes) : List.of();
   }
 
   /// The number of nodes with a TPU port.
   public int tpuNodes() {
-    return link.takers().size();
+    return link.tpuNodes().size();
   }
 
   private List<Pubkey> nextLeaders() {
@@ -252,7 +253,7 @@ public final class Broadcast implements AutoCloseable {
 
   /// Whether a complete block has arrived.
   public boolean hasReceivedBlock() {
-    return link.bringsBlocks();
+    return link.hasReceivedBlock();
   }
 
   /// Sends a transaction.

@@ -146,7 +146,7 @@ public final class ClusterLink implements ClusterFeed {
   }
 
   /// The other nodes that advertise a TPU QUIC port, voting or not. They include the leaders.
-  public List<Pubkey> takers() {
+  public List<Pubkey> tpuNodes() {
     return membership.map(joined -> joined.node().contacts()).orElse(List.of()).stream()
         .map(KnownContact::info)
         .filter(info -> !info.owner().equals(plan.identity().publicKey()))
@@ -156,7 +156,7 @@ public final class ClusterLink implements ClusterFeed {
   }
 
   /// Whether a complete block has arrived; always true without a TVU address.
-  public boolean bringsBlocks() {
+  public boolean hasReceivedBlock() {
     return tvu.isEmpty()
         || node.filter(open -> open.context().receiver().finishedBlocks() > 0).isPresent();
   }

@@ -69,8 +69,8 @@ public final class LandingReport {
   public void json(PrintWriter out) {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
-      boolean again = !reported.add(signature) || isDuplicate.test(signature);
-      history.find(signature).ifPresent(story -> out.println(json(story, again)));
+      boolean isRepeated = !reported.add(signature) || isDuplicate.test(signature);
+      history.find(signature).ifPresent(story -> out.println(json(story, isRepeated)));
     }
     out.flush();
   }
@@ -128,11 +128,11 @@ public final class LandingReport {
     int unconfirmed = 0;
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
-      boolean again = !reported.add(signature);
-      if (again || isDuplicate.test(signature)) {
+      boolean isRepeated = !reported.add(signature);
+      if (isRepeated || isDuplicate.test(signature)) {
         duplicates++;
       }
-      if (again) {
+      if (isRepeated) {
         continue;
       }
       var story = history.find(signature);

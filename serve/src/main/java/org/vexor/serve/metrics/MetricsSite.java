@@ -15,9 +15,9 @@ public final class MetricsSite {
   /// Adds the routes.
   ///
   /// @param metrics called for each request
-  /// @param obstacle why the program is not ready; empty if it is ready
+  /// @param notReadyReason why the program is not ready; empty if it is ready
   public static HttpSite on(
-      HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
+      HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> notReadyReason) {
     return site.get(
             "/metrics",
             _ ->
@@ -28,7 +28,7 @@ public final class MetricsSite {
         .get(
             "/readyz",
             _ ->
-                obstacle
+                notReadyReason
                     .get()
                     .map(why -> HttpAnswer.of(TEXT, why + "\n").withStatus(503))
                     .orElseGet(() -> HttpAnswer.of(TEXT, "ok\n")));

@@ -131,9 +131,9 @@ public final class NodeMetrics implements Supplier<String> {
   }
 
   private static void standings(Exposition out, List<Standing> all) {
-    each(out, "shreds", "Distinct shreds by source", all, Standing::shreds);
-    each(out, "first", "Shreds that this source delivered first", all, Standing::first);
-    each(out, "lost", "Packets dropped because the queue was full", all, Standing::lost);
+    counterBySource(out, "shreds", "Distinct shreds by source", all, Standing::shreds);
+    counterBySource(out, "first", "Shreds that this source delivered first", all, Standing::first);
+    counterBySource(out, "lost", "Packets dropped because the queue was full", all, Standing::lost);
     String ahead = "vexor_source_ahead_seconds";
     out.gauge(ahead, "Median lead over the next source");
     for (Standing one : all) {
@@ -142,16 +142,16 @@ public final class NodeMetrics implements Supplier<String> {
     }
   }
 
-  private static void each(
+  private static void counterBySource(
       Exposition out,
-      String what,
+      String suffix,
       String help,
       List<Standing> all,
-      ToLongFunction<Standing> figure) {
-    String name = "vexor_source_" + what + "_total";
+      ToLongFunction<Standing> getter) {
+    String name = "vexor_source_" + suffix + "_total";
     out.counter(name, help);
     for (Standing one : all) {
-      out.sample(name, figure.applyAsLong(one), Map.of("source", one.name()));
+      out.sample(name, getter.applyAsLong(one), Map.of("source", one.name()));
     }
   }
 

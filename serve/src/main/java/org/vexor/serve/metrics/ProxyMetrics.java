@@ -6,18 +6,18 @@ import java.util.function.Supplier;
 /// The counters of `vexor proxy` or `vexor tunnel` in the Prometheus text format. Thread-safe.
 public final class ProxyMetrics implements Supplier<String> {
   private final String command;
-  private final Supplier<Map<String, Number>> figures;
+  private final Supplier<Map<String, Number>> counters;
 
-  /// Exports `figures` as the [MetricCatalog] declares them for `command`.
-  public ProxyMetrics(String command, Supplier<Map<String, Number>> figures) {
+  /// Exports `counters` as the [MetricCatalog] declares them for `command`.
+  public ProxyMetrics(String command, Supplier<Map<String, Number>> counters) {
     this.command = command;
-    this.figures = figures;
+    this.counters = counters;
   }
 
   @Override
   public String get() {
     var out = new Exposition();
-    figures
+    counters
         .get()
         .forEach(
             (figure, value) -> {

@@ -66,13 +66,13 @@ public final class TransactionMetrics implements MetricsSource, Supplier<String>
   }
 
   private static void sample(
-      Exposition out, String name, LeaderStatistics of, String what, long value) {
-    var labels = new LinkedHashMap<>(label(of));
-    labels.put("what", what);
+      Exposition out, String name, LeaderStatistics leader, String stage, long value) {
+    var labels = new LinkedHashMap<>(label(leader));
+    labels.put("what", stage);
     out.sample(name, value, labels);
   }
 
-  private static Map<String, String> label(LeaderStatistics of) {
-    return Map.of("leader", of.leader().toString());
+  private static Map<String, String> label(LeaderStatistics leader) {
+    return Map.of("leader", leader.leader().toString());
   }
 }

@@ -82,9 +82,9 @@ public final class PageSite {
         HTML, page.getBytes(StandardCharsets.UTF_8), CSP.replace("style-src 'self'", policy));
   }
 
-  private static String sha256(byte[] of) {
+  private static String sha256(byte[] bytes) {
     try {
-      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(of));
+      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }

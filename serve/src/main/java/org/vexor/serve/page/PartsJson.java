@@ -13,7 +13,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// Topic `parts`: the rows of `vexor status`. The field `now` marks an alert.
 public final class PartsJson {
   /// Components whose numbers the Tunnels panel shows.
-  private static final Set<String> WITH_FIGURES = Set.of("MASQUE", "routes");
+  private static final Set<String> WITH_METRICS = Set.of("MASQUE", "routes");
 
   private PartsJson() {}
 
@@ -30,7 +30,7 @@ public final class PartsJson {
               .put(
                   "now",
                   isUnhealthy(row) || (row.state() == State.READY && !row.action().isEmpty()));
-      if (WITH_FIGURES.contains(row.component())) {
+      if (WITH_METRICS.contains(row.component())) {
         ObjectNode metrics = part.putObject("figures");
         row.figures().forEach((name, value) -> metrics.put(name, value.longValue()));
       }
@@ -39,14 +39,15 @@ public final class PartsJson {
   }
 
   /// A backend that is off has a fallback, so it raises no alert.
-  private static boolean isSpare(ComponentStatus row) {
+  private static boolean isUnusedBackend(ComponentStatus row) {
     return row.state() == State.OFF
-        && Arrays.stream(Backend.values()).anyMatch(is -> is.label().equals(row.component()));
+        && Arrays.stream(Backend.values())
+            .anyMatch(backend -> backend.label().equals(row.component()));
   }
 
   /// Whether a component is degraded, or off although it is needed.
   public static boolean isUnhealthy(ComponentStatus row) {
     return row.state() == State.DEGRADED
-        || (row.state() == State.OFF && !row.action().isEmpty() && !isSpare(row));
+        || (row.state() == State.OFF && !row.action().isEmpty() && !isUnusedBackend(row));
   }
 }

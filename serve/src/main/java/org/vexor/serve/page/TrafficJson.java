@@ -48,35 +48,35 @@ public final class TrafficJson {
 
   /// The traffic of a proxy or tunnel.
   ///
-  /// @param figures its counters by name
-  public static ObjectNode of(Map<String, Number> figures) {
+  /// @param counters its counters by name
+  public static ObjectNode of(Map<String, Number> counters) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("atMs", System.currentTimeMillis());
-    json.put("in", sum(figures, "datagrams_from_clients"::equals));
+    json.put("in", sum(counters, "datagrams_from_clients"::equals));
     json.put(
         "inBytes",
         sum(
-            figures,
+            counters,
             name -> name.endsWith("bytes_from_clients") || name.equals("tcp_bytes_to_targets")));
-    json.put("out", sum(figures, "datagrams_to_clients"::equals));
-    json.put("outBytes", sum(figures, name -> name.endsWith("bytes_to_clients")));
-    ObjectNode became = json.putObject("became");
+    json.put("out", sum(counters, "datagrams_to_clients"::equals));
+    json.put("outBytes", sum(counters, name -> name.endsWith("bytes_to_clients")));
+    ObjectNode outcomes = json.putObject("became");
     ObjectNode drops = json.putObject("drops");
-    figures.forEach(
+    counters.forEach(
         (name, value) -> {
           if (name.startsWith(DROPPED)) {
             drops.put(name.substring(DROPPED.length()), value.longValue());
           } else if (!name.contains("bytes") && value.longValue() > 0) {
-            became.put(name, value.longValue());
+            outcomes.put(name, value.longValue());
           }
         });
     return json;
   }
 
-  private static long sum(Map<String, Number> figures, Predicate<String> names) {
-    return figures.entrySet().stream()
-        .filter(figure -> names.test(figure.getKey()))
-        .mapToLong(figure -> figure.getValue().longValue())
+  private static long sum(Map<String, Number> counters, Predicate<String> names) {
+    return counters.entrySet().stream()
+        .filter(entry -> names.test(entry.getKey()))
+        .mapToLong(entry -> entry.getValue().longValue())
         .sum();
   }
 }

@@ -35,14 +35,14 @@ public final class TransactionsJson {
     ArrayNode last = json.putArray("last");
     var inSlot = new HashMap<Long, Integer>();
     history.latest(SAMPLE_SIZE).stream()
-        .filter(story -> inSlot.merge(sent(story), 1, Integer::sum) <= MAX_PER_SLOT)
+        .filter(story -> inSlot.merge(firstAttemptSlot(story), 1, Integer::sum) <= MAX_PER_SLOT)
         .limit(SHOWN)
         .forEach(story -> put(last.addObject(), story));
     return json;
   }
 
   /// The slot of the first attempt; negative if it is unknown.
-  private static long sent(TransactionStory story) {
+  private static long firstAttemptSlot(TransactionStory story) {
     return story.attempts().stream()
         .mapToLong(Attempt::slot)
         .filter(slot -> slot >= 0)
@@ -53,9 +53,9 @@ public final class TransactionsJson {
   private static void put(ObjectNode json, TransactionStory story) {
     json.put("signature", story.signature().toString());
     json.put("stage", story.stage().name().toLowerCase(Locale.ROOT));
-    long sent = sent(story);
-    if (sent >= 0) {
-      json.put("sent", sent);
+    long firstAttemptSlot = firstAttemptSlot(story);
+    if (firstAttemptSlot >= 0) {
+      json.put("sent", firstAttemptSlot);
     }
     story
         .seen()

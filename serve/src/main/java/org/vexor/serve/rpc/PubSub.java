@@ -37,7 +37,7 @@ final class PubSub implements SocketListener, Subscribers {
   private final Refusals refusals;
   private final AtomicLong ids = new AtomicLong();
   private final AtomicLong newestSlot = new AtomicLong(-1);
-  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger subscriptionCount = new AtomicInteger();
   private final Map<SocketClient, PubSubClient> clients = new ConcurrentHashMap<>();
   private final Map<Long, PubSubClient> slotSubscriptions = new ConcurrentHashMap<>();
 
@@ -91,7 +91,7 @@ final class PubSub implements SocketListener, Subscribers {
     if (!method.endsWith("Subscribe")) {
       return methods.call(method, params);
     }
-    if (open.get() >= MAX_SUBSCRIPTIONS || client.isFull()) {
+    if (subscriptionCount.get() >= MAX_SUBSCRIPTIONS || client.isFull()) {
       refusals.add(Refusals.Limit.SUBSCRIPTIONS);
       return RpcAnswer.refused(
           RpcAnswer.INTERNAL,
@@ -111,11 +111,11 @@ final class PubSub implements SocketListener, Subscribers {
   }
 
   private RpcAnswer register(PubSubClient client, long id, Runnable cancel) {
-    open.incrementAndGet();
+    subscriptionCount.incrementAndGet();
     client.add(
         id,
         () -> {
-          open.decrementAndGet();
+          subscriptionCount.decrementAndGet();
           cancel.run();
         });
     return RpcAnswer.of(id);
@@ -146,7 +146,7 @@ final class PubSub implements SocketListener, Subscribers {
                 signatures.remove(id);
               }
             });
-    source.seen(subscription.signature()).ifPresent(seen -> onStatus(subscription, seen));
+    source.cachedStatus(subscription.signature()).ifPresent(seen -> onStatus(subscription, seen));
     return answer;
   }
 

@@ -41,7 +41,7 @@ final class RpcDispatcher {
   private static final int MAX_DEPTH = 32;
 
   /// These build responses of several megabytes in memory, so few may run at a time.
-  private static final Set<String> LARGE = Set.of("getLeaderSchedule", "getClusterNodes");
+  private static final Set<String> LARGE_METHODS = Set.of("getLeaderSchedule", "getClusterNodes");
 
   private static final int MAX_LARGE_CALLS = 4;
   private static final int LARGE_CALL_WAIT_SECONDS = 5;
@@ -170,7 +170,7 @@ final class RpcDispatcher {
               () -> RpcAnswer.refused(RpcAnswer.INVALID_REQUEST, "Invalid request")));
     }
     String method = call.path("method").textValue();
-    boolean isConcurrent = !hasSideEffects(method) && !LARGE.contains(method);
+    boolean isConcurrent = !hasSideEffects(method) && !LARGE_METHODS.contains(method);
     var params = new RpcParams(call.path("params"), id);
     return hasId
         ? Optional.of(
@@ -190,7 +190,7 @@ final class RpcDispatcher {
     if (hasSideEffects(method)) {
       return call(method, params, methods);
     }
-    boolean isLarge = LARGE.contains(method);
+    boolean isLarge = LARGE_METHODS.contains(method);
     Semaphore permits = isLarge ? largeCalls : calls;
     if (!acquire(permits, isLarge ? LARGE_CALL_WAIT_SECONDS : 0)) {
       refusals.add(Refusals.Limit.CONCURRENT_CALLS);

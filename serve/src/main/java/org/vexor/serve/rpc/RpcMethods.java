@@ -28,7 +28,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
   private static final int MAX_LEADERS = 5_000;
 
   /// Applies to a request without a commitment (solana.com/docs/rpc).
-  private static final Commitment DEFAULT = Commitment.FINALIZED;
+  private static final Commitment DEFAULT_COMMITMENT = Commitment.FINALIZED;
 
   private final RpcSource source;
   private final TransactionIntake intake;
@@ -66,7 +66,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
       case "getVersion" -> new RpcAnswer.Result(version(params));
       case "getHealth" ->
           source
-              .trouble()
+              .unhealthyReason()
               .map(why -> RpcAnswer.refused(RpcAnswer.NODE_UNHEALTHY, "Node is unhealthy: " + why))
               .orElseGet(() -> RpcAnswer.of("ok"));
       default -> forwardOrRefuse(method, params);
@@ -105,7 +105,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
 
   /// Returns the commitment in the options, after checking their `minContextSlot`.
   private Commitment commitment(RpcParams params, int index) throws RpcParams.Invalid, IOException {
-    Commitment commitment = params.commitment(index, DEFAULT);
+    Commitment commitment = params.commitment(index, DEFAULT_COMMITMENT);
     params.requireReached(index, commitment, source);
     return commitment;
   }
@@ -175,7 +175,9 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
     Optional<RpcAnswer> upstream = forward("isBlockhashValid", params);
     if (upstream.isPresent()) {
-      return upstream.get(); // The upstream response has the context slot and the commitment for which the result is valid.
+      return upstream
+          .get(); // The upstream response has the context slot and the commitment for which the
+      // result is valid.
     }
     params.requireReached(1, Commitment.PROCESSED, source);
     Optional<Boolean> valid = source.isBlockhashValid(blockhash);
@@ -310,7 +312,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
 
   /// Whether `getHealth` would succeed.
   boolean isHealthy() {
-    return source.trouble().isEmpty();
+    return source.unhealthyReason().isEmpty();
   }
 
   private static RpcAnswer number(String what, OptionalLong value) {

@@ -46,7 +46,7 @@ public interface RpcSource {
   }
 
   /// The status of a transaction as far as it is known without an upstream request.
-  Optional<TransactionStatus> seen(Signature signature);
+  Optional<TransactionStatus> cachedStatus(Signature signature);
 
   /// The statuses of transactions, in the order of the request.
   ///
@@ -58,7 +58,7 @@ public interface RpcSource {
   /// @param searchHistory whether to look beyond the recent status cache
   default Statuses statuses(List<Signature> signatures, boolean searchHistory) throws IOException {
     long slot = slot(Commitment.PROCESSED).orElse(0);
-    return new Statuses(slot, signatures.stream().map(this::seen).toList());
+    return new Statuses(slot, signatures.stream().map(this::cachedStatus).toList());
   }
 
   /// Relays a subscription to the upstream node.
@@ -95,7 +95,7 @@ public interface RpcSource {
   List<RpcNode> nodes() throws IOException;
 
   /// Why the node is unhealthy; empty if it is healthy.
-  Optional<String> trouble();
+  Optional<String> unhealthyReason();
 
   /// This node's identity.
   Pubkey identity();

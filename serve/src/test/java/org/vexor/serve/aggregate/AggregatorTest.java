@@ -76,11 +76,11 @@ final class AggregatorTest {
     return report(name, REPORT_TOKEN, Optional.empty());
   }
 
-  private <T> HttpResponse<T> get(String path, String credentials, HttpResponse.BodyHandler<T> as)
-      throws Exception {
+  private <T> HttpResponse<T> get(
+      String path, String credentials, HttpResponse.BodyHandler<T> bodyHandler) throws Exception {
     return http.send(
         HttpRequest.newBuilder(address.resolve(path)).header("Authorization", credentials).build(),
-        as);
+        bodyHandler);
   }
 
   /// Returns the first line of the event stream that matches.
@@ -90,12 +90,12 @@ final class AggregatorTest {
     }
   }
 
-  private String line(String with) throws InterruptedException {
+  private String line(String text) throws InterruptedException {
     String line = "";
-    while (line != null && !line.contains(with)) {
+    while (line != null && !line.contains(text)) {
       line = lines.poll(2, TimeUnit.MINUTES);
     }
-    assertTrue(line != null, "nothing was said of " + with);
+    assertTrue(line != null, "nothing was said of " + text);
     return line;
   }
 

@@ -28,7 +28,7 @@ final class HttpLimitsTest {
   private static final String END = " HTTP/1.1\r\nConnection: close\r\n\r\n";
 
   private final BlockingQueue<SocketClient> clients = new LinkedBlockingQueue<>();
-  private final BlockingQueue<SocketClient> gone = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SocketClient> disconnected = new LinkedBlockingQueue<>();
   private final CountDownLatch bodyClosed = new CountDownLatch(1);
   private final AtomicLong bodyBytes = new AtomicLong();
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -49,7 +49,7 @@ final class HttpLimitsTest {
 
                 @Override
                 public void left(SocketClient client) {
-                  gone.add(client);
+                  disconnected.add(client);
                 }
               });
   private int port;
@@ -208,7 +208,7 @@ final class HttpLimitsTest {
     for (int i = 0; i < 64; i++) {
       stalled.send("x".repeat(MIB));
     }
-    assertEquals(stalled, next(gone));
+    assertEquals(stalled, next(disconnected));
     assertEquals(1, site.refusals().count(Refusals.Limit.CLIENT_BUFFER));
   }
 
@@ -221,7 +221,7 @@ final class HttpLimitsTest {
     SocketClient healthy = next(clients);
     stalled.send("x".repeat(19 * MIB));
     healthy.send("y".repeat(2 * MIB));
-    assertEquals(stalled, next(gone));
+    assertEquals(stalled, next(disconnected));
     assertEquals(10 + 2 * MIB, reader.getInputStream().readNBytes(10 + 2 * MIB).length);
     assertEquals(1, site.refusals().count(Refusals.Limit.TOTAL_BUFFER));
   }
@@ -234,8 +234,8 @@ final class HttpLimitsTest {
       assertArrayEquals(new byte[] {(byte) 0x89, 0}, socket.getInputStream().readNBytes(2));
       socket.getOutputStream().write(new byte[] {(byte) 0x8a, (byte) 0x80, 0, 0, 0, 0});
     }
-    assertEquals(List.of(), List.copyOf(gone));
-    assertEquals(next(clients), next(gone));
+    assertEquals(List.of(), List.copyOf(disconnected));
+    assertEquals(next(clients), next(disconnected));
     assertEquals(1, site.refusals().count(Refusals.Limit.PING_TIMEOUT));
   }
 }

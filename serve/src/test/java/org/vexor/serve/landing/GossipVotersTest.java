@@ -60,7 +60,7 @@ final class GossipVotersTest {
   }
 
   @Property(tries = 200)
-  void whatIsNoVoteMakesNobodyAVoter(@ForAll byte[] bytes) {
+  void ignoresInvalidVotes(@ForAll byte[] bytes) {
     voters.onVote(new CrdsData.Vote(0, first, Octets.of(bytes), 1));
     assertEquals(List.of(), voters.all());
     assertEquals(-1, voters.newestSlot());

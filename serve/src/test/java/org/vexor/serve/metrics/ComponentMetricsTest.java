@@ -16,7 +16,7 @@ final class ComponentMetricsTest {
   }
 
   @Test
-  void exportsEveryFigureOnceInBaseUnits() {
+  void exportsEveryValueOnceInBaseUnits() {
     List<String> lines =
         ComponentMetrics.text(
                 "run",

@@ -26,8 +26,8 @@ final class MetricsSiteTest {
 
   @Test
   void servesMetricsAndHealthChecks() throws Exception {
-    var obstacle = new AtomicReference<>(Optional.<String>empty());
-    HttpSite site = MetricsSite.on(new HttpSite(), () -> "x 1\n", obstacle::get);
+    var notReadyReason = new AtomicReference<>(Optional.<String>empty());
+    HttpSite site = MetricsSite.on(new HttpSite(), () -> "x 1\n", notReadyReason::get);
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (var port = HttpPort.start(site, address)) {
       HttpResponse<String> found = get(port, "/metrics");
@@ -36,7 +36,7 @@ final class MetricsSiteTest {
       assertEquals(
           "text/plain; version=0.0.4", found.headers().firstValue("Content-Type").orElse(""));
       assertEquals(200, get(port, "/readyz").statusCode());
-      obstacle.set(Optional.of("nobody sends shreds"));
+      notReadyReason.set(Optional.of("nobody sends shreds"));
       HttpResponse<String> idle = get(port, "/readyz");
       assertEquals(503, idle.statusCode());
       assertEquals("nobody sends shreds\n", idle.body());

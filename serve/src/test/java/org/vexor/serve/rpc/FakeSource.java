@@ -27,13 +27,13 @@ final class FakeSource implements RpcSource {
 
   final Map<Signature, TransactionStatus> seen = new ConcurrentHashMap<>();
   final Map<Signature, byte[]> submitted = new ConcurrentHashMap<>();
-  final AtomicInteger ended = new AtomicInteger();
-  volatile Submitted answer = new Submitted.Accepted();
+  final AtomicInteger cancelledSubscriptions = new AtomicInteger();
+  volatile Submitted result = new Submitted.Accepted();
   volatile Optional<String> trouble = Optional.empty();
-  volatile JsonNode elsewhere = MissingNode.getInstance();
+  volatile JsonNode upstreamResult = MissingNode.getInstance();
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
-  void changed(long slot) throws IOException {
+  void notifySubscribers(long slot) throws IOException {
     subscribers.orElseThrow().onSlot(new SlotNotification(slot, slot - 1, slot - 32));
     subscribers.orElseThrow().pollSignatures();
   }
@@ -61,11 +61,11 @@ final class FakeSource implements RpcSource {
   @Override
   public Submitted submit(Signature signature, byte[] transaction) {
     submitted.put(signature, transaction);
-    return answer;
+    return result;
   }
 
   @Override
-  public Optional<TransactionStatus> seen(Signature signature) {
+  public Optional<TransactionStatus> cachedStatus(Signature signature) {
     return Optional.ofNullable(seen.get(signature));
   }
 
@@ -73,12 +73,12 @@ final class FakeSource implements RpcSource {
   public Optional<Runnable> subscribe(
       String method, JsonNode params, BiConsumer<String, JsonNode> listener) {
     listener.accept("rootNotification", params); // before the client has its subscription id
-    return Optional.of(ended::incrementAndGet);
+    return Optional.of(cancelledSubscriptions::incrementAndGet);
   }
 
   @Override
   public Optional<JsonNode> call(String method, JsonNode params) {
-    return Optional.of(elsewhere).filter(answer -> !answer.isMissingNode());
+    return Optional.of(upstreamResult).filter(result -> !result.isMissingNode());
   }
 
   @Override
@@ -92,7 +92,7 @@ final class FakeSource implements RpcSource {
   }
 
   @Override
-  public Optional<String> trouble() {
+  public Optional<String> unhealthyReason() {
     return trouble;
   }
 

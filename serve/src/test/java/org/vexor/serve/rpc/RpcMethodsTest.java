@@ -30,13 +30,13 @@ final class RpcMethodsTest {
   private final RpcMethods methods = new RpcMethods(source, "1.2.3");
   private final RpcDispatcher dispatcher = new RpcDispatcher(new Refusals());
 
-  private JsonNode ask(String text) throws IOException {
+  private JsonNode dispatch(String text) throws IOException {
     return JSON.readTree(
         dispatcher.answer(text.getBytes(StandardCharsets.UTF_8), methods).orElse("null"));
   }
 
   private JsonNode call(String method, String params) throws IOException {
-    return ask(
+    return dispatch(
         "{\"jsonrpc\":\"2.0\",\"id\":7,\"method\":\"%s\",\"params\":%s}".formatted(method, params));
   }
 
@@ -85,7 +85,7 @@ final class RpcMethodsTest {
 
   @Test
   void preflightReportsASimulationFailure() throws IOException {
-    source.elsewhere =
+    source.upstreamResult =
         JSON.readTree(
             "{\"context\":{\"slot\":9},\"value\":{\"err\":{\"InstructionError\":[0,{\"Custom\":1}]},"
                 + "\"logs\":[\"Transfer: insufficient lamports 0, need 5\"]}}");
@@ -108,7 +108,7 @@ final class RpcMethodsTest {
         RpcAnswer.INVALID_PARAMS, call("sendTransaction", "[7]").at("/error/code").asInt());
     assertEquals(
         RpcAnswer.INVALID_PARAMS, call("sendTransaction", "[\"0OIl\"]").at("/error/code").asInt());
-    source.answer = new Submitted.Refused("no leader is known");
+    source.result = new Submitted.Refused("no leader is known");
     JsonNode refused = send(transfer(FakeSource.BLOCKHASH).toByteArray(), "");
     assertTrue(refused.at("/error/message").asText().contains("no leader is known"));
   }
@@ -157,7 +157,7 @@ final class RpcMethodsTest {
   @Test
   void keepsBatchOrderAndIgnoresNotifications() throws IOException {
     JsonNode answers =
-        ask(
+        dispatch(
             "[{\"jsonrpc\":\"2.0\",\"id\":\"a\",\"method\":\"getSlot\"},"
                 + "{\"jsonrpc\":\"2.0\",\"method\":\"getSlot\"},{\"id\":2},"
                 + "{\"jsonrpc\":\"2.0\",\"id\":3,\"method\":\"getHealth\"}]");
@@ -165,7 +165,7 @@ final class RpcMethodsTest {
     assertEquals("a", answers.at("/0/id").asText());
     assertEquals(RpcAnswer.INVALID_REQUEST, answers.at("/1/error/code").asInt());
     assertEquals("ok", answers.at("/2/result").asText());
-    assertTrue(ask("{\"jsonrpc\":\"2.0\",\"method\":\"getSlot\"}").isNull());
+    assertTrue(dispatch("{\"jsonrpc\":\"2.0\",\"method\":\"getSlot\"}").isNull());
   }
 
   @Test
@@ -173,10 +173,10 @@ final class RpcMethodsTest {
     String many = "{\"id\":1,\"method\":\"getSlot\"},".repeat(RpcDispatcher.MAX_BATCH_SIZE);
     assertEquals(
         RpcAnswer.INVALID_REQUEST,
-        ask("[" + many + "{\"id\":1,\"method\":\"getSlot\"}]").at("/error/code").asInt());
-    assertEquals(RpcAnswer.PARSE_ERROR, ask("[".repeat(10_000)).at("/error/code").asInt());
-    assertEquals(RpcAnswer.PARSE_ERROR, ask("{} {}").at("/error/code").asInt());
-    assertEquals(RpcAnswer.INVALID_REQUEST, ask("[]").at("/error/code").asInt());
+        dispatch("[" + many + "{\"id\":1,\"method\":\"getSlot\"}]").at("/error/code").asInt());
+    assertEquals(RpcAnswer.PARSE_ERROR, dispatch("[".repeat(10_000)).at("/error/code").asInt());
+    assertEquals(RpcAnswer.PARSE_ERROR, dispatch("{} {}").at("/error/code").asInt());
+    assertEquals(RpcAnswer.INVALID_REQUEST, dispatch("[]").at("/error/code").asInt());
   }
 
   @FuzzTest(maxDuration = "10s")
@@ -207,7 +207,7 @@ final class RpcMethodsTest {
 
   @Test
   void rejectsSubscriptionsOverHttp() throws IOException {
-    source.elsewhere = JSON.readTree("5");
+    source.upstreamResult = JSON.readTree("5");
     assertEquals(
         RpcAnswer.METHOD_NOT_FOUND, call("accountSubscribe", "[]").at("/error/code").asInt());
   }

@@ -107,16 +107,16 @@ final class RpcServerTest {
     long id = next().path("result").asLong();
     source.seen.put(
         signature, new TransactionStatus(40, Commitment.PROCESSED, 0, Optional.empty()));
-    source.changed(40);
+    source.notifySubscribers(40);
     source.seen.put(
         signature, new TransactionStatus(40, Commitment.CONFIRMED, 1, Optional.empty()));
-    source.changed(41);
+    source.notifySubscribers(41);
     JsonNode notification = next();
     assertEquals("signatureNotification", notification.path("method").asText());
     assertEquals(id, notification.at("/params/subscription").asLong());
     assertEquals(40, notification.at("/params/result/context/slot").asLong());
     assertTrue(notification.at("/params/result/value/err").isNull());
-    source.changed(42);
+    source.notifySubscribers(42);
     socket
         .sendText(
             "{\"jsonrpc\":\"2.0\",\"id\":2,\"method\":\"signatureUnsubscribe\",\"params\":[%d]}"
@@ -146,25 +146,25 @@ final class RpcServerTest {
             true)
         .join();
     assertTrue(next().path("result").asBoolean());
-    assertEquals(1, source.ended.get());
+    assertEquals(1, source.cancelledSubscriptions.get());
     socket.abort();
   }
 
   @Test
   void allowsAnyCorsOrigin() throws Exception {
-    HttpResponse<String> asked =
+    HttpResponse<String> preflight =
         http.send(
             HttpRequest.newBuilder(URI.create("http://" + address))
                 .header("Access-Control-Request-Headers", "content-type,solana-client")
                 .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
                 .build(),
             HttpResponse.BodyHandlers.ofString());
-    assertEquals(204, asked.statusCode());
+    assertEquals(204, preflight.statusCode());
     assertEquals(
         "content-type,solana-client",
-        asked.headers().firstValue("Access-Control-Allow-Headers").orElse(""));
-    HttpResponse<String> answered = post("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"getSlot\"}");
-    assertEquals("*", answered.headers().firstValue("Access-Control-Allow-Origin").orElse(""));
+        preflight.headers().firstValue("Access-Control-Allow-Headers").orElse(""));
+    HttpResponse<String> response = post("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"getSlot\"}");
+    assertEquals("*", response.headers().firstValue("Access-Control-Allow-Origin").orElse(""));
   }
 
   @Test
@@ -189,7 +189,7 @@ final class RpcServerTest {
     WebSocket socket = connect();
     socket.sendText("{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"slotSubscribe\"}", true).join();
     long id = next().path("result").asLong();
-    source.changed(40);
+    source.notifySubscribers(40);
     assertEquals(40, next().at("/params/result/slot").asLong());
     socket
         .sendText(

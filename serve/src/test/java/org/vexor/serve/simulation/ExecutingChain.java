@@ -128,9 +128,9 @@ final class ExecutingChain {
     }
     List<byte[]> shreds = new ArrayList<>();
     ShredOutput output =
-        (bytes, at, length) -> {
+        (bytes, withContext, length) -> {
           if (length == ShredLayout.DATA_SHRED_BYTES) {
-            shreds.add(Arrays.copyOfRange(bytes, at, at + length));
+            shreds.add(Arrays.copyOfRange(bytes, withContext, withContext + length));
           }
         };
     var shredder =
@@ -194,8 +194,8 @@ final class ExecutingChain {
   JsonNode call(String method, JsonNode params, long replayed) throws RpcException {
     Block processed = newest(replayed, true);
     Block confirmed = newest(replayed - 2, false);
-    long asked = params.path(0).asLong();
-    if (EPOCHS.epoch(asked) > EPOCHS.epoch(replayed) + 1) {
+    long requestedSlot = params.path(0).asLong();
+    if (EPOCHS.epoch(requestedSlot) > EPOCHS.epoch(replayed) + 1) {
       return JSON.nullNode();
     }
     String first = LEADERS.getFirst().publicKey().toString();
@@ -208,7 +208,7 @@ final class ExecutingChain {
           case "getAgGenesisCert" -> Map.of("block", Map.of("slot", 0));
           case "getRecentPerformanceSamples" ->
               List.of(Map.of("numSlots", 150, "samplePeriodSecs", 60));
-          case "getLeaderSchedule" -> schedule(asked);
+          case "getLeaderSchedule" -> schedule(requestedSlot);
           case "getVoteAccounts" ->
               Map.of(
                   "delinquent",
@@ -216,16 +216,16 @@ final class ExecutingChain {
                   "current",
                   List.of(Map.of("nodePubkey", first, "activatedStake", 1)));
           case "getVatActiveSetRankMap" ->
-              Map.of("epoch", EPOCHS.epoch(asked), "validators", List.of(rank(first)));
+              Map.of("epoch", EPOCHS.epoch(requestedSlot), "validators", List.of(rank(first)));
           case "getClusterNodes" ->
               LEADERS.stream()
                   .map(
                       key -> Map.of("pubkey", key.publicKey().toString(), "tpuQuic", "127.0.0.1:1"))
                   .toList();
           case "isBlockhashValid" ->
-              at(confirmed, confirmed.accepts(Hash.fromBase58(params.path(0).asText())));
-          case "getAccountInfo" -> at(confirmed, Map.of("data", List.of(nonceAccount())));
-          case "getBalance" -> at(confirmed, 1);
+              withContext(confirmed, confirmed.accepts(Hash.fromBase58(params.path(0).asText())));
+          case "getAccountInfo" -> withContext(confirmed, Map.of("data", List.of(nonceAccount())));
+          case "getBalance" -> withContext(confirmed, 1);
           case "getSignatureStatuses" -> {
             ArrayNode statuses = JSON.createArrayNode();
             for (JsonNode text : params.path(0)) {
@@ -236,7 +236,7 @@ final class ExecutingChain {
                       .map(in -> status(signature, in, replayed))
                       .orElse(JSON.nullNode()));
             }
-            yield at(processed, statuses);
+            yield withContext(processed, statuses);
           }
           default -> throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
         });
@@ -272,7 +272,7 @@ final class ExecutingChain {
         .put("err", error.isEmpty() ? null : error);
   }
 
-  private static Object at(Block block, Object value) {
+  private static Object withContext(Block block, Object value) {
     return Map.of("context", Map.of("slot", block.slot()), "value", value);
   }
 }

@@ -53,7 +53,7 @@ final class Simulation implements NodeListener {
   private final List<String> trace = new ArrayList<>();
   private final Set<BlockRef> complete = new HashSet<>();
   private final ArrayDeque<Signature> expected = new ArrayDeque<>();
-  private int lives;
+  private int restarts;
   private boolean isKilled;
   private boolean isResuming;
   private long nextSlot = ScriptedChain.FIRST;
@@ -83,12 +83,12 @@ final class Simulation implements NodeListener {
     }
   }
 
-  private Path ledger(int life) {
-    return directory.resolve("ledger-" + life);
+  private Path ledger(int restart) {
+    return directory.resolve("ledger-" + restart);
   }
 
   private void follow() throws Exception {
-    for (; ; lives++) {
+    for (; ; restarts++) {
       while (faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) {
         cluster.step();
       }
@@ -108,7 +108,7 @@ final class Simulation implements NodeListener {
 
   private VexorNode start() throws Exception {
     isKilled = false;
-    isResuming = lives > 0;
+    isResuming = restarts > 0;
     expected.clear();
     return VexorNode.startEmbedded(
         NodeConfig.builder()
@@ -117,7 +117,7 @@ final class Simulation implements NodeListener {
             .entrypoint(SimulatedCluster.ENTRYPOINT.toString())
             .rpc("localhost")
             .tvuBind(SimulatedCluster.TVU.toString())
-            .ledger(ledger(lives))
+            .ledger(ledger(restarts))
             .repair(LIMITS)
             .listener(this)
             .service(consumers.restart())
@@ -131,7 +131,7 @@ final class Simulation implements NodeListener {
             .log(
                 (level, message) -> {
                   assertNotEquals(System.Logger.Level.ERROR, level, message);
-                  note(message);
+                  addTrace(message);
                 })
             .build());
   }
@@ -139,8 +139,8 @@ final class Simulation implements NodeListener {
   /// Simulates a crash: the restarted node sees only what is on disk now.
   private void kill() throws IOException {
     isKilled = true;
-    Path next = Files.createDirectory(ledger(lives + 1));
-    try (Stream<Path> files = Files.list(ledger(lives))) {
+    Path next = Files.createDirectory(ledger(restarts + 1));
+    try (Stream<Path> files = Files.list(ledger(restarts))) {
       for (Path file : files.toList()) {
         Files.copy(file, next.resolve(file.getFileName()));
       }
@@ -173,7 +173,7 @@ final class Simulation implements NodeListener {
                     slot.state() == SlotProgress.State.FILLING && slot.slot() <= ScriptedChain.LAST)
             .toList(),
         "slots still held in memory");
-    FinalityLog stored = StoreContent.open(ledger(lives)).finality();
+    FinalityLog stored = StoreContent.open(ledger(restarts)).finality();
     for (ScriptedChain.Block block : chain.blocks.headMap(ScriptedChain.LAST).values()) {
       ChainEntry entry = stored.from(block.ref().slot()).orElseThrow();
       if (entry instanceof ChainEntry.Gap gap) {
@@ -183,7 +183,7 @@ final class Simulation implements NodeListener {
       }
     }
     consumers.checkCaughtUp(ScriptedChain.LAST - TABLE_DELAY_SLOTS);
-    note("requests " + cluster.requests());
+    addTrace("requests " + cluster.requests());
   }
 
   /// Checks that a gap has only unreadable blocks, withheld blocks, and blocks whose certificates
@@ -200,7 +200,7 @@ final class Simulation implements NodeListener {
   }
 
   private void advance(ChainEntry entry) {
-    note(entry.toString());
+    addTrace(entry.toString());
     if (!isResuming || entry.firstSlot() > nextSlot) { // a crash may repeat the last entries
       assertEquals(nextSlot, entry.firstSlot(), "out of order");
     }
@@ -209,13 +209,13 @@ final class Simulation implements NodeListener {
     deliveredNs = cluster.nanoTime();
   }
 
-  private void note(String event) {
+  private void addTrace(String event) {
     trace.add(cluster.nanoTime() / 1_000_000 + " ms " + event);
   }
 
   @Override
   public void finished(BlockSummary block) {
-    note("complete " + block.slot());
+    addTrace("complete " + block.slot());
     complete.add(new BlockRef(block.slot(), block.blockId().orElseThrow()));
   }
 

@@ -29,7 +29,7 @@ final class SimulationTest {
   }
 
   @Test
-  void aDeadForkInAnOutageHidesNoOlderBlocks(@TempDir Path directory) throws Exception {
+  void aDeadForkInAnOutageDoesNotHideOlderBlocks(@TempDir Path directory) throws Exception {
     Simulation.run(917, directory);
   }
 

@@ -44,7 +44,7 @@ final class UdpFeedTest {
                 wakeUps::incrementAndGet,
                 () -> 0);
       }
-      try (PacketEngine remote = in(hosts.right())) {
+      try (PacketEngine remote = engineOn(hosts.right())) {
         PacketPort sender;
         try (var _ = NetworkNamespace.enter(hosts.right().path())) {
           sender = remote.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {});
@@ -62,7 +62,7 @@ final class UdpFeedTest {
     }
   }
 
-  private static PacketEngine in(VirtualHosts.Host host) {
+  private static PacketEngine engineOn(VirtualHosts.Host host) {
     try (var _ = NetworkNamespace.enter(host.path())) {
       return PacketEngines.local(EngineOptions.DEFAULT);
     }

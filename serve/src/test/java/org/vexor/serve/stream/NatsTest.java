@@ -147,7 +147,7 @@ final class NatsTest {
       }
       start("");
       awaitStream("final:29");
-      await(() -> one.figure("nats", "waiting") + other.figure("nats", "waiting") == 0);
+      await(() -> one.metric("nats", "waiting") + other.metric("nats", "waiting") == 0);
       List<String> words = List.of(stream().split(" ", -1));
       for (int slot = 10; slot < 30; slot++) {
         assertEquals(
@@ -179,7 +179,7 @@ final class NatsTest {
       awaitStream("final:11");
       String stream = stream();
       assertTrue(stream.contains("gap:10") && !stream.contains("complete:10"), stream);
-      assertEquals(1, node.figure("nats", "lost_slots"));
+      assertEquals(1, node.metric("nats", "lost_slots"));
       await(() -> node.row("nats").state() == ComponentStatus.State.DEGRADED);
     }
   }

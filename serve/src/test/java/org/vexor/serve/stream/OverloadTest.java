@@ -64,7 +64,7 @@ final class OverloadTest {
       SubscribeRequest.Builder request,
       CompletableFuture<?> resume,
       AtomicInteger transactions) {
-    long before = rig.figure("subscribers");
+    long before = rig.metric("subscribers");
     var end =
         rig.client.subscribe(
             GeyserGrpc.getSubscribeMethod(),
@@ -73,7 +73,7 @@ final class OverloadTest {
               resume.join();
               transactions.addAndGet(update.hasTransaction() ? 1 : 0);
             });
-    await(() -> rig.figure("subscribers") > before);
+    await(() -> rig.metric("subscribers") > before);
     return end;
   }
 
@@ -88,11 +88,11 @@ final class OverloadTest {
         rig.advance(TestBlock.large(slot, 5, 100));
       }
       rig.finalized(GAP);
-      await(() -> rig.figure("lag_slots") > 0);
+      await(() -> rig.metric("lag_slots") > 0);
       resume.complete(null);
       assertTrue(String.valueOf(end.join().getDescription()).contains(GAP.describe()));
       assertEquals(4_500, count.get());
-      assertEquals(0, rig.figure("slow_disconnects"));
+      assertEquals(0, rig.metric("slow_disconnects"));
     }
   }
 
@@ -104,12 +104,12 @@ final class OverloadTest {
       for (int slot = 2; slot <= 10; slot++) {
         rig.advance(TestBlock.large(slot, 5, 100));
       }
-      await(() -> rig.figure("disconnects_lagged") == 1);
-      assertEquals(0, rig.figure("filter_accounts"), "released before the client reads");
+      await(() -> rig.metric("disconnects_lagged") == 1);
+      assertEquals(0, rig.metric("filter_accounts"), "released before the client reads");
       for (int i = 0; i <= 30; i++) {
         rig.streams.execute(rig.streams.outputs::everySecond);
       }
-      await(() -> rig.figure("subscribers") == 0);
+      await(() -> rig.metric("subscribers") == 0);
       resume.complete(null);
       // The status arrives only if it had left before the reset.
       assertTrue(
@@ -128,7 +128,7 @@ final class OverloadTest {
       rig.advance(TestBlock.large(10, 1, 700));
       var updates = modest.until(status(10, SlotStatus.SLOT_FINALIZED));
       assertEquals(700, updates.stream().filter(SubscribeUpdate::hasTransaction).count());
-      assertEquals(1, rig.figure("disconnects_memory"));
+      assertEquals(1, rig.metric("disconnects_memory"));
       resume.complete(null);
       assertEquals(Status.Code.RESOURCE_EXHAUSTED, end.join().getCode());
     }
@@ -145,7 +145,7 @@ final class OverloadTest {
       List<SubscribeUpdate> updates = new ArrayList<>();
       List<String> expected = new ArrayList<>();
       int slot = 10;
-      for (; rig.figure("dropped") < 300; slot++) {
+      for (; rig.metric("dropped") < 300; slot++) {
         rig.receive(TestBlock.of(slot, slot - 1).shreds());
         expected.add(slot + "/0 " + slot + "/1");
       }
@@ -154,7 +154,7 @@ final class OverloadTest {
       if (usesLedger) {
         updates.addAll(call.until(update -> update.getBlockMeta().getSlot() == last));
         assertEquals(String.join(" ", expected), trace(updates));
-        assertEquals(0, rig.figure("gaps"));
+        assertEquals(0, rig.metric("gaps"));
       } else {
         call.assertEnds(Status.Code.UNAVAILABLE, "could not keep up");
         assertTrue(String.join(" ", expected).startsWith(trace(call.updates())));

@@ -197,7 +197,7 @@ final class ResumptionTest {
       for (var call : calls) {
         assertEquals("10/0 10/1 F10", trace(call.until(status(10, SLOT_FINALIZED))));
       }
-      assertEquals(0, rig.figure("ledger_reads"));
+      assertEquals(0, rig.metric("ledger_reads"));
     }
   }
 
@@ -259,7 +259,7 @@ final class ResumptionTest {
       }
       assertEquals("10/0 F10 11/0 F11 12/0 F12", trace(updates));
       call.cancel("done", null);
-      await(() -> rig.figure("filter_accounts") == 0);
+      await(() -> rig.metric("filter_accounts") == 0);
     }
   }
 

@@ -207,10 +207,10 @@ final class StreamRig implements AutoCloseable {
 
   /// Returns when the call is subscribed, has an update, or has ended.
   <Q, R> Call<R> call(GrpcClient via, MethodDescriptor<Q, R> method, Q request) {
-    long before = figure("subscribers");
+    long before = metric("subscribers");
     BlockingQueue<R> updates = new LinkedBlockingQueue<>();
     var end = via.subscribe(method, request, updates::add);
-    await(() -> figure("subscribers") > before || !updates.isEmpty() || end.isDone());
+    await(() -> metric("subscribers") > before || !updates.isEmpty() || end.isDone());
     return new Call<>(updates, end);
   }
 
@@ -227,11 +227,11 @@ final class StreamRig implements AutoCloseable {
         HttpResponse.BodyHandlers.ofLines());
   }
 
-  long figure(String name) {
-    return figure("streams", name);
+  long metric(String name) {
+    return metric("streams", name);
   }
 
-  long figure(String component, String name) {
+  long metric(String component, String name) {
     return row(component).figures().getOrDefault(name, -1).longValue();
   }
 

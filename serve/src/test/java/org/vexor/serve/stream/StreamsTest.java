@@ -56,7 +56,7 @@ final class StreamsTest {
     try (var rig = new StreamRig(directory)) {
       var call = rig.subscribe(request);
       rig.receive(assertInstanceOf(Capture.Recognised.class, CaptureReader.read(file)).datagrams());
-      live = timeless(call.until(status(159, SLOT_PROCESSED)));
+      live = withoutTimestamps(call.until(status(159, SLOT_PROCESSED)));
     }
     List<Long> counts = new ArrayList<>();
     long transactions = 0;
@@ -80,11 +80,12 @@ final class StreamsTest {
     try (var rig = new StreamRig(directory)) {
       assertEquals(
           live,
-          timeless(rig.subscribe(request.setFromSlot(157)).until(status(159, SLOT_PROCESSED))));
+          withoutTimestamps(
+              rig.subscribe(request.setFromSlot(157)).until(status(159, SLOT_PROCESSED))));
     }
   }
 
-  private static List<SubscribeUpdate> timeless(List<SubscribeUpdate> updates) {
+  private static List<SubscribeUpdate> withoutTimestamps(List<SubscribeUpdate> updates) {
     return updates.stream()
         .filter(each -> !each.hasPing())
         .map(each -> each.toBuilder().clearCreatedAt().build())
@@ -121,23 +122,23 @@ final class StreamsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"updated", "shuffled", "replaced", "partly replaced"})
-  void everyOutputIsLeftWithTheFinalizedBlock(String how) throws Exception {
+  void everyOutputIsLeftWithTheFinalizedBlock(String scenario) throws Exception {
     var block =
         TestBlock.of(
             10,
             8,
-            how.equals("replaced") ? List.of() : TestBlock.transfers(1, 2),
+            scenario.equals("replaced") ? List.of() : TestBlock.transfers(1, 2),
             TestBlock.transfers(2, 3, 4));
     try (var rig = new StreamRig(directory)) {
       var geyser = rig.subscribe(all());
       var deshred = rig.deshred();
       var events = rig.events("").body();
       List<byte[]> shreds = new ArrayList<>(block.shreds());
-      if (how.equals("shuffled")) {
+      if (scenario.equals("shuffled")) {
         Collections.shuffle(shreds, new Random(3));
-      } else if (how.endsWith("replaced")) {
+      } else if (scenario.endsWith("replaced")) {
         var rival = TestBlock.of(10, 8, List.of(), TestBlock.transfers(2, 5, 6, 7)).shreds();
-        rig.receive(how.equals("replaced") ? rival : rival.subList(0, 130));
+        rig.receive(scenario.equals("replaced") ? rival : rival.subList(0, 130));
         rig.assembler.reopen(block.link().block());
       }
       rig.receive(shreds);
@@ -289,7 +290,7 @@ final class StreamsTest {
       assertEquals("10/1 10/0", trace(processed.until(SubscribeUpdate::hasBlockMeta)));
       assertEquals("10/0 10/1", trace(confirmed.until(SubscribeUpdate::hasBlockMeta)));
       assertEquals("10/1 F10", trace(excluding.until(status(10, SLOT_FINALIZED))));
-      assertEquals(0, rig.figure("unresolved_transactions"));
+      assertEquals(0, rig.metric("unresolved_transactions"));
     }
     try (var rig = new StreamRig(directory)) {
       assertEquals(
@@ -325,7 +326,7 @@ final class StreamsTest {
                       TestBlock.transferVia(
                           new AddressTable(TestBlock.key(1), List.of(TestBlock.key(2))))))));
       assertEquals("10/0 F10", trace(call.until(status(10, SLOT_FINALIZED))));
-      assertEquals(1, rig.figure("unresolved_transactions"));
+      assertEquals(1, rig.metric("unresolved_transactions"));
       assertEquals(List.of(0L, 10L), minSlots.subList(0, 2));
     }
   }

@@ -98,7 +98,7 @@ final class TransportTest {
       assertEquals(
           List.of("https://app.example"),
           events.headers().allValues("Access-Control-Allow-Origin"));
-      await(() -> rig.figure("subscribers") == 1);
+      await(() -> rig.metric("subscribers") == 1);
       var call = rig.call(bot, subscribe, all().build());
       rig.call(bot, subscribe, all().build())
           .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "too many subscribers");
@@ -108,9 +108,9 @@ final class TransportTest {
       assertEquals(List.of(), refused.headers().allValues("Access-Control-Allow-Origin"));
       Files.writeString(tokens, "");
       call.assertEnds(Status.Code.UNAUTHENTICATED, "revoked");
-      await(() -> rig.figure("subscribers") == 0);
-      assertEquals(2, rig.figure("token bot", "disconnects_refused"));
-      assertEquals(2, rig.figure("token bot", "disconnects_revoked"));
+      await(() -> rig.metric("subscribers") == 0);
+      assertEquals(2, rig.metric("token bot", "disconnects_refused"));
+      assertEquals(2, rig.metric("token bot", "disconnects_revoked"));
     }
   }
 

@@ -38,11 +38,11 @@ public record GossipNodes(
     nodes.add(
         new RpcNode(
             identity,
-            here(SocketKey.GOSSIP),
-            here(SocketKey.TVU),
+            ownAddress(SocketKey.GOSSIP),
+            ownAddress(SocketKey.TVU),
             Optional.empty(),
             Optional.empty(),
-            here(SocketKey.RPC),
+            ownAddress(SocketKey.RPC),
             Optional.of(version),
             shredVersion));
     for (KnownContact contact : others.get()) {
@@ -51,16 +51,16 @@ public record GossipNodes(
         nodes.add(
             new RpcNode(
                 info.owner(),
-                at(info, SocketKey.GOSSIP),
-                at(info, SocketKey.TVU),
-                at(info, SocketKey.TPU_QUIC),
-                at(info, SocketKey.TPU_VOTE),
-                at(info, SocketKey.RPC),
+                addressOf(info, SocketKey.GOSSIP),
+                addressOf(info, SocketKey.TVU),
+                addressOf(info, SocketKey.TPU_QUIC),
+                addressOf(info, SocketKey.TPU_VOTE),
+                addressOf(info, SocketKey.RPC),
                 Optional.of(info.version().number()),
                 info.shredVersion(),
-                at(info, SocketKey.TPU_FORWARDS_QUIC),
-                at(info, SocketKey.SERVE_REPAIR),
-                at(info, SocketKey.RPC_PUBSUB),
+                addressOf(info, SocketKey.TPU_FORWARDS_QUIC),
+                addressOf(info, SocketKey.SERVE_REPAIR),
+                addressOf(info, SocketKey.RPC_PUBSUB),
                 Optional.of(info.version().clientId()),
                 OptionalLong.of(Integer.toUnsignedLong(info.version().featureSet()))));
       }
@@ -68,11 +68,11 @@ public record GossipNodes(
     return nodes;
   }
 
-  private Optional<InetSocketAddress> here(SocketKey key) {
+  private Optional<InetSocketAddress> ownAddress(SocketKey key) {
     return Optional.ofNullable(own.get(key)).map(Endpoint::toSocketAddress);
   }
 
-  private static Optional<InetSocketAddress> at(ContactInfo info, SocketKey key) {
+  private static Optional<InetSocketAddress> addressOf(ContactInfo info, SocketKey key) {
     return info.socket(key).map(Endpoint::toSocketAddress);
   }
 }

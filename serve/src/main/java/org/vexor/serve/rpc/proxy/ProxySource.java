@@ -225,7 +225,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public Optional<TransactionStatus> seen(Signature signature) {
+  public Optional<TransactionStatus> cachedStatus(Signature signature) {
     return transactions.cachedStatus(signature).map(ProxySource::seen);
   }
 
@@ -299,7 +299,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public Optional<String> trouble() {
+  public Optional<String> unhealthyReason() {
     return sending.problem();
   }
 

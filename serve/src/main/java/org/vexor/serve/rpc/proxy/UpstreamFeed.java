@@ -47,12 +47,12 @@ final class UpstreamFeed implements AutoCloseable {
   private final JsonMapper mapper = new JsonMapper();
   private final Map<Topic, UpstreamSubscription> topics = new HashMap<>();
   private final Map<Long, UpstreamSubscription> requested = new HashMap<>();
-  private final Map<Long, UpstreamSubscription> byNumber = new HashMap<>();
+  private final Map<Long, UpstreamSubscription> byUpstreamId = new HashMap<>();
 
   /// Completes when all earlier messages are sent; the JDK's WebSocket allows one send at a time.
   private CompletableFuture<WebSocket> sending = new CompletableFuture<>();
 
-  private @Nullable WebSocket open;
+  private @Nullable WebSocket connection;
   private boolean isConnecting;
   private boolean isClosed;
   private long ids;
@@ -80,22 +80,22 @@ final class UpstreamFeed implements AutoCloseable {
         requestSubscription(subscription);
       }
     }
-    UpstreamSubscription of = subscription;
-    Runnable end = () -> leave(of, listener);
+    UpstreamSubscription target = subscription;
+    Runnable unsubscribe = () -> leave(target, listener);
     try {
-      subscription.granted.get(SUBSCRIBE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-      return end;
+      subscription.confirmed.get(SUBSCRIBE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      return unsubscribe;
     } catch (ExecutionException e) {
-      end.run();
+      unsubscribe.run();
       throw e.getCause() instanceof RpcException refused
           ? refused
           : new RpcException("the upstream RPC node closed the subscription", e);
     } catch (TimeoutException e) {
-      end.run();
+      unsubscribe.run();
       throw new RpcException("the WebSocket subscription to the upstream RPC node timed out", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      end.run();
+      unsubscribe.run();
       throw new RpcException("interrupted", e);
     }
   }
@@ -106,11 +106,11 @@ final class UpstreamFeed implements AutoCloseable {
     if (!subscription.listeners.isEmpty() || !topics.remove(subscription.topic, subscription)) {
       return;
     }
-    if (subscription.number >= 0) {
-      byNumber.remove(subscription.number);
-      String end = subscription.topic.method().replaceFirst("Subscribe$", "Unsubscribe");
-      ObjectNode request = request(end);
-      request.putArray("params").add(subscription.number);
+    if (subscription.upstreamId >= 0) {
+      byUpstreamId.remove(subscription.upstreamId);
+      String unsubscribe = subscription.topic.method().replaceFirst("Subscribe$", "Unsubscribe");
+      ObjectNode request = request(unsubscribe);
+      request.putArray("params").add(subscription.upstreamId);
       send(request);
     }
   }
@@ -125,7 +125,7 @@ final class UpstreamFeed implements AutoCloseable {
   }
 
   private void requestSubscription(UpstreamSubscription subscription) {
-    if (open == null) {
+    if (connection == null) {
       connect();
       return; // requested once connected
     }
@@ -140,7 +140,7 @@ final class UpstreamFeed implements AutoCloseable {
   }
 
   private void send(ObjectNode request) {
-    WebSocket to = open;
+    WebSocket to = connection;
     if (to != null) {
       String text = request.toString();
       // A failed send closes the connection, which the listener handles.
@@ -164,21 +164,21 @@ final class UpstreamFeed implements AutoCloseable {
       scheduleReconnect();
       return;
     }
-    open = socket;
+    connection = socket;
     sending = CompletableFuture.completedFuture(socket);
     backoffMs = MIN_BACKOFF_MS;
     List.copyOf(topics.values()).forEach(this::requestSubscription);
-    later(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
+    schedule(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
   }
 
   @SuppressWarnings("ReferenceEquality") // compares connections by identity
-  private synchronized void lost(WebSocket socket) {
-    if (open == socket) {
+  private synchronized void onDisconnect(WebSocket socket) {
+    if (connection == socket) {
       socket.abort();
-      open = null;
+      connection = null;
       requested.clear();
-      byNumber.clear();
-      topics.values().forEach(each -> each.number = -1);
+      byUpstreamId.clear();
+      topics.values().forEach(each -> each.upstreamId = -1);
       scheduleReconnect();
     }
   }
@@ -186,7 +186,7 @@ final class UpstreamFeed implements AutoCloseable {
   private void scheduleReconnect() {
     if (!isClosed && !topics.isEmpty()) {
       isConnecting = true;
-      later(
+      schedule(
           backoffMs,
           () -> {
             synchronized (this) {
@@ -200,16 +200,16 @@ final class UpstreamFeed implements AutoCloseable {
 
   @SuppressWarnings("ReferenceEquality") // compares connections by identity
   private synchronized void ping(WebSocket socket) {
-    if (open == socket) {
+    if (connection == socket) {
       sending =
           sending
               .exceptionally(_ -> socket)
               .thenCompose(_ -> socket.sendPing(ByteBuffer.allocate(0)));
-      later(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
+      schedule(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
     }
   }
 
-  private static void later(long ms, Runnable task) {
+  private static void schedule(long ms, Runnable task) {
     CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS).execute(task);
   }
 
@@ -217,8 +217,9 @@ final class UpstreamFeed implements AutoCloseable {
     JsonNode message = mapper.readTree(text);
     if (message.has("method")) {
       JsonNode parameters = message.path("params");
-      Optional<UpstreamSubscription> of = byNumber(parameters.path("subscription").asLong(-1));
-      of.ifPresent(
+      Optional<UpstreamSubscription> target =
+          byUpstreamId(parameters.path("subscription").asLong(-1));
+      target.ifPresent(
           subscription ->
               subscription.listeners.forEach(
                   listener ->
@@ -228,8 +229,8 @@ final class UpstreamFeed implements AutoCloseable {
     }
   }
 
-  private synchronized Optional<UpstreamSubscription> byNumber(long number) {
-    return Optional.ofNullable(byNumber.get(number));
+  private synchronized Optional<UpstreamSubscription> byUpstreamId(long number) {
+    return Optional.ofNullable(byUpstreamId.get(number));
   }
 
   private synchronized void onResponse(JsonNode message) {
@@ -240,20 +241,20 @@ final class UpstreamFeed implements AutoCloseable {
     JsonNode error = message.path("error");
     if (!message.path("result").canConvertToLong() || error.isObject()) {
       topics.remove(subscription.topic, subscription);
-      subscription.granted.completeExceptionally(RpcException.of(url.toString(), error));
+      subscription.confirmed.completeExceptionally(RpcException.of(url.toString(), error));
       return;
     }
-    subscription.number = message.path("result").longValue();
-    byNumber.put(subscription.number, subscription);
-    subscription.granted.complete(null);
+    subscription.upstreamId = message.path("result").longValue();
+    byUpstreamId.put(subscription.upstreamId, subscription);
+    subscription.confirmed.complete(null);
   }
 
   @Override
   public synchronized void close() {
     isClosed = true;
-    if (open != null) {
-      open.abort();
-      open = null;
+    if (connection != null) {
+      connection.abort();
+      connection = null;
     }
     http.shutdownNow();
   }
@@ -264,7 +265,7 @@ final class UpstreamFeed implements AutoCloseable {
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
       if (parts.length() + data.length() > MAX_MESSAGE_CHARS) {
-        lost(socket);
+        onDisconnect(socket);
         return null;
       }
       parts.append(data);
@@ -274,7 +275,7 @@ final class UpstreamFeed implements AutoCloseable {
         try {
           message(text);
         } catch (JacksonException e) {
-          lost(socket); // not JSON-RPC
+          onDisconnect(socket); // not JSON-RPC
           return null;
         }
       }
@@ -284,13 +285,13 @@ final class UpstreamFeed implements AutoCloseable {
 
     @Override
     public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
-      lost(socket);
+      onDisconnect(socket);
       return null;
     }
 
     @Override
     public void onError(WebSocket socket, Throwable error) {
-      lost(socket);
+      onDisconnect(socket);
     }
   }
 }

@@ -14,11 +14,11 @@ final class UpstreamSubscription {
   record Topic(String method, String parameters) {}
 
   final Topic topic;
-  final CompletableFuture<Void> granted = new CompletableFuture<>();
+  final CompletableFuture<Void> confirmed = new CompletableFuture<>();
   final List<BiConsumer<String, JsonNode>> listeners = new CopyOnWriteArrayList<>();
 
   /// The upstream subscription id; negative while there is none. Guarded by the [UpstreamFeed].
-  long number = -1;
+  long upstreamId = -1;
 
   UpstreamSubscription(Topic topic) {
     this.topic = topic;

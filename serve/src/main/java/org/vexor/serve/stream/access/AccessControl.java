@@ -30,13 +30,13 @@ public final class AccessControl {
     final long[] disconnects = new long[Disconnect.values().length];
     long accounts;
 
-    void report(Map<String, Number> figures) {
-      figures.put("subscribers", permits.size());
-      figures.put("filter_accounts", accounts);
-      figures.put("lag_slots", permits.stream().mapToLong(each -> each.lagSlots).max().orElse(0));
-      figures.put("queued_bytes", permits.stream().mapToLong(each -> each.queuedBytes).sum());
+    void report(Map<String, Number> metrics) {
+      metrics.put("subscribers", permits.size());
+      metrics.put("filter_accounts", accounts);
+      metrics.put("lag_slots", permits.stream().mapToLong(each -> each.lagSlots).max().orElse(0));
+      metrics.put("queued_bytes", permits.stream().mapToLong(each -> each.queuedBytes).sum());
       for (Disconnect reason : Disconnect.values()) {
-        figures.put(reason.figure(), disconnects(reason));
+        metrics.put(reason.counterName(), disconnects(reason));
       }
     }
 
@@ -59,7 +59,10 @@ public final class AccessControl {
     this.file = file;
     this.limits = limits;
     reload();
-    if (file.isPresent() && clients.isEmpty()) { // Fails only at start-up: on a reload, an empty file revokes the last token.
+    if (file.isPresent()
+        && clients
+            .isEmpty()) { // Fails only at start-up: on a reload, an empty file revokes the last
+      // token.
       throw new IOException(
           "--stream-tokens " + file.get() + " has no tokens: add a line 'NAME TOKEN'");
     }
@@ -129,15 +132,15 @@ public final class AccessControl {
   }
 
   /// Adds the counters to a status row.
-  public synchronized void report(Map<String, Number> figures) {
-    total.report(figures);
-    figures.put(
+  public synchronized void report(Map<String, Number> metrics) {
+    total.report(metrics);
+    metrics.put(
         "slow_disconnects",
         Stream.of(Disconnect.LAGGED, Disconnect.STALLED, Disconnect.MEMORY)
             .mapToLong(total::disconnects)
             .sum());
-    figures.put("authentication_failures", unauthenticated.get());
-    figures.put("limit_refusals", refused.get());
+    metrics.put("authentication_failures", unauthenticated.get());
+    metrics.put("limit_refusals", refused.get());
   }
 
   /// A status row for each token name that has subscribed.
@@ -145,17 +148,17 @@ public final class AccessControl {
     List<ComponentStatus> rows = new ArrayList<>();
     byName.forEach(
         (name, usage) -> {
-          Map<String, Number> figures = new LinkedHashMap<>();
-          usage.report(figures);
+          Map<String, Number> metrics = new LinkedHashMap<>();
+          usage.report(metrics);
           String summary =
               "%s subscribers, lag %s slots, %d disconnected"
                   .formatted(
-                      figures.get("subscribers"),
-                      figures.get("lag_slots"),
+                      metrics.get("subscribers"),
+                      metrics.get("lag_slots"),
                       LongStream.of(usage.disconnects).sum());
           rows.add(
               new ComponentStatus(
-                  "token " + name, ComponentStatus.State.READY, "", summary, "", figures));
+                  "token " + name, ComponentStatus.State.READY, "", summary, "", metrics));
         });
     return file.isPresent() ? rows : List.of();
   }

@@ -20,7 +20,7 @@ public enum Disconnect {
   SHUTDOWN;
 
   /// The name of its counter.
-  String figure() {
+  String counterName() {
     return "disconnects_" + name().toLowerCase(Locale.ROOT);
   }
 }

@@ -98,7 +98,7 @@ final class BlockUpdates {
     if (block.footer().isPresent()) {
       Footer footer = block.footer().get();
       for (var topic : List.of(Filters.Topic.FOOTER, Filters.Topic.FOOTER_WITH_CERTIFICATES)) {
-        seal(
+        sendAfterTransactions(
             audience,
             slot,
             topic,
@@ -108,7 +108,7 @@ final class BlockUpdates {
                         Updates.footer(slot, bankId, footer, topic != Filters.Topic.FOOTER)));
       }
     }
-    seal(
+    sendAfterTransactions(
         audience,
         slot,
         Filters.Topic.BLOCK_META,
@@ -118,16 +118,18 @@ final class BlockUpdates {
                     Updates.meta(block)
                         .setParentBlockhash(
                             Objects.toString(blockhashes.get(block.parent()), ""))));
-    seal(audience, Updates.slot(slot, SlotStatus.SLOT_COMPLETED).setParent(block.parent()));
+    sendAfterTransactions(
+        audience, Updates.slot(slot, SlotStatus.SLOT_COMPLETED).setParent(block.parent()));
     if (block.isValid()) {
-      seal(audience, ofBank(slot, bankId, block.parent(), SlotStatus.SLOT_PROCESSED));
+      sendAfterTransactions(
+          audience, ofBank(slot, bankId, block.parent(), SlotStatus.SLOT_PROCESSED));
     }
   }
 
   /// Alpenglow reaches both commitments in one step.
   private static void finalized(List<Subscriber> audience, StreamEvent.Finalized block) {
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
-      seal(audience, ofBank(block.slot(), block.bankId(), block.parent(), status));
+      sendAfterTransactions(audience, ofBank(block.slot(), block.bankId(), block.parent(), status));
     }
   }
 
@@ -166,12 +168,14 @@ final class BlockUpdates {
     }
   }
 
-  private static void seal(List<Subscriber> audience, SubscribeUpdateSlot.Builder status) {
-    seal(audience, status.getSlot(), status.getStatus(), () -> update().setSlot(status));
+  private static void sendAfterTransactions(
+      List<Subscriber> audience, SubscribeUpdateSlot.Builder status) {
+    sendAfterTransactions(
+        audience, status.getSlot(), status.getStatus(), () -> update().setSlot(status));
   }
 
   /// Sends an update that must follow the block's transactions.
-  private static void seal(
+  private static void sendAfterTransactions(
       List<Subscriber> audience,
       long slot,
       Enum<?> topic,

@@ -104,8 +104,10 @@ final class DeshredFeed extends SubscriberFeed {
           send(audience, Updates.slot(slot, SlotStatus.SLOT_FIRST_SHRED_RECEIVED));
       case StreamEvent.Batch batch -> router.route(audience, batch);
       case StreamEvent.ParentUpdated update -> parentUpdated(audience, update);
-      case StreamEvent.Completed _ -> seal(audience, slot, SlotStatus.SLOT_COMPLETED);
-      case StreamEvent.Finalized _ -> seal(audience, slot, SlotStatus.SLOT_FINALIZED);
+      case StreamEvent.Completed _ ->
+          sendAfterTransactions(audience, slot, SlotStatus.SLOT_COMPLETED);
+      case StreamEvent.Finalized _ ->
+          sendAfterTransactions(audience, slot, SlotStatus.SLOT_FINALIZED);
       case StreamEvent.Dead dead -> dead(audience, slot, Integer.MAX_VALUE, dead.reason());
       case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
@@ -134,7 +136,7 @@ final class DeshredFeed extends SubscriberFeed {
   }
 
   /// Sends a status that must follow the block's transactions.
-  private void seal(List<Subscriber> audience, long slot, SlotStatus status) {
+  private void sendAfterTransactions(List<Subscriber> audience, long slot, SlotStatus status) {
     Encoded.Body body = slotUpdate(Updates.slot(slot, status));
     for (Subscriber subscriber : audience) {
       subscriber.afterTransactions(slot, true, () -> subscriber.send(status, body));

@@ -56,15 +56,15 @@ final class Filters {
   /// @throws StatusRuntimeException if the request is invalid or cannot be honoured
   static Filters of(SubscribeRequest request) {
     requireKnownFields(request);
-    unsupported(request.getAccountsCount() > 0, "accounts filters require a validator");
-    unsupported(
+    failIfUnsupported(request.getAccountsCount() > 0, "accounts filters require a validator");
+    failIfUnsupported(
         request.getBlocksCount() > 0,
         "blocks filters require a validator; use transactions and blocks_meta");
-    unsupported(
+    failIfUnsupported(
         request.getTransactionsStatusCount() > 0,
         "transactions_status filters require a validator");
-    invalid(request.getCommitment() == CommitmentLevel.UNRECOGNIZED, "unknown commitment");
-    invalid(request.getFromSlot() < 0, "from_slot is too large");
+    failIfInvalid(request.getCommitment() == CommitmentLevel.UNRECOGNIZED, "unknown commitment");
+    failIfInvalid(request.getFromSlot() < 0, "from_slot is too large");
     var filters = new Filters();
     filters.check(request.getTransactionsMap());
     request.getTransactionsMap().forEach(filters::add);
@@ -109,14 +109,14 @@ final class Filters {
   }
 
   private void add(String name, SubscribeRequestFilterTransactions filter) {
-    unsupported(
+    failIfUnsupported(
         filter.getFailed(), "failed: true requires a validator; transactions are not executed");
-    unsupported(
+    failIfUnsupported(
         filter.hasTokenAccounts(), "token_accounts requires a validator; list the token accounts");
-    unsupported(
+    failIfUnsupported(
         filter.hasCuckooAccountInclude(),
         "cuckoo_account_include is not supported; use account_include");
-    invalid(
+    failIfInvalid(
         Stream.of(
                 filter.getAccountIncludeList(),
                 filter.getAccountExcludeList(),
@@ -179,7 +179,7 @@ final class Filters {
     count += filters.size();
     filters.forEach(
         (name, filter) -> {
-          invalid(
+          failIfInvalid(
               name.length() > MAX_NAME_LENGTH,
               "a filter name exceeds " + MAX_NAME_LENGTH + " characters");
           requireKnownFields(filter);
@@ -187,14 +187,14 @@ final class Filters {
   }
 
   private void checkUnindexed(String kind, Map<String, ? extends Message> filters) {
-    invalid(
+    failIfInvalid(
         filters.size() > MAX_UNINDEXED,
         "too many %s filters: the limit is %d".formatted(kind, MAX_UNINDEXED));
     check(filters);
   }
 
   private Filters checkTransactions() {
-    invalid(
+    failIfInvalid(
         transactions.values().stream().filter(filter -> !filter.isIndexed()).count()
             > MAX_UNINDEXED,
         "too many filters without account_include, account_required or signature: the limit is "
@@ -204,20 +204,20 @@ final class Filters {
 
   private static void requireKnownFields(Message message) {
     for (int field : message.getUnknownFields().asMap().keySet()) {
-      unsupported(
+      failIfUnsupported(
           true,
           "field %d of %s is not supported"
               .formatted(field, message.getDescriptorForType().getName()));
     }
   }
 
-  static void unsupported(boolean condition, String message) {
+  static void failIfUnsupported(boolean condition, String message) {
     if (condition) {
       throw Status.UNIMPLEMENTED.withDescription(message).asRuntimeException();
     }
   }
 
-  private static void invalid(boolean condition, String message) {
+  private static void failIfInvalid(boolean condition, String message) {
     if (condition) {
       throw Status.INVALID_ARGUMENT.withDescription(message).asRuntimeException();
     }

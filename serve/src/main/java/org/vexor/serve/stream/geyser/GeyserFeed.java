@@ -94,10 +94,10 @@ final class GeyserFeed extends SubscriberFeed {
       }
       boolean finalizedOnly = request.getCommitment() != CommitmentLevel.PROCESSED;
       boolean hasLedger = history.stored().isPresent();
-      Filters.unsupported(
+      Filters.failIfUnsupported(
           finalizedOnly && !(hasLedger && finality.isConfigured()),
           "CONFIRMED and FINALIZED require a node with --ledger, and --rpc or --rank-map");
-      Filters.unsupported(
+      Filters.failIfUnsupported(
           request.hasFromSlot() && !hasLedger, "from_slot requires a node with --ledger");
       if (request.getTransactionsMap().values().stream().anyMatch(filter -> filter.hasFailed())
           && !hasWarned.getAndSet(true)) {

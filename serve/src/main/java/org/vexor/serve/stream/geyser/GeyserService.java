@@ -17,7 +17,10 @@ public final class GeyserService {
   /// @param withMeta whether transactions of `Subscribe` carry a placeholder `meta`
   public GeyserService(
       History history, FinalitySource finality, Optional<ClusterRpc> rpc, boolean withMeta) {
-    deshred = new DeshredFeed(history); // Created first, so that this more latency-sensitive feed gets each event first.
+    deshred =
+        new DeshredFeed(
+            history); // Created first, so that this more latency-sensitive feed gets each event
+    // first.
     geyser = new GeyserFeed(history, finality, withMeta);
     unary = new UnaryCalls(history, finality.isConfigured(), rpc);
   }
@@ -39,12 +42,12 @@ public final class GeyserService {
   }
 
   /// Adds the counters to a status row. Thread-safe.
-  public void report(Map<String, Number> figures) {
-    figures.put("out_of_range_calls", geyser.outOfRange.get());
-    figures.put(
+  public void report(Map<String, Number> metrics) {
+    metrics.put("out_of_range_calls", geyser.outOfRange.get());
+    metrics.put(
         "deferred_transactions",
         geyser.router.deferredCount.get() + deshred.router.deferredCount.get());
-    figures.put(
+    metrics.put(
         "unresolved_transactions",
         geyser.router.unresolvedCount.get() + deshred.router.unresolvedCount.get());
   }

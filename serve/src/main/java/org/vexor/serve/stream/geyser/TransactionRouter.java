@@ -58,14 +58,14 @@ final class TransactionRouter {
   private final Format format;
   private final LoadedAddresses loaded;
   private final EntryBatchReader reader = new EntryBatchReader();
-  private final TransactionView lateView = new TransactionView();
+  private final TransactionView deferredView = new TransactionView();
   private final TransactionAccounts accounts = new TransactionAccounts();
   private final Consumer<Subscriber.Route> test = this::test;
   private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
   private final List<Subscriber.Route> unindexed = new ArrayList<>();
   private final List<Subscriber> matched = new ArrayList<>();
   private final Set<Subscriber> served = new LinkedHashSet<>();
-  private TransactionView view = lateView;
+  private TransactionView view = deferredView;
   private long sequence;
   private long ticks;
   private long revision;
@@ -93,7 +93,7 @@ final class TransactionRouter {
   void route(List<Subscriber> audience, StreamEvent.Batch batch) {
     var position =
         new Position(batch.slot(), batch.bankId(), batch.firstShred(), batch.lastShred());
-    address(audience);
+    selectAudience(audience);
     boolean resolves =
         loaded == LoadedAddresses.IF_KNOWN || audience.stream().anyMatch(this::needsTables);
     int at = batch.firstTransaction();
@@ -114,7 +114,7 @@ final class TransactionRouter {
     audience.forEach(subscriber -> subscriber.isAddressed = false);
   }
 
-  private void address(List<Subscriber> audience) {
+  private void selectAudience(List<Subscriber> audience) {
     unindexed.clear();
     for (Subscriber subscriber : audience) {
       subscriber.isAddressed = true;
@@ -212,27 +212,32 @@ final class TransactionRouter {
     }
   }
 
-  private boolean retry(Deferred late) {
-    late.audience()
-        .removeIf(subscriber -> !subscriber.isDeferred(late.position().slot(), late.sequence()));
-    if (late.audience().isEmpty()) {
+  private boolean retry(Deferred pending) {
+    pending
+        .audience()
+        .removeIf(
+            subscriber -> !subscriber.isDeferred(pending.position().slot(), pending.sequence()));
+    if (pending.audience().isEmpty()) {
       return true;
     }
-    var _ = lateView.parse(late.bytes(), 0, late.bytes().length);
-    if (tables.isPending(lateView, late.position().slot())) {
-      boolean isExpired = ticks >= late.deadline();
+    var _ = deferredView.parse(pending.bytes(), 0, pending.bytes().length);
+    if (tables.isPending(deferredView, pending.position().slot())) {
+      boolean isExpired = ticks >= pending.deadline();
       if (isExpired) {
-        late.audience().forEach(each -> each.fail(KnownTables.timeout(late.position().slot())));
+        pending
+            .audience()
+            .forEach(each -> each.fail(KnownTables.timeout(pending.position().slot())));
       }
       return isExpired;
     }
-    late.audience()
-        .forEach(subscriber -> subscriber.undefer(late.position().slot(), late.sequence()));
-    address(late.audience());
-    match(lateView, true);
+    pending
+        .audience()
+        .forEach(subscriber -> subscriber.undefer(pending.position().slot(), pending.sequence()));
+    selectAudience(pending.audience());
+    match(deferredView, true);
     unresolvedCount.addAndGet(accounts.isComplete() ? 0 : 1);
-    send(late.position(), late.index());
-    for (Subscriber subscriber : late.audience()) {
+    send(pending.position(), pending.index());
+    for (Subscriber subscriber : pending.audience()) {
       subscriber.isAddressed = false;
       served.add(subscriber);
     }
@@ -242,9 +247,10 @@ final class TransactionRouter {
   /// Drops the deferred transactions of a slot before `beforeShred`, and the slot's retractable
   /// held updates.
   void retract(List<Subscriber> audience, long slot, int beforeShred) {
-    for (Deferred late : deferred) {
-      if (late.position().slot() == slot && late.position().firstShred() < beforeShred) {
-        audience.forEach(subscriber -> subscriber.undefer(late.position().slot(), late.sequence()));
+    for (Deferred pending : deferred) {
+      if (pending.position().slot() == slot && pending.position().firstShred() < beforeShred) {
+        audience.forEach(
+            subscriber -> subscriber.undefer(pending.position().slot(), pending.sequence()));
       }
     }
     for (Subscriber subscriber : audience) {

@@ -41,7 +41,7 @@ public final class Outbox {
   private final AtomicBoolean isAwaited = new AtomicBoolean();
   private final AtomicInteger stalledSeconds = new AtomicInteger();
   private volatile Runnable onRoom = () -> {};
-  private volatile @Nullable Status ending;
+  private volatile @Nullable Status finalStatus;
   private volatile boolean isClosed;
   private List<Encoded> unflushed = new ArrayList<>();
   private int unflushedBytes;
@@ -107,7 +107,7 @@ public final class Outbox {
 
   /// Whether further messages are discarded. Thread-safe.
   public boolean isEnded() {
-    return isClosed || ending != null;
+    return isClosed || finalStatus != null;
   }
 
   /// Ends the call after the queued messages.
@@ -115,7 +115,7 @@ public final class Outbox {
     flush();
     if (!isEnded()) {
       permit.disconnected(reason);
-      ending = status;
+      finalStatus = status;
       drain();
     }
   }
@@ -126,7 +126,7 @@ public final class Outbox {
       permit.disconnected(reason);
     }
     unflushed.clear();
-    ending = status;
+    finalStatus = status;
     permit.release();
     discard();
     drain();
@@ -138,11 +138,11 @@ public final class Outbox {
   }
 
   /// Ends a call whose client does not keep up.
-  void fellBehind(Disconnect reason, String how) {
+  void fellBehind(Disconnect reason, String detail) {
     abort(
         reason,
         Status.RESOURCE_EXHAUSTED.withDescription(
-            "fell behind: " + how + "; read faster or narrow the filters"));
+            "fell behind: " + detail + "; read faster or narrow the filters"));
   }
 
   /// Passes queued messages to the transport while it is ready. Thread-safe.
@@ -157,7 +157,7 @@ public final class Outbox {
   }
 
   private boolean isWritable() {
-    return !isClosed && (queue.isEmpty() ? ending != null : call.isReady());
+    return !isClosed && (queue.isEmpty() ? finalStatus != null : call.isReady());
   }
 
   private void writeAndContinue(Optional<MessageCompressor> compressor) {
@@ -168,7 +168,9 @@ public final class Outbox {
   /// Writes one chunk, or the final status.
   private void write(Optional<MessageCompressor> compressor) {
     try {
-      Status status = ending; // Read before the queue is polled, because no chunk is added once `ending` is set.
+      Status status =
+          finalStatus; // Read before the queue is polled, because no chunk is added once
+      // `finalStatus` is set.
       Chunk chunk = poll();
       if (chunk != null && !isClosed) {
         BatchWriter.send(call, chunk.messages(), compressor);

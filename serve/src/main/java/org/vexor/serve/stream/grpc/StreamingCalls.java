@@ -91,7 +91,8 @@ public final class StreamingCalls implements AutoCloseable {
       return CallSetup.refuse(call, e.getStatus());
     }
     call.setOnReadyThreshold(TRANSPORT_BYTES);
-    call.sendHeaders(new Metadata()); // Clients wait for the headers before they send their first request.
+    call.sendHeaders(
+        new Metadata()); // Clients wait for the headers before they send their first request.
     call.request(1);
     var outbox = new Outbox(call, CallSetup.RESPONSE_ENCODING.get(), permit, shared);
     var listener = new Call<>(call, outbox, permit, factory.apply(outbox, permit));
@@ -135,9 +136,9 @@ public final class StreamingCalls implements AutoCloseable {
   }
 
   /// Adds the counters to a status row.
-  public void report(Map<String, Number> figures) {
-    figures.put("queue_memory_bytes", shared.budget().bytes());
-    figures.put("compression_skipped", shared.compression().skipped());
+  public void report(Map<String, Number> metrics) {
+    metrics.put("queue_memory_bytes", shared.budget().bytes());
+    metrics.put("compression_skipped", shared.compression().skipped());
   }
 
   @Override

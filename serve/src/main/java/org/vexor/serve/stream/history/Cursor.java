@@ -102,18 +102,18 @@ final class Cursor<S> {
     };
   }
 
-  private Step nextFinalized(BlockRef name) {
-    StreamBlock block = live.complete().get(name.slot());
-    if (block == null || !block.hasId(name.id())) {
-      var result = load(name.slot());
+  private Step nextFinalized(BlockRef ref) {
+    StreamBlock block = live.complete().get(ref.slot());
+    if (block == null || !block.hasId(ref.id())) {
+      var result = load(ref.slot());
       if (!result.isDone()) {
         return WAIT;
       }
       block = result.join().orElse(null);
     }
     return block == null
-        ? notStored(name.slot(), name.slot(), stored.ledger().isBeingRepaired(name.slot()))
-        : deliver(block, Optional.of(name.id()));
+        ? notStored(ref.slot(), ref.slot(), stored.ledger().isBeingRepaired(ref.slot()))
+        : deliver(block, Optional.of(ref.id()));
   }
 
   private static Step deliver(StreamBlock block, Optional<Hash> finalizedId) {
@@ -146,13 +146,13 @@ final class Cursor<S> {
       }
       if (block != null) {
         rewind(block.parent());
-        return hole(block.parent(), isAtTip);
+        return missingUpTo(block.parent(), isAtTip);
       }
     }
     if (!isAtTip) {
-      return hole(chainSlot - 1, false);
+      return missingUpTo(chainSlot - 1, false);
     }
-    return isAtSeam() ? new Step.Live() : WAIT;
+    return canSwitchToLive() ? new Step.Live() : WAIT;
   }
 
   private CompletableFuture<Optional<StreamBlock>> load(long slot) {
@@ -174,7 +174,7 @@ final class Cursor<S> {
     return block.parent() < nextSlot || block.slot() == 0 || delivered.containsKey(block.parent());
   }
 
-  private Step hole(long lastSlot, boolean mayArrive) {
+  private Step missingUpTo(long lastSlot, boolean mayArrive) {
     Long before = delivered.lowerKey(lastSlot);
     return notStored(before == null ? nextSlot : before + 1, lastSlot, mayArrive);
   }
@@ -186,7 +186,7 @@ final class Cursor<S> {
 
   /// Whether live events continue exactly where the replay ends. Until then, new blocks are
   /// delivered when they are complete.
-  private boolean isAtSeam() {
+  private boolean canSwitchToLive() {
     boolean mayBeRepairedAgain =
         nextSlot <= stored.lastSlotAtStart()
             && (stored.ledger().finality().last().isPresent()

@@ -198,22 +198,22 @@ public final class Feed<S> {
     if (history.stored().isEmpty() && output.overrun(position.consumer)) {
       stop(position.consumer);
     } else if (position.isRetractedLater(evicted.header(), log)) {
-      skipVoid(position, evicted);
+      skipRetracted(position, evicted);
     } else if (history.stored().isPresent() && position.ledgerTicks < StoredBlocks.LAG_TICKS) {
       position.awaitsLedger = true;
     } else {
-      lose(position, evicted);
+      reportLostBatch(position, evicted);
     }
     return null;
   }
 
-  private void skipVoid(Position<S> position, StreamEvent.Evicted evicted) {
+  private void skipRetracted(Position<S> position, StreamEvent.Evicted evicted) {
     advance(position, evicted);
     position.withholdEnd(evicted.header());
     wake();
   }
 
-  private void lose(Position<S> position, StreamEvent.Evicted evicted) {
+  private void reportLostBatch(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     advance(position, evicted);
     audience.add(position.consumer);

@@ -188,7 +188,7 @@ final class Replays<S> {
         List.copyOf(cursor.delivered.headMap(slot).keySet())
             .forEach(skipped -> retract(cursor, skipped, LiveBlocks.ABANDONED));
       }
-      if (lacks(cursor, block)) {
+      if (needsBlock(cursor, block)) {
         cursor.position.backlog.addAll(events);
       }
       if (finalized.isPresent()) {
@@ -202,7 +202,7 @@ final class Replays<S> {
   }
 
   /// Whether the consumer still needs the block. Retracts a different one of the same slot.
-  private boolean lacks(Cursor<S> cursor, StreamBlock block) {
+  private boolean needsBlock(Cursor<S> cursor, StreamBlock block) {
     if (Objects.equals(block.blockhash(), cursor.delivered.get(block.slot()))) {
       return false;
     }
@@ -243,7 +243,7 @@ final class Replays<S> {
     boolean needsTables = false;
     for (Cursor<S> cursor : cursors.values()) {
       needsTables |= output.needsTables(cursor.position.consumer);
-      if (!cursor.isFinalizedOnly && lacks(cursor, block)) {
+      if (!cursor.isFinalizedOnly && needsBlock(cursor, block)) {
         cursor.rewind(block.slot());
         wake();
       }

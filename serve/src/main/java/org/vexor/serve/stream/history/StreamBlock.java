@@ -106,8 +106,8 @@ final class StreamBlock {
     var _ = add(first, last, MARKER);
   }
 
-  private void setParent(long named) {
-    parent = named >= 0 && named < slot ? named : parent;
+  private void setParent(long parentSlot) {
+    parent = parentSlot >= 0 && parentSlot < slot ? parentSlot : parent;
   }
 
   /// Adds a batch, and returns it without its position in the block.

@@ -33,10 +33,10 @@ final class NatsPublisher {
   private final StreamContents contents;
 
   /// Slots that the server lost and the ledger cannot restore, until their gap is published.
-  private Optional<ChainEntry.Gap> unreported = Optional.empty();
+  private Optional<ChainEntry.Gap> unreportedGap = Optional.empty();
 
-  private boolean hasSettled;
-  private boolean isLosing;
+  private boolean hasAdvancedCheckpoint;
+  private boolean hasLoggedLoss;
 
   /// @param rewind restarts the ledger's chain at a slot; empty without a ledger
   /// @param finalizedAtStart the end of that chain; negative if there is none
@@ -61,16 +61,16 @@ final class NatsPublisher {
     writer.acks.verify(broker).ifPresent(this::rolledBack);
     if (rewind.isPresent() && writer.acks.highest() == 0) {
       // The stream has no message of this run yet, so read the checkpoint of earlier runs from it.
-      long limit = hasSettled ? writer.checkpoint : finalizedAtStart;
+      long limit = hasAdvancedCheckpoint ? writer.checkpoint : finalizedAtStart;
       broker
           .lastHeader(prefix + ".slots", NatsWriter.CHECKPOINT)
           .filter(text -> text.matches("[0-9]{1,18}"))
           .ifPresent(text -> writer.checkpoint = Math.min(Long.parseLong(text), limit));
       restartChain();
     }
-    if (unreported.isPresent()) {
-      gap(unreported.get(), false);
-      unreported = Optional.empty();
+    if (unreportedGap.isPresent()) {
+      gap(unreportedGap.get(), false);
+      unreportedGap = Optional.empty();
     }
   }
 
@@ -81,7 +81,7 @@ final class NatsPublisher {
   private void rolledBack(AckHistory.Loss loss) {
     rollbacks.incrementAndGet();
     contents.clear();
-    boolean canRefill = rewind.isPresent() && hasSettled;
+    boolean canRefill = rewind.isPresent() && hasAdvancedCheckpoint;
     LOG.log(
         Level.WARNING,
         "NATS: the server lost acknowledged messages of slots %d to %d; %s"
@@ -96,16 +96,18 @@ final class NatsPublisher {
       lostSlots.addAndGet(loss.lastSlot() - loss.firstSlot() + 1);
       long first =
           Math.min(
-              loss.firstSlot(), unreported.map(ChainEntry.Gap::firstSlot).orElse(Long.MAX_VALUE));
-      long last = Math.max(loss.lastSlot(), unreported.map(ChainEntry.Gap::lastSlot).orElse(-1L));
-      unreported = Optional.of(new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED));
+              loss.firstSlot(),
+              unreportedGap.map(ChainEntry.Gap::firstSlot).orElse(Long.MAX_VALUE));
+      long last =
+          Math.max(loss.lastSlot(), unreportedGap.map(ChainEntry.Gap::lastSlot).orElse(-1L));
+      unreportedGap = Optional.of(new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED));
     }
   }
 
   void publish(NatsEvent event) throws IOException, InterruptedException {
     switch (event) {
       case NatsEvent.Live(StreamEvent live) -> {
-        if (!hasSettled || live.slot() > writer.checkpoint) {
+        if (!hasAdvancedCheckpoint || live.slot() > writer.checkpoint) {
           live(live);
         }
       }
@@ -158,11 +160,12 @@ final class NatsPublisher {
               end.id().map(NatsPublisher::blockId).orElse(""),
               slot.replacement);
           slot.end = Optional.of(end);
-          isLosing = false;
+          hasLoggedLoss = false;
         } else {
           writer.status(number, "abandoned", "", slot.replacement);
-          if (rewind.isEmpty() || !hasSettled) { // otherwise it is tried again when it is finalized
-            lose(number, slot);
+          if (rewind.isEmpty()
+              || !hasAdvancedCheckpoint) { // otherwise it is tried again when it is finalized
+            recordLostSlot(number, slot);
           }
         }
       }
@@ -215,12 +218,12 @@ final class NatsPublisher {
       }
     }
     if (isPublished) {
-      writer.settle(number, "final", blockId(id));
-      hasSettled = true;
-      isLosing = false;
+      writer.publishCheckpoint(number, "final", blockId(id));
+      hasAdvancedCheckpoint = true;
+      hasLoggedLoss = false;
       contents.upTo(number).clear();
     } else {
-      lose(number, slot);
+      recordLostSlot(number, slot);
       gap(new ChainEntry.Gap(number, number, ChainEntry.Reason.OVERLOADED), true);
     }
   }
@@ -291,11 +294,11 @@ final class NatsPublisher {
     writer.status(slot, "voided", ",\"before_shred\":" + beforeShred, replacement);
   }
 
-  private void lose(long number, StreamContents.Slot slot) {
-    if (!isLosing) {
+  private void recordLostSlot(long number, StreamContents.Slot slot) {
+    if (!hasLoggedLoss) {
       String why = writer.refusal.isEmpty() ? "batches are missing; use --ledger" : writer.refusal;
       LOG.log(Level.WARNING, "NATS: cannot publish slot " + number + ": " + why);
-      isLosing = true;
+      hasLoggedLoss = true;
     }
     lostSlots.addAndGet(slot.isLost ? 0 : 1);
     slot.isLost = true;
@@ -310,8 +313,8 @@ final class NatsPublisher {
         ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
             .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label());
     if (isSettled) {
-      writer.settle(gap.lastSlot(), "gap", fields);
-      hasSettled = true;
+      writer.publishCheckpoint(gap.lastSlot(), "gap", fields);
+      hasAdvancedCheckpoint = true;
       contents.upTo(gap.lastSlot()).clear();
     } else {
       writer.status(gap.lastSlot(), "gap", fields, Optional.empty());

@@ -78,7 +78,8 @@ final class NatsWriter {
   }
 
   /// Publishes the status that moves the checkpoint to its slot.
-  void settle(long slot, String status, String fields) throws IOException, InterruptedException {
+  void publishCheckpoint(long slot, String status, String fields)
+      throws IOException, InterruptedException {
     publishStatus(slot, status, fields, Optional.empty(), slot);
     checkpoint = slot;
   }

@@ -241,7 +241,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
         accounts.add(table, at, 1);
       } else {
         accounts.isComplete = false;
-        want(key, 0);
+        requestFetch(key, 0);
       }
     }
   }
@@ -264,7 +264,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
       if (highest * Pubkey.LENGTH >= Objects.requireNonNullElse(tables.get(key), EMPTY).length
           && !requests.isAnswered(key, slot)) {
         isPending = true;
-        want(key, slot);
+        requestFetch(key, slot);
       }
     }
     return isPending;
@@ -294,9 +294,9 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     }
   }
 
-  private synchronized void want(Pubkey key, long slot) {
+  private synchronized void requestFetch(Pubkey key, long slot) {
     if (source.isPresent()) {
-      requests.want(key, slot);
+      requests.requestFetch(key, slot);
       notifyAll();
     }
   }
@@ -323,7 +323,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     if (source.isPresent()) {
       requests.invalidate(change.table());
       if (known != null && change.kind() == TableChange.Kind.EXTENDED) {
-        want(change.table(), 0);
+        requestFetch(change.table(), 0);
       }
     } else if (change.kind() == TableChange.Kind.CLOSED) {
       tables.remove(change.table());

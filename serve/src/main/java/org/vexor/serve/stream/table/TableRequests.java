@@ -55,9 +55,9 @@ final class TableRequests {
   /// Queues a table, unless it has just been requested.
   ///
   /// @param slot of the transaction that needs it; 0 if none waits
-  void want(Pubkey key, long slot) {
-    Long thenNs = requestedNs.get(key);
-    if (thenNs == null || clockNs.getAsLong() - thenNs >= RETRY_NS) {
+  void requestFetch(Pubkey key, long slot) {
+    Long lastRequestedNs = requestedNs.get(key);
+    if (lastRequestedNs == null || clockNs.getAsLong() - lastRequestedNs >= RETRY_NS) {
       enqueue(key, responses.containsKey(key) ? slot : 0);
     }
   }
@@ -79,7 +79,7 @@ final class TableRequests {
   /// Takes the next request. The two queues alternate, so that neither starves the other.
   Optional<Request> next() {
     long nowNs = clockNs.getAsLong();
-    expire(requestedNs, thenNs -> nowNs - thenNs >= RETRY_NS);
+    expire(requestedNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_NS);
     expire(responses, response -> nowNs - response.timeNs() >= RESPONSE_EXPIRY_NS);
     wasRetry = firstAttempts.isEmpty() || (!wasRetry && !retries.isEmpty());
     LinkedHashMap<Pubkey, Long> queue = wasRetry ? retries : firstAttempts;

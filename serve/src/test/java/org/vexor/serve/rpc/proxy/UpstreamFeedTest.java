@@ -32,7 +32,7 @@ final class UpstreamFeedTest {
   private static final JsonNode KEY = JsonNodeFactory.instance.arrayNode().add("key");
 
   private final JsonMapper mapper = new JsonMapper();
-  private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> requestedMethods = new LinkedBlockingQueue<>();
   private final Queue<SocketClient> clients = new ConcurrentLinkedQueue<>();
   private final BlockingQueue<String> notifications = new LinkedBlockingQueue<>();
   private final HttpPort node;
@@ -41,13 +41,13 @@ final class UpstreamFeedTest {
   UpstreamFeedTest() throws IOException {
     node =
         HttpPort.start(
-            new HttpSite().socket("/", new Granting()),
+            new HttpSite().socket("/", new FakeUpstream()),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     // The feed expects the WebSocket on the JSON-RPC port plus one.
     feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (node.address().getPort() - 1)));
   }
 
-  private final class Granting implements SocketListener {
+  private final class FakeUpstream implements SocketListener {
     @Override
     public void joined(HttpCall call, SocketClient client) {
       clients.add(client);
@@ -57,7 +57,8 @@ final class UpstreamFeedTest {
     public void received(SocketClient client, String text) {
       JsonNode request = read(text);
       client.send(answer(request));
-      asked.add(request.path("method").asText()); // Recorded only after the confirmation has been sent.
+      requestedMethods.add(
+          request.path("method").asText()); // Recorded only after the confirmation has been sent.
     }
 
     @Override
@@ -88,7 +89,7 @@ final class UpstreamFeedTest {
     return "{\"jsonrpc\":\"2.0\",%s,\"id\":%d}".formatted(outcome, request.path("id").asLong());
   }
 
-  private void tell(int value) {
+  private void sendNotification(int value) {
     clients.forEach(
         client ->
             client.send(
@@ -100,8 +101,8 @@ final class UpstreamFeedTest {
     notifications.add(method + ' ' + result);
   }
 
-  private static String next(BlockingQueue<String> of) throws InterruptedException {
-    String text = of.poll(2, TimeUnit.MINUTES);
+  private static String next(BlockingQueue<String> queue) throws InterruptedException {
+    String text = queue.poll(2, TimeUnit.MINUTES);
     return text == null ? "nothing came" : text;
   }
 
@@ -109,15 +110,15 @@ final class UpstreamFeedTest {
   void mergesIdenticalSubscriptions() throws Exception {
     Runnable one = feed.subscribe("accountSubscribe", KEY, this::onNotification);
     Runnable other = feed.subscribe("accountSubscribe", KEY, this::onNotification);
-    assertEquals("accountSubscribe", next(asked));
-    tell(1);
+    assertEquals("accountSubscribe", next(requestedMethods));
+    sendNotification(1);
     assertEquals("accountNotification 1", next(notifications));
     assertEquals("accountNotification 1", next(notifications));
     one.run();
-    tell(2);
+    sendNotification(2);
     assertEquals("accountNotification 2", next(notifications));
     other.run();
-    assertEquals("accountUnsubscribe", next(asked));
+    assertEquals("accountUnsubscribe", next(requestedMethods));
     assertTrue(notifications.isEmpty());
     assertEquals(1, clients.size());
   }
@@ -125,12 +126,12 @@ final class UpstreamFeedTest {
   @Test
   void resubscribesAfterReconnecting() throws Exception {
     feed.subscribe("accountSubscribe", KEY, this::onNotification);
-    assertEquals("accountSubscribe", next(asked));
+    assertEquals("accountSubscribe", next(requestedMethods));
     SocketClient first = clients.remove();
     first.close();
-    assertEquals("accountSubscribe", next(asked));
+    assertEquals("accountSubscribe", next(requestedMethods));
     assertEquals(1, clients.size());
-    tell(3);
+    sendNotification(3);
     assertEquals("accountNotification 3", next(notifications));
   }
 

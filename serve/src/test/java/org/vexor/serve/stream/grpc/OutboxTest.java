@@ -110,7 +110,7 @@ final class OutboxTest {
   }
 
   @Test
-  void aStalledCallFreesItsPlaceAndItsMemory() throws IOException {
+  void aStalledCallReleasesItsPermitAndMemory() throws IOException {
     AccessControl access = access(1);
     Outbox outbox = outbox(access);
     outbox.send(message(1));
@@ -124,7 +124,7 @@ final class OutboxTest {
   }
 
   @Test
-  void theInternalsOfGrpcJavaAreWhereTheyWere() {
+  void grpcJavaInternalsAreAccessible() {
     assertTrue(BatchWriter.isAvailable());
   }
 

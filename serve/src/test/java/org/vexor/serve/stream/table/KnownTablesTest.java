@@ -132,7 +132,7 @@ final class KnownTablesTest {
   }
 
   @Test
-  void anRpcNodeThatLagsProvesNothing() {
+  void aTableStaysPendingWhileTheRpcNodeLags() {
     var clock = new AtomicLong();
     var rpcSlot = new AtomicLong(90);
     var tables =
