@@ -166,7 +166,8 @@ public final class ClusterSender implements AutoCloseable {
         .orElse(SendRequest.NO_LIMIT);
   }
 
-  /// A transaction that was refused, or whose outcome is unknown, may be submitted again.
+  /// Whether a transaction is confirmed or has expired. One that was refused, or whose outcome is
+  /// unknown, is not finished and may be submitted again.
   private static boolean isFinished(TransactionStory story) {
     return switch (story.stage()) {
       case SEEN -> !story.commitment().isEmpty() && !story.commitment().equals("processed");
@@ -206,7 +207,8 @@ public final class ClusterSender implements AutoCloseable {
   /// Completes the futures of transactions that ended without a history event, as after an
   /// eviction.
   ///
-  /// @param suspects untracked at the previous sweep, so not merely in the middle of [#send]
+  /// @param suspects the signatures that were already untracked at the previous sweep; a newly
+  ///   untracked one may only be in the middle of [#send]
   private void sweep(Set<Signature> suspects) {
     Set<Signature> untracked = new HashSet<>(open.keySet());
     untracked.removeIf(landing::isTracked);

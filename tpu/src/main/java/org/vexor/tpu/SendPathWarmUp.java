@@ -95,7 +95,7 @@ public final class SendPathWarmUp {
           do {
             LockSupport.parkNanos(PAUSE_NS);
           } while (delivered.sum() <= i && !stop.getAsBoolean());
-          // The previous one, which has been acknowledged by now.
+          // Ends the previous transaction, which has been acknowledged by now.
           boolean _ = sender.landed(signature(i - 1));
         }
       }

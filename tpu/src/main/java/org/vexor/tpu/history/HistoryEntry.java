@@ -64,7 +64,7 @@ final class HistoryEntry {
     }
   }
 
-  /// Returns false if it had already ended.
+  /// Ends the transaction at the given stage; returns false if it had already ended.
   boolean end(Stage last, String why) {
     if (stage.isOver()) {
       return false;
@@ -101,7 +101,8 @@ final class HistoryEntry {
     return true;
   }
 
-  /// Returns whether this is the first sighting. A later one only adds its execution error.
+  /// Records an inclusion in a block, and returns whether it is the first. A later one only adds
+  /// its execution error.
   boolean seen(Sighting sighting) {
     boolean isFirst = seen.isEmpty();
     if (isFirst) {
@@ -119,7 +120,7 @@ final class HistoryEntry {
         .anyMatch(a -> a.sentNs().isPresent() && a.target().identity().equals(leader));
   }
 
-  /// Stages never move backwards, although a retry is queued again.
+  /// Advances the stage. It never moves backwards, even when a retry is queued.
   private void moveTo(Stage next) {
     deliveryStage = next.ordinal() > deliveryStage.ordinal() ? next : deliveryStage;
     if (!stage.isOver() && next.ordinal() > stage.ordinal()) {

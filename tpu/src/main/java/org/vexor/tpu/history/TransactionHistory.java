@@ -180,7 +180,7 @@ public final class TransactionHistory implements SendListener {
     }
   }
 
-  /// Emits no event for a transaction that has ended or was evicted.
+  /// Ends a transaction and emits the event, unless it has already ended or was evicted.
   private void end(Signature signature, Stage stage, Step step, String why) {
     if (stripe(signature).with(signature, story -> story.end(stage, why)).orElse(false)) {
       emit(signature, step, why);

@@ -69,7 +69,7 @@ public final class Landing implements AutoCloseable {
   private volatile Optional<String> pollFailure = Optional.empty();
   private volatile boolean closed;
 
-  /// Statuses are polled when a slot begins, since the previous block is complete then.
+  /// Set when a slot begins, to poll statuses at once: the previous block is complete then.
   private volatile boolean slotBegan;
 
   /// @param link gossip contacts, which take precedence over the RPC node's, and blocks; started
@@ -188,7 +188,8 @@ public final class Landing implements AutoCloseable {
     return leader.isPresent();
   }
 
-  /// Never waits for the RPC node, so that retries and expiry continue during an outage.
+  /// The loop of the sending thread. It never waits for the RPC node, so that retries and expiry
+  /// continue during an outage.
   private void send() {
     while (!closed) {
       long newest = feed.map(ClusterFeed::newestSlot).orElse(-1L);
@@ -249,7 +250,7 @@ public final class Landing implements AutoCloseable {
     return submit(SendRequest.of(signature, transaction, lastValidSlot));
   }
 
-  /// See [SendTransactionService#submit].
+  /// Submits a request; see [SendTransactionService#submit].
   public Submission submit(SendRequest request) {
     return service.submit(request);
   }
@@ -282,7 +283,7 @@ public final class Landing implements AutoCloseable {
     return service.expire(signature);
   }
 
-  /// Opens a QUIC vote sender on the same paths; close it before this.
+  /// Opens a QUIC vote sender on the same paths. It must be closed before this `Landing`.
   ///
   /// @param lines receives the delivery result of each vote
   public VoteQuic votes(Consumer<String> lines) {
@@ -309,7 +310,7 @@ public final class Landing implements AutoCloseable {
     return service.history();
   }
 
-  /// The number of transactions that have neither ended nor reached the commitment of the rules.
+  /// The number of transactions that have neither ended nor reached [LandingRules#commitment].
   public int open() {
     return service.open();
   }

@@ -15,7 +15,7 @@ public record LandingRules(
     FanOut fanOut, boolean strictKeys, String commitment, boolean limitsNonceRetries) {
   private static final List<String> COMMITMENTS = List.of("processed", "confirmed", "finalized");
 
-  /// Two leaders with any TLS key, and `confirmed` commitment.
+  /// Sends to two leaders, accepts any TLS key, and waits for `confirmed` commitment.
   public static final LandingRules DEFAULT = new LandingRules(FanOut.DEFAULT, false, "confirmed");
 
   /// @throws IllegalArgumentException if the commitment is invalid

@@ -20,8 +20,8 @@ final class LifetimeChecker {
   private static final long MIN_BACKOFF_NS = 1_000_000_000L;
   private static final long MAX_BACKOFF_NS = 8_000_000_000L;
 
-  /// Per poll, so that many distinct blockhashes cannot cause as many requests. The block height
-  /// expires the rest.
+  /// The maximum number of requests per poll, so that many distinct blockhashes cannot cause as
+  /// many requests. The remaining ones expire by block height.
   private static final int MAX_REQUESTS = 4;
 
   /// The horizon lies this far after a slot at which a node reported the lifetime as valid.

@@ -31,7 +31,8 @@ final class PooledTransaction {
   /// The last slot in which it is resent, if no slot after `submittedSlot` is skipped.
   long lastRetrySlot;
 
-  /// The cluster's total of skipped slots, from the first sample at or after `submittedSlot`.
+  /// The cluster's total of skipped slots, from the first block height poll at or after
+  /// `submittedSlot`.
   long skippedAtSubmission = UNKNOWN;
 
   /// An upper bound of the blockhash's last valid block height.

@@ -22,7 +22,8 @@ final class StatusCache {
 
   private static final int CAPACITY = 1 << 15;
 
-  /// The fork of an older status that is not finalized may have been dropped since.
+  /// The maximum age of a non-finalized status that [#peek] returns; its fork may have been dropped
+  /// since.
   private static final long MAX_STALE_NS = 3_000_000_000L;
 
   private final ClusterRpc rpc;

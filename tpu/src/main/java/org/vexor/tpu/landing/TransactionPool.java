@@ -62,7 +62,7 @@ final class TransactionPool {
   private final LandingRules rules;
   private final boolean receivesBlocks;
 
-  /// In the order of their last poll.
+  /// The tracked transactions, least recently polled first.
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
 
   private long respondedNs;
@@ -115,7 +115,7 @@ final class TransactionPool {
       entry.retriesEnded = false;
       scheduleRetries(entry, slot, nowNs);
       boolean _ = sender.resume(signature);
-      boolean _ = sender.again(signature); // resume does not send without a retry left
+      boolean _ = sender.again(signature); // resume() sends nothing if no retry is left
     }
   }
 
@@ -259,7 +259,7 @@ final class TransactionPool {
 
   private void onStatus(PooledTransaction entry, SignatureStatus status, long nowNs) {
     if (entry.isConfirmed() && status.commitment().equals("processed")) {
-      return; // from a lagging node after a failover
+      return; // a stale status from a lagging node after a failover
     }
     long reportedNs = entry.reportedNs.orElse(nowNs);
     entry.reportedNs = OptionalLong.of(reportedNs);

@@ -85,12 +85,12 @@ public final class RpcFollower implements LeaderContacts {
         nextContactsNs = nowNs + CONTACTS_PERIOD_NS;
         responses++;
       } else if (!isSlotDurationRequested) {
-        // Only after the contacts, which the first transaction waits for.
+        // Fetched after the contacts, so that it does not delay the first transaction.
         isSlotDurationRequested = true;
         fetchSlotDuration(slot);
       }
       trouble = Optional.empty();
-      pollIntervalNs = clock.slotNs(nowNs); // the slot changes no faster
+      pollIntervalNs = clock.slotNs(nowNs); // poll once per slot
       nextSlotNs = nowNs + pollIntervalNs;
       return responses;
     } catch (RpcException e) {

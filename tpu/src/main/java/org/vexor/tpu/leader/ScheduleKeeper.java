@@ -6,7 +6,7 @@ import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.cluster.LeaderSchedule;
 
-/// Loads the leader schedule of the current epoch, and that of the next in good time. Not
+/// Loads the leader schedule of the current epoch, and that of the next before it begins. Not
 /// thread-safe; it blocks while its source does.
 public final class ScheduleKeeper {
   /// How long before the end of an epoch the next schedule is loaded. Validators know it an epoch

@@ -19,10 +19,11 @@ public final class SlotClock {
   /// An RPC node is usually one slot behind, and sometimes two.
   private static final long RPC_MARGIN = 2;
 
-  /// While extrapolating, the uncertainty grows by one slot in this many.
+  /// While extrapolating, the uncertainty grows by one slot for every `DRIFT_DIVISOR` slots
+  /// elapsed.
   private static final long DRIFT_DIVISOR = 20;
 
-  /// A wider range would be of no use for selecting leaders.
+  /// The limit of an estimate's uncertainty; a wider range would be useless for selecting leaders.
   private static final long MAX_UNCERTAINTY_SLOTS = 64;
 
   private final SlotTrack shreds;

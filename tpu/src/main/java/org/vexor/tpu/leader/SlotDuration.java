@@ -2,7 +2,7 @@ package org.vexor.tpu.leader;
 
 /// Measures the slot duration over the most recent slots. Not thread-safe.
 final class SlotDuration {
-  /// Long enough to average out bursts and skipped windows.
+  /// The number of samples, enough to average out bursts and skipped leader windows.
   private static final int WINDOW = 64;
 
   /// With fewer slots, the assumed duration is more accurate than the measured one.

@@ -10,8 +10,8 @@ final class SlotTrack {
   /// The number of consistent outliers that correct the track.
   static final int CONFIRMATIONS = 3;
 
-  /// The tolerance grows by one slot in this many elapsed, because leaders' clocks differ by a few
-  /// percent.
+  /// The tolerance grows by one slot for every `DRIFT_DIVISOR` slots elapsed, because leaders'
+  /// clocks differ by a few percent.
   private static final long DRIFT_DIVISOR = 10;
 
   private final SlotDuration duration;
@@ -104,12 +104,12 @@ final class SlotTrack {
     return slot;
   }
 
-  /// That slot, extrapolated to `nowNs`.
+  /// The highest accepted slot, extrapolated to `nowNs`.
   long slotAt(long nowNs) {
     return slot + Math.max(0, nowNs - sinceNs) / duration.slotNs();
   }
 
-  /// The time since that slot was first reported.
+  /// The time since the highest accepted slot was first reported.
   long ageNs(long nowNs) {
     return Math.max(0, nowNs - sinceNs);
   }

@@ -79,7 +79,7 @@ final class Pending {
   /// Records that all attempts of a round have started. After the last round, the transaction ends
   /// with its last attempt.
   ///
-  /// @return its ending, if it is due now
+  /// @return how the transaction ends, if it ends now
   synchronized Optional<Ending> roundStarted(boolean lastRound) {
     isLastRound = lastRound;
     return ending();
@@ -87,7 +87,7 @@ final class Pending {
 
   /// Records the outcome of an attempt.
   ///
-  /// @return the transaction's ending, if it is due now
+  /// @return how the transaction ends, if it ends now
   synchronized Optional<Ending> settle(TpuTarget target, boolean delivered) {
     outstanding.remove(target);
     acknowledged |= delivered;

@@ -92,7 +92,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     sender.ifPresent(MessageSender::flush);
   }
 
-  /// Processes outcomes first, since they free capacity.
+  /// Processes acknowledgements and stopped streams, which frees capacity, and then sends queued
+  /// attempts.
   private void pump() {
     if (sender.isEmpty()) {
       return;

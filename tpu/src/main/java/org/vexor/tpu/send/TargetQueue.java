@@ -94,7 +94,7 @@ final class TargetQueue {
     return active != null;
   }
 
-  /// Whether a session is the active one. One on a better route may have replaced it.
+  /// Whether a session is the active one. A session on a better route may have replaced it.
   boolean isActive(Session session) {
     return active == session;
   }
@@ -114,8 +114,8 @@ final class TargetQueue {
     wake();
   }
 
-  /// Closes a connection that has gone silent. Without a connection, drops the attempts that have
-  /// timed out.
+  /// Closes the connection if its acknowledgement timeout has passed. Without a connection, drops
+  /// the attempts that have timed out.
   void expire(ConnectionCache cache, long nowNs) {
     Session now = active;
     if (now != null) {
@@ -133,7 +133,7 @@ final class TargetQueue {
     }
   }
 
-  /// Whether it has no queue and no connection, and has been unused for `afterNs`.
+  /// Whether it has no queued attempt and no connection, and has been unused for `afterNs`.
   boolean isUnused(long nowNs, long afterNs) {
     return waiting.isEmpty() && active == null && nowNs - touchedNs > afterNs;
   }

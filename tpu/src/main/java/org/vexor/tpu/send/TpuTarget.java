@@ -5,7 +5,7 @@ import org.vexor.solana.Pubkey;
 
 /// The TPU QUIC endpoint of a leader.
 ///
-/// @param identity the leader's
+/// @param identity the leader's public key
 /// @param address its resolved `tpu_quic` address from gossip, or `tpu_vote_quic` for votes
 public record TpuTarget(Pubkey identity, InetSocketAddress address) {
   public TpuTarget {

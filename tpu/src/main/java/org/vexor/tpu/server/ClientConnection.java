@@ -102,7 +102,7 @@ final class ClientConnection implements MessageHandler {
     close(ServerClose.INVALID_STREAM);
   }
 
-  /// Thread-safe once the connection is open.
+  /// Closes the connection. Thread-safe once the connection is open.
   void close(ServerClose why) {
     connection.ifPresent(each -> each.close(why.code(), why.text()));
   }

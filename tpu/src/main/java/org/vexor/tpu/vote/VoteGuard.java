@@ -34,7 +34,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     this.last = newest.map(GuardCell::vote);
   }
 
-  /// Opens the guard of a vote account; it is empty if the directory has no file for it.
+  /// Opens the vote history of a vote account; it is empty if the directory has no file for it.
   ///
   /// @param directory a directory on a disk that honors fsync; created if it is missing
   /// @throws IOException if the file is locked, unreadable or corrupt. The last vote is then
@@ -131,7 +131,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     return last;
   }
 
-  /// The path of the guard's file.
+  /// The path of the vote history file.
   public Path file() {
     return file;
   }

@@ -31,7 +31,7 @@ public final class VoteSender {
   public record Voter(
       TransactionSigner payer, TransactionSigner authorizedVoter, Pubkey voteAccount) {}
 
-  /// @param guard of the vote account; remains the caller's to close
+  /// @param guard the double-vote protection of the vote account; the caller closes it
   /// @param leaders the plan at a given time, on the clock of the caller of [#send]
   /// @param ways the transports; a leader receives the vote over each that it has an address for
   public VoteSender(Voter voter, VoteGate guard, LongFunction<LeaderPlan> leaders, VoteWays ways) {
@@ -41,9 +41,9 @@ public final class VoteSender {
     this.ways = ways;
   }
 
-  /// Signs a vote, and sends it once the guard has recorded it.
+  /// Signs a vote, and sends it once the [VoteGate] has recorded it.
   ///
-  /// @throws IOException if the guard cannot record it; nothing was sent
+  /// @throws IOException if it cannot be recorded; nothing was sent
   public VoteOutcome send(VoteInstruction.Vote vote, Hash recentBlockhash, long nowNs)
       throws IOException {
     LeaderPlan plan = leaders.apply(nowNs);

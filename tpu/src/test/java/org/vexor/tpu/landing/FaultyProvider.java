@@ -33,7 +33,7 @@ final class FaultyProvider implements AutoCloseable {
   private final Map<Signature, Long> blocks = new ConcurrentHashMap<>();
   private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
 
-  /// The faults.
+  /// The kinds of faulty response.
   enum Fault {
     TOO_MANY_REQUESTS,
     TOO_MANY_REQUESTS_IN_JSON,
