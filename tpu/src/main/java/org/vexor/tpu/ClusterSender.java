@@ -59,7 +59,7 @@ public final class ClusterSender implements AutoCloseable {
 
   private final ClusterRpc rpc;
   private final Landing landing;
-  private final Map<Signature, CompletableFuture<TransactionStory>> open =
+  private final Map<Signature, CompletableFuture<TransactionStory>> pendingFutures =
       new ConcurrentHashMap<>();
   private volatile Optional<Throwable> failure = Optional.empty();
   private volatile boolean closed;
@@ -146,13 +146,13 @@ public final class ClusterSender implements AutoCloseable {
     }
     Signature signature = Signature.of(transaction, view.signatureOffset(0));
     var future = new CompletableFuture<TransactionStory>();
-    var before = open.putIfAbsent(signature, future);
+    var before = pendingFutures.putIfAbsent(signature, future);
     if (before != null) {
       return before.copy();
     }
     if (landing.history().find(signature).filter(ClusterSender::isFinished).isPresent()
         || landing.submit(signature, transaction, lastSlot()) == Submission.CLOSED) {
-      end(signature);
+      completeFuture(signature);
     }
     return future.copy();
   }
@@ -178,12 +178,12 @@ public final class ClusterSender implements AutoCloseable {
 
   private void onStep(Signature signature, Step step) {
     if (FINAL_STEPS.contains(step)) {
-      end(signature);
+      completeFuture(signature);
     }
   }
 
-  private void end(Signature signature) {
-    CompletableFuture<TransactionStory> future = open.remove(signature);
+  private void completeFuture(Signature signature) {
+    CompletableFuture<TransactionStory> future = pendingFutures.remove(signature);
     if (future == null) {
       return;
     }
@@ -201,7 +201,7 @@ public final class ClusterSender implements AutoCloseable {
 
   private void fail(Throwable cause) {
     failure = Optional.of(cause);
-    open.keySet().forEach(this::end);
+    pendingFutures.keySet().forEach(this::completeFuture);
   }
 
   /// Completes the futures of transactions that ended without a history event, as after an
@@ -210,9 +210,9 @@ public final class ClusterSender implements AutoCloseable {
   /// @param suspects the signatures that were already untracked at the previous sweep; a newly
   ///   untracked one may only be in the middle of [#send]
   private void sweep(Set<Signature> suspects) {
-    Set<Signature> untracked = new HashSet<>(open.keySet());
+    Set<Signature> untracked = new HashSet<>(pendingFutures.keySet());
     untracked.removeIf(landing::isTracked);
-    suspects.stream().filter(untracked::contains).forEach(this::end);
+    suspects.stream().filter(untracked::contains).forEach(this::completeFuture);
     if (!closed) {
       CompletableFuture.delayedExecutor(SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS)
           .execute(() -> sweep(untracked));
@@ -235,6 +235,6 @@ public final class ClusterSender implements AutoCloseable {
     closed = true;
     landing.close();
     rpc.client().close();
-    open.keySet().forEach(this::end);
+    pendingFutures.keySet().forEach(this::completeFuture);
   }
 }

@@ -43,11 +43,11 @@ final class AgaveTest {
   }
 
   private record Server(AgavePeer peer, TpuTarget target) {
-    private static Server start(int port, int seconds, String... more) throws Exception {
+    private static Server start(int port, int seconds, String... extraArguments) throws Exception {
       var arguments = new ArrayList<String>();
       arguments.addAll(List.of("--bind", "127.0.0.1:" + port, "--seconds", "" + seconds));
       arguments.addAll(List.of("--unique", "--max-connections-per-minute", "1000"));
-      arguments.addAll(List.of(more));
+      arguments.addAll(List.of(extraArguments));
       AgavePeer peer = AgavePeer.start("tpu-server", arguments.toArray(String[]::new));
       Pubkey identity = Pubkey.fromBase58(AgavePeer.field(peer.await("listening"), "identity"));
       var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
@@ -100,7 +100,7 @@ final class AgaveTest {
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(4_000, server.target());
       send(lab.sender(ONCE, LeaderSource.NONE), transfers, PER_SECOND);
-      TpuLab.await("all", () -> lab.told.endings(Ending.DELIVERED) == transfers.size());
+      TpuLab.await("all", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), bytes(transfers));
     }
   }
@@ -113,7 +113,7 @@ final class AgaveTest {
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(500, server.target());
       send(lab.sender(ONCE, LeaderSource.NONE), transfers, PER_SECOND);
-      TpuLab.await("all", () -> lab.told.endings(Ending.DELIVERED) == transfers.size());
+      TpuLab.await("all", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), bytes(transfers));
     }
   }
@@ -126,7 +126,7 @@ final class AgaveTest {
     List<SendRequest> before = transfers(100, first.target());
     try (var _ = first.peer()) {
       send(sender, before, PER_SECOND);
-      TpuLab.await("before", () -> lab.told.endings(Ending.DELIVERED) == before.size());
+      TpuLab.await("before", () -> lab.events.endings(Ending.DELIVERED) == before.size());
       first.peer().kill();
     }
     List<SendRequest> after = transfers(100, first.target());
@@ -134,7 +134,7 @@ final class AgaveTest {
     Server second = Server.start(port, 5, "--stake", allStake());
     try (var _ = second.peer()) {
       TpuLab.await(
-          "after", () -> lab.told.endings(Ending.DELIVERED) == before.size() + after.size());
+          "after", () -> lab.events.endings(Ending.DELIVERED) == before.size() + after.size());
       second.assertReceived(after.size(), bytes(after));
     }
   }
@@ -148,14 +148,14 @@ final class AgaveTest {
       List<SendRequest> transfers = transfers(2, server.target());
       QuicSender first = lab.sender(ONCE, LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, first.submit(transfers.getFirst()));
-      TpuLab.await("the first", () -> lab.told.endings(Ending.DELIVERED) == 1);
+      TpuLab.await("the first", () -> lab.events.endings(Ending.DELIVERED) == 1);
       QuicSender second =
           lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, second.submit(transfers.getLast()));
-      TpuLab.await("the second", () -> lab.told.endings(Ending.UNDELIVERED) == 1);
+      TpuLab.await("the second", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
       assertTrue(
-          lab.told.details.stream().anyMatch(each -> each.contains("too_many")),
-          lab.told.details::toString);
+          lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
+          lab.events.details::toString);
       server.assertReceived(1, transfers.getFirst().transaction().length);
     }
   }

@@ -68,12 +68,12 @@ final class DeliveryTest {
             paths,
             ONCE,
             LeaderSource.NONE,
-            lab.told,
+            lab.events,
             paths.timer(),
             new SplittableRandom(1),
             CacheObserver.NONE);
     var _ = sender.submit(request(target, 100));
-    TpuLab.await("the first acknowledgement", () -> lab.told.acknowledged.get() == 1);
+    TpuLab.await("the first acknowledgement", () -> lab.events.acknowledged.get() == 1);
     return sender;
   }
 
@@ -91,8 +91,8 @@ final class DeliveryTest {
       for (int i = 0; i < 100; i++) {
         var _ = sender.submit(request(lab.target(server), 1_232));
       }
-      TpuLab.await("100 more transactions in flight", () -> lab.told.sent.get() == 101);
-      assertEquals(1, lab.told.acknowledged.get());
+      TpuLab.await("100 more transactions in flight", () -> lab.events.sent.get() == 101);
+      assertEquals(1, lab.events.acknowledged.get());
       network.impair(Impairment.NONE);
       TpuLab.await("their retransmission", () -> lab.received.count.get() == 101);
     }
@@ -184,7 +184,7 @@ final class DeliveryTest {
             lab.sender(Keypair.generate(), ONCE, LeaderSource.NONE)
                 .submit(lab.transfer(lab.target(server)));
         int expected = clients;
-        TpuLab.await("the acknowledgement", () -> lab.told.acknowledged.get() == expected);
+        TpuLab.await("the acknowledgement", () -> lab.events.acknowledged.get() == expected);
       }
       assertEquals(2, threads.size());
     }

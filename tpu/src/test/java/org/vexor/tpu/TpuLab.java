@@ -47,7 +47,7 @@ public final class TpuLab implements AutoCloseable {
 
   public final Keypair clientKey = Keypair.generate();
   public final Keypair serverKey = Keypair.generate();
-  public final Events told = new Events();
+  public final Events events = new Events();
   public final Received received = new Received();
 
   private final Ed25519Signer payer = new Ed25519Signer(Keypair.generate());
@@ -132,7 +132,13 @@ public final class TpuLab implements AutoCloseable {
   public TpuServer server(InetSocketAddress at, ServerLimits limits, boolean staked) {
     TpuServer server =
         TpuServer.start(
-            loops(), at, 1, serverKey, limits, staked ? allFor(clientKey) : Stakes.NONE, received);
+            loops(),
+            at,
+            1,
+            serverKey,
+            limits,
+            staked ? allStakeFor(clientKey) : Stakes.NONE,
+            received);
     closers.add(server::close);
     return server;
   }
@@ -144,12 +150,13 @@ public final class TpuLab implements AutoCloseable {
   /// Starts a server whose TLS key need not be the leader's identity.
   public TpuServer server(Keypair tlsKey, Received to) {
     TpuServer server =
-        TpuServer.start(loops(), anyPort(), 1, tlsKey, ServerLimits.DEFAULT, allFor(clientKey), to);
+        TpuServer.start(
+            loops(), anyPort(), 1, tlsKey, ServerLimits.DEFAULT, allStakeFor(clientKey), to);
     closers.add(server::close);
     return server;
   }
 
-  private static Stakes allFor(Keypair key) {
+  private static Stakes allStakeFor(Keypair key) {
     return new Stakes() {
       @Override
       public long of(Pubkey identity) {
@@ -179,7 +186,7 @@ public final class TpuLab implements AutoCloseable {
             paths,
             options,
             leaders,
-            told,
+            events,
             paths.timer(),
             new SplittableRandom(1),
             CacheObserver.NONE);

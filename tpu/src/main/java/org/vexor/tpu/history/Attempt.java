@@ -32,7 +32,7 @@ public record Attempt(
     return new Attempt(target, slot, queuedNs, sentNs, acknowledgedNs, Optional.of(why));
   }
 
-  boolean isOpen() {
+  boolean isInProgress() {
     return acknowledgedNs.isEmpty() && lost.isEmpty();
   }
 }

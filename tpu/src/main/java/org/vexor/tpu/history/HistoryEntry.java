@@ -38,7 +38,7 @@ final class HistoryEntry {
   }
 
   void sent(TpuTarget target, long nowNs) {
-    int index = open(target);
+    int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
       attempts.set(index, attempts.get(index).sent(nowNs));
     }
@@ -47,7 +47,7 @@ final class HistoryEntry {
 
   /// Returns the time since the attempt was queued; negative if it is no longer kept.
   long acknowledged(TpuTarget target, long nowNs) {
-    int index = open(target);
+    int index = indexOfAttemptInProgress(target);
     moveTo(Stage.ACKNOWLEDGED);
     if (index < 0) {
       return -1;
@@ -58,7 +58,7 @@ final class HistoryEntry {
   }
 
   void lost(TpuTarget target, String why) {
-    int index = open(target);
+    int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
       attempts.set(index, attempts.get(index).lost(why));
     }
@@ -128,9 +128,9 @@ final class HistoryEntry {
     }
   }
 
-  private int open(TpuTarget target) {
+  private int indexOfAttemptInProgress(TpuTarget target) {
     for (int i = attempts.size() - 1; i >= 0; i--) {
-      if (attempts.get(i).target().equals(target) && attempts.get(i).isOpen()) {
+      if (attempts.get(i).target().equals(target) && attempts.get(i).isInProgress()) {
         return i;
       }
     }

@@ -11,8 +11,8 @@ import org.vexor.solana.Signature;
 final class HistoryStripe {
   private final int limit;
   private final SequencedMap<Signature, HistoryEntry> entries = new LinkedHashMap<>();
-  private long forgotten;
-  private long forgottenOpen;
+  private long evicted;
+  private long evictedPending;
 
   HistoryStripe(int limit) {
     this.limit = limit;
@@ -21,32 +21,32 @@ final class HistoryStripe {
   /// Adds an entry, and evicts the oldest if the stripe is full. An acceptance replaces a refusal.
   ///
   /// @return false if the signature already has an entry
-  synchronized boolean begin(Signature signature, HistoryEntry story) {
+  synchronized boolean begin(Signature signature, HistoryEntry entry) {
     HistoryEntry before = entries.get(signature);
-    if (before != null && (!before.isRefused() || story.isRefused())) {
+    if (before != null && (!before.isRefused() || entry.isRefused())) {
       return false;
     }
     entries.remove(signature);
     if (entries.size() >= limit) {
-      forgotten++;
+      evicted++;
       if (!entries.pollFirstEntry().getValue().isOver()) {
-        forgottenOpen++;
+        evictedPending++;
       }
     }
-    entries.put(signature, story);
+    entries.put(signature, entry);
     return true;
   }
 
   synchronized void removeIfEnded(Signature signature) {
-    entries.computeIfPresent(signature, (_, story) -> story.isEnded() ? null : story);
+    entries.computeIfPresent(signature, (_, entry) -> entry.isEnded() ? null : entry);
   }
 
   /// Applies `action` to an entry, under the lock.
   ///
   /// @return its result; empty if there is no entry
-  synchronized <T> Optional<T> with(Signature signature, Function<HistoryEntry, T> action) {
-    HistoryEntry story = entries.get(signature);
-    return story == null ? Optional.empty() : Optional.of(action.apply(story));
+  synchronized <T> Optional<T> withEntry(Signature signature, Function<HistoryEntry, T> action) {
+    HistoryEntry entry = entries.get(signature);
+    return entry == null ? Optional.empty() : Optional.of(action.apply(entry));
   }
 
   /// The most recently added entries, newest first.
@@ -62,14 +62,14 @@ final class HistoryStripe {
   }
 
   synchronized long open() {
-    return entries.values().stream().filter(story -> !story.isOver()).count();
+    return entries.values().stream().filter(entry -> !entry.isOver()).count();
   }
 
-  synchronized long forgotten() {
-    return forgotten;
+  synchronized long evicted() {
+    return evicted;
   }
 
-  synchronized long forgottenOpen() {
-    return forgottenOpen;
+  synchronized long evictedPending() {
+    return evictedPending;
   }
 }

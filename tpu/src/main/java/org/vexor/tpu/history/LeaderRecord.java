@@ -6,13 +6,13 @@ import org.vexor.solana.Pubkey;
 /// The counters and latencies of one leader. Guarded by the lock of its [LeaderTable].
 final class LeaderRecord {
   /// Two significant digits give a resolution of 1 %, and take 9 KiB for a range of minutes.
-  private static final int DIGITS = 2;
+  private static final int SIGNIFICANT_DIGITS = 2;
 
   private static final long UNIT_NS = 1_000;
   private static final long MAX_UNITS = 600_000_000;
 
-  private final Histogram acknowledge = new Histogram(MAX_UNITS, DIGITS);
-  private final Histogram land = new Histogram(MAX_UNITS, DIGITS);
+  private final Histogram acknowledgeLatency = new Histogram(MAX_UNITS, SIGNIFICANT_DIGITS);
+  private final Histogram landingLatency = new Histogram(MAX_UNITS, SIGNIFICANT_DIGITS);
   private long sent;
 
   void sent() {
@@ -20,11 +20,11 @@ final class LeaderRecord {
   }
 
   void acknowledged(long latencyNs) {
-    acknowledge.recordValue(units(latencyNs));
+    acknowledgeLatency.recordValue(units(latencyNs));
   }
 
   void landed(long latencyNs) {
-    land.recordValue(units(latencyNs));
+    landingLatency.recordValue(units(latencyNs));
   }
 
   private static long units(long ns) {
@@ -35,17 +35,17 @@ final class LeaderRecord {
     return new LeaderStatistics(
         leader,
         sent,
-        acknowledge.getTotalCount(),
-        land.getTotalCount(),
-        at(acknowledge, 50),
-        at(acknowledge, 99),
-        at(land, 50),
-        at(land, 99),
-        LatencyCounts.of(acknowledge, UNIT_NS),
-        LatencyCounts.of(land, UNIT_NS));
+        acknowledgeLatency.getTotalCount(),
+        landingLatency.getTotalCount(),
+        percentileNs(acknowledgeLatency, 50),
+        percentileNs(acknowledgeLatency, 99),
+        percentileNs(landingLatency, 50),
+        percentileNs(landingLatency, 99),
+        LatencyCounts.of(acknowledgeLatency, UNIT_NS),
+        LatencyCounts.of(landingLatency, UNIT_NS));
   }
 
-  private static long at(Histogram histogram, double percentile) {
+  private static long percentileNs(Histogram histogram, double percentile) {
     return histogram.getTotalCount() == 0
         ? 0
         : histogram.getValueAtPercentile(percentile) * UNIT_NS;

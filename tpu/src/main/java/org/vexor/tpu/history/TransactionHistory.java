@@ -35,32 +35,32 @@ public final class TransactionHistory implements SendListener {
   private final LeaderTable leaders = new LeaderTable(MAX_LEADERS);
   private final LongAdder[] counts = new LongAdder[Step.values().length];
   private final LongSupplier clockNs;
-  private final LongSupplier slotNow;
+  private final LongSupplier currentSlot;
   private final LongFunction<Optional<Pubkey>> leaderOfSlot;
   private final HistoryListener listener;
 
-  /// @param stories the number of transactions to keep, at least 16
+  /// @param capacity the number of transactions to keep, at least 16
   /// @param clockNs monotonic nanoseconds
-  /// @param slotNow the current slot; negative if unknown
+  /// @param currentSlot the current slot; negative if unknown
   /// @param leaderOfSlot attributes a landed transaction to a leader
   public TransactionHistory(
-      int stories,
+      int capacity,
       LongSupplier clockNs,
-      LongSupplier slotNow,
+      LongSupplier currentSlot,
       LongFunction<Optional<Pubkey>> leaderOfSlot,
       HistoryListener listener) {
-    if (stories < STRIPES) {
+    if (capacity < STRIPES) {
       throw new IllegalArgumentException(
-          "the history capacity must be at least " + STRIPES + ", got " + stories);
+          "the history capacity must be at least " + STRIPES + ", got " + capacity);
     }
     for (int i = 0; i < STRIPES; i++) {
-      stripes[i] = new HistoryStripe(stories / STRIPES);
+      stripes[i] = new HistoryStripe(capacity / STRIPES);
     }
     for (int i = 0; i < counts.length; i++) {
       counts[i] = new LongAdder();
     }
     this.clockNs = clockNs;
-    this.slotNow = slotNow;
+    this.currentSlot = currentSlot;
     this.leaderOfSlot = leaderOfSlot;
     this.listener = listener;
   }
@@ -85,8 +85,8 @@ public final class TransactionHistory implements SendListener {
   }
 
   private boolean begin(Signature signature, Stage stage, Step step, String why) {
-    HistoryEntry story = new HistoryEntry(signature, stage, why, clockNs.getAsLong());
-    boolean isNew = stripe(signature).begin(signature, story);
+    HistoryEntry entry = new HistoryEntry(signature, stage, why, clockNs.getAsLong());
+    boolean isNew = stripe(signature).begin(signature, entry);
     if (isNew) {
       emit(signature, step, why);
     }
@@ -104,12 +104,12 @@ public final class TransactionHistory implements SendListener {
   public boolean seen(Signature signature, Sighting sighting) {
     Optional<Boolean> isFirst =
         stripe(signature)
-            .with(
+            .withEntry(
                 signature,
-                story -> {
-                  boolean first = story.seen(sighting);
+                entry -> {
+                  boolean first = entry.seen(sighting);
                   if (first) {
-                    credit(story, sighting);
+                    creditLeader(entry, sighting);
                   }
                   return first;
                 });
@@ -125,33 +125,33 @@ public final class TransactionHistory implements SendListener {
     return true;
   }
 
-  private void credit(HistoryEntry story, Sighting sighting) {
+  private void creditLeader(HistoryEntry entry, Sighting sighting) {
     leaderOfSlot
         .apply(sighting.slot())
-        .filter(story::wasSentTo)
-        .ifPresent(leader -> leaders.landed(leader, sighting.atNs() - story.acceptedNs()));
+        .filter(entry::wasSentTo)
+        .ifPresent(leader -> leaders.landed(leader, sighting.atNs() - entry.acceptedNs()));
   }
 
   @Override
   public void queued(Signature signature, TpuTarget target) {
     long nowNs = clockNs.getAsLong();
-    long slot = slotNow.getAsLong();
-    step(signature, Step.QUEUED, target, story -> story.queued(target, slot, nowNs));
+    long slot = currentSlot.getAsLong();
+    step(signature, Step.QUEUED, target, entry -> entry.queued(target, slot, nowNs));
   }
 
   @Override
   public void sent(Signature signature, TpuTarget target, long waitedNs) {
     long nowNs = clockNs.getAsLong();
     leaders.sent(target.identity());
-    step(signature, Step.SENT, target, story -> story.sent(target, nowNs));
+    step(signature, Step.SENT, target, entry -> entry.sent(target, nowNs));
   }
 
   @Override
   public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
     long nowNs = clockNs.getAsLong();
-    ToLongFunction<HistoryEntry> acknowledge = story -> story.acknowledged(target, nowNs);
+    ToLongFunction<HistoryEntry> acknowledge = entry -> entry.acknowledged(target, nowNs);
     stripe(signature)
-        .with(signature, acknowledge::applyAsLong)
+        .withEntry(signature, acknowledge::applyAsLong)
         .filter(ns -> ns >= 0)
         .ifPresent(ns -> leaders.acknowledged(target.identity(), ns));
     emit(signature, Step.ACKNOWLEDGED, target.toString());
@@ -161,10 +161,10 @@ public final class TransactionHistory implements SendListener {
   public void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {
     String why = detail.isEmpty() ? reason.name() : reason + ": " + detail;
     stripe(signature)
-        .with(
+        .withEntry(
             signature,
-            story -> {
-              story.lost(target, why);
+            entry -> {
+              entry.lost(target, why);
               return true;
             });
     emit(signature, Step.LOST, target + ": " + why);
@@ -182,7 +182,7 @@ public final class TransactionHistory implements SendListener {
 
   /// Ends a transaction and emits the event, unless it has already ended or was evicted.
   private void end(Signature signature, Stage stage, Step step, String why) {
-    if (stripe(signature).with(signature, story -> story.end(stage, why)).orElse(false)) {
+    if (stripe(signature).withEntry(signature, entry -> entry.end(stage, why)).orElse(false)) {
       emit(signature, step, why);
     }
   }
@@ -192,7 +192,7 @@ public final class TransactionHistory implements SendListener {
   /// @param commitment `processed`, `confirmed` or `finalized`
   public void reached(Signature signature, String commitment) {
     boolean isNew =
-        stripe(signature).with(signature, story -> story.reached(commitment)).orElse(false);
+        stripe(signature).withEntry(signature, entry -> entry.reached(commitment)).orElse(false);
     if (isNew && !commitment.equals("processed")) {
       emit(signature, commitment.equals("finalized") ? Step.FINALIZED : Step.CONFIRMED, "");
     }
@@ -200,7 +200,7 @@ public final class TransactionHistory implements SendListener {
 
   /// Records that the transaction's block was on a dead fork.
   public void dropped(Signature signature, String why) {
-    if (stripe(signature).with(signature, HistoryEntry::dropped).orElse(false)) {
+    if (stripe(signature).withEntry(signature, HistoryEntry::dropped).orElse(false)) {
       emit(signature, Step.DROPPED, why);
     }
   }
@@ -215,12 +215,13 @@ public final class TransactionHistory implements SendListener {
     end(signature, Stage.ENDED, Step.ENDED, why);
   }
 
-  private void step(Signature signature, Step step, TpuTarget target, Consumer<HistoryEntry> to) {
+  private void step(
+      Signature signature, Step step, TpuTarget target, Consumer<HistoryEntry> update) {
     stripe(signature)
-        .with(
+        .withEntry(
             signature,
-            story -> {
-              to.accept(story);
+            entry -> {
+              update.accept(entry);
               return true;
             });
     emit(signature, step, target.toString());
@@ -233,7 +234,7 @@ public final class TransactionHistory implements SendListener {
 
   /// The history of a transaction; empty if it is unknown or was evicted.
   public Optional<TransactionStory> find(Signature signature) {
-    return stripe(signature).with(signature, HistoryEntry::story);
+    return stripe(signature).withEntry(signature, HistoryEntry::story);
   }
 
   /// The most recently submitted transactions, newest first.
@@ -263,8 +264,8 @@ public final class TransactionHistory implements SendListener {
     for (HistoryStripe stripe : stripes) {
       open += stripe.open();
       kept += stripe.kept();
-      forgotten += stripe.forgotten();
-      forgottenOpen += stripe.forgottenOpen();
+      forgotten += stripe.evicted();
+      forgottenOpen += stripe.evictedPending();
     }
     return new HistoryCounts(steps, open, kept, forgotten, forgottenOpen);
   }

@@ -54,15 +54,15 @@ public final class Landing implements AutoCloseable {
   private final Optional<ClusterFeed> feed;
   private final SlotClock clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
   private final RpcFollower follower;
-  private final ScheduleBook book;
+  private final ScheduleBook scheduleBook;
   private final ScheduleKeeper schedules;
   private final TroubleLog troubles;
   private final RpcClient rpcClient;
   private final PortLoops loops;
   private final LeaderPaths paths;
   private final SendTransactionService service;
-  private final Thread sendThread = thread("landing", this::send);
-  private final Thread rpcThread = thread("landing-rpc", this::poll);
+  private final Thread sendThread = thread("landing", this::sendLoop);
+  private final Thread rpcThread = thread("landing-rpc", this::pollLoop);
   private final Set<Signature> landedEarlier = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile Optional<SlotFeed> slotFeed = Optional.empty();
@@ -72,34 +72,34 @@ public final class Landing implements AutoCloseable {
   /// Set when a slot begins, to poll statuses at once: the previous block is complete then.
   private volatile boolean slotBegan;
 
-  /// @param link gossip contacts, which take precedence over the RPC node's, and blocks; started
-  ///   and closed by this
-  /// @param ways opens the paths to the leaders on the given event loops; closed with this
+  /// @param clusterFeed gossip contacts, which take precedence over the RPC node's, and blocks;
+  ///   started and closed by this
+  /// @param openPaths opens the paths to the leaders on the given event loops; closed with this
   /// @param troubleLines receives a message when a problem begins and when it is resolved
   /// @throws IOException if the RPC node does not respond
   public Landing(
-      ClusterRpc asked,
-      Optional<? extends ClusterFeed> link,
-      Function<PortLoops, LeaderPaths> ways,
+      ClusterRpc clusterRpc,
+      Optional<? extends ClusterFeed> clusterFeed,
+      Function<PortLoops, LeaderPaths> openPaths,
       LandingRules rules,
       HistoryListener listener,
       Consumer<String> troubleLines)
       throws IOException {
-    feed = link.map(each -> each);
-    Epochs epochs = asked.epochs();
+    feed = clusterFeed.map(each -> each);
+    Epochs epochs = clusterRpc.epochs();
     // From here on, a rate limit must not block the polling thread.
-    ClusterRpc rpc = new ClusterRpc(asked.client().withoutWaiting());
+    ClusterRpc rpc = new ClusterRpc(clusterRpc.client().withoutWaiting());
     rpcClient = rpc.client();
-    book = new ScheduleBook(epochs);
+    scheduleBook = new ScheduleBook(epochs);
     follower = new RpcFollower(rpc, clock, epochs);
-    schedules = new ScheduleKeeper(book, ScheduleSource.rpc(rpc, epochs));
+    schedules = new ScheduleKeeper(scheduleBook, ScheduleSource.rpc(rpc, epochs));
     troubles = new TroubleLog(troubleLines);
     List<LeaderContacts> contacts = new ArrayList<>();
-    link.ifPresent(joined -> contacts.add(joined.contacts()));
+    clusterFeed.ifPresent(source -> contacts.add(source.contacts()));
     contacts.add(follower);
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try {
-      paths = ways.apply(loops);
+      paths = openPaths.apply(loops);
     } catch (RuntimeException e) {
       loops.close();
       throw e;
@@ -109,10 +109,10 @@ public final class Landing implements AutoCloseable {
             new SendTransactionService.Cluster(
                 rpc,
                 clock,
-                book::leader,
+                scheduleBook::leader,
                 LeaderContacts.firstOf(contacts),
                 System::nanoTime,
-                link.filter(ClusterFeed::receivesBlocks).isPresent()),
+                clusterFeed.filter(ClusterFeed::receivesBlocks).isPresent()),
             SendTransactionService.SenderFactory.quic(paths),
             rules,
             listener);
@@ -177,20 +177,20 @@ public final class Landing implements AutoCloseable {
   ///
   /// @throws org.vexor.packet.PortException if the feed cannot bind a port
   public void start() {
-    feed.ifPresent(joined -> joined.start(this::leader, service::onBlock));
+    feed.ifPresent(source -> source.start(this::leader, service::onBlock));
     sendThread.start();
     rpcThread.start();
   }
 
   private boolean leader(long slot, byte[] target) {
-    Optional<Pubkey> leader = book.leader(slot);
+    Optional<Pubkey> leader = scheduleBook.leader(slot);
     leader.ifPresent(key -> key.copyTo(target, 0));
     return leader.isPresent();
   }
 
   /// The loop of the sending thread. It never waits for the RPC node, so that retries and expiry
   /// continue during an outage.
-  private void send() {
+  private void sendLoop() {
     while (!closed) {
       long newest = feed.map(ClusterFeed::newestSlot).orElse(-1L);
       if (newest >= 0) {
@@ -201,7 +201,7 @@ public final class Landing implements AutoCloseable {
     }
   }
 
-  private void poll() {
+  private void pollLoop() {
     long startNs = System.nanoTime();
     long statusesDueNs = startNs;
     boolean subscribes = false;

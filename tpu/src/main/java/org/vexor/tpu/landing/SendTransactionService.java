@@ -113,8 +113,13 @@ public final class SendTransactionService implements AutoCloseable {
     sender =
         senders.start(
             SenderOptions.DEFAULT
-                .withPending(2 * maxPoolSize) // half of the capacity is for transactions that are sent only once
-                .withGiveUpAfter(TransactionPool.MAX_NONCE_AGE.plusHours(1)) // longer than the pool's timeouts, so that the pool ends transactions first
+                .withPending(
+                    2 * maxPoolSize) // half of the capacity is for transactions that are sent
+                // only once
+                .withGiveUpAfter(
+                    TransactionPool.MAX_NONCE_AGE.plusHours(
+                        1)) // longer than the pool's timeouts, so that the pool ends transactions
+                // first
                 .withAnyCertificate(_ -> !rules.strictKeys()),
             TpuClient.leaders(tracker, clockNs),
             history);
@@ -166,7 +171,9 @@ public final class SendTransactionService implements AutoCloseable {
             request.priority(),
             request.targets(),
             request.retries());
-    history().forgetIfEnded(signature); // an ENDED transaction has an unknown outcome, so it is sent again
+    history()
+        .forgetIfEnded(
+            signature); // an ENDED transaction has an unknown outcome, so it is sent again
     // Requests without retries are tracked only for their history, and must not displace others.
     int capacity = request.retries() == 0 ? maxPoolSize / 2 : maxPoolSize;
     if (pool.size() >= capacity && !pool.contains(signature)) {
@@ -236,7 +243,7 @@ public final class SendTransactionService implements AutoCloseable {
 
   /// The number of transactions that have neither ended nor reached [LandingRules#commitment].
   public int open() {
-    return pool.open(cluster.clockNs().getAsLong());
+    return pool.unconfirmedCount(cluster.clockNs().getAsLong());
   }
 
   /// The number of transactions that were sent only once because the pool was full.

@@ -44,7 +44,8 @@ final class StatusPoller {
     pollStatuses(nowNs);
     Map<Lifetime, Long> horizons = pool.horizons();
     if (horizons.isEmpty()) {
-      heightDueNs = nowNs + HEIGHT_INTERVAL_NS; // most transactions land before the block height is needed
+      heightDueNs =
+          nowNs + HEIGHT_INTERVAL_NS; // most transactions land before the block height is needed
     }
     List<RpcException> failures = new ArrayList<>();
     for (Step step :

@@ -65,7 +65,7 @@ final class TransactionPool {
   /// The tracked transactions, least recently polled first.
   private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
 
-  private long respondedNs;
+  private long lastRpcResponseNs;
   private long skippedSlots;
 
   TransactionPool(
@@ -86,7 +86,7 @@ final class TransactionPool {
     long lag = now.basis() == SlotEstimate.Basis.SHREDS ? 0 : MAX_RPC_LAG_SLOTS;
     var entry = new PooledTransaction(request, now.latest() + lag, nowNs);
     synchronized (this) {
-      respondedNs = entries.isEmpty() ? nowNs : respondedNs;
+      lastRpcResponseNs = entries.isEmpty() ? nowNs : lastRpcResponseNs;
       scheduleRetries(entry, now.slot(), nowNs);
       entries.putLast(entry.signature, entry);
     }
@@ -137,15 +137,15 @@ final class TransactionPool {
 
   /// The number of transactions that have neither reached the required commitment nor timed out
   /// waiting for it.
-  synchronized int open(long nowNs) {
-    int open = 0;
+  synchronized int unconfirmedCount(long nowNs) {
+    int unconfirmedCount = 0;
     for (PooledTransaction entry : entries.values()) {
       long includedNs = entry.inclusion.map(Sighting::atNs).orElse(nowNs);
       boolean timedOut =
-          Math.min(nowNs - respondedNs, nowNs - includedNs) > CONFIRMATION_TIMEOUT_NS;
-      open += rules.isSatisfiedBy(entry.commitment) || timedOut ? 0 : 1;
+          Math.min(nowNs - lastRpcResponseNs, nowNs - includedNs) > CONFIRMATION_TIMEOUT_NS;
+      unconfirmedCount += rules.isSatisfiedBy(entry.commitment) || timedOut ? 0 : 1;
     }
-    return open;
+    return unconfirmedCount;
   }
 
   /// Pauses the retries of the transactions in a received block. Their results remain unknown.
@@ -194,7 +194,7 @@ final class TransactionPool {
 
   /// Ends the retries that are past their last slot, and abandons transactions that timed out.
   synchronized void advance(SlotEstimate now, long nowNs) {
-    boolean isOutage = nowNs - respondedNs >= OUTAGE_TIMEOUT_NS;
+    boolean isOutage = nowNs - lastRpcResponseNs >= OUTAGE_TIMEOUT_NS;
     for (PooledTransaction entry : List.copyOf(entries.values())) {
       long slotsPast = entry.slotsPastRetries(now.latest(), skippedSlots);
       boolean isUnlimited = entry.lastRetrySlot == PooledTransaction.UNKNOWN;
@@ -241,7 +241,7 @@ final class TransactionPool {
   /// Applies the RPC node's statuses of these signatures.
   synchronized void onStatuses(
       List<Signature> signatures, ClusterRpc.Statuses statuses, long nowNs) {
-    respondedNs = nowNs;
+    lastRpcResponseNs = nowNs;
     for (int i = 0; i < signatures.size(); i++) {
       PooledTransaction entry = entries.get(signatures.get(i));
       Optional<SignatureStatus> status = statuses.each().get(i);

@@ -18,7 +18,7 @@ final class SlotTrack {
   private boolean known;
   private long slot;
   private long sinceNs;
-  private int agreeing;
+  private int consistentOutliers;
   private long firstOutlierNs;
   private long outlierSlot;
   private long outlierNs;
@@ -42,11 +42,11 @@ final class SlotTrack {
       return set(observed, nowNs);
     }
     long elapsed = (nowNs - sinceNs) / duration.slotNs();
-    long offBy = observed - (slot + elapsed);
-    if (Math.abs(offBy) > TOLERATED_SLOTS + elapsed / DRIFT_DIVISOR) {
+    long deviation = observed - (slot + elapsed);
+    if (Math.abs(deviation) > TOLERATED_SLOTS + elapsed / DRIFT_DIVISOR) {
       return observeOutlier(observed, nowNs);
     }
-    agreeing = 0;
+    consistentOutliers = 0;
     if (observed <= slot) {
       return Change.NONE;
     }
@@ -57,29 +57,29 @@ final class SlotTrack {
   }
 
   private Change observeOutlier(long observed, long nowNs) {
-    if (agreeing > 0) {
+    if (consistentOutliers > 0) {
       if (observed == outlierSlot) {
         return Change.NONE;
       }
-      long offBy = observed - (outlierSlot + (nowNs - outlierNs) / duration.slotNs());
-      if (observed < outlierSlot || Math.abs(offBy) > 2) {
-        agreeing = 0;
+      long deviation = observed - (outlierSlot + (nowNs - outlierNs) / duration.slotNs());
+      if (observed < outlierSlot || Math.abs(deviation) > 2) {
+        consistentOutliers = 0;
       }
     }
-    if (agreeing == 0) {
+    if (consistentOutliers == 0) {
       firstOutlierNs = nowNs;
     }
-    agreeing++;
+    consistentOutliers++;
     outlierSlot = observed;
     outlierNs = nowNs;
     // Repair replays old slots faster than real time, which must not count as a correction.
     boolean isLive = nowNs - firstOutlierNs >= (CONFIRMATIONS - 1) * duration.slotNs() / 2;
-    return agreeing >= CONFIRMATIONS && isLive ? set(observed, nowNs) : Change.NONE;
+    return consistentOutliers >= CONFIRMATIONS && isLive ? set(observed, nowNs) : Change.NONE;
   }
 
   private Change set(long observed, long nowNs) {
     known = true;
-    agreeing = 0;
+    consistentOutliers = 0;
     slot = observed;
     sinceNs = nowNs;
     duration.restarted();

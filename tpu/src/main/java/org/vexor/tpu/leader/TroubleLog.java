@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 /// Logs each [Trouble] once when it begins and once when it is resolved. Not thread-safe.
 public final class TroubleLog {
   /// Extracts the URL from "METHOD of URL: REASON", so that each RPC node is tracked separately.
-  private static final Pattern NODE = Pattern.compile("^.*? of (\\S+): .*$", Pattern.DOTALL);
+  private static final Pattern RPC_URL = Pattern.compile("^.*? of (\\S+): .*$", Pattern.DOTALL);
 
-  private static final int MAX_OPEN = 1024;
+  private static final int MAX_ACTIVE = 1024;
 
   private final Consumer<String> lines;
-  private final Map<String, String> open = new LinkedHashMap<>();
+  private final Map<String, String> active = new LinkedHashMap<>();
 
   /// @param lines receives one message per change
   public TroubleLog(Consumer<String> lines) {
@@ -32,14 +32,14 @@ public final class TroubleLog {
     for (Trouble trouble : troubles) {
       String key = key(trouble);
       seen.add(key);
-      if (open.size() < MAX_OPEN && open.putIfAbsent(key, trouble.toString()) == null) {
+      if (active.size() < MAX_ACTIVE && active.putIfAbsent(key, trouble.toString()) == null) {
         lines.accept(trouble.toString());
         logged++;
       }
     }
-    for (String key : List.copyOf(open.keySet())) {
+    for (String key : List.copyOf(active.keySet())) {
       if (!seen.contains(key)) {
-        lines.accept("resolved: " + open.remove(key));
+        lines.accept("resolved: " + active.remove(key));
         logged++;
       }
     }
@@ -50,7 +50,7 @@ public final class TroubleLog {
     return switch (trouble) {
       case Trouble.NoSlot() -> "slot";
       case Trouble.Coasting(long ageNs) -> "coasting";
-      case Trouble.NoAnswer(String why) -> "answer" + NODE.matcher(why).replaceFirst("$1");
+      case Trouble.NoAnswer(String why) -> "answer" + RPC_URL.matcher(why).replaceFirst("$1");
       case Trouble.NoFeed(String why) -> "feed";
       case Trouble.NoSchedule(long slot) -> "schedule";
       case Trouble.NoAddress(var leader, long slot) -> leader.toString();

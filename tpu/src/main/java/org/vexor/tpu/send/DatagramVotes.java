@@ -23,7 +23,7 @@ public final class DatagramVotes {
   private final PacketPort port;
   private final MpscAtomicArrayQueue<Vote> queue = new MpscAtomicArrayQueue<>(QUEUE_CAPACITY);
   private final LongAdder refused = new LongAdder();
-  private @Nullable Vote held;
+  private @Nullable Vote unsentVote;
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Vote(byte[] transaction, Endpoint to) {}
@@ -41,16 +41,16 @@ public final class DatagramVotes {
   /// @param transaction must not be modified afterwards
   /// @return false if it is empty or too large, or the queue is full
   public boolean offer(byte[] transaction, Endpoint to) {
-    boolean taken =
+    boolean isQueued =
         transaction.length > 0
             && transaction.length <= MAX_BYTES
             && queue.offer(new Vote(transaction, to));
-    if (taken) {
+    if (isQueued) {
       engine.wakeup();
     } else {
       refused.increment();
     }
-    return taken;
+    return isQueued;
   }
 
   /// Sends the queued votes, on the engine's thread.
@@ -58,12 +58,12 @@ public final class DatagramVotes {
   /// @return the number of votes taken from the queue
   public int doWork() {
     int sent = 0;
-    Vote next = held == null ? queue.poll() : held;
+    Vote next = unsentVote == null ? queue.poll() : unsentVote;
     while (next != null && send(next)) {
       sent++;
       next = queue.poll();
     }
-    held = next;
+    unsentVote = next;
     int _ = port.flush();
     return sent;
   }

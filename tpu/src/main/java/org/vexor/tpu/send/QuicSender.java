@@ -115,7 +115,7 @@ public final class QuicSender implements TransactionSender {
     var pending = new Pending(request, nowNs, isOneShot);
     Submission submission = table.add(pending);
     if (submission == Submission.ACCEPTED) {
-      round(pending, targets, nowNs);
+      sendRound(pending, targets, nowNs);
     }
     return submission;
   }
@@ -125,8 +125,8 @@ public final class QuicSender implements TransactionSender {
     return request.targets().isEmpty() ? leaders.leaders() : request.targets();
   }
 
-  private void round(Pending pending, List<TpuTarget> targets, long nowNs) {
-    begin(pending, targets, nowNs);
+  private void sendRound(Pending pending, List<TpuTarget> targets, long nowNs) {
+    startAttempts(pending, targets, nowNs);
     boolean last = pending.isOneShot() || options.resendEvery().isZero();
     pending.roundStarted(last).ifPresent(ending -> table.end(pending, ending));
     if (!last) {
@@ -134,7 +134,7 @@ public final class QuicSender implements TransactionSender {
     }
   }
 
-  private void begin(Pending pending, List<TpuTarget> targets, long nowNs) {
+  private void startAttempts(Pending pending, List<TpuTarget> targets, long nowNs) {
     for (TpuTarget target : targets) {
       if (pending.begin(target)) {
         queues.of(target).put(new Attempt(pending, target, nowNs, 0), cache, nowNs);
@@ -172,12 +172,15 @@ public final class QuicSender implements TransactionSender {
       boolean _ = table.end(pending, Ending.TIMED_OUT);
       return;
     }
-    round(pending, pending.takeRetry() ? leadersOr(pending.request().targets()) : List.of(), nowNs);
+    sendRound(
+        pending,
+        pending.takeRetry() ? currentLeadersOr(pending.request().targets()) : List.of(),
+        nowNs);
   }
 
-  private List<TpuTarget> leadersOr(List<TpuTarget> named) {
+  private List<TpuTarget> currentLeadersOr(List<TpuTarget> fallback) {
     List<TpuTarget> now = leaders.leaders();
-    return now.isEmpty() ? named : now;
+    return now.isEmpty() ? fallback : now;
   }
 
   @Override
@@ -194,7 +197,7 @@ public final class QuicSender implements TransactionSender {
         found -> {
           found.setPaused(false);
           if (found.takeRetry()) {
-            begin(found, leadersOr(found.request().targets()), timer.nowNs());
+            startAttempts(found, currentLeadersOr(found.request().targets()), timer.nowNs());
           }
         });
     return pending.isPresent();
@@ -203,7 +206,8 @@ public final class QuicSender implements TransactionSender {
   @Override
   public boolean again(Signature signature) {
     Optional<Pending> pending = table.find(signature).filter(found -> !found.isIdle());
-    pending.ifPresent(found -> begin(found, leadersOr(found.request().targets()), timer.nowNs()));
+    pending.ifPresent(
+        found -> startAttempts(found, currentLeadersOr(found.request().targets()), timer.nowNs()));
     return pending.isPresent();
   }
 

@@ -28,13 +28,13 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private final TargetQueue queue;
   private final PendingTable table;
-  private final AtomicBoolean woken = new AtomicBoolean();
+  private final AtomicBoolean isWakeupPending = new AtomicBoolean();
   private final Runnable pumpTask = this::pumpNow;
   private Optional<QuicConnection> connection = Optional.empty();
   private Optional<MessageSender<Attempt>> sender = Optional.empty();
 
   /// Dequeued, but not yet accepted by the connection.
-  private @Nullable Attempt held;
+  private @Nullable Attempt heldAttempt;
 
   private final List<ProvisionalAck> provisional = new ArrayList<>();
   private boolean onProbation = true;
@@ -72,7 +72,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// Closes the connection if acknowledgements are outstanding and nothing has arrived within
   /// `limit`. A dead leader sends nothing, and QUIC would wait for its idle timeout. Thread-safe
   /// once the session is registered with its queue.
-  void endIfSilent(long nowNs, Duration limit) {
+  void closeOnAckTimeout(long nowNs, Duration limit) {
     if (awaitsAck && nowNs - lastReceivedNs > limit.toNanos()) {
       connection.orElseThrow().close(0, "no acknowledgement for " + limit.toSeconds() + " s");
     }
@@ -81,13 +81,13 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// Schedules sending on the event loop. Thread-safe once the session is registered with its
   /// queue.
   void wake() {
-    if (!woken.get() && woken.compareAndSet(false, true)) {
+    if (!isWakeupPending.get() && isWakeupPending.compareAndSet(false, true)) {
       boolean _ = connection.orElseThrow().execute(pumpTask);
     }
   }
 
   private void pumpNow() {
-    woken.set(false);
+    isWakeupPending.set(false);
     pump();
     sender.ifPresent(MessageSender::flush);
   }
@@ -98,34 +98,34 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     if (sender.isEmpty()) {
       return;
     }
-    MessageSender<Attempt> to = sender.get();
-    to.settle();
-    offer(to);
-    if (to.underWay() > 0 && !awaitsAck) {
+    MessageSender<Attempt> messages = sender.get();
+    messages.settle();
+    offer(messages);
+    if (messages.underWay() > 0 && !awaitsAck) {
       lastReceivedNs = System.nanoTime();
     }
-    awaitsAck = to.underWay() > 0;
+    awaitsAck = messages.underWay() > 0;
   }
 
-  private void offer(MessageSender<Attempt> to) {
+  private void offer(MessageSender<Attempt> messages) {
     if (!queue.isActive(this)) {
       requeueHeld();
       return;
     }
     long nowNs = System.nanoTime();
     while (true) {
-      Attempt next = held == null ? queue.waiting().poll() : held;
-      held = next;
+      Attempt next = heldAttempt == null ? queue.waiting().poll() : heldAttempt;
+      heldAttempt = next;
       if (next == null) {
         return;
       }
       if (isWanted(next)) {
-        if (to.offer(next, next.pending().bytes(), nowNs) != Taken.YES) {
+        if (messages.offer(next, next.pending().bytes(), nowNs) != Taken.YES) {
           return;
         }
         table.sent(next, nowNs);
       }
-      held = null;
+      heldAttempt = null;
     }
   }
 
@@ -165,7 +165,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   }
 
   @Override
-  public void closed(QuicConnection gone, CloseReason reason) {
+  public void closed(QuicConnection closedConnection, CloseReason reason) {
     queue.closed(this, reason.toString());
     CloseCode code = CloseCode.of(reason);
     long nowNs = System.nanoTime();
@@ -186,8 +186,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   /// Returns an unsent attempt to the queue, for the next active session.
   private void requeueHeld() {
-    Attempt unsent = held;
-    held = null;
+    Attempt unsent = heldAttempt;
+    heldAttempt = null;
     if (unsent != null) {
       requeue(unsent);
     }

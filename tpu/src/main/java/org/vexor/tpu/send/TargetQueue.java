@@ -22,7 +22,7 @@ final class TargetQueue {
   private final AttemptQueue waiting;
 
   /// The open connections, the active one last. There are two during a route change.
-  private final List<Session> open = new ArrayList<>();
+  private final List<Session> sessions = new ArrayList<>();
 
   private volatile @Nullable Session active;
   private volatile long touchedNs;
@@ -83,9 +83,9 @@ final class TargetQueue {
 
   /// Makes a new connection the active one.
   void opened(Session opened) {
-    synchronized (open) {
+    synchronized (sessions) {
       lastFailure = "";
-      open.add(opened);
+      sessions.add(opened);
       active = opened;
     }
   }
@@ -102,13 +102,13 @@ final class TargetQueue {
   /// Removes a closed connection. If it had replaced one that is still open, that becomes active
   /// again.
   void closed(Session session, String reason) {
-    synchronized (open) {
-      open.remove(session);
-      if (open.isEmpty()) {
+    synchronized (sessions) {
+      sessions.remove(session);
+      if (sessions.isEmpty()) {
         lastFailure = reason;
         active = null;
       } else {
-        active = open.getLast();
+        active = sessions.getLast();
       }
     }
     wake();
@@ -119,7 +119,7 @@ final class TargetQueue {
   void expire(ConnectionCache cache, long nowNs) {
     Session now = active;
     if (now != null) {
-      now.endIfSilent(nowNs, options.silence());
+      now.closeOnAckTimeout(nowNs, options.silence());
     }
     if (waiting.isEmpty() || now != null) {
       return;

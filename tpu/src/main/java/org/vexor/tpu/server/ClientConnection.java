@@ -20,9 +20,9 @@ final class ClientConnection implements MessageHandler {
   private TransactionOrigin origin;
   private boolean resuming;
 
-  ClientConnection(TpuServer server, TransactionOrigin unknown) {
+  ClientConnection(TpuServer server, TransactionOrigin initialOrigin) {
     this.server = server;
-    this.origin = unknown;
+    this.origin = initialOrigin;
   }
 
   boolean isStaked() {

@@ -13,15 +13,15 @@ final class StakedLoad {
   private static final int INTERVALS_PER_SECOND = 200;
   private static final double SMOOTHING = 2.0 / (40 + 1);
   private static final double UNSTAKED_FRACTION = 0.2;
-  private static final double SATURATED = 0.95;
+  private static final double SATURATION_THRESHOLD = 0.95;
 
-  private final double perInterval;
+  private final double capacityPerInterval;
   private final LongAdder recent = new LongAdder();
   private final AtomicLong updatedNs;
   private volatile double average;
 
   StakedLoad(int perSecond, long nowNs) {
-    this.perInterval = perSecond * (1 - UNSTAKED_FRACTION) / INTERVALS_PER_SECOND;
+    this.capacityPerInterval = perSecond * (1 - UNSTAKED_FRACTION) / INTERVALS_PER_SECOND;
     this.updatedNs = new AtomicLong(nowNs);
   }
 
@@ -32,7 +32,7 @@ final class StakedLoad {
   /// Returns whether staked clients must be limited to their shares.
   boolean isSaturated(long nowNs) {
     update(nowNs);
-    return average >= SATURATED * perInterval;
+    return average >= SATURATION_THRESHOLD * capacityPerInterval;
   }
 
   private void update(long nowNs) {
@@ -47,7 +47,7 @@ final class StakedLoad {
 
   /// Returns the transactions per window for this fraction of the stake, at least one.
   int share(double stakeFraction, long windowNs) {
-    double all = perInterval * windowNs / INTERVAL_NS;
+    double all = capacityPerInterval * windowNs / INTERVAL_NS;
     return (int) Math.max(1, all * stakeFraction);
   }
 }

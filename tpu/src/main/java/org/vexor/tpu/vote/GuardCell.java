@@ -23,7 +23,7 @@ record GuardCell(long sequence, LastVote vote) {
   static final int LENGTH = 512;
 
   private static final byte[] MAGIC = "VXVOTE01".getBytes(StandardCharsets.US_ASCII);
-  private static final int CONTENT = 8 + 4 * Long.BYTES + Hash.LENGTH + Pubkey.LENGTH;
+  private static final int CONTENT_LENGTH = 8 + 4 * Long.BYTES + Hash.LENGTH + Pubkey.LENGTH;
 
   byte[] serialize(Pubkey voteAccount) {
     ByteBuffer cell = ByteBuffer.allocate(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
@@ -38,10 +38,10 @@ record GuardCell(long sequence, LastVote vote) {
     ByteBuffer cell = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     byte[] magic = new byte[MAGIC.length];
     cell.get(magic);
-    byte[] digest = Arrays.copyOfRange(bytes, CONTENT, CONTENT + Hash.LENGTH);
+    byte[] digest = Arrays.copyOfRange(bytes, CONTENT_LENGTH, CONTENT_LENGTH + Hash.LENGTH);
     if (!Arrays.equals(magic, MAGIC)
         || !MessageDigest.isEqual(digest, digest(bytes))
-        || !voteAccount.matches(bytes, CONTENT - Pubkey.LENGTH)) {
+        || !voteAccount.matches(bytes, CONTENT_LENGTH - Pubkey.LENGTH)) {
       return Optional.empty();
     }
     long sequence = cell.getLong();
@@ -60,7 +60,7 @@ record GuardCell(long sequence, LastVote vote) {
   private static byte[] digest(byte[] cell) {
     try {
       MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      sha256.update(cell, 0, CONTENT);
+      sha256.update(cell, 0, CONTENT_LENGTH);
       return sha256.digest();
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-256 is not available in this JDK", e);

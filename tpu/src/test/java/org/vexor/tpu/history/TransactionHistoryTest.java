@@ -51,7 +51,7 @@ final class TransactionHistoryTest {
     return history.find(signature(number)).orElseThrow();
   }
 
-  private static Sighting in(long slot, long atNs) {
+  private static Sighting sighting(long slot, long atNs) {
     return new Sighting(slot, Sighting.Via.TURBINE, atNs, Optional.empty());
   }
 
@@ -64,7 +64,7 @@ final class TransactionHistoryTest {
     history.sent(signature, FIRST, 2 * MS);
     nowNs = 5 * MS;
     history.acknowledged(signature, FIRST, 3 * MS);
-    assertTrue(history.seen(signature, in(101, 400 * MS)));
+    assertTrue(history.seen(signature, sighting(101, 400 * MS)));
     history.ended(signature, Ending.LANDED);
     assertEquals(
         List.of(Step.ACCEPTED, Step.QUEUED, Step.SENT, Step.ACKNOWLEDGED, Step.SEEN), steps);
@@ -90,7 +90,7 @@ final class TransactionHistoryTest {
     history.accepted(signature);
     history.queued(signature, FIRST);
     history.sent(signature, FIRST, 0);
-    history.seen(signature, in(104, MS));
+    history.seen(signature, sighting(104, MS));
     assertEquals(0, history.leaders().getFirst().landed());
     assertEquals(Stage.SEEN, story(1).stage());
   }
@@ -117,9 +117,9 @@ final class TransactionHistoryTest {
   void aSightingOverridesAnExpiry() {
     history.accepted(signature(1));
     history.ended(signature(1), Ending.EXPIRED);
-    assertTrue(history.seen(signature(1), in(150, MS)));
+    assertTrue(history.seen(signature(1), sighting(150, MS)));
     assertEquals(Stage.SEEN, story(1).stage());
-    assertFalse(history.seen(signature(1), in(151, MS)), "twice is once");
+    assertFalse(history.seen(signature(1), sighting(151, MS)), "twice is once");
     assertEquals(150, story(1).seen().orElseThrow().slot());
   }
 
@@ -134,7 +134,7 @@ final class TransactionHistoryTest {
 
   @Test
   void ignoresUnknownSignatures() {
-    assertFalse(history.seen(signature(9), in(1, 1)));
+    assertFalse(history.seen(signature(9), sighting(1, 1)));
     assertEquals(Optional.empty(), history.find(signature(9)));
     assertEquals(List.of(), steps);
   }

@@ -50,7 +50,7 @@ final class FaultyProvider implements AutoCloseable {
   FaultyProvider(TpuTarget leader) throws IOException {
     this.leader = leader;
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::respond);
     server.start();
   }
 
@@ -71,7 +71,7 @@ final class FaultyProvider implements AutoCloseable {
     return 100 + (System.currentTimeMillis() - startMs) / SLOT_MS;
   }
 
-  private synchronized void answer(HttpExchange exchange) throws IOException {
+  private synchronized void respond(HttpExchange exchange) throws IOException {
     JsonNode request = mapper.readTree(exchange.getRequestBody());
     JsonNode result = result(request.path("method").asText(), request.path("params"));
     if (random.nextBoolean()) {

@@ -60,9 +60,9 @@ abstract class SendTransactionFixture {
   final Map<Signature, List<Long>> sentInSlots = new HashMap<>();
   final List<Step> steps = new ArrayList<>();
   final List<String> requests = new ArrayList<>();
-  final Map<Signature, Map<String, Object>> recent = new HashMap<>();
-  final Map<Signature, Map<String, Object>> archive = new HashMap<>();
-  Predicate<Hash> isValid = _ -> true;
+  final Map<Signature, Map<String, Object>> recentStatuses = new HashMap<>();
+  final Map<Signature, Map<String, Object>> archivedStatuses = new HashMap<>();
+  Predicate<Hash> isBlockhashValid = _ -> true;
   boolean hasHistory = true;
   boolean isDown;
   long balance = 1;
@@ -95,7 +95,7 @@ abstract class SendTransactionFixture {
   private record Task(long atNs, Runnable action) {}
 
   SendTransactionFixture() {
-    pass(1);
+    advanceSlots(1);
   }
 
   private TransactionSender sender(
@@ -142,18 +142,22 @@ abstract class SendTransactionFixture {
     }
     Object value =
         switch (method) {
-          case "isBlockhashValid" -> isValid.test(Hash.fromBase58(params.path(0).asText()));
+          case "isBlockhashValid" ->
+              isBlockhashValid.test(Hash.fromBase58(params.path(0).asText()));
           case "getBalance" -> balance;
           default ->
               StreamSupport.stream(params.path(0).spliterator(), false)
                   .map(text -> Signature.fromBase58(text.asText()))
-                  .map(each -> recent.getOrDefault(each, searches ? archive.get(each) : null))
+                  .map(
+                      each ->
+                          recentStatuses.getOrDefault(
+                              each, searches ? archivedStatuses.get(each) : null))
                   .toList();
         };
     return JSON.valueToTree(Map.of("context", Map.of("slot", at), "value", value));
   }
 
-  void pass(int slots) {
+  void advanceSlots(int slots) {
     for (int i = 0; i < slots; i++) {
       slot++;
       nowNs += SLOT_NS;

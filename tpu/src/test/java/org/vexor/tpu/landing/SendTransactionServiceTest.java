@@ -20,14 +20,14 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void tracksAnIncludedTransactionUntilItIsFinalized() {
     Signature one = submit(request());
-    recent.put(one, status(slot, "processed"));
-    pass(20);
+    recentStatuses.put(one, status(slot, "processed"));
+    advanceSlots(20);
     assertEquals(1, service.open());
-    recent.put(one, status(slot - 20, "confirmed"));
-    pass(1);
+    recentStatuses.put(one, status(slot - 20, "confirmed"));
+    advanceSlots(1);
     assertEquals(0, service.open());
-    recent.put(one, status(slot - 21, "finalized"));
-    pass(5);
+    recentStatuses.put(one, status(slot - 21, "finalized"));
+    advanceSlots(5);
     assertEquals(List.of(Step.ACCEPTED, Step.SEEN, Step.CONFIRMED, Step.FINALIZED), steps);
     assertEquals(1, sent(one).size());
     assertFalse(service.isTracked(one));
@@ -39,14 +39,14 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     Signature one = submit(request());
     long included = slot;
     service.onBlock(included, List.of(one));
-    pass(20);
+    advanceSlots(20);
     assertEquals(1, sent(one).size());
     assertEquals(1, service.open());
     assertEquals(List.of(Optional.empty()), service.statuses(List.of(one), false).each());
-    recent.put(
+    recentStatuses.put(
         one,
         Map.of("slot", included, "confirmationStatus", "confirmed", "err", JSON.readTree(FAILURE)));
-    pass(1);
+    advanceSlots(1);
     assertEquals(Optional.of(FAILURE), story(one).seen().orElseThrow().error());
     assertEquals(0, service.open());
   }
@@ -54,14 +54,14 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void resendsWhenTheRpcNodeHasPassedADroppedFork() {
     Signature one = submit(request());
-    recent.put(one, status(slot, "processed"));
-    pass(1);
-    recent.clear();
+    recentStatuses.put(one, status(slot, "processed"));
+    advanceSlots(1);
+    recentStatuses.clear();
     lagSlots = 10;
-    pass(5);
+    advanceSlots(5);
     assertEquals(Stage.SEEN, story(one).stage(), "a lagging node has not reached the block");
     lagSlots = 0;
-    pass(1);
+    advanceSlots(1);
     assertEquals(Step.DROPPED, steps.getLast());
     assertEquals(2, sent(one).size());
   }
@@ -70,11 +70,11 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   void theFinalizedChainOverridesAnRpcNodeOnADeadFork() {
     Signature one = submit(request());
     long dead = slot;
-    recent.put(one, status(dead, "processed"));
-    pass(2);
+    recentStatuses.put(one, status(dead, "processed"));
+    advanceSlots(2);
     service.onFinalized(dead + 1, dead - 1);
     assertEquals(2, sent(one).size());
-    pass(2);
+    advanceSlots(2);
     assertEquals(Optional.empty(), story(one).seen());
     assertEquals(Optional.empty(), service.cachedStatus(one));
   }
@@ -82,10 +82,10 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void aConfirmedTransactionIsNotDroppedAfterAFailover() {
     Signature one = submit(request());
-    recent.put(one, status(slot, "confirmed"));
-    pass(1);
-    recent.clear();
-    pass(20);
+    recentStatuses.put(one, status(slot, "confirmed"));
+    advanceSlots(1);
+    recentStatuses.clear();
+    advanceSlots(20);
     assertEquals("confirmed", story(one).commitment());
   }
 
@@ -93,9 +93,9 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   void expiresManyBlockhashesByBlockHeightInOnePass() {
     List<Signature> all = Stream.generate(() -> submit(request())).limit(POOL_SIZE).toList();
     long submitted = slot;
-    pass(150);
+    advanceSlots(150);
     assertEquals(POOL_SIZE, service.open());
-    pass(12);
+    advanceSlots(12);
     for (Signature each : all) {
       assertEquals(Stage.EXPIRED, story(each).stage());
       assertTrue(sent(each).size() > 15 && sent(each).getLast() <= submitted + 150);
@@ -107,7 +107,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     Signature one = submit(request());
     long submitted = slot;
     for (int i = 0; i < 90; i++) {
-      pass(2);
+      advanceSlots(2);
       skippedSlots++;
     }
     assertTrue(sent(one).getLast() > submitted + 170);
@@ -120,7 +120,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     long lastValid = slot + 50;
     isDown = true;
     Signature one = submit(request());
-    pass(100);
+    advanceSlots(100);
     assertTrue(sent(one).size() > 5 && sent(one).getLast() <= lastValid, sent(one).toString());
     assertEquals(1, service.open(), "only an RPC node can prove that it did not land");
   }
@@ -130,7 +130,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     service.onBlockhash(slot - 150, hash(1));
     SendRequest request = request();
     Signature one = submit(request);
-    pass(20);
+    advanceSlots(20);
     assertEquals(1, sent(one).size());
     assertEquals(Submission.DUPLICATE, service.submit(request));
     assertEquals(2, sent(one).size());
@@ -139,30 +139,30 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void aLaggingNodeCannotExpireABlockhashThatItHasNotReached() {
     lagSlots = 60;
-    isValid = _ -> false;
+    isBlockhashValid = _ -> false;
     Signature one = submit(request());
-    pass(55);
+    advanceSlots(55);
     assertEquals(1, service.open());
-    pass(15);
+    advanceSlots(15);
     assertEquals(Stage.EXPIRED, story(one).stage());
   }
 
   @Test
   void aTransactionThatLandedLongAgoIsNotExpired() {
-    isValid = _ -> false;
+    isBlockhashValid = _ -> false;
     Signature one = submit(request());
-    archive.put(one, status(5, "finalized"));
-    pass(20);
+    archivedStatuses.put(one, status(5, "finalized"));
+    advanceSlots(20);
     assertEquals("finalized", story(one).commitment());
   }
 
   @Test
   void anExpiryNamesAnUnfundedPayerAndAMissingHistory() {
-    isValid = _ -> false;
+    isBlockhashValid = _ -> false;
     balance = 0;
     hasHistory = false;
     Signature one = submit(request());
-    pass(20);
+    advanceSlots(20);
     assertEquals(
         "EXPIRED: its blockhash expired; the RPC node has no transaction history, and found it in"
             + " no recent block; its fee payer "
@@ -175,9 +175,9 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   void aLongOutageEndsATransactionAsUnknown() {
     isDown = true;
     Signature one = submit(request());
-    pass(239);
+    advanceSlots(239);
     assertEquals(1, service.open());
-    pass(2);
+    advanceSlots(2);
     assertEquals(Stage.ENDED, story(one).stage());
     assertTrue(story(one).reason().startsWith("UNKNOWN"));
   }
@@ -187,7 +187,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     isDown = true;
     SendRequest request = request();
     Signature one = submit(request);
-    pass(241);
+    advanceSlots(241);
     submit(SendRequest.of(one, request.transaction(), SendRequest.NO_LIMIT));
     assertEquals(Stage.QUEUED, story(one).stage());
   }
@@ -197,12 +197,12 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     for (int i = 0; i < POOL_SIZE; i++) {
       submit(request().withRetries(0));
     }
-    pass(2);
+    advanceSlots(2);
     List<Signature> retried =
         Stream.generate(() -> submit(request())).limit(POOL_SIZE / 2).toList();
     SendRequest overflow = request();
     submit(overflow);
-    pass(20);
+    advanceSlots(20);
     assertTrue(retried.stream().allMatch(each -> sent(each).size() > 1));
     assertEquals(1, sent(overflow.signature()).size());
     assertEquals(1, service.poolOverflows());
@@ -213,7 +213,7 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void clientsShareTheStatusRequestsOfTheRetryLoop() throws RpcException {
     Signature one = submit(request());
-    pass(1);
+    advanceSlots(1);
     assertEquals(slot, service.statuses(List.of(one, one), false).slot());
     assertEquals(List.of("getSignatureStatuses"), requests);
   }

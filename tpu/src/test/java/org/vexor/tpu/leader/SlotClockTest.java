@@ -13,17 +13,17 @@ final class SlotClockTest {
 
   private final SlotClock clock = new SlotClock(SLOT_NS);
 
-  private SlotEstimate at(long nowNs) {
+  private SlotEstimate estimateAt(long nowNs) {
     return clock.estimate(nowNs).orElseThrow();
   }
 
-  private void shreds(long first, long last) {
+  private void observeShreds(long first, long last) {
     for (long slot = first; slot <= last; slot++) {
       clock.observe(SlotSource.SHREDS, slot, slot * SLOT_NS);
     }
   }
 
-  private void rpc(long first, long last, long offBy) {
+  private void observeRpc(long first, long last, long offBy) {
     for (long slot = first; slot <= last; slot++) {
       clock.observe(SlotSource.RPC, slot + offBy, slot * SLOT_NS);
     }
@@ -36,8 +36,8 @@ final class SlotClockTest {
 
   @Test
   void followsShreds() {
-    shreds(100, 120);
-    SlotEstimate estimate = at(120 * SLOT_NS + SLOT_NS / 2);
+    observeShreds(100, 120);
+    SlotEstimate estimate = estimateAt(120 * SLOT_NS + SLOT_NS / 2);
     assertEquals(120, estimate.slot());
     assertEquals(Basis.SHREDS, estimate.basis());
     assertEquals(120, estimate.earliest());
@@ -46,8 +46,8 @@ final class SlotClockTest {
 
   @Test
   void extrapolatesOverSkippedSlots() {
-    shreds(100, 120);
-    SlotEstimate estimate = at(124 * SLOT_NS + 1);
+    observeShreds(100, 120);
+    SlotEstimate estimate = estimateAt(124 * SLOT_NS + 1);
     assertEquals(124, estimate.slot());
     assertEquals(120, estimate.earliest(), "the leader may be merely late");
     assertEquals(Basis.SHREDS, estimate.basis());
@@ -55,9 +55,9 @@ final class SlotClockTest {
 
   @Test
   void coastsWithGrowingUncertaintyWhenEverySourceIsSilent() {
-    shreds(100, 120);
-    SlotEstimate soon = at(140 * SLOT_NS);
-    SlotEstimate late = at(520 * SLOT_NS);
+    observeShreds(100, 120);
+    SlotEstimate soon = estimateAt(140 * SLOT_NS);
+    SlotEstimate late = estimateAt(520 * SLOT_NS);
     assertEquals(Basis.COASTING, soon.basis());
     assertEquals(520, late.slot());
     assertTrue(late.latest() - late.slot() > soon.latest() - soon.slot());
@@ -66,10 +66,10 @@ final class SlotClockTest {
 
   @Test
   void ownShredsCorrectANodeThirtySlotsBehind() {
-    rpc(100, 110, -30);
-    assertEquals(80, at(110 * SLOT_NS).slot());
-    shreds(111, 111);
-    SlotEstimate both = at(111 * SLOT_NS);
+    observeRpc(100, 110, -30);
+    assertEquals(80, estimateAt(110 * SLOT_NS).slot());
+    observeShreds(111, 111);
+    SlotEstimate both = estimateAt(111 * SLOT_NS);
     assertEquals(111, both.slot());
     assertEquals(Basis.SHREDS, both.basis());
     assertEquals(81, both.earliest(), "as long as the two disagree, the estimate says so");
@@ -77,45 +77,45 @@ final class SlotClockTest {
 
   @Test
   void acceptsAConsistentJump() {
-    rpc(100, 120, 0);
+    observeRpc(100, 120, 0);
     assertFalse(clock.observe(SlotSource.RPC, 151, 121 * SLOT_NS));
-    assertEquals(121, at(121 * SLOT_NS).slot(), "not at its first word");
+    assertEquals(121, estimateAt(121 * SLOT_NS).slot(), "not at its first word");
     assertFalse(clock.observe(SlotSource.RPC, 152, 122 * SLOT_NS));
     assertTrue(clock.observe(SlotSource.RPC, 153, 123 * SLOT_NS));
-    assertEquals(153, at(123 * SLOT_NS).slot());
+    assertEquals(153, estimateAt(123 * SLOT_NS).slot());
   }
 
   @Test
   void acceptsAConsistentCorrectionBackwards() {
-    rpc(100, 120, 30);
-    rpc(121, 123, 0);
-    assertEquals(123, at(123 * SLOT_NS).slot());
+    observeRpc(100, 120, 30);
+    observeRpc(121, 123, 0);
+    assertEquals(123, estimateAt(123 * SLOT_NS).slot());
   }
 
   @Test
   void ignoresASingleOutlier() {
-    shreds(100, 120);
+    observeShreds(100, 120);
     clock.observe(SlotSource.SHREDS, 5_000, 120 * SLOT_NS + 1);
     clock.observe(SlotSource.SHREDS, 5_000, 120 * SLOT_NS + 2);
     clock.observe(SlotSource.SHREDS, 5_001, 120 * SLOT_NS + 3);
     clock.observe(SlotSource.SHREDS, 5_002, 120 * SLOT_NS + 4);
-    assertEquals(120, at(120 * SLOT_NS + 5).slot());
+    assertEquals(120, estimateAt(120 * SLOT_NS + 5).slot());
   }
 
   @Test
   void ignoresRepairedOldSlots() {
-    shreds(1_000, 1_020);
+    observeShreds(1_000, 1_020);
     for (int i = 0; i < 200; i++) {
       clock.observe(SlotSource.SHREDS, 500 + i, 1_020 * SLOT_NS + i * 1_000_000L);
     }
-    assertEquals(1_020, at(1_020 * SLOT_NS + 200_000_000L).slot());
+    assertEquals(1_020, estimateAt(1_020 * SLOT_NS + 200_000_000L).slot());
   }
 
   @Test
   void fallsBackFromShredsToRpc() {
-    shreds(100, 120);
-    rpc(115, 140, -1);
-    SlotEstimate estimate = at(140 * SLOT_NS);
+    observeShreds(100, 120);
+    observeRpc(115, 140, -1);
+    SlotEstimate estimate = estimateAt(140 * SLOT_NS);
     assertEquals(Basis.RPC, estimate.basis());
     assertEquals(139, estimate.slot());
     assertTrue(estimate.latest() >= 140);
@@ -127,6 +127,6 @@ final class SlotClockTest {
       clock.observe(SlotSource.SHREDS, slot, slot * 200_000_000L);
     }
     assertEquals(200_000_000L, clock.slotNs(99 * 200_000_000L));
-    assertEquals(103, at(103 * 200_000_000L).slot());
+    assertEquals(103, estimateAt(103 * 200_000_000L).slot());
   }
 }

@@ -56,13 +56,13 @@ final class QuicSenderTest {
       requests.add(lab.transfer(lab.target(server)));
     }
     requests.forEach(each -> assertEquals(Submission.ACCEPTED, sender.submit(each)));
-    TpuLab.await("endings", () -> lab.told.endings(Ending.DELIVERED) == requests.size());
+    TpuLab.await("endings", () -> lab.events.endings(Ending.DELIVERED) == requests.size());
     assertEquals(requests.size(), lab.received.count.get());
     for (SendRequest each : requests) {
       assertArrayEquals(each.transaction(), lab.received.transactions.get(each.signature()));
     }
     assertEquals(lab.clientKey.publicKey(), lab.received.origins.peek().identity().orElseThrow());
-    assertEquals(requests.size(), lab.told.sent.get());
+    assertEquals(requests.size(), lab.events.sent.get());
     assertCountersBalance(sender);
   }
 
@@ -73,7 +73,7 @@ final class QuicSenderTest {
     SendRequest request = lab.transfer(lab.target(server));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     assertEquals(Submission.DUPLICATE, sender.submit(request));
-    TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == 1);
+    TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 1);
     assertEquals(Submission.DUPLICATE, sender.submit(request), "also a while later");
     assertEquals(Submission.NO_TARGET, sender.submit(lab.transfer()));
     sender.slot(100);
@@ -101,7 +101,7 @@ final class QuicSenderTest {
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     TpuLab.await("three times", () -> lab.received.count.get() >= 3);
     assertTrue(sender.landed(request.signature()));
-    assertEquals(Ending.LANDED, lab.told.ended.get(request.signature()));
+    assertEquals(Ending.LANDED, lab.events.ended.get(request.signature()));
     assertCountersBalance(sender);
   }
 
@@ -116,7 +116,7 @@ final class QuicSenderTest {
     sender.slot(5);
     assertEquals(1, sender.pending());
     sender.slot(6);
-    assertEquals(Ending.EXPIRED, lab.told.ended.get(request.signature()));
+    assertEquals(Ending.EXPIRED, lab.events.ended.get(request.signature()));
     sender.close();
     assertCountersBalance(sender);
   }
@@ -132,8 +132,8 @@ final class QuicSenderTest {
         lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(300)), LeaderSource.NONE);
     SendRequest request = lab.transfer(silentTarget(lab.serverKey));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
-    TpuLab.await("given up", () -> lab.told.endings(Ending.UNDELIVERED) == 1);
-    assertEquals(1, lab.told.losses(LossReason.NO_CONNECTION));
+    TpuLab.await("given up", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+    assertEquals(1, lab.events.losses(LossReason.NO_CONNECTION));
     assertCountersBalance(sender);
   }
 
@@ -143,7 +143,7 @@ final class QuicSenderTest {
     for (int i = 0; i < 15; i++) {
       assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(silentTarget(lab.serverKey))));
     }
-    assertEquals(5, lab.told.losses(LossReason.QUEUE_FULL));
+    assertEquals(5, lab.events.losses(LossReason.QUEUE_FULL));
     sender.close();
     assertCountersBalance(sender);
   }
@@ -156,9 +156,9 @@ final class QuicSenderTest {
         ONCE.withUnreachableTimeout(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
     QuicSender sender = lab.sender(strict, LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(wrong)));
-    TpuLab.await("given up", () -> lab.told.losses(LossReason.NO_CONNECTION) == 1);
+    TpuLab.await("given up", () -> lab.events.losses(LossReason.NO_CONNECTION) == 1);
     assertEquals(0, lab.received.count.get());
-    assertTrue(lab.told.details.peek().contains("HANDSHAKE_FAILED"), lab.told.details::peek);
+    assertTrue(lab.events.details.peek().contains("HANDSHAKE_FAILED"), lab.events.details::peek);
   }
 
   @Test
@@ -167,7 +167,7 @@ final class QuicSenderTest {
     var random = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
     QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(random)));
-    TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == 1);
+    TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 1);
   }
 
   /// Firedancer generates a TLS key at each start; Agave uses its identity key.
@@ -185,10 +185,10 @@ final class QuicSenderTest {
     for (int i = 0; i < 500; i++) {
       assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(own, random)));
     }
-    TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == 500);
+    TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 500);
     assertEquals(500, toOwn.transactions.size());
     assertEquals(toOwn.transactions.keySet(), toRandom.transactions.keySet());
-    assertEquals(1_000, lab.told.acknowledged.get());
+    assertEquals(1_000, lab.events.acknowledged.get());
     assertCountersBalance(sender);
   }
 
@@ -199,11 +199,11 @@ final class QuicSenderTest {
     QuicSender sender =
         lab.sender(ONCE.withUnreachableTimeout(Duration.ofSeconds(20)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(first))));
-    TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == 1);
+    TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 1);
     first.close();
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(first))));
     TpuServer second = lab.server(address, ServerLimits.DEFAULT, true);
-    TpuLab.await("delivered again", () -> lab.told.endings(Ending.DELIVERED) == 2);
+    TpuLab.await("delivered again", () -> lab.events.endings(Ending.DELIVERED) == 2);
     assertEquals(1, second.connections());
     assertEquals(2, lab.received.count.get());
     assertCountersBalance(sender);

@@ -64,7 +64,7 @@ final class RouteChangeTest {
                     .withResendEvery(Duration.ZERO)
                     .withCache(CacheOptions.DEFAULT.withKeepAliveInterval(KEEP_ALIVE_INTERVAL)),
                 LeaderSource.NONE,
-                lab.told,
+                lab.events,
                 paths.timer(),
                 new SplittableRandom(1),
                 CacheObserver.NONE)) {
@@ -73,13 +73,13 @@ final class RouteChangeTest {
         submitted++;
         assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
         int soFar = submitted;
-        TpuLab.await("not too many", () -> lab.told.endings(Ending.DELIVERED) > soFar - 100);
+        TpuLab.await("not too many", () -> lab.events.endings(Ending.DELIVERED) > soFar - 100);
       }
       int all = submitted;
-      TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == all);
+      TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == all);
       assertEquals(all, lab.received.count.get());
       assertTrue(
-          lab.told.lost.isEmpty(), () -> lab.told.lost + " " + List.copyOf(lab.told.details));
+          lab.events.lost.isEmpty(), () -> lab.events.lost + " " + List.copyOf(lab.events.details));
     }
   }
 }

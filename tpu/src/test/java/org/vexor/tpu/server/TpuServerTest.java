@@ -63,11 +63,11 @@ final class TpuServerTest {
             LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, second.submit(lab.transfer(lab.target(server))));
     TpuLab.await("turned away", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
-    TpuLab.await("given up", () -> lab.told.ended.size() == 1);
-    assertEquals(1, lab.told.endings(Ending.UNDELIVERED));
+    TpuLab.await("given up", () -> lab.events.ended.size() == 1);
+    assertEquals(1, lab.events.endings(Ending.UNDELIVERED));
     assertTrue(
-        lab.told.details.stream().anyMatch(each -> each.contains("too_many")),
-        lab.told.details::toString);
+        lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
+        lab.events.details::toString);
     assertEquals(1, server.counters().count(ServerEvent.TOO_MANY), "it keeps away for a while");
   }
 
@@ -77,7 +77,7 @@ final class TpuServerTest {
     QuicSender sender =
         lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(600)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
-    TpuLab.await("given up", () -> lab.told.ended.size() == 1);
+    TpuLab.await("given up", () -> lab.events.ended.size() == 1);
     assertEquals(1, server.counters().count(ServerEvent.DISALLOWED));
     assertEquals(0, lab.received.count.get());
   }
@@ -96,13 +96,13 @@ final class TpuServerTest {
             small.priority(),
             small.targets());
     assertEquals(Submission.ACCEPTED, sender.submit(large));
-    TpuLab.await("an outcome", () -> lab.told.ended.size() == 1);
+    TpuLab.await("an outcome", () -> lab.events.ended.size() == 1);
     assertEquals(1, server.counters().count(ServerEvent.TOO_LARGE));
     assertEquals(
         1,
-        lab.told.losses(LossReason.INVALID)
-            + lab.told.losses(LossReason.STOPPED)
-            + lab.told.endings(Ending.DELIVERED));
+        lab.events.losses(LossReason.INVALID)
+            + lab.events.losses(LossReason.STOPPED)
+            + lab.events.endings(Ending.DELIVERED));
     TpuLab.await("ended", () -> server.counters().count(ServerEvent.ENDED) == 1);
   }
 
@@ -122,7 +122,7 @@ final class TpuServerTest {
                 SendRequest.NO_LIMIT,
                 small.priority(),
                 small.targets())));
-    TpuLab.await("delivered", () -> lab.told.endings(Ending.DELIVERED) == 1);
+    TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 1);
     assertEquals(4_096, server.counters().bytes());
   }
 }

@@ -50,7 +50,9 @@ final class VoteGuardTest {
     public static void main(String[] arguments) throws IOException {
       try (VoteGuard guard = VoteGuard.open(Path.of(arguments[0]), ACCOUNT)) {
         System.out.println(guard.admit(tower(3, 6, 7)));
-        int _ = System.in.read(); // blocks until the process is killed; the test writes nothing to stdin
+        int _ =
+            System.in
+                .read(); // blocks until the process is killed; the test writes nothing to stdin
       }
     }
   }
