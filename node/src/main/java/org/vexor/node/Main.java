@@ -68,7 +68,7 @@ public final class Main {
     }
   }
 
-  /// On another thread, since shutdown hooks may wait for the failed one.
+  /// Exits on another thread, since shutdown hooks may wait for the thread that failed.
   private static void exitAsynchronously() {
     try {
       Thread.ofPlatform().name("exit").daemon(false).start(() -> System.exit(1));
@@ -77,8 +77,9 @@ public final class Main {
     }
   }
 
-  /// The launchers put the native libraries on the library path, because `/tmp` may be mounted
-  /// `noexec`. Netty looks there first; these two must be configured to.
+  /// Loads the native libraries from the library path, where the launchers put them because `/tmp`
+  /// may be mounted `noexec`. Netty looks there by default; Corretto and blst must be configured
+  /// to.
   private static void preferUnpackedLibraries() {
     Path directory = Path.of(System.getProperty("java.library.path", ""));
     if (Files.isReadable(directory.resolve("libamazonCorrettoCryptoProvider.so"))) {

@@ -132,7 +132,8 @@ final class AggregateCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
-  /// Nodes cannot connect to a wildcard address.
+  /// The address to print for nodes: the host name if `bound` is a wildcard address, to which they
+  /// cannot connect.
   private static String reachable(InetSocketAddress bound) throws UserException {
     return bound.getAddress().isAnyLocalAddress()
         ? ReportOptions.hostName() + ":" + bound.getPort()

@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Callable<Integer> {
-  /// zsh autoloads a file in its `fpath` by this first line, and calls it for the first completion.
+  /// The first line, by which zsh autoloads a file in its `fpath`. zsh then calls the file for the
+  /// first completion.
   private static final String ZSH_BEGIN = "#compdef vexor\n";
 
   private static final String ZSH_END =

@@ -27,7 +27,8 @@ record CpuPinning(List<Integer> cpus) implements Service {
     node.supervisor()
         .decorate(
             agent -> {
-              // The first stage is wrapped, so it is the one with its name that is not in the list.
+              // The first stage's agent is a wrapper, so it is not in `stages` and is recognized by
+              // its role name.
               boolean isFirst =
                   !stages.contains(agent) && agent.roleName().equals(stages.getFirst().roleName());
               int index = isFirst ? 0 : stages.indexOf(agent);

@@ -9,8 +9,8 @@ import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Monitoring with reports to an aggregator, and with `--http`, a former name of `--metrics` that
-/// may be given beside it.
+/// Adds reporting to an aggregator to [MetricsOption], and `--http`, a former name of `--metrics`.
+/// Both may be given.
 final class HttpOptions extends MetricsOption {
   @Option(
       names = "--http",

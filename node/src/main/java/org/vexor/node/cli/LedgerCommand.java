@@ -58,7 +58,8 @@ final class LedgerCommand implements Runnable {
     }
   }
 
-  /// Counts what is stored of a range, in batches, so that a ledger of any length fits the heap.
+  /// Counts the stored slots and shreds in a range, in batches, so that a ledger of any length fits
+  /// the heap.
   static Count count(StoreContent content, SlotSpan span) {
     long slots = 0;
     long shreds = 0;

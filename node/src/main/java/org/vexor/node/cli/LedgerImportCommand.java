@@ -44,7 +44,7 @@ final class LedgerImportCommand implements Callable<Integer> {
 
   private final ShredView view = new ShredView();
 
-  /// The stored shreds of each slot.
+  /// The shreds already stored for each slot, as their index and type packed into an int.
   private final Map<Long, Set<Integer>> known = new HashMap<>();
 
   private long added;

@@ -91,7 +91,7 @@ final class LogOptions {
         .map(mixin -> (LogOptions) mixin.userObject());
   }
 
-  /// Whether the operator has asked for output without running text.
+  /// Whether `--quiet` or `--log-format json` is set, which suppresses the text line for each slot.
   static boolean isTerse(CommandSpec command) {
     return of(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
   }
@@ -112,7 +112,7 @@ final class LogOptions {
     Optional<LogOptions> options = of(command);
     try {
       if (command.userObject() instanceof RunCommand run) {
-        run.switchUser(); // first, or root would own the log file
+        run.switchUser(); // Must precede opening the log file, or root would own it.
       }
       if (options.isPresent()) {
         options.get().install(all.commandSpec().commandLine(), command.name());
@@ -146,7 +146,7 @@ final class LogOptions {
     if (path.isPresent()
         || (SERVICES.contains(command)
             && !Progress
-                .isTerminal())) { // Closing a terminal must still stop the command that runs in it.
+                .isTerminal())) { // SIGHUP reopens the outputs. It is not caught for a log on a terminal, since closing that must still stop the command.
       HangupSignal.on(() -> {});
     }
   }

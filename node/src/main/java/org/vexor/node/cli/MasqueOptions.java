@@ -159,7 +159,7 @@ final class MasqueOptions implements Validated {
     return new Outward(proxy.egress(), Optional.of(proxy));
   }
 
-  /// Refuses the options of the command that would send past a required proxy.
+  /// Rejects the command's options whose traffic would bypass a required proxy.
   void requireNoBypass() throws UserException {
     if (wanted().filter(MasqueConfig::isRequired).isEmpty()) {
       return;

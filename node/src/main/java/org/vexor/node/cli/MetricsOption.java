@@ -45,7 +45,8 @@ class MetricsOption implements Validated {
     return serve(program, messages, new Components(), Map.of());
   }
 
-  /// The same for a program with event loops: it is not ready while one of them is stalled.
+  /// Monitors a program with event loops under a new supervisor. The program is not ready while one
+  /// of the loops is stalled.
   ///
   /// @param components receives the status row of the threads
   final StatusOptions.Served serve(

@@ -106,7 +106,8 @@ final class NodePortOptions {
         gossipPort == null ? firstFree(tvu, tvu.port()) : Optional.of(tvu.withPort(gossipPort)));
   }
 
-  /// If no port is free, binding the first one reports why.
+  /// The first free port of `--dynamic-port-range` other than `reserved`. If none is free, returns
+  /// the first of the range, so that binding it reports why.
   private Optional<Endpoint> firstFree(Endpoint host, int reserved) throws UserException {
     return range()
         .map(

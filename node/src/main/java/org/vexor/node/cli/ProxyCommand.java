@@ -172,7 +172,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
           startupKeys::changes);
       printSummary(proxy, report);
     } finally {
-      // After SIGINT the JVM halts as soon as this is finished, so restore the host first.
+      // After SIGINT the JVM halts as soon as `stop` is finished, so restore the host's network
+      // settings first.
       service.restoreHost();
       stop.finished();
     }
@@ -265,7 +266,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   public void validate() throws UserException, ConfigException {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
-    if (!String.valueOf(stakes).contains("://")) { // otherwise this would query an RPC node
+    if (!String.valueOf(stakes).contains("://")) { // Skipped for a stakes URL, since validation must not query an RPC node.
       var _ = ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked()));
     }
     ProxySetup.validate(config);

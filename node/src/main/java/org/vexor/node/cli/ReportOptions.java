@@ -82,7 +82,7 @@ final class ReportOptions {
     }
   }
 
-  /// Prefers the kernel's, because the JDK fails if the name does not resolve.
+  /// The host name, preferably from the kernel, because the JDK fails if the name does not resolve.
   static String hostName() throws UserException {
     Path kernel = Path.of("/proc/sys/kernel/hostname");
     try {

@@ -30,10 +30,11 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class RunCommand implements Callable<Integer>, Validated {
-  /// For the ledger and the streams to write what is pending.
+  /// The time that the ledger and the streams get to write pending data.
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(8);
 
-  /// The proxy's handshake needs the cores first.
+  /// Delays the JIT warm-up, so that it does not compete for CPU with the handshake with the MASQUE
+  /// proxy.
   private static final Duration WARM_UP_AFTER_PROXY = Duration.ofSeconds(1);
 
   @Mixin private NodeOptions options = new NodeOptions();

@@ -141,7 +141,8 @@ final class TpuSendCommand implements Callable<Integer> {
     return sent.counters().acknowledged() >= (long) count * targets.size() ? 0 : 1;
   }
 
-  /// Called with the cache's lock held.
+  /// Records the connection failure of a target, or clears it. Called with the connection cache's
+  /// lock held.
   private void connection(CacheEvent event, Target target, String detail) {
     String port = Endpoint.of(target.remote()).toString();
     if (event == CacheEvent.CONNECT_FAILED) {
@@ -157,7 +158,7 @@ final class TpuSendCommand implements Callable<Integer> {
 
   private record Sent(SenderCounters counters, double seconds) {}
 
-  /// The counters are final once the sender is closed.
+  /// Sends the load. The returned counters are final, because the sender is closed by then.
   private Sent send(
       PacedLoad load,
       List<TpuTarget> targets,

@@ -166,7 +166,8 @@ public final class ClusterDoctor {
     }
   }
 
-  /// For a detail whose method a node does not need, and a provider may block.
+  /// Returns an optional detail, or `unknown` if the call fails: providers may block methods that a
+  /// node does not need.
   private static String orUnknown(RpcCheck detail) {
     try {
       return detail.run();

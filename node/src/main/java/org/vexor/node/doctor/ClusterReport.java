@@ -50,7 +50,7 @@ public final class ClusterReport {
   }
 
   private void add(String check, State state, String fact, Remedy... remedies) {
-    // Facts quote servers, whose error pages have several lines.
+    // Keeps the finding on one line: it may quote a server's multi-line error page.
     findings.add(Finding.of(check, state, fact.replaceAll("\\p{Cntrl}+", " "), "", remedies));
     listener.accept(findings.getLast());
   }

@@ -28,10 +28,11 @@ import org.vexor.turbine.tvu.TvuReceiver;
 final class TrialNode implements Service {
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /// After this time, a cluster in which no peer serves repair is taken as such.
+  /// After this time without a peer that serves repair, the cluster is assumed to have none.
   private static final long DISCOVERY_NS = TimeUnit.SECONDS.toNanos(20);
 
-  /// Repair is requested for this many slots below the RPC node's in turn, as some are skipped.
+  /// Repair requests cycle through this many slots below the RPC node's slot, since some may have
+  /// been skipped.
   private static final int PROBED_SLOTS = 8;
 
   private final JoinPlan plan;

@@ -31,7 +31,7 @@ import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// The first node of a localnet, as JSON-RPC asks it.
+/// Serves JSON-RPC from the state of a localnet's first node.
 public final class LocalnetRpc implements RpcSource {
   private final Localnet localnet;
   private final ChainView view;
@@ -129,7 +129,7 @@ public final class LocalnetRpc implements RpcSource {
     return accounts.isPresent() ? accounts.get().call(method, params) : Optional.empty();
   }
 
-  /// How fast slots pass, in one sample over the whole run.
+  /// The result of `getRecentPerformanceSamples`: one sample over the whole run.
   private JsonNode samples() {
     ArrayNode samples = JsonNodeFactory.instance.arrayNode();
     long seconds = TimeUnit.NANOSECONDS.toSeconds(localnet.runningNs());

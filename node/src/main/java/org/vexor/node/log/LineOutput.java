@@ -39,7 +39,7 @@ public final class LineOutput implements AutoCloseable {
   private static final long STALL_NS = TimeUnit.SECONDS.toNanos(10);
   private static final long LOSS_SHOWN_NS = TimeUnit.MINUTES.toNanos(1);
 
-  /// Signals and the exit of the process concern all outputs.
+  /// All open outputs, which signals reopen and the exit of the process flushes.
   private static final List<LineOutput> OPEN = new CopyOnWriteArrayList<>();
 
   /// Receives write errors.

@@ -23,7 +23,8 @@ import org.vexor.serve.page.Watched;
 public final class HealthMonitor {
   private static final int CHECK_SECONDS = 5;
 
-  /// Components are briefly degraded at every start.
+  /// Consecutive failed checks before a warning, since components are briefly degraded at every
+  /// start.
   private static final int CHECKS_UNTIL_WARNING = 4;
 
   private final Watched program;

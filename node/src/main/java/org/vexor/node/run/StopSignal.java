@@ -10,7 +10,7 @@ import org.vexor.node.log.LineOutput;
 /// finished. After SIGTERM the exit status is the command's own, normally 0, as service managers
 /// expect. After SIGINT it is 130.
 public final class StopSignal {
-  /// SIGTERM must end the process in under a second.
+  /// Short enough that SIGTERM ends the process in under a second.
   private static final long DEFAULT_TIMEOUT_MS = 800;
 
   /// The exit status of a process killed by SIGTERM.

@@ -37,7 +37,8 @@ public final class VoteCast {
   /// A validator that rejects a vote closes the connection within this time.
   private static final long REJECTION_WAIT_NS = 1_000_000_000L;
 
-  /// The stake of a notarization or skip certificate, the sender's included.
+  /// The share of stake that a notarization or skip certificate needs. The sender's own stake
+  /// counts.
   private static final int QUORUM_PERCENT = 60;
 
   /// How long the remaining validators are awaited once the quorum has the vote.

@@ -29,7 +29,7 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
 
 /// Reaches an RPC node whose name only the corporate proxy resolves. A process reads its proxy
-/// variables once, so each case runs in its own.
+/// variables once, so each case runs in its own process.
 final class OfficeProxyTest {
   static final String RESULT = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
 

@@ -122,9 +122,9 @@ final class OutboundClients {
             .abort();
   }
 
-  /// The router always reaches loopback directly unless a tunnel is required. Behind the HTTP proxy
-  /// the wildcard address stands in for a remote one: without a local host name in the hosts file,
-  /// the JDK cannot connect to it.
+  /// A client of IP echo. The router reaches loopback directly unless a tunnel is required, so
+  /// behind the HTTP proxy the wildcard address stands in for a remote one. The JDK cannot connect
+  /// to that directly without a local host name in the hosts file.
   private static Client ipEcho(String port, boolean hasTunnel) {
     boolean hasHttpProxy = System.getenv("ALL_PROXY") != null;
     Endpoint server = Endpoint.parse((hasHttpProxy ? "0.0.0.0:" : "127.0.0.1:") + port);

@@ -76,7 +76,7 @@ final class JoinTest {
             status.out());
         Files.deleteIfExists(contacts); // it may have been saved before the second peer was known
         node.await(() -> Files.exists(contacts));
-      } finally { // by SIGKILL
+      } finally { // Closing the node's process has killed it with SIGKILL.
         entrypoint.close();
       }
       arguments.addAll(List.of("--shred-version", Integer.toString(SHRED_VERSION)));

@@ -117,7 +117,7 @@ final class StatusServerTest {
     assertTrue(Files.exists(directory.resolve("status.sock")), "not ours to delete");
   }
 
-  /// Left by a node that was killed, and whose process id has been reused.
+  /// A stale socket is left by a node that was killed, and whose process id has been reused.
   @Test
   void replacesAStaleSocket() throws Exception {
     Path socket = directory.resolve("1.sock");

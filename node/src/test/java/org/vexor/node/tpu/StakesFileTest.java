@@ -17,7 +17,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
 
 final class StakesFileTest {
-  /// As editors on Windows save it.
+  /// Editors on Windows add a byte order mark.
   @Test
   void readsAFileWithAByteOrderMark(@TempDir Path directory) throws Exception {
     String text = "\uFEFF4Zp1PzFDshdvmFXSJVfYnJ1hxG4fYf8NF6f1juJQHt9h 5000\r\n";
