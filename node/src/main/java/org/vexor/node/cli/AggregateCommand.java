@@ -97,7 +97,7 @@ final class AggregateCommand implements Callable<Integer>, Validated {
   public Integer call() throws UserException, ConfigException {
     NodeLog log = ProcessLog.of(spec.commandLine().getErr());
     Optional<TokenAuthenticator> authenticator = authenticator();
-    Optional<TcpTlsContext> tls = certificate().map(first -> tls(first, log));
+    Optional<TcpTlsContext> tls = certificate().map(initial -> tls(initial, log));
     if (tls.isEmpty() && !isLoopback()) {
       log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
     }
@@ -117,7 +117,7 @@ final class AggregateCommand implements Callable<Integer>, Validated {
         HealthMonitor.attach(aggregator.self(), supervisor, log);
         var _ = supervisor.failure().thenAccept(failure -> end.complete(Optional.of(failure)));
         supervisor.start();
-        announce((tls.isPresent() ? "https://" : "http://") + reachable(port.address()));
+        announce((tls.isPresent() ? "https://" : "http://") + advertisedAddress(port.address()));
         end.join()
             .ifPresent(
                 failure -> {
@@ -134,7 +134,7 @@ final class AggregateCommand implements Callable<Integer>, Validated {
 
   /// The address to print for nodes: the host name if `bound` is a wildcard address, to which they
   /// cannot connect.
-  private static String reachable(InetSocketAddress bound) throws UserException {
+  private static String advertisedAddress(InetSocketAddress bound) throws UserException {
     return bound.getAddress().isAnyLocalAddress()
         ? ReportOptions.hostName() + ":" + bound.getPort()
         : Endpoint.of(bound).toString();
@@ -180,8 +180,8 @@ final class AggregateCommand implements Callable<Integer>, Validated {
     }
   }
 
-  private TcpTlsContext tls(TlsIdentity first, NodeLog log) {
-    var current = new AtomicReference<>(first);
+  private TcpTlsContext tls(TlsIdentity initial, NodeLog log) {
+    var current = new AtomicReference<>(initial);
     HangupSignal.on(
         () -> {
           try {

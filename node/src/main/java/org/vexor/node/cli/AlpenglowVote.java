@@ -48,9 +48,15 @@ final class AlpenglowVote {
   /// Sends a vote to the validator set.
   ///
   /// @return the exit code
-  int send(Vote vote, Keypair identity, Keypair voter, Pubkey account, Path guard, Duration timeout)
+  int send(
+      Vote vote,
+      Keypair identity,
+      Keypair voter,
+      Pubkey account,
+      Path historyDirectory,
+      Duration timeout)
       throws UserException {
-    if (!cluster.hasLink()) {
+    if (!cluster.hasEntrypoints()) {
       throw new UserException(
           "Alpenglow votes require --entrypoint HOST:PORT, to find the validators through gossip");
     }
@@ -59,7 +65,7 @@ final class AlpenglowVote {
           "cannot sign votes: the BLS library did not load: " + BlsLibrary.fault().get());
     }
     try (RpcClient rpc = cluster.rpc();
-        VoteHistory history = VoteHistory.open(guard, account);
+        VoteHistory history = VoteHistory.open(historyDirectory, account);
         ClusterLink link = cluster.link(Keypair.generate(), messages).orElseThrow()) {
       if (AlpenglowGenesis.slot(rpc).isEmpty()) {
         throw new UserException(
@@ -73,7 +79,7 @@ final class AlpenglowVote {
                       new UserException(
                           rpc.name() + " has no validator set for slot " + vote.slot()));
       if (history.votes().isEmpty() && history.root() < 0) {
-        warnOfNewHistory(guard, messages);
+        warnOfNewHistory(historyDirectory, messages);
       }
       link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
       var cast = new VoteCast(identity, voter, history, link.shredVersion(), ranks);
@@ -83,10 +89,10 @@ final class AlpenglowVote {
     }
   }
 
-  static void warnOfNewHistory(Path guard, PrintWriter messages) {
+  static void warnOfNewHistory(Path historyDirectory, PrintWriter messages) {
     messages.println(
         "warning: the vote history in %s (--guard) is empty; it cannot prevent a conflict with votes that a validator has sent for this vote account"
-            .formatted(guard));
+            .formatted(historyDirectory));
     messages.flush();
   }
 

@@ -49,16 +49,16 @@ final class ClusterOptions {
 
   /// The identity of `--identity`, if it is set.
   Optional<Keypair> identity() throws UserException {
-    return nodeOptions.given();
+    return nodeOptions.configuredKeypair();
   }
 
   /// Whether gossip entrypoints are configured.
-  boolean joins() {
+  boolean hasEntrypoints() {
     return access.hasEntrypoints();
   }
 
   /// Whether an RPC node is configured.
-  boolean asksRpc() {
+  boolean hasRpc() {
     return access.hasRpc();
   }
 

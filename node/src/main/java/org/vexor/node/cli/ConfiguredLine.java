@@ -49,30 +49,30 @@ final class ConfiguredLine extends CommandLine {
 
   private String[] withSettings(String... arguments) throws ConfigException {
     CommandSpec command = getCommandSpec();
-    int words = 0;
+    int commandWords = 0;
     for (String word : arguments) {
       CommandLine next = command.subcommands().get(word);
       if (next == null) {
         break;
       }
       command = next.getCommandSpec();
-      words++;
+      commandWords++;
     }
     if (!OptionTable.exists(command)) {
       return arguments;
     }
-    ParseResult typed = parseLeniently(parsers.get(), arguments);
+    ParseResult explicit = parseLeniently(parsers.get(), arguments);
     Optional<Path> file =
-        Optional.ofNullable(typed.<Path>matchedOptionValue(OptionTable.FILE, null))
+        Optional.ofNullable(explicit.<Path>matchedOptionValue(OptionTable.FILE, null))
             .or(() -> Optional.ofNullable(environment.get(Settings.FILE_VARIABLE)).map(Path::of));
-    var all = new ArrayList<>(List.of(arguments).subList(0, words));
-    if (!typed.hasMatchedOption(OptionTable.FILE) && file.isPresent()) {
+    var all = new ArrayList<>(List.of(arguments).subList(0, commandWords));
+    if (!explicit.hasMatchedOption(OptionTable.FILE) && file.isPresent()) {
       all.add(OptionTable.FILE + "=" + file.get());
     }
     Settings settings = Settings.of(OptionTable.of(command), file, environment);
-    all.addAll(settings.arguments(option -> typed.hasMatchedOption(option.longestName())));
+    all.addAll(settings.arguments(option -> explicit.hasMatchedOption(option.longestName())));
     settings.attributeErrors(parseLeniently(parsers.get(), all.toArray(String[]::new)).errors());
-    all.addAll(List.of(arguments).subList(words, arguments.length));
+    all.addAll(List.of(arguments).subList(commandWords, arguments.length));
     return all.toArray(String[]::new);
   }
 

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 final class DecodeCommand implements Callable<Integer> {
   /// Sixteen ticks at the highest hash rate. No valid entry has more, and the limit keeps
   /// verification time proportional to the file size.
-  private static final long MAX_HASHES_OF_AN_ENTRY = 1_000_000;
+  private static final long MAX_HASHES_PER_ENTRY = 1_000_000;
 
   @Spec private CommandSpec spec;
 
@@ -91,16 +91,17 @@ final class DecodeCommand implements Callable<Integer> {
   private static Decoded decode(Path file, Optional<Pubkey> leader, PrintWriter err)
       throws UserException {
     var ed25519 = new Ed25519Verifier();
-    LeaderCheck.Verifier ofRoots =
+    LeaderCheck.Verifier rootVerifier =
         (key, root, signature) -> ed25519.verify(root.bytes(), signature, key);
-    var decoder = new CaptureDecoder(checks(), leader.map(key -> new LeaderCheck(key, ofRoots)));
-    CaptureFiles.warnIfTruncated(file, CaptureFiles.read(file, decoder::take), err);
+    var decoder =
+        new CaptureDecoder(checks(), leader.map(key -> new LeaderCheck(key, rootVerifier)));
+    CaptureFiles.warnIfTruncated(file, CaptureFiles.read(file, decoder::add), err);
     return decoder.finish();
   }
 
   /// Enables all block checks.
   static BlockChecks checks() {
-    return new BlockChecks(true, MAX_HASHES_OF_AN_ENTRY, Optional.empty())
+    return new BlockChecks(true, MAX_HASHES_PER_ENTRY, Optional.empty())
         .withSignatures(new Ed25519Verifier());
   }
 

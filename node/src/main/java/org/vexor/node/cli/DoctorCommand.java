@@ -207,15 +207,15 @@ final class DoctorCommand implements Callable<Integer> {
     return report.passed() ? 0 : 1;
   }
 
-  private int examineFor(OtherValidator wanted) throws UserException {
+  private int examineFor(OtherValidator selected) throws UserException {
     if (format.fixScript) {
       throw new UserException("--fix-script cannot be combined with --for");
     }
     Validator validator =
-        BackendOptions.word("--for", wanted.validator, Validator.values(), Validator::word);
+        BackendOptions.word("--for", selected.validator, Validator.values(), Validator::word);
     List<Finding> findings =
         new Doctor(Surroundings.here())
-            .examineFor(validator, selection(), Optional.ofNullable(wanted.program));
+            .examineFor(validator, selection(), Optional.ofNullable(selected.program));
     PrintWriter out = spec.commandLine().getOut();
     if (format.json) {
       out.println(DiagnosisJson.of(findings, Surroundings.here().root()).toPrettyString());

@@ -35,11 +35,11 @@ final class FrontOptions {
     if (bind == null) {
       return;
     }
-    if (!cluster.joins()) {
+    if (!cluster.hasEntrypoints()) {
       throw new UserException(
           "--rpc-bind needs --entrypoint HOST:PORT to find the leaders through gossip");
     }
-    if (!cluster.asksRpc()) {
+    if (!cluster.hasRpc()) {
       throw new UserException("--rpc-bind needs --rpc URL to fetch blockhashes");
     }
     var _ = MetricsOption.address("--rpc-bind", bind);

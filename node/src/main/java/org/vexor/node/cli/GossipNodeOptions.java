@@ -27,7 +27,7 @@ final class GossipNodeOptions {
     return identity.keypair();
   }
 
-  Optional<Keypair> given() throws UserException {
+  Optional<Keypair> configuredKeypair() throws UserException {
     return identity.isGiven() ? Optional.of(identity.keypair()) : Optional.empty();
   }
 

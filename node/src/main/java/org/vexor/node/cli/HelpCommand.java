@@ -22,15 +22,15 @@ final class HelpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    CommandLine of = spec.root().commandLine();
+    CommandLine command = spec.root().commandLine();
     for (String word : words) {
-      CommandLine next = of.getSubcommands().get(word);
+      CommandLine next = command.getSubcommands().get(word);
       if (next == null) {
-        throw new UnmatchedArgumentException(of, List.of(word));
+        throw new UnmatchedArgumentException(command, List.of(word));
       }
-      of = next;
+      command = next;
     }
-    of.usage(spec.commandLine().getOut(), of.getColorScheme());
+    command.usage(spec.commandLine().getOut(), command.getColorScheme());
     return 0;
   }
 }

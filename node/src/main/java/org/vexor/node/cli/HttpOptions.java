@@ -25,11 +25,11 @@ final class HttpOptions extends MetricsOption {
   @Override
   StatusOptions.Served serve(Watched program, PrintWriter messages, Supervisor supervisor)
       throws UserException {
-    StatusOptions.Served shown = super.serve(program, messages, supervisor);
-    StatusOptions.Served reported = reportOptions.start(program, messages);
+    StatusOptions.Served server = super.serve(program, messages, supervisor);
+    StatusOptions.Served reporter = reportOptions.start(program, messages);
     return () -> {
-      reported.close();
-      shown.close();
+      reporter.close();
+      server.close();
     };
   }
 

@@ -58,7 +58,7 @@ final class KeygenCommand implements Callable<Integer> {
       if (show) {
         out.println(KeypairFile.read(file).publicKey());
       } else {
-        Keypair keypair = from == null ? Keypair.generate() : given(from);
+        Keypair keypair = from == null ? Keypair.generate() : importKey(from);
         KeypairFile.write(file, keypair, force);
         Pubkey key = keypair.publicKey();
         out.println("wrote " + file + ", public key " + key);
@@ -79,7 +79,7 @@ final class KeygenCommand implements Callable<Integer> {
     }
   }
 
-  private static Keypair given(String source) throws IOException {
+  private static Keypair importKey(String source) throws IOException {
     return source.equals("-")
         ? KeypairFile.parse(UserFile.SECRET.bytes(System.in))
         : KeypairFile.read(Path.of(source));

@@ -85,17 +85,20 @@ final class LandingOptions {
   @Mixin private final LinkOptions linkOptions = new LinkOptions();
 
   /// Uses the Solana CLI's RPC URL if no cluster is configured, and reports it.
-  void takeDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
-    if (urls.isEmpty() && !hasLink() && config.rpc().isPresent()) {
+  void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
+    if (urls.isEmpty() && !hasEntrypoints() && config.rpc().isPresent()) {
       urls = List.of(config.rpc().get());
       webSocket = webSocket == null ? config.webSocket().orElse(null) : webSocket;
       messages.println(
-          "using the RPC URL from the Solana CLI configuration " + config.file() + ": " + shown());
+          "using the RPC URL from the Solana CLI configuration "
+              + config.file()
+              + ": "
+              + redactedUrl());
       messages.flush();
     }
   }
 
-  private String shown() {
+  private String redactedUrl() {
     try {
       return url().toString();
     } catch (UserException e) {
@@ -111,7 +114,7 @@ final class LandingOptions {
   }
 
   /// Whether an RPC node is configured.
-  boolean asksRpc() {
+  boolean hasRpc() {
     return !urls.isEmpty();
   }
 
@@ -139,8 +142,8 @@ final class LandingOptions {
     }
   }
 
-  private int leaders(int unlessGiven) throws UserException {
-    int wanted = leaders == null ? unlessGiven : leaders;
+  private int leaders(int defaultCount) throws UserException {
+    int wanted = leaders == null ? defaultCount : leaders;
     if (wanted < 1 || wanted > FanOut.MOST_LEADERS) {
       throw new UserException(
           "--leaders " + wanted + " is out of range: must be 1 to " + FanOut.MOST_LEADERS);
@@ -161,7 +164,7 @@ final class LandingOptions {
 
   /// Like [#link(Keypair, PrintWriter)], with a temporary identity.
   Optional<ClusterLink> link(PrintWriter messages) throws UserException {
-    return hasLink() ? link(Keypair.generate(), messages) : Optional.empty();
+    return hasEntrypoints() ? link(Keypair.generate(), messages) : Optional.empty();
   }
 
   /// An unopened gossip connection; empty without `--entrypoint`.
@@ -173,35 +176,35 @@ final class LandingOptions {
 
   /// Opens a sender that uses only gossip, once it has a target.
   ///
-  /// @param who the leader schedule, if one is configured
+  /// @param schedule the leader schedule, if one is configured
   Broadcast broadcast(
-      Optional<SlotLeaders> who,
-      Egress way,
+      Optional<SlotLeaders> schedule,
+      Egress egress,
       Keypair identity,
       HistoryListener listener,
       PrintWriter messages)
       throws UserException {
-    if (!hasLink()) {
+    if (!hasEntrypoints()) {
       throw new UserException("no cluster is configured: set --rpc URL or --entrypoint HOST:PORT");
     }
-    int maxTargets = leaders(who.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
+    int maxTargets = leaders(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
     Broadcast broadcast;
     try {
       broadcast =
           Broadcast.join(
               new Broadcast.Wiring(
                   linkOptions.linkWithoutRpc(Keypair.generate(), messages),
-                  who,
+                  schedule,
                   maxTargets,
                   linkOptions.local().toSocketAddress(),
-                  way,
+                  egress,
                   identity,
                   listener),
               Duration.ofNanos(START_TIMEOUT_NS));
     } catch (PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    boolean _ = awaited(broadcast::connect, CONNECT_NS);
+    boolean _ = await(broadcast::connect, CONNECT_NS);
     if (broadcast.targets().isEmpty()) {
       broadcast.close();
       throw new UserException(noTargetMessage(broadcast.voters(), broadcast.tpuNodes()));
@@ -209,20 +212,20 @@ final class LandingOptions {
     return broadcast;
   }
 
-  private static String noTargetMessage(int voters, int takers) {
+  private static String noTargetMessage(int voters, int tpuNodes) {
     String help = ": set --rpc URL, --leader PUBKEY or --leader-schedule FILE";
     return voters > 0
         ? "none of the " + voters + " voting nodes advertises a TPU port" + help
-        : takers == 0
+        : tpuNodes == 0
             ? "no node in gossip advertises a TPU port" + help
             : "cannot identify the leader among "
-                + takers
+                + tpuNodes
                 + " nodes, because gossip carries no votes (as on Alpenglow)"
                 + help;
   }
 
   /// Whether gossip entrypoints are configured.
-  boolean hasLink() {
+  boolean hasEntrypoints() {
     return linkOptions.isGiven();
   }
 
@@ -232,12 +235,12 @@ final class LandingOptions {
   Landing landing(
       ClusterRpc rpc,
       Optional<ClusterLink> link,
-      Egress way,
+      Egress egress,
       Keypair identity,
       HistoryListener listener,
       Consumer<String> warnings)
       throws UserException {
-    Landing landing = open(rpc, link, way, identity, listener, warnings);
+    Landing landing = open(rpc, link, egress, identity, listener, warnings);
     try {
       landing.subscribeSlots(webSocket == null ? url().webSocket() : URI.create(webSocket));
     } catch (IllegalArgumentException e) {
@@ -250,27 +253,27 @@ final class LandingOptions {
       landing.close();
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    if (!awaited(() -> !landing.plan().targets().isEmpty(), SLOW_NS)) {
+    if (!await(() -> !landing.plan().targets().isEmpty(), SLOW_NS)) {
       warnings.accept("waiting for the leader schedule from " + url());
     }
-    if (!awaited(() -> !landing.plan().targets().isEmpty())) {
+    if (!await(() -> !landing.plan().targets().isEmpty())) {
       landing.close();
       throw new UserException(
           landing.rpcTrouble().orElseGet(() -> "no leader is known: " + landing.plan().troubles()));
     }
-    if (link.isPresent() && !awaited(() -> link.get().knows(landing.plan().targets()))) {
+    if (link.isPresent() && !await(() -> link.get().knows(landing.plan().targets()))) {
       warnings.accept(
           "the next leaders are not in gossip yet; using their addresses from the RPC node");
     }
-    if (link.isPresent() && !awaited(link.get()::hasReceivedBlock)) {
+    if (link.isPresent() && !await(link.get()::hasReceivedBlock)) {
       warnings.accept(
           "no complete block from turbine yet; using the RPC node for transaction status");
     }
     // Connect first, or the first transactions would miss their slots during handshakes. An
     // unresponsive leader is not waited for.
-    if (!awaited(landing::isConnected, SLOW_NS)) {
+    if (!await(landing::isConnected, SLOW_NS)) {
       warnings.accept("connecting to the next leaders");
-      boolean _ = awaited(landing::isConnected, CONNECT_NS - SLOW_NS);
+      boolean _ = await(landing::isConnected, CONNECT_NS - SLOW_NS);
     }
     return landing;
   }
@@ -278,7 +281,7 @@ final class LandingOptions {
   private Landing open(
       ClusterRpc rpc,
       Optional<ClusterLink> link,
-      Egress way,
+      Egress egress,
       Keypair identity,
       HistoryListener listener,
       Consumer<String> warnings)
@@ -288,7 +291,7 @@ final class LandingOptions {
       return new Landing(
           rpc,
           link,
-          loops -> way.leaders(loops, local, 1, identity).paths(),
+          loops -> egress.leaders(loops, local, 1, identity).paths(),
           rules(),
           listener,
           warnings);
@@ -297,11 +300,11 @@ final class LandingOptions {
     }
   }
 
-  private static boolean awaited(BooleanSupplier condition) {
-    return awaited(condition, START_TIMEOUT_NS);
+  private static boolean await(BooleanSupplier condition) {
+    return await(condition, START_TIMEOUT_NS);
   }
 
-  private static boolean awaited(BooleanSupplier condition, long timeoutNs) {
+  private static boolean await(BooleanSupplier condition, long timeoutNs) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - startNs > timeoutNs) {

@@ -75,9 +75,9 @@ final class LedgerCommand implements Runnable {
     return new Count(slots, shreds);
   }
 
-  static UserException unreadable(Path directory, IOException why) {
-    String message = Files.isRegularFile(directory) ? "not a directory" : FileFailure.why(why);
+  static UserException unreadable(Path directory, IOException cause) {
+    String message = Files.isRegularFile(directory) ? "not a directory" : FileFailure.why(cause);
     return new UserException(
-        message.contains(directory.toString()) ? message : directory + ": " + message, why);
+        message.contains(directory.toString()) ? message : directory + ": " + message, cause);
   }
 }

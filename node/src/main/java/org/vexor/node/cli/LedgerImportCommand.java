@@ -45,7 +45,7 @@ final class LedgerImportCommand implements Callable<Integer> {
   private final ShredView view = new ShredView();
 
   /// The shreds already stored for each slot, as their index and type packed into an int.
-  private final Map<Long, Set<Integer>> known = new HashMap<>();
+  private final Map<Long, Set<Integer>> storedBySlot = new HashMap<>();
 
   private long added;
   private long duplicates;
@@ -62,7 +62,7 @@ final class LedgerImportCommand implements Callable<Integer> {
                 file,
                 datagram -> {
                   if (failures.isEmpty()) {
-                    take(store, datagram, failures);
+                    importDatagram(store, datagram, failures);
                   }
                 });
         if (!failures.isEmpty()) {
@@ -80,26 +80,26 @@ final class LedgerImportCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void take(ShredStore store, byte[] datagram, List<IOException> failures) {
+  private void importDatagram(ShredStore store, byte[] datagram, List<IOException> failures) {
     try {
-      take(store, datagram);
+      importDatagram(store, datagram);
     } catch (IOException e) {
       failures.add(e);
     }
   }
 
-  private void take(ShredStore store, byte[] datagram) throws IOException {
+  private void importDatagram(ShredStore store, byte[] datagram) throws IOException {
     if (view.parse(datagram, 0, datagram.length) != ShredRefusal.NONE) {
       refused++;
       return;
     }
-    Set<Integer> ofSlot = known.get(view.slot());
-    if (ofSlot == null) {
-      ofSlot = stored(store, view.slot());
-      known.put(view.slot(), ofSlot);
+    Set<Integer> slotKeys = storedBySlot.get(view.slot());
+    if (slotKeys == null) {
+      slotKeys = stored(store, view.slot());
+      storedBySlot.put(view.slot(), slotKeys);
       view.parse(datagram, 0, datagram.length);
     }
-    if (!ofSlot.add(place(view))) {
+    if (!slotKeys.add(shredKey(view))) {
       duplicates++;
       return;
     }
@@ -108,20 +108,20 @@ final class LedgerImportCommand implements Callable<Integer> {
   }
 
   private Set<Integer> stored(ShredStore store, long slot) throws IOException {
-    Set<Integer> places = new HashSet<>();
+    Set<Integer> keys = new HashSet<>();
     store
         .content()
         .read(
             slot,
             (timeNs, shred) -> {
               if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
-                places.add(place(view));
+                keys.add(shredKey(view));
               }
             });
-    return places;
+    return keys;
   }
 
-  private static int place(ShredView shred) {
+  private static int shredKey(ShredView shred) {
     return shred.index() << 1 | (shred.isData() ? 1 : 0);
   }
 }

@@ -47,7 +47,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
     var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
     try {
       for (long slot : slots) {
-        content.standing(slot).forEach(decoder::take);
+        content.standing(slot).forEach(decoder::add);
       }
     } catch (IOException e) {
       throw LedgerCommand.unreadable(directory, e);

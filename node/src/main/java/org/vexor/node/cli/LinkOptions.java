@@ -76,8 +76,8 @@ final class LinkOptions {
     if (tvuBind != null) {
       tvu = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBind));
     }
-    List<Endpoint> asked = GossipNodeOptions.entrypoints(entrypoints);
-    return switch (Bootstrap.learn(asked, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
+    List<Endpoint> endpoints = GossipNodeOptions.entrypoints(entrypoints);
+    return switch (Bootstrap.learn(endpoints, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Learned learned ->
           Optional.of(
               new ClusterLink(
@@ -86,7 +86,7 @@ final class LinkOptions {
                       learned.shredVersion(),
                       bind,
                       learned.address().withPort(0),
-                      asked,
+                      endpoints,
                       Optional.empty()),
                   tvu,
                   messages));

@@ -146,7 +146,8 @@ final class LogOptions {
     if (path.isPresent()
         || (SERVICES.contains(command)
             && !Progress
-                .isTerminal())) { // SIGHUP reopens the outputs. It is not caught for a log on a terminal, since closing that must still stop the command.
+                .isTerminal())) { // SIGHUP reopens the outputs. It is not caught for a log on a
+      // terminal, since closing that must still stop the command.
       HangupSignal.on(() -> {});
     }
   }

@@ -104,14 +104,14 @@ final class MasqueOptions implements Validated {
     MasqueConfig base = file == null ? MasqueConfig.DEFAULT : MasqueConfig.read(file);
     return new MasqueConfig(
         enabled || base.enabled(),
-        over(host, base.host()),
+        orBase(host, base.host()),
         port == null ? base.port() : port,
-        over(ca, base.ca()),
-        over(key, base.key()),
-        over(auth, base.auth()),
+        orBase(ca, base.ca()),
+        orBase(key, base.key()),
+        orBase(auth, base.auth()),
         base.http(),
         policy == null ? base.policy() : MasqueConfig.Policy.of(policy),
-        over(echo, base.echo()),
+        orBase(echo, base.echo()),
         bind || base.bind());
   }
 
@@ -120,8 +120,8 @@ final class MasqueOptions implements Validated {
     return enabled || host != null;
   }
 
-  private static <T> Optional<T> over(@Nullable T own, Optional<T> base) {
-    return own == null ? base : Optional.of(own);
+  private static <T> Optional<T> orBase(@Nullable T override, Optional<T> base) {
+    return override == null ? base : Optional.of(override);
   }
 
   /// A command's outbound routes and the proxy client that they use.
@@ -138,14 +138,14 @@ final class MasqueOptions implements Validated {
   Outward open(PrintWriter messages) throws UserException {
     requireNoBypass();
     warn(messages);
-    Optional<MasqueConfig> wanted = wanted();
-    if (wanted.isEmpty()) {
+    Optional<MasqueConfig> enabledConfig = enabledConfig();
+    if (enabledConfig.isEmpty()) {
       return new Outward(Egress.DIRECT, Optional.empty());
     }
     if (bind) {
       messages.println("warning: --masque-bind has no effect on this command");
     }
-    MasqueConfig config = wanted.get();
+    MasqueConfig config = enabledConfig.get();
     var isStarting = new AtomicBoolean(config.isRequired());
     ProxyUse proxy = start(config, Optional.empty(), messages, isStarting::get);
     ProxyStart.route(config, CompletableFuture.completedFuture(proxy));
@@ -161,7 +161,7 @@ final class MasqueOptions implements Validated {
 
   /// Rejects the command's options whose traffic would bypass a required proxy.
   void requireNoBypass() throws UserException {
-    if (wanted().filter(MasqueConfig::isRequired).isEmpty()) {
+    if (enabledConfig().filter(MasqueConfig::isRequired).isEmpty()) {
       return;
     }
     if (!command.name().equals("run") && !values("--entrypoint").isEmpty()) {
@@ -202,7 +202,7 @@ final class MasqueOptions implements Validated {
   /// The configuration, if the proxy is enabled.
   ///
   /// @throws UserException if it is invalid
-  Optional<MasqueConfig> wanted() throws UserException {
+  Optional<MasqueConfig> enabledConfig() throws UserException {
     try {
       return Optional.of(config()).filter(MasqueConfig::enabled);
     } catch (ConfigException e) {

@@ -91,11 +91,11 @@ final class ProxyCommand implements Callable<Integer>, Validated {
               proxyOptions::config, files(config), records, staked, ports, upstream);
       try (var service = new ProxyService(config, dependencies, line -> print(messages(), line))) {
         serve(service, config, out);
-        log.filter(lost -> lost.dropped() > 0)
+        log.filter(file -> file.dropped() > 0)
             .ifPresent(
-                lost ->
+                file ->
                     print(
-                        messages(), "warning: access log: " + lost.dropped() + " records dropped"));
+                        messages(), "warning: access log: " + file.dropped() + " records dropped"));
       } finally {
 
         upstream.ifPresent(ProxyClient::close);
@@ -266,7 +266,9 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   public void validate() throws UserException, ConfigException {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
-    if (!String.valueOf(stakes).contains("://")) { // Skipped for a stakes URL, since validation must not query an RPC node.
+    if (!String.valueOf(stakes)
+        .contains(
+            "://")) { // Skipped for a stakes URL, since validation must not query an RPC node.
       var _ = ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked()));
     }
     ProxySetup.validate(config);

@@ -253,12 +253,12 @@ final class ProxyOptionsMixin {
             : ProxyConfig.read(file, OptionTable.of(command).acceptedKeys().keySet());
     try {
       return new ProxyConfig(
-          over(listen, base.listen()),
-          over(cert, base.cert()),
-          over(key, base.key()),
-          over(selfSigned, base.selfSigned()),
-          over(auth, base.auth()),
-          over(clientCa, base.clientCa()),
+          orBase(listen, base.listen()),
+          orBase(cert, base.cert()),
+          orBase(key, base.key()),
+          orBase(selfSigned, base.selfSigned()),
+          orBase(auth, base.auth()),
+          orBase(clientCa, base.clientCa()),
           allow.isEmpty() ? base.allow() : allow.stream().map(Rule::parse).toList(),
           deny.isEmpty() ? base.deny() : deny.stream().map(Rule::parse).toList(),
           transports(base.transports()),
@@ -266,9 +266,9 @@ final class ProxyOptionsMixin {
           base.name(),
           cores == null ? base.cores() : cores,
           backend == null ? base.backend() : ProxyConfig.backend(backend),
-          over(networkInterface, base.networkInterface()),
+          orBase(networkInterface, base.networkInterface()),
           base.packetBytes(),
-          over(accessLog, base.accessLog()),
+          orBase(accessLog, base.accessLog()),
           logTargets || base.logTargets(),
           base.drain(),
           base.limits(),
@@ -289,8 +289,8 @@ final class ProxyOptionsMixin {
     return texts.stream().map(Network::parse).toList();
   }
 
-  private static <T> Optional<T> over(@Nullable T own, Optional<T> base) {
-    return own == null ? base : Optional.of(own);
+  private static <T> Optional<T> orBase(@Nullable T override, Optional<T> base) {
+    return override == null ? base : Optional.of(override);
   }
 
   private Set<Transport> transports(Set<Transport> base) {

@@ -54,7 +54,7 @@ final class ProxyStart implements AutoCloseable {
   static ProxyStart begin(MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
       throws UserException {
     options.warn(messages);
-    Optional<MasqueConfig> wanted = options.wanted();
+    Optional<MasqueConfig> wanted = options.enabledConfig();
     var start = new ProxyStart(wanted, identity, messages);
     start.starting.ifPresent(task -> route(wanted.orElseThrow(), task));
     start.starting.ifPresent(task -> Thread.ofPlatform().daemon().name("masque-start").start(task));

@@ -43,7 +43,7 @@ final class RunCommand implements Callable<Integer>, Validated {
   @Mixin private HttpOptions http = new HttpOptions();
   @Mixin private StatusOptions status = new StatusOptions();
   @Mixin private MasqueOptions masque = new MasqueOptions();
-  @Mixin private FrontOptions front = new FrontOptions();
+  @Mixin private FrontOptions rpcProxy = new FrontOptions();
   @Spec private CommandSpec spec;
 
   @Override
@@ -53,14 +53,14 @@ final class RunCommand implements Callable<Integer>, Validated {
     PrintWriter messages = spec.commandLine().getErr();
     masque.requireNoBypass();
     NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));
-    masque.wanted().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_AFTER_PROXY)));
+    masque.enabledConfig().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_AFTER_PROXY)));
     try (var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
         var signals = new NodeSignals(SHUTDOWN_TIMEOUT);
         var _ = events.open(config, LogOptions.isTerse(spec));
         var startup = new StartupMonitor();
         ProxyStart proxy = ProxyStart.begin(masque, options.cluster.identity(), messages)) {
       var environment = new ProxyEnvironment(proxy, startup);
-      Optional<RpcProxyService> rpc = front.service(options.cluster, environment::routes);
+      Optional<RpcProxyService> rpc = rpcProxy.service(options.cluster, environment::routes);
       rpc.ifPresent(config::service);
       config
           .environment(environment)
@@ -83,7 +83,7 @@ final class RunCommand implements Callable<Integer>, Validated {
   public void validate() throws UserException, ConfigException {
     var _ = options.configure().build();
     masque.requireNoBypass();
-    front.validate(options.cluster);
+    rpcProxy.validate(options.cluster);
     TcpListeners.requireDistinct(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
   }
 

@@ -70,7 +70,7 @@ final class SendCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
-    cluster.takeDefaults(SolanaConfig.ofUser(), messages);
+    cluster.applyDefaults(SolanaConfig.ofUser(), messages);
     HistoryListener steps =
         json || views.size() > 1
             ? HistoryListener.NONE
@@ -78,7 +78,7 @@ final class SendCommand implements Callable<Integer> {
               out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
               out.flush();
             };
-    if (!cluster.asksRpc()) {
+    if (!cluster.hasRpc()) {
       return broadcast(views, steps, out, messages);
     }
     if (leaders.areGiven()) {
@@ -178,26 +178,26 @@ final class SendCommand implements Callable<Integer> {
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
     Map<Signature, SignatureStatus> before = new HashMap<>();
     for (int from = 0; from < signatures.size(); from += MAX_STATUS_BATCH) {
-      List<Signature> asked =
+      List<Signature> batch =
           signatures.subList(from, Math.min(signatures.size(), from + MAX_STATUS_BATCH));
-      List<Optional<SignatureStatus>> statuses = statuses(rpc, asked);
-      for (int i = 0; i < asked.size(); i++) {
-        Signature signature = asked.get(i);
+      List<Optional<SignatureStatus>> statuses = statuses(rpc, batch);
+      for (int i = 0; i < batch.size(); i++) {
+        Signature signature = batch.get(i);
         statuses.get(i).ifPresent(known -> before.put(signature, known));
       }
     }
     return before;
   }
 
-  private static List<Optional<SignatureStatus>> statuses(ClusterRpc rpc, List<Signature> asked)
+  private static List<Optional<SignatureStatus>> statuses(ClusterRpc rpc, List<Signature> batch)
       throws RpcException {
     try {
-      return rpc.signatureStatuses(asked, true).each();
+      return rpc.signatureStatuses(batch, true).each();
     } catch (RpcException e) {
       if (e.code() == RpcException.NO_ANSWER) {
         throw e;
       }
-      return rpc.signatureStatuses(asked, false).each(); // the node has no transaction history
+      return rpc.signatureStatuses(batch, false).each(); // the node has no transaction history
     }
   }
 }

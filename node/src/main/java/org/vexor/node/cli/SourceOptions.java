@@ -82,14 +82,15 @@ final class SourceOptions {
   }
 
   private Sources.Subscription subscription(Optional<Keypair> identity) throws UserException {
-    boolean isWanted = addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
-    if (isWanted && key == null && identity.isEmpty()) {
+    boolean hasShredstream =
+        addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
+    if (hasShredstream && key == null && identity.isEmpty()) {
       throw new UserException(
           "--source shredstream:// requires --shredstream-key FILE, a keypair approved by the block engine");
     }
     try {
-      Keypair known = key == null ? identity.orElseGet(Keypair::generate) : KeypairFile.read(key);
-      return new Sources.Subscription(known, Endpoint.parse(shredstreamBind), Optional.empty());
+      Keypair keypair = key == null ? identity.orElseGet(Keypair::generate) : KeypairFile.read(key);
+      return new Sources.Subscription(keypair, Endpoint.parse(shredstreamBind), Optional.empty());
     } catch (IOException e) {
       throw new UserException("--shredstream-key " + key + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {

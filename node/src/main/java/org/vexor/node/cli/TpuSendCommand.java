@@ -143,7 +143,7 @@ final class TpuSendCommand implements Callable<Integer> {
 
   /// Records the connection failure of a target, or clears it. Called with the connection cache's
   /// lock held.
-  private void connection(CacheEvent event, Target target, String detail) {
+  private void onConnectionEvent(CacheEvent event, Target target, String detail) {
     String port = Endpoint.of(target.remote()).toString();
     if (event == CacheEvent.CONNECT_FAILED) {
       unreached.put(
@@ -181,7 +181,7 @@ final class TpuSendCommand implements Callable<Integer> {
                 meter,
                 routes.paths().timer(),
                 new SplittableRandom(),
-                this::connection)) {
+                this::onConnectionEvent)) {
       sender.warm(targets);
       return new Sent(sender.counters(), load.send(sender, waitSeconds));
     } catch (PortException | IllegalStateException e) {

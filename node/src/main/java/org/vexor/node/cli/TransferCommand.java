@@ -103,7 +103,7 @@ final class TransferCommand implements Callable<Integer>, Validated {
     SolanaConfig config = SolanaConfig.ofUser();
     PrintWriter messages = spec.commandLine().getErr();
     Keypair payer = payer(config, messages);
-    cluster.takeDefaults(config, messages);
+    cluster.applyDefaults(config, messages);
     Pubkey receiver;
     try {
       receiver = Pubkey.fromBase58(to);

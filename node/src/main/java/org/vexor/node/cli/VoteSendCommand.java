@@ -130,24 +130,24 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       throw new UserException("--timeout " + timeoutSeconds + ": must be at least 1 second");
     }
     PrintWriter messages = spec.commandLine().getErr();
-    Optional<Vote> named = content.alpenglowVote();
-    if (named.isPresent()) {
+    Optional<Vote> alpenglowVote = content.alpenglowVote();
+    if (alpenglowVote.isPresent()) {
       masque.requireNoBypass();
       masque.warn(messages);
-      if (masque.wanted().isPresent()) {
+      if (masque.enabledConfig().isPresent()) {
         messages.println("warning: the MASQUE settings have no effect on Alpenglow votes");
       }
       return new AlpenglowVote(cluster, spec.commandLine().getOut(), messages)
           .send(
-              named.get(),
+              alpenglowVote.get(),
               payer,
               voter,
               account,
               guardDirectory,
               Duration.ofSeconds(timeoutSeconds));
     }
-    VoteReading.Vote like = content.like();
-    if ((quic || gossip) && !cluster.hasLink()) {
+    VoteReading.Vote towerVote = content.like();
+    if ((quic || gossip) && !cluster.hasEntrypoints()) {
       throw new UserException("--vote-quic and --vote-gossip need --entrypoint HOST:PORT");
     }
     if (noUdp && !quic && !gossip) {
@@ -179,7 +179,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
                     Optional.ofNullable(streams),
                     gossip ? link.map(ClusterLink::votes) : Optional.empty()));
         VoteOutcome outcome =
-            sender.send(like.vote(), rpc.latestBlockhash().blockhash(), System.nanoTime());
+            sender.send(towerVote.vote(), rpc.latestBlockhash().blockhash(), System.nanoTime());
         return report(outcome, rpc, account);
       }
     } catch (IOException | PortException e) {
@@ -198,8 +198,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
         out.flush();
         yield 1;
       }
-      case VoteOutcome.NobodyKnown nobody -> {
-        out.println("not sent, and not recorded: " + nobody.troubles());
+      case VoteOutcome.NobodyKnown noLeader -> {
+        out.println("not sent, and not recorded: " + noLeader.troubles());
         out.flush();
         yield 1;
       }
@@ -223,13 +223,13 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
           out.println(sent.gossiped() ? "  pushed to gossip" : "  could not be pushed to gossip");
         }
         out.flush();
-        boolean isIn = landed(sent, rpc, out);
-        if (!isIn && rpc.voteAccountStake(account).orElse(0) == 0) {
+        boolean hasLanded = landed(sent, rpc, out);
+        if (!hasLanded && rpc.voteAccountStake(account).orElse(0) == 0) {
           out.println(
               "  the vote account has no stake in this epoch, so leaders silently drop its votes");
           out.flush();
         }
-        yield isIn ? 0 : 1;
+        yield hasLanded ? 0 : 1;
       }
     };
   }

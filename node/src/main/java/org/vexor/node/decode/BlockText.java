@@ -75,11 +75,11 @@ public final class BlockText {
             ? ", %d with valid signatures"
                 .formatted(content.transactionSignaturesValid().getAsInt())
             : "");
-    int taken = content.transactions() - content.liveTransactions();
+    int discardedTransactions = content.transactions() - content.liveTransactions();
     if (content.liveEntries() < content.entries()) {
       out.printf(
           "  discarded     %d entries, %d transactions: the leader then switched to another parent%n",
-          content.entries() - content.liveEntries(), taken);
+          content.entries() - content.liveEntries(), discardedTransactions);
     }
     content.lastEntryHash().ifPresent(hash -> out.printf("  last entry    %s%n", hash));
     for (BlockComponent component : content.components()) {

@@ -27,7 +27,7 @@ public final class CaptureDecoder {
   private final List<BlockSummary> blocks = new ArrayList<>();
   private final Map<ShredRefusal, Integer> refused = new EnumMap<>(ShredRefusal.class);
   private final Map<Long, Integer> badSignatures = new TreeMap<>();
-  private final Map<ShredFate, Integer> fates = new EnumMap<>(ShredFate.class);
+  private final Map<ShredFate, Integer> outcomes = new EnumMap<>(ShredFate.class);
   private final MerkleHasher hasher = new MerkleHasher();
   private final ShredView shred = new ShredView();
   private final byte[] root = new byte[Hash.LENGTH];
@@ -57,7 +57,7 @@ public final class CaptureDecoder {
 
   /// Decodes a whole capture.
   public Decoded decode(List<byte[]> datagrams) {
-    datagrams.forEach(this::take);
+    datagrams.forEach(this::add);
     return finish();
   }
 
@@ -71,12 +71,12 @@ public final class CaptureDecoder {
             .toList(),
         datagrams,
         refused,
-        fates.getOrDefault(ShredFate.LEGACY, 0),
+        outcomes.getOrDefault(ShredFate.LEGACY, 0),
         withoutBlock());
   }
 
   /// Adds the next datagram.
-  public void take(byte[] datagram) {
+  public void add(byte[] datagram) {
     datagrams++;
     ShredRefusal refusal = shred.parse(datagram, 0, datagram.length);
     if (refusal != ShredRefusal.NONE) {
@@ -90,7 +90,7 @@ public final class CaptureDecoder {
         return;
       }
     }
-    fates.merge(assembler.offer(shred, root, 0), 1, Integer::sum);
+    outcomes.merge(assembler.offer(shred, root, 0), 1, Integer::sum);
   }
 
   private boolean isSigned() {
@@ -105,23 +105,25 @@ public final class CaptureDecoder {
   }
 
   private Map<String, Integer> withoutBlock() {
-    var left = new TreeMap<String, Integer>();
-    fates.forEach(
-        (fate, count) -> {
-          if (fate.isDropped() && fate != ShredFate.LEGACY) {
-            left.put(DecodedBlock.name(fate), count);
+    var remaining = new TreeMap<String, Integer>();
+    outcomes.forEach(
+        (outcome, count) -> {
+          if (outcome.isDropped() && outcome != ShredFate.LEGACY) {
+            remaining.put(DecodedBlock.name(outcome), count);
           }
         });
     for (BlockSummary block : blocks) {
       block
           .rejected()
-          .forEach((fate, count) -> left.merge(DecodedBlock.name(fate), -count, Integer::sum));
+          .forEach(
+              (outcome, count) ->
+                  remaining.merge(DecodedBlock.name(outcome), -count, Integer::sum));
       badSignatures.remove(block.slot());
     }
     badSignatures
         .values()
-        .forEach(count -> left.merge(DecodedBlock.BAD_SIGNATURE, count, Integer::sum));
-    left.values().removeIf(count -> count <= 0);
-    return left;
+        .forEach(count -> remaining.merge(DecodedBlock.BAD_SIGNATURE, count, Integer::sum));
+    remaining.values().removeIf(count -> count <= 0);
+    return remaining;
   }
 }

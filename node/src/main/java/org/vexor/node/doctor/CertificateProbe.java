@@ -63,8 +63,9 @@ final class CertificateProbe implements BlockListener {
     }
   }
 
-  private Optional<String> fault(CertificateKind kind, FinalCertificate of, BlsAggregate votes) {
-    Optional<RankMap> validators = ranks.apply(of.slot());
+  private Optional<String> fault(
+      CertificateKind kind, FinalCertificate certificate, BlsAggregate votes) {
+    Optional<RankMap> validators = ranks.apply(certificate.slot());
     if (validators.isEmpty()) {
       return Optional.of("no validator set for its epoch");
     }
@@ -76,8 +77,8 @@ final class CertificateProbe implements BlockListener {
     CertificateCheck check =
         new Certificate(
                 kind,
-                of.slot(),
-                kind.isOfBlock() ? Optional.of(of.blockId()) : Optional.empty(),
+                certificate.slot(),
+                kind.isOfBlock() ? Optional.of(certificate.blockId()) : Optional.empty(),
                 signature.get(),
                 signers.get())
             .check(validators.get(), shredVersion);

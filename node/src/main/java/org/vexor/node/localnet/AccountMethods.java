@@ -60,11 +60,11 @@ final class AccountMethods {
       case "getBalance" -> {
         long slot = slot(params.path(1));
         Optional<Account> account = banks.at(slot).account(key(params.path(0)));
-        yield Optional.of(at(slot, number(account.map(Account::lamports).orElse(0L))));
+        yield Optional.of(withContext(slot, number(account.map(Account::lamports).orElse(0L))));
       }
       case "getAccountInfo" -> {
         long slot = slot(params.path(1));
-        yield Optional.of(at(slot, account(slot, params.path(0), params.path(1))));
+        yield Optional.of(withContext(slot, account(slot, params.path(0), params.path(1))));
       }
       case "getMultipleAccounts" -> Optional.of(accounts(params.path(0), params.path(1)));
       case "getMinimumBalanceForRentExemption" ->
@@ -90,7 +90,7 @@ final class AccountMethods {
     return JsonNodeFactory.instance.numberNode(value);
   }
 
-  private static JsonNode at(long slot, JsonNode value) {
+  private static JsonNode withContext(long slot, JsonNode value) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     result.putObject("context").put("slot", slot);
     result.set("value", value);
@@ -114,7 +114,7 @@ final class AccountMethods {
     for (JsonNode key : keys) {
       all.add(account(slot, key, options));
     }
-    return at(slot, all);
+    return withContext(slot, all);
   }
 
   private JsonNode account(long slot, JsonNode key, JsonNode options) throws RpcException {
@@ -155,7 +155,7 @@ final class AccountMethods {
     if (message.length <= header) {
       throw new RpcException("Invalid params: no message", INVALID_PARAMS);
     }
-    return at(slot(params.path(1)), number(message[header] * Bank.LAMPORTS_PER_SIGNATURE));
+    return withContext(slot(params.path(1)), number(message[header] * Bank.LAMPORTS_PER_SIGNATURE));
   }
 
   private static byte[] base64(JsonNode text) throws RpcException {
@@ -199,7 +199,7 @@ final class AccountMethods {
     value.set("logs", log);
     value.putNull("accounts").putNull("returnData");
     value.put("unitsConsumed", COMPUTE_UNITS * transaction.message().instructions().size());
-    return at(slot, value);
+    return withContext(slot, value);
   }
 
   private static JsonNode error(Outcome outcome) {

@@ -40,11 +40,11 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
                 report.nodes(),
                 report
                     .finality()
-                    .filter(is -> is.finalOn() > 0)
+                    .filter(finality -> finality.finalOn() > 0)
                     .map(
-                        is ->
+                        finality ->
                             ", finalized after "
-                                + TimeUnit.NANOSECONDS.toMillis(is.medianNs())
+                                + TimeUnit.NANOSECONDS.toMillis(finality.medianNs())
                                 + " ms")
                     .orElse(""));
     output.slot(report);

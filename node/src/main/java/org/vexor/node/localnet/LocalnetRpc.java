@@ -89,16 +89,17 @@ public final class LocalnetRpc implements RpcSource {
     if (slot.isEmpty()) {
       return Optional.empty();
     }
-    long in = slot.getAsLong();
+    long blockSlot = slot.getAsLong();
     Commitment reached = Commitment.PROCESSED;
     for (Commitment commitment : Commitment.values()) {
-      if (in <= slotOf(commitment)) {
+      if (blockSlot <= slotOf(commitment)) {
         reached = commitment;
       }
     }
-    long above = view.blocks().latest().height() - view.blocks().at(in).height();
-    Optional<String> error = localnet.banks().flatMap(banks -> banks.at(in).error(signature));
-    return Optional.of(new TransactionStatus(in, reached, above, error));
+    long confirmations = view.blocks().latest().height() - view.blocks().at(blockSlot).height();
+    Optional<String> error =
+        localnet.banks().flatMap(banks -> banks.at(blockSlot).error(signature));
+    return Optional.of(new TransactionStatus(blockSlot, reached, confirmations, error));
   }
 
   @Override

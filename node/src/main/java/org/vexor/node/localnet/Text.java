@@ -200,7 +200,7 @@ final class Text {
             shreds.received(),
             shreds.lostByInjection(),
             plus(shreds.lostOnTheWay()),
-            rest(shreds.unexplainedOnTheWay())));
+            unexplainedSuffix(shreds.unexplainedOnTheWay())));
     lines.add(
         String.format(
             Locale.ROOT,
@@ -210,7 +210,7 @@ final class Text {
             shreds.duplicates(),
             shreds.surplus(),
             plus(shreds.refused()),
-            rest(shreds.unexplainedAtReceivers())));
+            unexplainedSuffix(shreds.unexplainedAtReceivers())));
     lines.add(String.format(Locale.ROOT, "  recovered   %d", summary.recovered()));
     lines.add(verdict(summary));
     return lines;
@@ -265,7 +265,7 @@ final class Text {
             .collect(Collectors.joining());
   }
 
-  private static String rest(long unexplained) {
+  private static String unexplainedSuffix(long unexplained) {
     return unexplained == 0 ? "" : " + " + unexplained + " UNEXPLAINED";
   }
 

@@ -67,11 +67,11 @@ public final class LineOutput implements AutoCloseable {
   private StringBuilder queue = new StringBuilder();
   private long offered;
   private long completed;
-  private long unmarked;
+  private long droppedSinceMarker;
   private long dropped;
   private long droppedNs;
   private long progressNs;
-  private long overdue;
+  private long flushTimeoutMark;
 
   LineOutput(
       String name,
@@ -173,7 +173,7 @@ public final class LineOutput implements AutoCloseable {
       progressNs = System.nanoTime();
     }
     if (queue.length() >= capacity) {
-      unmarked++;
+      droppedSinceMarker++;
       dropped++;
       droppedNs = System.nanoTime();
     } else {
@@ -188,8 +188,8 @@ public final class LineOutput implements AutoCloseable {
   }
 
   private synchronized void flush() {
-    if (completed >= overdue && awaitWritten(FLUSH_TIMEOUT) > 0) {
-      overdue = offered;
+    if (completed >= flushTimeoutMark && awaitWritten(FLUSH_TIMEOUT) > 0) {
+      flushTimeoutMark = offered;
     }
   }
 
@@ -213,9 +213,9 @@ public final class LineOutput implements AutoCloseable {
     while (queue.isEmpty() && !isReopenRequested && !isClosed) {
       wait();
     }
-    var batch = new Batch(queue, unmarked, offered);
+    var batch = new Batch(queue, droppedSinceMarker, offered);
     queue = new StringBuilder();
-    unmarked = 0;
+    droppedSinceMarker = 0;
     return batch;
   }
 

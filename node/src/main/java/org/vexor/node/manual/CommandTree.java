@@ -20,15 +20,15 @@ public final class CommandTree {
   public static List<CommandSpec> all(CommandSpec top) {
     var all = new ArrayList<CommandSpec>();
     all.add(top);
-    for (CommandSpec below : subcommands(top)) {
-      all.addAll(all(below));
+    for (CommandSpec subcommand : subcommands(top)) {
+      all.addAll(all(subcommand));
     }
     return all;
   }
 
   /// The visible subcommands in the order of the help, without aliases.
-  static List<CommandSpec> subcommands(CommandSpec of) {
-    return new LinkedHashSet<>(of.subcommands().values())
+  static List<CommandSpec> subcommands(CommandSpec command) {
+    return new LinkedHashSet<>(command.subcommands().values())
         .stream()
             .map(CommandLine::getCommandSpec)
             .filter(each -> !each.usageMessage().hidden())
@@ -36,8 +36,8 @@ public final class CommandTree {
   }
 
   /// The visible options, sorted by name.
-  public static List<OptionSpec> options(CommandSpec of) {
-    return of.options().stream()
+  public static List<OptionSpec> options(CommandSpec command) {
+    return command.options().stream()
         .filter(option -> !option.hidden())
         .sorted(Comparator.comparing(CommandTree::name))
         .toList();
@@ -59,21 +59,21 @@ public final class CommandTree {
   }
 
   /// The first paragraph of the description, without its period.
-  public static String summary(CommandSpec of) {
-    return of.usageMessage().description()[0].replaceFirst("\\.$", "");
+  public static String summary(CommandSpec command) {
+    return command.usageMessage().description()[0].replaceFirst("\\.$", "");
   }
 
   /// The command lines in the paragraphs of the description that start with `Example: `.
-  public static List<String> examples(CommandSpec of) {
-    return Arrays.stream(of.usageMessage().description())
+  public static List<String> examples(CommandSpec command) {
+    return Arrays.stream(command.usageMessage().description())
         .filter(each -> each.startsWith(EXAMPLE))
         .map(each -> each.substring(EXAMPLE.length()))
         .toList();
   }
 
   /// The paragraphs of the description other than summary and examples.
-  public static List<String> details(CommandSpec of) {
-    return Arrays.stream(of.usageMessage().description())
+  public static List<String> details(CommandSpec command) {
+    return Arrays.stream(command.usageMessage().description())
         .skip(1)
         .filter(each -> !each.startsWith(EXAMPLE))
         .toList();

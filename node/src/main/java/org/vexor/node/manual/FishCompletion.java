@@ -14,14 +14,18 @@ public final class FishCompletion {
   public static String of(CommandSpec top) {
     var lines = new ArrayList<String>();
     for (CommandSpec command : CommandTree.all(top)) {
-      String here = condition(command);
+      String commandCondition = condition(command);
       for (CommandSpec below : CommandTree.subcommands(command)) {
         lines.add(
             "complete -c %s -f %s -a %s -d %s"
-                .formatted(top.name(), here, below.name(), quoted(CommandTree.summary(below))));
+                .formatted(
+                    top.name(),
+                    commandCondition,
+                    below.name(),
+                    quoted(CommandTree.summary(below))));
       }
       for (OptionSpec option : CommandTree.options(command)) {
-        lines.add("complete -c " + top.name() + " " + here + option(option));
+        lines.add("complete -c " + top.name() + " " + commandCondition + option(option));
       }
     }
     return String.join("\n", lines) + "\n";

@@ -43,7 +43,7 @@ public final class Settings {
     for (Map.Entry<String, String> entry : environment.entrySet()) {
       OptionSpec option = variables.get(entry.getKey());
       if (option != null && !isServiceUrl(entry)) {
-        all.take(option, entry.getKey(), entry.getValue());
+        all.addVariable(option, entry.getKey(), entry.getValue());
       } else if (entry.getKey().startsWith(table.prefix()) && !isServiceLink(entry)) {
         throw new ConfigException(
             entry.getKey()
@@ -67,7 +67,8 @@ public final class Settings {
         && variable.getValue().matches("(tcp|udp|sctp)://.*");
   }
 
-  private void take(OptionSpec option, String variable, String value) throws ConfigException {
+  private void addVariable(OptionSpec option, String variable, String value)
+      throws ConfigException {
     List<String> values =
         option.isMultiValue()
             ? Arrays.stream(value.strip().split("\\s+", -1)).toList()
@@ -111,8 +112,8 @@ public final class Settings {
     if (dot < 0) {
       return VexorToml.table(file, table.name(), known);
     }
-    Set<String> beside = table.command().parent().subcommands().keySet();
-    return VexorToml.table(file, table.name().substring(0, dot), beside)
+    Set<String> siblings = table.command().parent().subcommands().keySet();
+    return VexorToml.table(file, table.name().substring(0, dot), siblings)
         .table(table.name().substring(dot + 1))
         .requireKnownKeys(known);
   }
@@ -123,8 +124,8 @@ public final class Settings {
   /// @throws ConfigException with the setting's source, if an error concerns one
   public void attributeErrors(List<Exception> errors) throws ConfigException {
     for (Exception error : errors) {
-      if (error instanceof ParameterException wrong
-          && wrong.getArgSpec() instanceof OptionSpec option) {
+      if (error instanceof ParameterException invalid
+          && invalid.getArgSpec() instanceof OptionSpec option) {
         for (Setting setting : settings.values()) {
           if (setting.option().longestName().equals(option.longestName())) {
             String why = PlainWords.of(String.valueOf(error.getMessage()));

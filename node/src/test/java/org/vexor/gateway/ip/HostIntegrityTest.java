@@ -8,12 +8,12 @@ import static org.vexor.gateway.ip.NetworkLab.DNS;
 import static org.vexor.gateway.ip.NetworkLab.PORT;
 import static org.vexor.gateway.ip.NetworkLab.SITE;
 import static org.vexor.gateway.ip.NetworkLab.SITE6;
-import static org.vexor.gateway.ip.NetworkLab.ask;
 import static org.vexor.gateway.ip.NetworkLab.await;
 import static org.vexor.gateway.ip.NetworkLab.hasAdvertisedRoute;
 import static org.vexor.gateway.ip.NetworkLab.kill;
 import static org.vexor.gateway.ip.NetworkLab.on;
 import static org.vexor.gateway.ip.NetworkLab.sh;
+import static org.vexor.gateway.ip.NetworkLab.sourceAddressSeen;
 import static org.vexor.gateway.ip.NetworkLab.state;
 import static org.vexor.gateway.ip.NetworkLab.udp;
 
@@ -64,7 +64,7 @@ final class HostIntegrityTest {
 
   private void assertHostWorks(List<Socket> sessions) throws IOException {
     for (Socket session : sessions) {
-      assertEquals(session.getLocalAddress().getHostAddress(), ask(session));
+      assertEquals(session.getLocalAddress().getHostAddress(), sourceAddressSeen(session));
     }
     assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 22), "a new login");
     assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 8080), "a published port");
@@ -85,15 +85,15 @@ final class HostIntegrityTest {
 
   @Test
   void anIpTunnelLeavesTheHostIntact() throws Exception {
-    throughStartRoamingProxyMoveAndExit("ip --dns " + DNS);
+    assertHostIntactThroughLifecycle("ip --dns " + DNS);
   }
 
   @Test
   void transparentModeLeavesTheHostIntact() throws Exception {
-    throughStartRoamingProxyMoveAndExit("transparent");
+    assertHostIntactThroughLifecycle("transparent");
   }
 
-  private void throughStartRoamingProxyMoveAndExit(String mode) throws Exception {
+  private void assertHostIntactThroughLifecycle(String mode) throws Exception {
     boolean ip = mode.startsWith("ip");
     lab.serve(lab.laptop, "::", 22);
     lab.serve(lab.container, "172.17.0.2", 80);
@@ -134,7 +134,8 @@ final class HostIntegrityTest {
         "ip addr add 192.0.2.9/24 dev eth0; ip route replace default via 192.0.2.1 src 192.0.2.9");
     awaitTunneled();
     assertHostWorks(sessions);
-    assertTrue(!ip || ask(inside).startsWith(GATE), "connections survive in an IP tunnel");
+    assertTrue(
+        !ip || sourceAddressSeen(inside).startsWith(GATE), "connections survive in an IP tunnel");
 
     kill(proxy);
     assertHostWorks(sessions);

@@ -304,7 +304,7 @@ final class NetworkLab implements AutoCloseable {
   }
 
   /// The address that the server sees on an open connection.
-  static String ask(Socket socket) throws IOException {
+  static String sourceAddressSeen(Socket socket) throws IOException {
     socket.getOutputStream().write(0);
     return new DataInputStream(socket.getInputStream()).readUTF();
   }
@@ -314,7 +314,7 @@ final class NetworkLab implements AutoCloseable {
   String tcp(Host host, String address, int port) {
     try (Socket socket = connect(host, address, port)) {
       socket.setSoTimeout(3_000);
-      String seen = ask(socket);
+      String seen = sourceAddressSeen(socket);
       socket.shutdownOutput();
       return socket.getInputStream().read() < 0 ? seen : "extra bytes";
     } catch (IOException | CompletionException e) {

@@ -41,8 +41,8 @@ final class MasqueNodeTest {
     echo.close();
   }
 
-  private MasqueProxy proxy(int port, String more) throws Exception {
-    return LocalProxy.start(directory, port, more);
+  private MasqueProxy proxy(int port, String extraConfig) throws Exception {
+    return LocalProxy.start(directory, port, extraConfig);
   }
 
   private MasqueNode node(int port, Optional<String> auth, boolean withEcho) throws Exception {
@@ -73,7 +73,7 @@ final class MasqueNodeTest {
   }
 
   @Test
-  void verifiesByAnEchoAndCarriesTheDatagramsOfARole() throws Exception {
+  void passesTheEchoCheckAndCarriesDatagrams() throws Exception {
     try (MasqueProxy proxy = proxy(0, "");
         MasqueNode node = node(proxy.localAddress().getPort(), Optional.empty(), true)) {
       assertEquals(Kind.READY, node.awaitVerdict(Duration.ofSeconds(20)).kind(), lines::toString);
@@ -100,7 +100,7 @@ final class MasqueNodeTest {
   }
 
   @Test
-  void withoutAnEchoAsksForATunnelThatLeadsNowhere() throws Exception {
+  void becomesReadyWithoutAnEchoServer() throws Exception {
     try (MasqueProxy proxy = proxy(0, "");
         MasqueNode node = node(proxy.localAddress().getPort(), Optional.empty(), false)) {
       assertEquals(Kind.READY, node.awaitVerdict(Duration.ofSeconds(20)).kind(), lines::toString);
@@ -108,10 +108,10 @@ final class MasqueNodeTest {
   }
 
   @Test
-  void credentialsThatTheProxyRefusesAreOneLine() throws Exception {
+  void logsRejectedCredentialsOnce() throws Exception {
     Path auth = Files.writeString(directory.resolve("auth"), "basic bob right\n");
-    String more = "auth = \"" + auth + "\"";
-    try (MasqueProxy proxy = proxy(0, more);
+    String extraConfig = "auth = \"" + auth + "\"";
+    try (MasqueProxy proxy = proxy(0, extraConfig);
         MasqueNode node = node(proxy.localAddress().getPort(), Optional.of("bob:wrong"), true)) {
       assertEquals(Kind.REFUSED, node.awaitVerdict(Duration.ofSeconds(20)).kind());
       await("the line", () -> lines.size() == 1);
@@ -124,7 +124,7 @@ final class MasqueNodeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"3", "2", "1.1"})
-  void isLetInByItsSolanaIdentity(String version) throws Exception {
+  void authenticatesWithItsSolanaIdentity(String version) throws Exception {
     Keypair identity = Keypair.generate();
     Path auth = directory.resolve("auth");
     Files.writeString(auth, "key node " + identity.publicKey() + "\n");
@@ -142,7 +142,7 @@ final class MasqueNodeTest {
   }
 
   @Test
-  void aProxyThatDiesAndComesBackIsALineEach() throws Exception {
+  void logsTheLossAndRecoveryOfTheProxy() throws Exception {
     MasqueProxy first = proxy(0, "");
     int port = first.localAddress().getPort();
     try (MasqueNode node = node(port, Optional.empty(), true)) {

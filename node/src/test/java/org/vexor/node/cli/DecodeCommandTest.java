@@ -139,7 +139,7 @@ final class DecodeCommandTest {
   }
 
   @Test
-  void rootsOfUnchainedShredsAreComputedAndOfLegacyOnesNot() throws IOException {
+  void computesRootsOfUnchainedShredsAndRejectsLegacyShreds() throws IOException {
     JsonNode slots =
         decodeJson(Fixtures.solana("firedancer/localnet-v14-slot0-shreds.ar").toString());
     assertEquals(1, slots.size());

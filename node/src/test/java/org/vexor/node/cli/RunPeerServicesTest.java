@@ -80,11 +80,11 @@ final class RunPeerServicesTest {
                 "--tvu-bind=127.0.0.1:0",
                 "--entrypoint=" + gossip,
                 "--ledger=" + directory)) {
-      String said = node.awaitErr(line -> line.startsWith("  serve_repair "));
+      String logLine = node.awaitErr(line -> line.startsWith("  serve_repair "));
       node.await(() -> entrypoint.node().contacts().size() == 1);
       ContactInfo info = entrypoint.node().contacts().getFirst().info();
       Endpoint at = info.socket(SocketKey.SERVE_REPAIR).orElseThrow();
-      assertEquals(at.toString(), said.strip().split(" +", -1)[1]);
+      assertEquals(at.toString(), logLine.strip().split(" +", -1)[1]);
       RepairDesk desk = new RepairDesk();
       RepairClient client = client(desk, new RepairPeer(info.owner(), at, 0));
       MissingShred missing = new MissingShred(SLOT, 31, false);

@@ -70,17 +70,17 @@ final class LandingTest {
     return landing(rpc, line -> {});
   }
 
-  private Landing landing(ClusterRpc asked, Consumer<String> troubleLines) throws IOException {
+  private Landing landing(ClusterRpc upstream, Consumer<String> warnings) throws IOException {
     cluster.awaitBlock();
     Landing landing =
         new Landing(
-            asked,
+            upstream,
             Optional.empty(),
             loops -> LeaderPaths.direct(loops, ANY_PORT, 1, Keypair.generate()),
             LandingRules.DEFAULT,
             HistoryListener.NONE,
-            troubleLines);
-    landing.subscribeSlots(URI.create("ws:" + asked.client().url().getSchemeSpecificPart()));
+            warnings);
+    landing.subscribeSlots(URI.create("ws:" + upstream.client().url().getSchemeSpecificPart()));
     landing.start();
     await(landing::isConnected);
     return landing;
@@ -118,13 +118,13 @@ final class LandingTest {
   @Test
   void keepsSendingAndLogsDuringAnRpcOutage() throws Exception {
     Queue<String> logged = new ConcurrentLinkedQueue<>();
-    RpcServer leaving = cluster.serve();
-    try (RpcClient asked =
+    RpcServer failingServer = cluster.serve();
+    try (RpcClient upstream =
             new RpcClient(
-                URI.create("http://127.0.0.1:" + leaving.address().getPort()),
+                URI.create("http://127.0.0.1:" + failingServer.address().getPort()),
                 Duration.ofSeconds(10));
-        Landing landing = landing(new ClusterRpc(asked), logged::add)) {
-      leaving.close();
+        Landing landing = landing(new ClusterRpc(upstream), logged::add)) {
+      failingServer.close();
       await(() -> logged.stream().anyMatch(line -> line.contains("RPC request failed")));
       await(() -> logged.stream().anyMatch(line -> line.contains("estimated from the clock")));
       List<Signature> signatures = send(landing, rpc);
