@@ -143,11 +143,9 @@ final class LogOptions {
       throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
     }
     SystemSignal.on("USR1", LineOutput::reopenAll);
-    if (path.isPresent()
-        || (SERVICES.contains(command)
-            && !Progress
-                .isTerminal())) { // SIGHUP reopens the outputs. It is not caught for a log on a
-      // terminal, since closing that must still stop the command.
+    // SIGHUP reopens the outputs. It is not caught for a log on a terminal, since closing the
+    // terminal must still stop the command.
+    if (path.isPresent() || (SERVICES.contains(command) && !Progress.isTerminal())) {
       HangupSignal.on(() -> {});
     }
   }

@@ -266,9 +266,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   public void validate() throws UserException, ConfigException {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
-    if (!String.valueOf(stakes)
-        .contains(
-            "://")) { // Skipped for a stakes URL, since validation must not query an RPC node.
+    // Skipped for a stakes URL, since validation must not query an RPC node.
+    if (!String.valueOf(stakes).contains("://")) {
       var _ = ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked()));
     }
     ProxySetup.validate(config);

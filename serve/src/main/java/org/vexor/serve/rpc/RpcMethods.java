@@ -175,9 +175,8 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
     Optional<RpcAnswer> upstream = forward("isBlockhashValid", params);
     if (upstream.isPresent()) {
-      return upstream
-          .get(); // The upstream response has the context slot and the commitment for which the
-      // result is valid.
+      // The upstream response has the context slot and commitment for which the result is valid.
+      return upstream.get();
     }
     params.requireReached(1, Commitment.PROCESSED, source);
     Optional<Boolean> valid = source.isBlockhashValid(blockhash);

@@ -148,10 +148,8 @@ final class ScriptedChain {
             transaction(signature(slot, version, 1), 1, List.of(payer), List.of(lookup)),
             transaction(
                 signature(slot, version, 2),
-                slot == unreadableSlot
-                    ? 0x82
-                    : 1, // The signature count occupies the version byte, so 0x82 reads as an
-                // unknown version.
+                // The signature count occupies the version byte, so 0x82 is an unknown version.
+                slot == unreadableSlot ? 0x82 : 1,
                 List.of(payer, WATCHED),
                 List.of()));
     List<Signature> signatures =

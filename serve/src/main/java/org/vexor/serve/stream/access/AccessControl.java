@@ -59,10 +59,8 @@ public final class AccessControl {
     this.file = file;
     this.limits = limits;
     reload();
-    if (file.isPresent()
-        && clients
-            .isEmpty()) { // Fails only at start-up: on a reload, an empty file revokes the last
-      // token.
+    // Fails only at start-up: on a reload, an empty file revokes the last token.
+    if (file.isPresent() && clients.isEmpty()) {
       throw new IOException(
           "--stream-tokens " + file.get() + " has no tokens: add a line 'NAME TOKEN'");
     }

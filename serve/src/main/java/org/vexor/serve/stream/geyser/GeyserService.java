@@ -17,10 +17,8 @@ public final class GeyserService {
   /// @param withMeta whether transactions of `Subscribe` carry a placeholder `meta`
   public GeyserService(
       History history, FinalitySource finality, Optional<ClusterRpc> rpc, boolean withMeta) {
-    deshred =
-        new DeshredFeed(
-            history); // Created first, so that this more latency-sensitive feed gets each event
-    // first.
+    // Created first, so that this more latency-sensitive feed gets each event first.
+    deshred = new DeshredFeed(history);
     geyser = new GeyserFeed(history, finality, withMeta);
     unary = new UnaryCalls(history, finality.isConfigured(), rpc);
   }

@@ -168,9 +168,8 @@ public final class Outbox {
   /// Writes one chunk, or the final status.
   private void write(Optional<MessageCompressor> compressor) {
     try {
-      Status status =
-          finalStatus; // Read before the queue is polled, because no chunk is added once
-      // `finalStatus` is set.
+      // Read before the queue is polled, because no chunk is added once `finalStatus` is set.
+      Status status = finalStatus;
       Chunk chunk = poll();
       if (chunk != null && !isClosed) {
         BatchWriter.send(call, chunk.messages(), compressor);

@@ -91,8 +91,8 @@ public final class StreamingCalls implements AutoCloseable {
       return CallSetup.refuse(call, e.getStatus());
     }
     call.setOnReadyThreshold(TRANSPORT_BYTES);
-    call.sendHeaders(
-        new Metadata()); // Clients wait for the headers before they send their first request.
+    // Clients wait for the headers before they send their first request.
+    call.sendHeaders(new Metadata());
     call.request(1);
     var outbox = new Outbox(call, CallSetup.RESPONSE_ENCODING.get(), permit, shared);
     var listener = new Call<>(call, outbox, permit, factory.apply(outbox, permit));

@@ -163,8 +163,8 @@ final class NatsPublisher {
           hasLoggedLoss = false;
         } else {
           writer.status(number, "abandoned", "", slot.replacement);
-          if (rewind.isEmpty()
-              || !hasAdvancedCheckpoint) { // otherwise it is tried again when it is finalized
+          // With a ledger chain, the slot is retried when it is finalized.
+          if (rewind.isEmpty() || !hasAdvancedCheckpoint) {
             recordLostSlot(number, slot);
           }
         }

@@ -57,8 +57,8 @@ final class UpstreamFeedTest {
     public void received(SocketClient client, String text) {
       JsonNode request = read(text);
       client.send(answer(request));
-      requestedMethods.add(
-          request.path("method").asText()); // Recorded only after the confirmation has been sent.
+      // Recorded only after the confirmation has been sent.
+      requestedMethods.add(request.path("method").asText());
     }
 
     @Override
