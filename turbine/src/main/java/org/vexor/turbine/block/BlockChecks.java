@@ -51,7 +51,7 @@ public record BlockChecks(
 
   /// Returns a copy that verifies transaction signatures in batches.
   ///
-  /// @param by used only by the assembler's thread from then on
+  /// @param by the verifier, used only by the assembler's thread from then on
   public BlockChecks withSignatures(SignatureVerifier by) {
     return new BlockChecks(digests, maxPohHashes, Optional.empty(), visitor, Optional.of(by));
   }

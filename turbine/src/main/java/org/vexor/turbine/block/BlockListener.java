@@ -14,8 +14,8 @@ public interface BlockListener {
   /// @param partial a summary of what was received
   void abandoned(BlockSummary partial, AbandonReason reason);
 
-  /// Called when a slot's earlier outcome is void, before the shreds of the certified block are
-  /// offered.
+  /// Called when a certified block replaces a slot's earlier outcome, before the shreds of that
+  /// block are offered.
   default void replaced(BlockRef by) {}
 
   /// The reason why a slot was abandoned.

@@ -12,7 +12,7 @@ final class ClosedSlots implements ParentHashes {
   /// About 15 minutes of mainnet, and far more than the number of open slots.
   private static final int CAPACITY = 4_096;
 
-  /// The bound while a backfill retains slots.
+  /// The maximum number of entries while a backfill exempts slots from eviction.
   private static final int MAX_RETAINED = 1 << 18;
 
   private record Closed(long slot, boolean isFinished, Optional<Hash> lastHash, Hash blockId) {}
@@ -27,7 +27,7 @@ final class ClosedSlots implements ParentHashes {
     var closed = new Closed(slot, isFinished, lastHash, blockId);
     slots.put(slot, closed);
     order.addLast(closed);
-    for (int i = 0; i < 2 && order.size() > CAPACITY; i++) { // two, to shrink after a backfill
+    for (int i = 0; i < 2 && order.size() > CAPACITY; i++) { // up to two evictions per call, so that the table shrinks after a backfill
       Closed oldest = order.removeFirst();
       if (oldest.slot() >= retainFrom && order.size() < MAX_RETAINED) {
         order.addLast(oldest);

@@ -5,7 +5,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The most recently finished slots, without their shreds. A slot finishes while up to half of its
-/// shreds are still in transit, and these records tell new ones from copies. Not thread-safe.
+/// shreds are still in transit, and these records distinguish new shreds from duplicates. Not
+/// thread-safe.
 final class FinishedSlots {
   /// Over three seconds of mainnet.
   private static final int CAPACITY = 16;

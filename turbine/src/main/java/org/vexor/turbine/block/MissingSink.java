@@ -9,11 +9,11 @@ public interface MissingSink {
   ///   unknown
   void missing(long slot, int index, boolean orLater);
 
-  /// An FEC set that cannot be recovered yet. The default reports its first `needed` missing
-  /// shreds.
+  /// Reports an FEC set that cannot be recovered yet. The default reports its first `needed`
+  /// missing shreds.
   ///
   /// @param absent bit i is set if data shred `fecSetIndex + i` is missing
-  /// @param needed how many of those recovery needs; any will do
+  /// @param needed how many of the missing shreds recovery needs; any will do
   default void missingSet(long slot, int fecSetIndex, int absent, int needed) {
     int left = absent;
     for (int i = 0; i < needed && left != 0; i++, left &= left - 1) {

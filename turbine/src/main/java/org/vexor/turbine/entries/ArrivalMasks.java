@@ -2,7 +2,7 @@ package org.vexor.turbine.entries;
 
 import org.vexor.turbine.shred.ShredView;
 
-/// Decides whether a data shred is worth waking the stream thread, from bit masks of recent groups
+/// Decides whether a data shred should wake the listener's thread, from bit masks of recent groups
 /// of 32 shreds. A collision in the table delays a batch until the next wake-up. Not thread-safe.
 final class ArrivalMasks {
   enum Outcome {
@@ -15,7 +15,7 @@ final class ArrivalMasks {
 
   private static final int GROUPS = 8_192;
 
-  /// Prime, and more than a typical block has.
+  /// The table stride per slot: a prime, and more groups than a typical block has.
   private static final int GROUPS_PER_SLOT = 67;
 
   private final long[] keys = new long[GROUPS];

@@ -10,10 +10,10 @@ import org.vexor.turbine.store.ChainEntry;
 /// A slot ends with [#finished] or [#abandoned]. After that it can still be [#replaced], or be
 /// [#abandoned] because the finalized chain skips it.
 public interface EntryListener {
-  /// The first data shred of a block arrived; also that of a block that replaces another.
+  /// Called when the first data shred of a block arrives, including a block that replaces another.
   default void started(long slot, long parentSlot) {}
 
-  /// A batch that holds no entries: a block marker, or bytes that cannot be parsed. An
+  /// Called with a batch that holds no entries: a block marker, or bytes that cannot be parsed. An
   /// `UpdateParent` is followed by [#voided]. A block with a `Refused` batch ends as a [#gap].
   default void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {}
 
@@ -27,27 +27,27 @@ public interface EntryListener {
   /// @param length the number of bytes, without padding
   void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length);
 
-  /// The leader switched to another parent: the batches before data shred `beforeIndex` are void,
-  /// and no more of them follow. Later batches may repeat their transactions.
+  /// Called when the leader switches to another parent. The batches before data shred `beforeIndex`
+  /// must be discarded, and no more of them follow. Later batches may repeat their transactions.
   void voided(long slot, int beforeIndex);
 
-  /// All batches were delivered. Those that are not void make up the block.
+  /// Called when all batches were delivered. Those that were not voided make up the block.
   ///
   /// @param blockId the id in votes and certificates, if the block has one
   void finished(long slot, Optional<Hash> blockId);
 
-  /// The slot's batches are void, and no more follow.
+  /// Called when the slot's batches must be discarded; no more follow.
   void abandoned(long slot);
 
-  /// A block is finalized, normally after [#finished].
+  /// Called when a block is finalized, normally after [#finished].
   default void finalized(long slot, Hash blockId) {}
 
-  /// Blocks of these slots are missing from the stream. A gap of the finalized chain is in order
-  /// with [#finalized]; a block that the stream itself loses is reported at once.
+  /// Called with slots whose blocks are missing from the stream. A gap of the finalized chain is in
+  /// order with [#finalized]; a block that the stream itself loses is reported at once.
   default void gap(ChainEntry.Gap gap) {}
 
-  /// Validators chose another block for the slot, so its batches are void. All batches of that
-  /// block follow.
+  /// Called when validators chose another block for the slot, so that its batches must be
+  /// discarded. All batches of the chosen block follow.
   default void replaced(long slot, Hash blockId) {
     abandoned(slot);
   }

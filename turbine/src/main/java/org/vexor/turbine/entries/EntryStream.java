@@ -43,7 +43,8 @@ public final class EntryStream implements ShredSink, BlockListener {
   /// Two seconds of mainnet.
   private static final int RING_BYTES = 8 << 20;
 
-  /// Shreds leave an eighth of the ring to the small records that report drops and ends of slots.
+  /// Shreds may fill only seven eighths of the ring; the rest is reserved for the control records
+  /// that report drops and ends of slots.
   private static final int MAX_SHREDS = RING_BYTES / ShredLayout.MAX_SHRED_BYTES * 7 / 8;
 
   private static final int CONGESTED_SHREDS = MAX_SHREDS / 4;
@@ -52,7 +53,7 @@ public final class EntryStream implements ShredSink, BlockListener {
   private static final int DROP_TABLE_SIZE = 1_024;
 
   /// How long the thread spins for the last data shred of an FEC set, since a wake-up takes longer
-  /// than processing the batch. The interval of two shreds on mainnet.
+  /// than processing the batch. It equals the interval between two shreds on mainnet.
   private static final long SPIN_NS = TimeUnit.MICROSECONDS.toNanos(400);
 
   private static final int SHRED = 1;
@@ -84,10 +85,10 @@ public final class EntryStream implements ShredSink, BlockListener {
   private final Runnable work = this::workOnce;
   private final ByteRing.Reader take = this::take;
 
-  /// Shreds arrive in order, and only the last one of an FEC set is missing.
+  /// Set while shreds arrive in order and only the last one of an FEC set is missing.
   private final AtomicBoolean isOneLeft = new AtomicBoolean();
 
-  // Verifying thread.
+  // Accessed only by the verifying thread.
   private final ShredView arriving = new ShredView();
   private final ArrivalMasks arrivals = new ArrivalMasks();
 
@@ -99,7 +100,7 @@ public final class EntryStream implements ShredSink, BlockListener {
 
   private long lastLost = -1;
 
-  // Listener's thread.
+  // Accessed only by the listener's thread.
   private final byte[] shred = new byte[ShredLayout.MAX_SHRED_BYTES];
   private final ShredView view = new ShredView();
   private final StreamedSlots slots;
@@ -230,7 +231,7 @@ public final class EntryStream implements ShredSink, BlockListener {
       done = awaitWork();
     }
     if (done >= MAX_BATCH) {
-      schedule(); // after the thread's other tasks
+      schedule(); // reschedule instead of looping, so that the thread's other tasks can run
     }
   }
 
@@ -272,7 +273,7 @@ public final class EntryStream implements ShredSink, BlockListener {
   /// Reports the next entry of the finalized chain, after its contents. Slots that it skips are
   /// abandoned, and a block that cannot be delivered is reported as a gap. Thread-safe.
   public void follow(ChainEntry entry) {
-    notice(() -> slots.finalized(entry)); // a dropped entry becomes a gap
+    notice(() -> slots.finalized(entry)); // if the queue is full, the dropped entry is later reported as a gap
   }
 
   private void notice(Runnable action) {

@@ -17,16 +17,16 @@ import org.vexor.turbine.block.Deshredder;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The slots of an [EntryStream]: those still open, and what the listener received of the others.
-/// Not thread-safe.
+/// The per-slot state of an [EntryStream]: the open slots, and the outcome that the listener
+/// received for each closed one. Not thread-safe.
 final class StreamedSlots {
-  /// Twice what a live assembler holds.
+  /// Twice the number of open slots that a live assembler allows.
   private static final int MAX_OPEN = 256;
 
   /// Limit for the shreds of incomplete batches.
   private static final long MAX_HELD_BYTES = 64L << 20;
 
-  /// Closed slots are remembered this far behind finality, and up to a total.
+  /// Closed slots are remembered this far behind the finalized slot, up to `MAX_CLOSED` in total.
   private static final int RETAINED_SLOTS = 1_024;
 
   private static final int MAX_CLOSED = 1 << 18;
@@ -78,7 +78,7 @@ final class StreamedSlots {
     return slot;
   }
 
-  /// Shreds of the slot did not fit into the ring.
+  /// Records that shreds of the slot did not fit into the ring.
   void dropped(long number, long parentSlot) {
     SlotBatches slot = open(number, parentSlot);
     if (slot != null && store.isEmpty()) {

@@ -28,7 +28,8 @@ import org.vexor.turbine.store.SuspectSlots;
 public final class LedgerRepair implements Agent {
   private static final System.Logger LOG = System.getLogger(LedgerRepair.class.getName());
 
-  /// Half of the client's fetches, so that the live chain is not delayed.
+  /// Half of the repair client's limit on concurrent fetches, so that the live chain is not
+  /// delayed.
   private static final int MAX_FETCHES = 4;
 
   private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -36,7 +37,7 @@ public final class LedgerRepair implements Agent {
 
   private static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(2);
 
-  /// Includes the discovery of peers after a start.
+  /// The timeout for fetching a block. It allows for the discovery of peers after a start.
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
   private final StoreContent content;
@@ -45,7 +46,7 @@ public final class LedgerRepair implements Agent {
   private final LongSupplier clockNs;
   private final Map<BlockRef, Long> deadlinesNs = new LinkedHashMap<>();
 
-  /// The fetched blocks that the store's writer may not have committed yet, by slot.
+  /// For each fetched slot, the time by which the store's writer will have committed it.
   private final Map<Long, Long> committedByNs = new HashMap<>();
 
   private final AtomicLong repaired = new AtomicLong();
@@ -110,7 +111,7 @@ public final class LedgerRepair implements Agent {
         giveUp(suspect.getAsLong(), "cannot be read: " + e.getMessage());
       } finally {
         publish();
-        content.suspects().remove(suspect.getAsLong()); // last, since the check may add it again
+        content.suspects().remove(suspect.getAsLong()); // removed last, since the check may add the slot again
       }
     }
     publish();
@@ -172,7 +173,7 @@ public final class LedgerRepair implements Agent {
     return repaired.get();
   }
 
-  /// Times that a damaged block could not be fetched.
+  /// The number of times that a damaged block could not be fetched.
   public long lost() {
     return lost.get();
   }

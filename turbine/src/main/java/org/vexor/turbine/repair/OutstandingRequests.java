@@ -16,12 +16,12 @@ final class OutstandingRequests {
     /// Takes a response without its nonce, and returns whether it matches the request.
     boolean accept(byte[] response, long nowNs);
 
-    /// Whether silence counts against the peer; not if the shred may not exist.
+    /// Whether a timeout counts against the peer; false if the requested shred may not exist.
     default boolean expectsResponse() {
       return false;
     }
 
-    /// The peer sent a ping instead of a response.
+    /// Called when the peer sent a ping instead of a response.
     default void dropped(long nowNs) {}
   }
 
@@ -65,7 +65,7 @@ final class OutstandingRequests {
     return true;
   }
 
-  /// A peer sent a ping, so it has probably dropped the requests in flight.
+  /// Handles a ping from a peer, which has then probably dropped the requests in flight.
   void pinged(WarmPeer peer, long nowNs) {
     for (Request request : byNonce.values()) {
       if (request.peer == peer) {

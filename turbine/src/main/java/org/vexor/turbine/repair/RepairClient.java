@@ -31,7 +31,8 @@ public final class RepairClient implements Agent {
 
   private static final int BURST = 256;
 
-  /// The backlog waits at this many requests in flight, so a slow link or host sets its own pace.
+  /// Backlog requests pause at this many requests in flight, so that a slow link or host limits
+  /// their rate.
   private static final int BACKLOG_IN_FLIGHT = 1_536;
 
   private static final long PACING_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -58,7 +59,7 @@ public final class RepairClient implements Agent {
       LongSupplier unixMs,
       RandomGenerator random,
       Supplier<List<BlockRef>> wanted) {
-    /// Without blocks to fetch by id.
+    /// Creates a wiring without blocks to fetch by id.
     public Wiring(
         PacketEngine engine,
         PortOptions port,
@@ -181,7 +182,7 @@ public final class RepairClient implements Agent {
     wantedForARound =
         wanted.stream()
             .filter(wantedLastRound::contains)
-            .toList(); // most arrive through turbine within a round
+            .toList(); // only blocks that are still wanted after a round; most arrive through turbine before that
     wantedLastRound = wanted;
     updateBlocks(now);
   }

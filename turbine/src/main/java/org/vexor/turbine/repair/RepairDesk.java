@@ -9,7 +9,7 @@ import org.vexor.solana.certificate.BlockRef;
 /// The thread-safe exchange between a receiver and its [RepairClient]: plans one way, repaired
 /// shreds the other. Neither side blocks; a shred that does not fit is requested again.
 public final class RepairDesk {
-  /// More than can be in flight.
+  /// More shreds than can be in flight.
   private static final int SHRED_CAPACITY = 4096;
 
   private static final int BLOCK_CAPACITY = 16;

@@ -14,10 +14,10 @@ public record RepairPlan(
     List<Need> urgent, List<Need> backlog, List<BlockRef> blocks, long recentSlot) {
   static final RepairPlan EMPTY = new RepairPlan(List.of(), List.of(), List.of(), 0);
 
-  /// Any `count` of up to 32 data shreds.
+  /// A request for any `count` of up to 32 consecutive data shreds.
   ///
   /// @param absent bit i is set if shred `index + i` is missing
-  /// @param orLater whether the slot's highest shred from `index` on is meant
+  /// @param orLater whether to request the slot's highest shred from `index` on
   public record Need(long slot, int index, int absent, int count, boolean orLater) {}
 
   /// Copies the lists.

@@ -35,10 +35,11 @@ public final class RepairServer implements Agent {
 
   private static final int MAX_BATCH = 1024;
 
-  /// Far below the budgets for all checks, so that invalid signatures cannot drain those.
+  /// The rate limit for failed signature checks. It is far below the limits for all checks, so that
+  /// invalid signatures cannot exhaust those.
   private static final int WASTED_PER_SECOND = 200;
 
-  /// The requests of a batch are chosen by stake from this many.
+  /// The queue capacity. Each batch takes the queued requests with the highest stake.
   private static final int MAX_QUEUED = 4 * MAX_BATCH;
 
   /// Signature checks per second for verified requesters, and for all others: half a core in total.

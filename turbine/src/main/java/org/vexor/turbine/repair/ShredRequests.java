@@ -11,7 +11,7 @@ import org.vexor.base.ExponentialBackoff;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Chooses which shreds of a need to request, and when to retry each. Not thread-safe.
+/// Chooses which shreds of a [RepairPlan.Need] to request, and when to retry each. Not thread-safe.
 final class ShredRequests {
   /// How long the receiver has to accept a response before the shred is requested again.
   private static final long VERIFY_NS = TimeUnit.MILLISECONDS.toNanos(700);
@@ -81,9 +81,9 @@ final class ShredRequests {
     }
   }
 
-  /// Requests what the need lacks beyond the requests in flight.
+  /// Requests the shreds of `need` that are not in flight yet.
   ///
-  /// @param spare how many shreds to add, so that one lost packet does not cost a retry
+  /// @param spare how many extra shreds to request, so that one lost packet does not cost a retry
   /// @return false if a rate limit interrupted it
   boolean request(RepairPlan.Need need, int spare, long nowNs) {
     int wanted = need.count() + spare;
@@ -128,7 +128,7 @@ final class ShredRequests {
     return true;
   }
 
-  /// Forgets shreds that are no longer requested; once a second.
+  /// Forgets shreds that are no longer requested. Called once a second.
   void prune(long nowNs) {
     attempts.values().removeIf(attempt -> nowNs - attempt.retryNs > RETENTION_NS);
   }

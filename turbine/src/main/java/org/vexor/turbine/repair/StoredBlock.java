@@ -74,7 +74,7 @@ final class StoredBlock {
     return bytes;
   }
 
-  /// Empty while shreds are missing, and for Tower blocks.
+  /// The block's identity; empty while shreds are missing, and for Tower blocks.
   Optional<Identity> identity() {
     if (!isIdentified) {
       isIdentified = true;

@@ -11,13 +11,15 @@ final class WarmPeer {
   private static final long MS = 1_000_000;
   private static final long SECOND = 1_000 * MS;
 
-  /// Well within the 1,280 s for which Agave remembers a pong.
+  /// The idle time after which the ping handshake is renewed, well within the 1,280 s for which
+  /// Agave remembers a pong.
   private static final long KEEPALIVE_NS = 300 * SECOND;
 
   private static final int MAX_TIMEOUTS = 8;
   private static final int UNRESPONSIVE_IN_FLIGHT = 4;
 
-  /// A peer that serves less than the rate limit must not build a queue longer than the timeout.
+  /// Limits the requests in flight, so that a slow peer does not build a queue that outlasts the
+  /// timeout.
   private static final int MAX_IN_FLIGHT = 96;
 
   private final RepairPeer contact;
@@ -60,7 +62,8 @@ final class WarmPeer {
     return Math.clamp(2 * roundTripNs + 50 * MS, 100 * MS, SECOND);
   }
 
-  /// Whether to send a request now only to complete or renew the ping handshake.
+  /// Returns whether a request is due only to complete or renew the ping handshake, and records it
+  /// as sent if so.
   boolean claimGreeting(long nowNs) {
     isResponsive &= nowNs - lastResponseNs < KEEPALIVE_NS;
     if (isResponsive || nowNs - greetedNs < SECOND) {
@@ -80,7 +83,7 @@ final class WarmPeer {
     inFlight++;
   }
 
-  /// A request was answered or timed out.
+  /// Records that a request was answered or timed out.
   void settled() {
     inFlight--;
   }
@@ -101,12 +104,12 @@ final class WarmPeer {
     }
   }
 
-  /// The receiver had no use for one of its responses.
+  /// Records that the receiver did not accept one of this peer's responses.
   void rejected() {
     loss += (1 - loss) / 2;
   }
 
-  /// Lets old losses fade, so that the peer is tried again; once a second.
+  /// Decays the loss estimate, so that the peer is tried again. Called once a second.
   void decay() {
     loss *= 0.9;
   }

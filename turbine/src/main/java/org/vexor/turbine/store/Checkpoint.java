@@ -23,7 +23,7 @@ final class Checkpoint {
     }
   }
 
-  /// Negative if there is none.
+  /// The slot up to which the unverified chain is stored; negative if there is none.
   long unverifiedSlot() {
     return savedUnverifiedSlot;
   }

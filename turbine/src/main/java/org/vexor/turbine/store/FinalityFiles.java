@@ -140,7 +140,7 @@ final class FinalityFiles {
     return List.copyOf(corruptHeaders);
   }
 
-  /// The valid ones among `count` records.
+  /// Reads `count` records, and returns the valid ones.
   List<ChainEntry> read(Position from, int count) throws IOException {
     Path path = path(from.file());
     ByteBuffer in = buffer(count * RECORD_BYTES);

@@ -28,7 +28,7 @@ public final class FinalityLog {
 
   private static final int RECENT_ENTRIES = 1_024;
 
-  /// While writes fail, older entries than these become a gap.
+  /// The maximum number of unwritten entries kept while writes fail; older ones become a gap.
   private static final int MAX_UNWRITTEN = 65_536;
 
   /// Consecutive corrupt records of one file.

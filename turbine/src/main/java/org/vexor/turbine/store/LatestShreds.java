@@ -11,7 +11,7 @@ import org.vexor.turbine.shred.ShredView;
 /// earlier one with the same index, and shreds beyond the latest last-in-slot shred belong to
 /// another block. Not thread-safe.
 final class LatestShreds {
-  /// By index; coding shreds by its complement.
+  /// The shreds by index; a coding shred's key is the bitwise complement of its index.
   private final Map<Integer, byte[]> byIndex = new LinkedHashMap<>();
 
   private final ShredView view = new ShredView();
@@ -29,7 +29,7 @@ final class LatestShreds {
     byIndex.put(key, shred);
   }
 
-  /// In the order of their arrival.
+  /// The current shreds, in the order of their arrival.
   List<byte[]> all() {
     List<byte[]> all = new ArrayList<>(byIndex.size());
     for (byte[] shred : byIndex.values()) {

@@ -3,14 +3,15 @@ package org.vexor.turbine.store;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/// Finds what a power failure may have cost, when a store is opened for writing.
+/// Finds the blocks that a power failure may have lost or damaged, when a store is opened for
+/// writing.
 final class PowerFailureRecovery {
   /// The newest slots of the finalized chain whose blocks a power failure may have cut off.
   private static final int UNSYNCED_SLOTS = 128;
 
   private PowerFailureRecovery() {}
 
-  /// After a power failure the log may end in blocks whose shreds never reached the disk.
+  /// Truncates the trailing blocks of the finality log whose shreds never reached the disk.
   static void dropUnstoredFinality(StoreContent content) throws IOException {
     FinalityLog log = content.finality();
     long firstDropped = -1;
@@ -26,8 +27,8 @@ final class PowerFailureRecovery {
     }
   }
 
-  /// Linux writes unsynced pages in any order, so any block of the unsealed segment may be damaged,
-  /// or lost together with its index entry.
+  /// Marks the blocks that may be unsynced as suspect. Linux writes unsynced pages in any order, so
+  /// any block of the unsealed segment may be damaged, or lost together with its index entry.
   static void suspectUnsyncedBlocks(StoreContent content, Segment segment) {
     Consumer<ChainEntry> suspect = entry -> content.suspects().add(entry.lastSlot());
     FinalityLog log = content.finality();

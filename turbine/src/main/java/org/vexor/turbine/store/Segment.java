@@ -46,7 +46,7 @@ final class Segment {
   /// there is one pair, and another for each backfill or distant slot.
   volatile long[] spans = {};
 
-  /// The index, while the file has no valid one.
+  /// The in-memory index, while the file has no valid one.
   volatile @Nullable SlotIndex resident = new SlotIndex();
 
   Segment(Path directory, long sequence) {

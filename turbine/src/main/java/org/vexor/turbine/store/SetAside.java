@@ -46,7 +46,7 @@ final class SetAside {
     return sizes;
   }
 
-  /// Moves a store here if it has shreds of another version.
+  /// Moves a store's contents here if it has shreds of another shred version.
   void takeIfForeign(StoreContent content, int shredVersion) throws IOException {
     Set<Integer> versions = versions(content);
     versions.remove(shredVersion);
@@ -59,7 +59,7 @@ final class SetAside {
     }
   }
 
-  /// Moves segments and the finality log here, in place of what is here.
+  /// Moves segments and the finality log here, replacing the previous contents.
   void take(StoreContent content, List<Segment> segments, String reason) throws IOException {
     while (purgeOldest()) {}
     DurableFile.createDirectories(directory);
@@ -78,7 +78,8 @@ final class SetAside {
     LOG.log(Level.WARNING, "the ledger " + reason + ": moved it to " + directory);
   }
 
-  /// Samples the lowest and the highest slot, since earlier releases could mix clusters.
+  /// Returns the shred versions of the lowest and the highest slot. Both are sampled, since earlier
+  /// releases could mix clusters.
   private static Set<Integer> versions(StoreContent content) throws IOException {
     Set<Integer> versions = new TreeSet<>();
     var view = new ShredView();

@@ -43,7 +43,7 @@ public final class StoreContent {
       damagedSlots = List.copyOf(damagedSlots);
     }
 
-    /// Without damaged blocks.
+    /// Creates a result without damaged blocks.
     public Check(long shreds, long damaged, List<String> faults) {
       this(shreds, damaged, faults, List.of());
     }

@@ -44,8 +44,8 @@ public final class StoreRecorder implements ShredSink, Agent {
   private final AtomicInteger queued = new AtomicInteger();
   private volatile String trouble = "";
 
-  /// Blocks are read back before they are recorded, from a drop until the chain has passed the
-  /// slots that were stored by then.
+  /// After a drop, each block is read back before it is recorded, until the chain has passed the
+  /// slots that were stored at the time of the drop.
   private long checkedDrops;
 
   private long checkUpToSlot = -1;
@@ -124,7 +124,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     if (now - backoffUntilNs < 0) {
       return 0;
     }
-    int entries = chain.size(); // before the ring is read: their shreds are in it by now
+    int entries = chain.size(); // counted before the ring is read, so that the shreds of these entries are already in it
     long unverified = unverifiedSlot;
     int read = ring.read(append, MAX_BATCH);
     queued.addAndGet(-read);

@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// One verification of a store: the checksum of every record, and the finalized blocks that the
-/// damage has cost. Not thread-safe.
+/// One verification of a store: checks the checksum of every record, and finds the finalized blocks
+/// that are damaged. Not thread-safe.
 final class StoreVerifier {
   /// Shreds of slots this far apart may be interleaved, so damage to one may extend to the other.
   private static final int NEARBY_SLOTS = 16;

@@ -42,7 +42,7 @@ public final class SuspectSlots {
     hasRepair = true;
   }
 
-  /// Whether the slot is being fetched, or waits for that. False if nothing fetches.
+  /// Whether the slot is being fetched or is queued for that; always false if repair is off.
   synchronized boolean isPending(long slot) {
     return hasRepair && (slots.contains(slot) || fetching.contains(slot));
   }

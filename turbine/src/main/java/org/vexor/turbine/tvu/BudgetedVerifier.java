@@ -8,15 +8,17 @@ import org.vexor.turbine.verify.VerifyOutcome;
 
 /// Verifies shreds so that a flood of invalid ones costs a bounded share of the thread.
 ///
-/// Shreds of a verified FEC set and repair responses always pass. Any other shred needs the
+/// Shreds of a verified FEC set and repair responses are always verified. Any other shred needs the
 /// [VerificationBudget]'s permission, or else waits in [DeferredShreds]. Several different shreds
-/// with one signature get priority, which helps when source addresses say nothing. Not thread-safe.
+/// with one signature get priority, which helps when source addresses are spoofed or shared. Not
+/// thread-safe.
 final class BudgetedVerifier {
-  // Inputs; from 0 on they are indexes of additional sources.
+  // Values of `input`; a non-negative value is the index of an additional source.
   static final int TURBINE = -1;
   static final int REPAIR = -2;
 
-  /// For each of the four buckets; a check takes some 50 microseconds.
+  /// The rate of wasted signature checks allowed in each of the budget's four buckets; a check
+  /// takes about 50 microseconds.
   private static final int WASTED_PER_SECOND = 500;
 
   private static final int SHREDS_FOR_PRIORITY = 8;

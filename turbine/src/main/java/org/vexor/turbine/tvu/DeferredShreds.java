@@ -69,7 +69,7 @@ final class DeferredShreds {
       dropOldest();
     }
     if (entries.size() < CAPACITY) {
-      entries.add(new Entry()); // only a node that is flooded pays for the ring
+      entries.add(new Entry()); // allocated on demand, so that only a flooded node needs the memory
     }
     Entry entry = entry(head);
     System.arraycopy(shred.bytes(), shred.base(), entry.bytes, 0, shred.length());

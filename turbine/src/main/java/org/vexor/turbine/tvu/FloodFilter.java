@@ -5,8 +5,9 @@ import java.util.function.LongSupplier;
 import org.vexor.packet.PacketPort;
 import org.vexor.turbine.shred.ShredRefusal;
 
-/// Moves the size and shred version checks into the XDP program while junk floods the port. At
-/// other times they stay in the receiver, which can name the senders. Not thread-safe.
+/// Moves the size and shred version checks into the XDP program while invalid packets flood the
+/// port. At other times they stay in the receiver, which can report the senders' addresses. Not
+/// thread-safe.
 final class FloodFilter {
   private static final long PERIOD_NS = 5_000_000_000L;
   private static final long JUNK_PER_PERIOD = 10_000;

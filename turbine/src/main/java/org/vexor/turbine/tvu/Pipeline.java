@@ -116,7 +116,8 @@ final class Pipeline {
             new FloodFilter(wiring.shredVersion(), wiring.clockNs()),
             next);
     PacketPort port = engine.open(options, agent);
-    // Another thread may turn the filter on for all queues: this port takes its own queues' counts.
+    // Another thread may enable the XDP filter for all queues. This call makes the port collect the
+    // filter's counts for its own queues.
     boolean _ = port.requireShreds(-1);
     ports.add(port);
     counters.include(port.counters());

@@ -18,10 +18,11 @@ import org.vexor.turbine.repair.RepairPlan;
 /// Each fetched block carries a certificate for its predecessors, so the chain is verified as it
 /// grows. If the oldest slots stay unanswered, samples across the run find where peers have blocks.
 final class RepairPlanner {
-  /// How long turbine has for an FEC set, from the first shred of it or of a later one.
+  /// How long to wait for turbine to complete an FEC set, from the first shred of that set or of a
+  /// later one.
   private static final long TURBINE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// Turbine has finished with slots further behind the head than this.
+  /// Turbine is no longer expected to deliver slots that are further behind the head than this.
   private static final int TURBINE_SLOTS = 3;
 
   /// Slots this close to the head take priority over the backlog.
@@ -29,7 +30,8 @@ final class RepairPlanner {
 
   private static final int PROBES = 16;
 
-  /// Discovery pauses at this many open slots; at the second bound if none of them completes.
+  /// Discovery pauses at this many open backlog slots, or at `MAX_OPEN_SLOTS` while the backlog
+  /// makes no progress.
   private static final int OPEN_SLOTS = 16;
 
   private static final int MAX_OPEN_SLOTS = 80;
@@ -42,7 +44,7 @@ final class RepairPlanner {
   private final BlockAssembler assembler;
   private final SlotWindow window;
 
-  /// By the first slot of each run that is being probed.
+  /// When probing began for each run of unseen slots, by its first slot.
   private Map<Long, Long> probedSinceNs = Map.of();
 
   private Map<BlockRef, Long> openSinceNs = Map.of();

@@ -7,9 +7,10 @@ import org.vexor.turbine.shred.SlotLimits;
 /// Tracks the cluster's current slot, the head, and keeps the shred filter around it.
 ///
 /// Any leader can sign a shred for a distant slot of its own, so shreds move the head only in small
-/// steps. It jumps to a verified certificate; or, while it stands still, to where most shreds have
-/// been advancing for seconds. While it stands still the filter is open, so a wrong head cannot
-/// keep the cluster's shreds out. Owned by the verifying thread unless stated otherwise.
+/// steps. It jumps only to a verified certificate or, while it is stalled, to the slot around which
+/// most shreds have been advancing for seconds. During a stall the filter accepts a wider range, so
+/// a wrong head cannot keep the cluster's shreds out. Owned by the verifying thread unless stated
+/// otherwise.
 final class SlotWindow {
   /// Slots behind the head, or behind an unfinished backfill, that are still accepted.
   private static final long SLOTS_BEHIND = 512;
@@ -22,7 +23,8 @@ final class SlotWindow {
 
   private static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A jump takes more slots than two leader windows, and longer than a skipped window lasts.
+  /// A jump needs evidence from more slots than two leader windows have, over a longer time than a
+  /// skipped window lasts.
   private static final int JUMP_SLOTS = 9;
 
   private static final long JUMP_NS = TimeUnit.SECONDS.toNanos(2);
@@ -48,7 +50,7 @@ final class SlotWindow {
     open = new ShredFilter(shredVersion, 0, Long.MAX_VALUE);
   }
 
-  /// Thread-safe.
+  /// The filter to apply now. Thread-safe.
   ShredFilter filter() {
     return isStalled ? open : narrow;
   }
@@ -59,7 +61,7 @@ final class SlotWindow {
     open.limit(limits);
   }
 
-  /// Takes effect at the next [#tick]. Thread-safe.
+  /// Sets the progress of the finalized chain, which takes effect at the next [#tick]. Thread-safe.
   void follow(ChainProgress progress) {
     chain = progress;
   }
@@ -130,7 +132,7 @@ final class SlotWindow {
     return head;
   }
 
-  /// Whether the head has stopped moving, so that the cluster may be elsewhere.
+  /// Whether the head has stopped moving, so that it may not be the cluster's current slot.
   boolean isStalled() {
     return isStalled;
   }

@@ -65,8 +65,8 @@ final class VerifyStage {
   /// @param headers the datagram's headers; the rest is copied only if it is needed
   void onShred(
       ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
-    // With additional sources, a copy earns its source credit and releases a private shred, which
-    // only a verified copy may do.
+    // With additional sources, even a late copy must be verified: it counts in its source's
+    // statistics, and allows a withheld shred to be forwarded.
     if (sources.size() == 0 && assembler.discardIfLate(headers)) {
       return;
     }

@@ -17,7 +17,8 @@ final class VerifyWorker implements Stage {
   private static final int RING_BYTES = 8 << 20;
   private static final int LIMIT = 64;
 
-  /// A worker does not learn whether a shred was new, so it takes older slots for replays.
+  /// A worker does not learn whether a shred was new, so it treats shreds further behind the head
+  /// than this as replays.
   private static final int RECENT_SLOTS = 8;
 
   // A message: receive time, source key, shred.

@@ -34,7 +34,8 @@ public final class WarmUp {
   private static final int BATCH_BYTES = 80_000;
   private static final int VERSION = 1;
 
-  /// Every round opens two engines, and clearing their memory would take longer than the shreds.
+  /// Small engines: every round opens two, and zeroing larger ones would take longer than
+  /// processing the shreds.
   private static final EngineOptions MEMORY = EngineOptions.DEFAULT.withFrames(256, 128);
 
   /// Every fifth shred is dropped, to exercise recovery.
