@@ -89,13 +89,17 @@ public final class Blocks {
   /// @param complete receives each completed block
   /// @throws org.vexor.packet.PortException if the port cannot be bound
   public static TvuReceiver receive(
-      Endpoint here, int shredVersion, SlotLeaders leaders, Consumer<BlockSummary> complete) {
+      Endpoint bindAddress,
+      int shredVersion,
+      SlotLeaders leaders,
+      Consumer<BlockSummary> complete) {
     var selection =
-        Selection.automatic(here).withEngine(TvuReceiver.engineOptions(ThreadingMode.SHARED));
+        Selection.automatic(bindAddress)
+            .withEngine(TvuReceiver.engineOptions(ThreadingMode.SHARED));
     return new TvuReceiver(
         new TvuReceiver.Wiring(
             PacketEngines.open(selection),
-            PortOptions.bind(here),
+            PortOptions.bind(bindAddress),
             shredVersion,
             leaders,
             new Ed25519Verifier(),

@@ -23,13 +23,13 @@ final class BatchSplitter {
   /// Passes each complete batch to `sink`, in order.
   ///
   /// @param gap called where shreds are missing
-  void walk(List<FecSet> sets, Runnable gap, Sink sink) {
-    walk(sets, gap, sink, false);
+  void forEachBatch(List<FecSet> sets, Runnable gap, Sink sink) {
+    forEachBatch(sets, gap, sink, false);
   }
 
   /// @param skipsEntries whether a batch that starts with a nonzero entry count is reported as
   ///   empty, which saves copying it
-  private void walk(List<FecSet> sets, Runnable gap, Sink sink, boolean skipsEntries) {
+  private void forEachBatch(List<FecSet> sets, Runnable gap, Sink sink, boolean skipsEntries) {
     deshredder.clear();
     int next = 0;
     boolean isContiguous = true; // whether the current batch has no gap so far
@@ -70,7 +70,7 @@ final class BatchSplitter {
   /// there is none.
   int countBeforeUpdateParent(List<FecSet> sets) {
     int[] counts = new int[2]; // the total so far, and the count at the last update
-    walk(
+    forEachBatch(
         sets,
         () -> {},
         (index, bytes, length) -> {

@@ -45,14 +45,15 @@ public record BlockChecks(
   }
 
   /// Returns a copy with a transaction visitor.
-  public BlockChecks withVisitor(TransactionVisitor shown) {
-    return new BlockChecks(digests, maxPohHashes, signatures, Optional.of(shown), verifier);
+  public BlockChecks withVisitor(TransactionVisitor newVisitor) {
+    return new BlockChecks(digests, maxPohHashes, signatures, Optional.of(newVisitor), verifier);
   }
 
   /// Returns a copy that verifies transaction signatures in batches.
   ///
-  /// @param by the verifier, used only by the assembler's thread from then on
-  public BlockChecks withSignatures(SignatureVerifier by) {
-    return new BlockChecks(digests, maxPohHashes, Optional.empty(), visitor, Optional.of(by));
+  /// @param batchVerifier the verifier, used only by the assembler's thread from then on
+  public BlockChecks withSignatures(SignatureVerifier batchVerifier) {
+    return new BlockChecks(
+        digests, maxPohHashes, Optional.empty(), visitor, Optional.of(batchVerifier));
   }
 }

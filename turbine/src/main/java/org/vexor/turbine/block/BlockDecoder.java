@@ -39,16 +39,16 @@ public final class BlockDecoder {
   private List<Signature> firstSignatures = new ArrayList<>();
   private List<BlockComponent> components = new ArrayList<>();
   private ParentHashes parents = (slot, blockId) -> Optional.empty();
-  private int voidBatches;
-  private boolean isVoid;
+  private int discardedBatches;
+  private boolean isDiscarded;
   private int entries;
   private int ticks;
   private int transactions;
   private int signedTransactions;
   private int signaturesValid;
-  private int voidEntries;
-  private int voidTransactions;
-  private boolean hasVoid;
+  private int discardedEntries;
+  private int discardedTransactions;
+  private boolean hasUpdateParent;
   private long hashes;
 
   /// Creates a decoder that applies `checks` to each block.
@@ -70,18 +70,18 @@ public final class BlockDecoder {
   /// @param towerStart the PoH start hash for a Tower block, which identifies its parent by slot
   ///   only
   /// @param parentHashes supplies the PoH start hash for an Alpenglow block
-  /// @param voidUntil the number of batches before the last `UpdateParent`, or 0
-  void begin(Optional<Hash> towerStart, ParentHashes parentHashes, int voidUntil) {
+  /// @param batchesBeforeUpdate the number of batches before the last `UpdateParent`, or 0
+  void begin(Optional<Hash> towerStart, ParentHashes parentHashes, int batchesBeforeUpdate) {
     firstSignatures = new ArrayList<>();
     components = new ArrayList<>();
     parents = parentHashes;
-    voidBatches = voidUntil;
-    hasVoid = false;
+    discardedBatches = batchesBeforeUpdate;
+    hasUpdateParent = false;
     entries = 0;
     ticks = 0;
     transactions = 0;
-    voidEntries = 0;
-    voidTransactions = 0;
+    discardedEntries = 0;
+    discardedTransactions = 0;
     signedTransactions = 0;
     signaturesValid = 0;
     hashes = 0;
@@ -102,7 +102,7 @@ public final class BlockDecoder {
   public BatchSummary batch(int lastIndex, byte[] bytes, int length) {
     int entriesBefore = entries;
     int transactionsBefore = transactions;
-    isVoid = components.size() < voidBatches;
+    isDiscarded = components.size() < discardedBatches;
     reader.wrap(bytes, 0, length);
     boolean isMarker = reader.isBlockMarker();
     while (reader.nextEntry()) {
@@ -134,9 +134,9 @@ public final class BlockDecoder {
       chain.begin(parents.lastHash(slot, blockId), true);
     } else if (marker instanceof BlockComponent.UpdateParent(long slot, Hash blockId)) {
       chain.begin(parents.lastHash(slot, blockId), true);
-      voidEntries = entries;
-      voidTransactions = transactions;
-      hasVoid = true;
+      discardedEntries = entries;
+      discardedTransactions = transactions;
+      hasUpdateParent = true;
       liveEntriesDigest.clear();
     }
   }
@@ -144,7 +144,7 @@ public final class BlockDecoder {
   private void digestEntries(byte[] bytes, int consumed) {
     if (checks.digests()) {
       entriesDigest.add(bytes, Long.BYTES, consumed - Long.BYTES);
-      if (hasVoid) {
+      if (hasUpdateParent) {
         liveEntriesDigest.add(bytes, Long.BYTES, consumed - Long.BYTES);
       }
     }
@@ -191,7 +191,7 @@ public final class BlockDecoder {
   }
 
   private void visit(TransactionVisitor visitor, TransactionView transaction) {
-    if (isVoid) {
+    if (isDiscarded) {
       visitor.voided(transaction);
     } else {
       visitor.transaction(transaction);
@@ -215,12 +215,12 @@ public final class BlockDecoder {
         List.copyOf(firstSignatures),
         signedTransactions == 0 ? Optional.empty() : Optional.of(Signature.of(lastSignature)),
         entries == 0 ? PohResult.UNKNOWN : chain.result(complete),
-        chain.following(),
+        chain.verifiedEntries(),
         markers(),
         checks.digests() ? Optional.of(digests()) : Optional.empty(),
         List.copyOf(components),
-        entries - voidEntries,
-        transactions - voidTransactions);
+        entries - discardedEntries,
+        transactions - discardedTransactions);
   }
 
   private List<BlockMarker> markers() {
@@ -236,6 +236,6 @@ public final class BlockDecoder {
         signaturesDigest.finish(),
         all,
         transactionsDigest.finish(),
-        hasVoid ? liveEntriesDigest.finish() : all);
+        hasUpdateParent ? liveEntriesDigest.finish() : all);
   }
 }

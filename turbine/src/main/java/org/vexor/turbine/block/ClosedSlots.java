@@ -27,7 +27,9 @@ final class ClosedSlots implements ParentHashes {
     var closed = new Closed(slot, isFinished, lastHash, blockId);
     slots.put(slot, closed);
     order.addLast(closed);
-    for (int i = 0; i < 2 && order.size() > CAPACITY; i++) { // up to two evictions per call, so that the table shrinks after a backfill
+    for (int i = 0;
+        i < 2 && order.size() > CAPACITY;
+        i++) { // up to two evictions per call, so that the table shrinks after a backfill
       Closed oldest = order.removeFirst();
       if (oldest.slot() >= retainFrom && order.size() < MAX_RETAINED) {
         order.addLast(oldest);

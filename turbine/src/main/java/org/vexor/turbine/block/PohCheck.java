@@ -13,7 +13,7 @@ final class PohCheck {
   private final PohVerifier verifier;
   private final EntryBatchReader reader = new EntryBatchReader();
   private boolean isAlpenglow;
-  private int following;
+  private int verifiedEntries;
   private int ticks;
   private boolean endsWithTick;
   private boolean invalid;
@@ -29,7 +29,7 @@ final class PohCheck {
   /// Begins a chain at the hash of the parent's last entry, if it is known.
   void begin(Optional<Hash> previous, boolean alpenglow) {
     isAlpenglow = alpenglow;
-    following = 0;
+    verifiedEntries = 0;
     ticks = 0;
     endsWithTick = false;
     invalid = false;
@@ -59,7 +59,7 @@ final class PohCheck {
         continue;
       }
       switch (verifier.verify(reader)) {
-        case VALID -> following++;
+        case VALID -> verifiedEntries++;
         case INVALID -> invalid = true;
         case UNKNOWN_START -> unknown = true;
       }
@@ -67,8 +67,8 @@ final class PohCheck {
   }
 
   /// Returns the number of entries that were verified against their predecessor.
-  int following() {
-    return following;
+  int verifiedEntries() {
+    return verifiedEntries;
   }
 
   /// @param complete whether nothing is missing after the last batch

@@ -60,7 +60,7 @@ final class Summarizer {
             ? closed.lastHash(slot.slot() - slot.parentOffset())
             : Optional.empty();
     decoder.begin(towerStart, closed, batches.countBeforeUpdateParent(sets));
-    batches.walk(
+    batches.forEachBatch(
         sets,
         decoder::gap,
         (index, bytes, length) -> summaries.add(decoder.batch(index, bytes, length)));

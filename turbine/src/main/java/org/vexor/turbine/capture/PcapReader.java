@@ -41,7 +41,7 @@ final class PcapReader {
     while (!chunks.atEnd()) {
       ByteBuffer record = chunks.next(RECORD_HEADER_BYTES, "a record header").order(order);
       long fraction = record.getInt(4) & 0xffffffffL;
-      frames.offset(
+      frames.setCaptureTime(
           TimeUnit.SECONDS.toNanos(record.getInt(0) & 0xffffffffL)
               + (isInNanoseconds ? fraction : TimeUnit.MICROSECONDS.toNanos(fraction)));
       int captured = record.getInt(8);

@@ -109,7 +109,8 @@ final class PcapngReader {
     if (interfaceId >= 0 && interfaceId < interfaces.size()) {
       long ticks = ((long) body.getInt(4) << Integer.SIZE) | (body.getInt(8) & 0xffffffffL);
       double tickNs = interfaces.get(interfaceId).tickNs();
-      frames.offset(tickNs >= 1 ? ticks * Math.round(tickNs) : (long) ((double) ticks * tickNs));
+      frames.setCaptureTime(
+          tickNs >= 1 ? ticks * Math.round(tickNs) : (long) ((double) ticks * tickNs));
     }
     int captured = body.getInt(12);
     long original = body.getInt(16) & 0xffffffffL;

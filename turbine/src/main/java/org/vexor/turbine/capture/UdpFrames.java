@@ -35,7 +35,7 @@ final class UdpFrames {
   }
 
   /// Sets the capture time of the following frames, in nanoseconds since the Unix epoch.
-  void offset(long sinceEpochNs) {
+  void setCaptureTime(long sinceEpochNs) {
     output.captured(sinceEpochNs);
   }
 
@@ -78,49 +78,49 @@ final class UdpFrames {
   }
 
   private boolean byEtherType(ByteBuffer frame, int typeOffset) {
-    int offset = typeOffset;
-    while (frame.limit() >= offset + 2) {
-      int type = frame.getShort(offset) & 0xffff;
+    int setCaptureTime = typeOffset;
+    while (frame.limit() >= setCaptureTime + 2) {
+      int type = frame.getShort(setCaptureTime) & 0xffff;
       if (type != ETHERTYPE_VLAN && type != ETHERTYPE_QINQ) {
-        return network(frame, type, offset + 2);
+        return network(frame, type, setCaptureTime + 2);
       }
-      offset += 4;
+      setCaptureTime += 4;
     }
     return false;
   }
 
-  private boolean byVersion(ByteBuffer frame, int offset) {
-    if (frame.limit() <= offset) {
+  private boolean byVersion(ByteBuffer frame, int setCaptureTime) {
+    if (frame.limit() <= setCaptureTime) {
       return false;
     }
-    int version = frame.get(offset) >> 4 & 0xf;
-    return network(frame, version == 4 ? ETHERTYPE_IPV4 : ETHERTYPE_IPV6, offset);
+    int version = frame.get(setCaptureTime) >> 4 & 0xf;
+    return network(frame, version == 4 ? ETHERTYPE_IPV4 : ETHERTYPE_IPV6, setCaptureTime);
   }
 
-  private boolean network(ByteBuffer frame, int etherType, int offset) {
-    if (etherType == ETHERTYPE_IPV4 && frame.limit() >= offset + IPV4_HEADER_BYTES) {
-      int headerBytes = (frame.get(offset) & 0xf) * 4;
+  private boolean network(ByteBuffer frame, int etherType, int setCaptureTime) {
+    if (etherType == ETHERTYPE_IPV4 && frame.limit() >= setCaptureTime + IPV4_HEADER_BYTES) {
+      int headerBytes = (frame.get(setCaptureTime) & 0xf) * 4;
       return headerBytes >= IPV4_HEADER_BYTES
-          && (frame.getShort(offset + 6) & IPV4_FRAGMENT_MASK) == 0
-          && frame.get(offset + 9) == PROTOCOL_UDP
-          && udp(frame, offset + headerBytes);
+          && (frame.getShort(setCaptureTime + 6) & IPV4_FRAGMENT_MASK) == 0
+          && frame.get(setCaptureTime + 9) == PROTOCOL_UDP
+          && udp(frame, setCaptureTime + headerBytes);
     }
     return etherType == ETHERTYPE_IPV6
-        && frame.limit() >= offset + IPV6_HEADER_BYTES
-        && frame.get(offset + 6) == PROTOCOL_UDP
-        && udp(frame, offset + IPV6_HEADER_BYTES);
+        && frame.limit() >= setCaptureTime + IPV6_HEADER_BYTES
+        && frame.get(setCaptureTime + 6) == PROTOCOL_UDP
+        && udp(frame, setCaptureTime + IPV6_HEADER_BYTES);
   }
 
-  private boolean udp(ByteBuffer frame, int offset) {
-    if (frame.limit() < offset + UDP_HEADER_BYTES) {
+  private boolean udp(ByteBuffer frame, int setCaptureTime) {
+    if (frame.limit() < setCaptureTime + UDP_HEADER_BYTES) {
       return false;
     }
-    int length = frame.getShort(offset + 4) & 0xffff;
-    if (length < UDP_HEADER_BYTES || length > frame.limit() - offset) {
+    int length = frame.getShort(setCaptureTime + 4) & 0xffff;
+    if (length < UDP_HEADER_BYTES || length > frame.limit() - setCaptureTime) {
       return false;
     }
     byte[] payload = new byte[length - UDP_HEADER_BYTES];
-    frame.get(offset + UDP_HEADER_BYTES, payload);
+    frame.get(setCaptureTime + UDP_HEADER_BYTES, payload);
     output.datagram(payload);
     return true;
   }

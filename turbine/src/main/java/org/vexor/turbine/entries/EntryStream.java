@@ -49,7 +49,7 @@ public final class EntryStream implements ShredSink, BlockListener {
 
   private static final int CONGESTED_SHREDS = MAX_SHREDS / 4;
   private static final int MAX_BATCH = 256;
-  private static final int MAX_FINALS = 65_536;
+  private static final int MAX_NOTICES = 65_536;
   private static final int DROP_TABLE_SIZE = 1_024;
 
   /// How long the thread spins for the last data shred of an FEC set, since a wake-up takes longer
@@ -75,7 +75,7 @@ public final class EntryStream implements ShredSink, BlockListener {
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
   private final MemorySegment memory = ring.memory();
-  private final BlockingQueue<Notice> finals = new LinkedBlockingQueue<>(MAX_FINALS);
+  private final BlockingQueue<Notice> notices = new LinkedBlockingQueue<>(MAX_NOTICES);
   private final AtomicLong produced = new AtomicLong();
   private final AtomicLong consumed = new AtomicLong();
   private final AtomicLong dropped = new AtomicLong();
@@ -83,7 +83,7 @@ public final class EntryStream implements ShredSink, BlockListener {
   private final Executor thread;
   private final AtomicBoolean isScheduled = new AtomicBoolean();
   private final Runnable work = this::workOnce;
-  private final ByteRing.Reader take = this::take;
+  private final ByteRing.Reader processRecord = this::processRecord;
 
   /// Set while shreds arrive in order and only the last one of an FEC set is missing.
   private final AtomicBoolean isOneLeft = new AtomicBoolean();
@@ -251,10 +251,10 @@ public final class EntryStream implements ShredSink, BlockListener {
   public int doWork() {
     int done = 0;
     while (!slots.isWaiting() && done < MAX_BATCH) {
-      Notice notice = finals.peek();
+      Notice notice = notices.peek();
       if (notice != null && notice.after() <= consumed.getPlain()) {
-        finals.remove().action().run();
-      } else if (ring.read(take, 1) > 0) {
+        notices.remove().action().run();
+      } else if (ring.read(processRecord, 1) > 0) {
         consumed.setRelease(consumed.getPlain() + 1);
       } else {
         break;
@@ -273,11 +273,14 @@ public final class EntryStream implements ShredSink, BlockListener {
   /// Reports the next entry of the finalized chain, after its contents. Slots that it skips are
   /// abandoned, and a block that cannot be delivered is reported as a gap. Thread-safe.
   public void follow(ChainEntry entry) {
-    notice(() -> slots.finalized(entry)); // if the queue is full, the dropped entry is later reported as a gap
+    notice(
+        () ->
+            slots.finalized(
+                entry)); // if the queue is full, the dropped entry is later reported as a gap
   }
 
   private void notice(Runnable action) {
-    boolean _ = finals.offer(new Notice(produced.getAcquire(), action));
+    boolean _ = notices.offer(new Notice(produced.getAcquire(), action));
     schedule();
   }
 
@@ -286,7 +289,7 @@ public final class EntryStream implements ShredSink, BlockListener {
     return backlog() > CONGESTED_SHREDS;
   }
 
-  private void take(int at, int length) {
+  private void processRecord(int at, int length) {
     int type = (int) memory.get(ValueLayout.JAVA_LONG, at);
     if (type == SHRED) {
       int bytes = length - CONTENT;
@@ -297,14 +300,14 @@ public final class EntryStream implements ShredSink, BlockListener {
       }
       return;
     }
-    long number = memory.get(ValueLayout.JAVA_LONG, at + CONTENT);
+    long slot = memory.get(ValueLayout.JAVA_LONG, at + CONTENT);
     long argument = memory.get(ValueLayout.JAVA_LONG, at + ARGUMENT);
     switch (type) {
-      case FINISHED -> slots.finish(number, (int) argument, blockId(at));
-      case REPLACED -> slots.replace(number, blockId(at).orElseThrow());
-      case DROPPED -> slots.dropped(number, argument);
-      case LOST -> slots.lost(number, argument);
-      default -> slots.abandon(number);
+      case FINISHED -> slots.finish(slot, (int) argument, blockId(at));
+      case REPLACED -> slots.replace(slot, blockId(at).orElseThrow());
+      case DROPPED -> slots.dropped(slot, argument);
+      case LOST -> slots.lost(slot, argument);
+      default -> slots.abandon(slot);
     }
   }
 

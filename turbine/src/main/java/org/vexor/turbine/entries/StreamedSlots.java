@@ -39,7 +39,7 @@ final class StreamedSlots {
   private final Runnable onRefilled;
   private final Deshredder deshredder = new Deshredder();
   private final EntryBatchReader reader = new EntryBatchReader();
-  private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
+  private final ArrayDeque<byte[]> bufferPool = new ArrayDeque<>();
   private final LinkedHashMap<Long, SlotBatches> open = new LinkedHashMap<>();
   private final NavigableMap<Long, SlotBatches.Outcome> closed = new TreeMap<>();
   private @Nullable Refill refill;
@@ -54,60 +54,60 @@ final class StreamedSlots {
   }
 
   void add(ShredView shred) {
-    Long number = shred.slot();
-    SlotBatches slot = open(number, shred.parentSlot());
+    Long slotNumber = shred.slot();
+    SlotBatches slot = open(slotNumber, shred.parentSlot());
     if (slot == null) {
       return;
     }
     heldBytes -= slot.heldBytes();
     slot.add(shred, deshredder, reader);
-    settle(number, slot);
+    settle(slotNumber, slot);
     while (open.size() > MAX_OPEN || heldBytes > MAX_HELD_BYTES) {
       update(open.firstEntry().getKey(), oldest -> oldest.lose(ChainEntry.Reason.OVERLOADED));
     }
   }
 
   /// Returns null if the slot is closed.
-  private @Nullable SlotBatches open(Long number, long parentSlot) {
-    SlotBatches slot = open.get(number);
-    if (slot == null && !closed.containsKey(number)) {
-      slot = new SlotBatches(number, listener, spare);
-      open.put(number, slot);
-      listener.started(number, parentSlot);
+  private @Nullable SlotBatches open(Long slotNumber, long parentSlot) {
+    SlotBatches slot = open.get(slotNumber);
+    if (slot == null && !closed.containsKey(slotNumber)) {
+      slot = new SlotBatches(slotNumber, listener, bufferPool);
+      open.put(slotNumber, slot);
+      listener.started(slotNumber, parentSlot);
     }
     return slot;
   }
 
   /// Records that shreds of the slot did not fit into the ring.
-  void dropped(long number, long parentSlot) {
-    SlotBatches slot = open(number, parentSlot);
+  void dropped(long slotNumber, long parentSlot) {
+    SlotBatches slot = open(slotNumber, parentSlot);
     if (slot != null && store.isEmpty()) {
-      update(number, each -> each.lose(ChainEntry.Reason.OVERLOADED));
+      update(slotNumber, each -> each.lose(ChainEntry.Reason.OVERLOADED));
     } else if (slot != null) {
       slot.hasDrops = true;
-      refillIfDue(number);
+      refillIfDue(slotNumber);
     }
   }
 
-  void finish(long number, int lastIndex, Optional<Hash> blockId) {
-    update(number, slot -> slot.finished(lastIndex, blockId));
-    refillIfDue(number);
+  void finish(long slotNumber, int lastIndex, Optional<Hash> blockId) {
+    update(slotNumber, slot -> slot.finished(lastIndex, blockId));
+    refillIfDue(slotNumber);
   }
 
-  private void refillIfDue(long number) {
-    SlotBatches slot = open.get(number);
+  private void refillIfDue(long slotNumber) {
+    SlotBatches slot = open.get(slotNumber);
     if (slot != null && slot.hasDrops && slot.isEndKnown()) {
       read(
-          number,
+          slotNumber,
           shreds -> {
             addAll(shreds);
-            update(number, incomplete -> incomplete.lose(ChainEntry.Reason.OVERLOADED));
+            update(slotNumber, incomplete -> incomplete.lose(ChainEntry.Reason.OVERLOADED));
           });
     }
   }
 
-  private void read(long number, Consumer<List<byte[]>> action) {
-    CompletableFuture<List<byte[]>> shreds = store.orElseThrow().block(number);
+  private void read(long slotNumber, Consumer<List<byte[]>> action) {
+    CompletableFuture<List<byte[]>> shreds = store.orElseThrow().block(slotNumber);
     refill = new Refill(shreds, action);
     var _ = shreds.whenComplete((_, _) -> onRefilled.run());
   }
@@ -131,33 +131,33 @@ final class StreamedSlots {
     return refill != null;
   }
 
-  void abandon(long number) {
-    update(number, SlotBatches::abandon);
+  void abandon(long slotNumber) {
+    update(slotNumber, SlotBatches::abandon);
   }
 
-  void replace(long number, Hash by) {
-    if (closed.containsKey(number)) {
-      listener.replaced(number, by);
+  void replace(long slotNumber, Hash by) {
+    if (closed.containsKey(slotNumber)) {
+      listener.replaced(slotNumber, by);
     }
-    update(number, slot -> slot.replace(by));
-    closed.remove(number);
+    update(slotNumber, slot -> slot.replace(by));
+    closed.remove(slotNumber);
   }
 
-  private void update(long number, Consumer<SlotBatches> change) {
-    SlotBatches slot = open.get(number);
+  private void update(long slotNumber, Consumer<SlotBatches> change) {
+    SlotBatches slot = open.get(slotNumber);
     if (slot != null) {
       heldBytes -= slot.heldBytes();
       change.accept(slot);
-      settle(number, slot);
+      settle(slotNumber, slot);
     }
   }
 
-  private void settle(long number, SlotBatches slot) {
+  private void settle(long slotNumber, SlotBatches slot) {
     heldBytes += slot.heldBytes();
     SlotBatches.Outcome outcome = slot.outcome();
     if (outcome != null) {
-      open.remove(number);
-      closed.put(number, outcome);
+      open.remove(slotNumber);
+      closed.put(slotNumber, outcome);
       if (closed.size() > MAX_CLOSED) {
         closed.pollFirstEntry();
       }
@@ -181,8 +181,8 @@ final class StreamedSlots {
             skipped++) {
           retract(skipped);
         }
-        if (isDelivered(block) || isReported(last) || store.isEmpty()) {
-          conclude(block);
+        if (isDelivered(block) || isReportedAsGap(last) || store.isEmpty()) {
+          reportFinalizedOrGap(block);
         } else {
           read(last, shreds -> deliverStored(block, shreds));
         }
@@ -196,13 +196,13 @@ final class StreamedSlots {
       addAll(shreds);
       finish(block.slot(), shreds.size() - 1, Optional.of(block.id()));
     }
-    conclude(block);
+    reportFinalizedOrGap(block);
   }
 
-  private void conclude(BlockRef block) {
+  private void reportFinalizedOrGap(BlockRef block) {
     if (isDelivered(block)) {
       listener.finalized(block.slot(), block.id());
-    } else if (!isReported(block.slot())) {
+    } else if (!isReportedAsGap(block.slot())) {
       retract(block.slot());
       lost(block.slot(), block.slot());
     }
@@ -213,16 +213,16 @@ final class StreamedSlots {
         && id.equals(block.id());
   }
 
-  private boolean isReported(long number) {
-    return closed.get(number) instanceof SlotBatches.Outcome.Lost;
+  private boolean isReportedAsGap(long slotNumber) {
+    return closed.get(slotNumber) instanceof SlotBatches.Outcome.Lost;
   }
 
-  private void retract(long number) {
-    if (closed.get(number) instanceof SlotBatches.Outcome.Delivered) {
-      listener.abandoned(number);
+  private void retract(long slotNumber) {
+    if (closed.get(slotNumber) instanceof SlotBatches.Outcome.Delivered) {
+      listener.abandoned(slotNumber);
     }
-    abandon(number);
-    closed.put(number, new SlotBatches.Outcome.Abandoned());
+    abandon(slotNumber);
+    closed.put(slotNumber, new SlotBatches.Outcome.Abandoned());
   }
 
   /// Reports slots about which nothing reached this thread, not even their end.

@@ -159,14 +159,14 @@ public final class FecSet {
   }
 
   private ShredFate checkData(ShredView shred) {
-    int place = shred.index() - fecSetIndex;
-    if (place < 0 || place >= (dataCount == UNKNOWN ? ReedSolomon.MAX_DATA : dataCount)) {
+    int position = shred.index() - fecSetIndex;
+    if (position < 0 || position >= (dataCount == UNKNOWN ? ReedSolomon.MAX_DATA : dataCount)) {
       return ShredFate.OUTSIDE_SET;
     }
     if (parentOffset != UNKNOWN && shred.parentOffset() != parentOffset) {
       return ShredFate.PARENT_CONFLICT;
     }
-    return receivedData.has(place) ? ShredFate.DUPLICATE : ShredFate.KEPT;
+    return receivedData.has(position) ? ShredFate.DUPLICATE : ShredFate.KEPT;
   }
 
   private ShredFate checkCode(ShredView shred) {
@@ -302,9 +302,10 @@ public final class FecSet {
     return dataCount;
   }
 
-  /// Returns whether the data shred at position `place` is present, whether received or recovered.
-  public boolean hasData(int place) {
-    return data.has(place);
+  /// Returns whether the data shred at position `position` is present, whether received or
+  /// recovered.
+  public boolean hasData(int position) {
+    return data.has(position);
   }
 
   /// Returns the array that holds the data shreds, without copying it. See [#dataOffset].
@@ -312,8 +313,8 @@ public final class FecSet {
     return dataSlab;
   }
 
-  /// Returns the offset in [#dataBytes] of the data shred at position `place`.
-  public int dataOffset(int place) {
-    return rowOffset(place);
+  /// Returns the offset in [#dataBytes] of the data shred at position `position`.
+  public int dataOffset(int position) {
+    return rowOffset(position);
   }
 }

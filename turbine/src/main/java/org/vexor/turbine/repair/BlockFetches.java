@@ -15,7 +15,7 @@ final class BlockFetches {
 
   private final RepairDesk desk;
   private final Map<BlockRef, BlockFetch> fetches = new LinkedHashMap<>();
-  private final Set<BlockRef> delivered = new HashSet<>();
+  private final Set<BlockRef> deliveredBlocks = new HashSet<>();
   private List<BlockRef> damagedBlocks = List.of();
 
   BlockFetches(RepairDesk desk) {
@@ -29,9 +29,9 @@ final class BlockFetches {
     Set<BlockRef> wanted = new LinkedHashSet<>(forReceiver);
     wanted.addAll(damaged);
     fetches.keySet().retainAll(wanted);
-    delivered.retainAll(wanted);
+    deliveredBlocks.retainAll(wanted);
     for (BlockRef block : wanted) {
-      if (fetches.size() < MAX_FETCHES && !delivered.contains(block)) {
+      if (fetches.size() < MAX_FETCHES && !deliveredBlocks.contains(block)) {
         fetches.computeIfAbsent(block, _ -> new BlockFetch(block, nowNs));
       }
     }
@@ -63,7 +63,7 @@ final class BlockFetches {
       fetches.remove(part.block());
       if (desk.deliver(
           new RepairedBlock(part.block(), whole.get()), damagedBlocks.contains(part.block()))) {
-        delivered.add(part.block());
+        deliveredBlocks.add(part.block());
       }
     }
     return true;

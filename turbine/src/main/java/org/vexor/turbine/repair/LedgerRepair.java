@@ -111,7 +111,9 @@ public final class LedgerRepair implements Agent {
         giveUp(suspect.getAsLong(), "cannot be read: " + e.getMessage());
       } finally {
         publish();
-        content.suspects().remove(suspect.getAsLong()); // removed last, since the check may add the slot again
+        content
+            .suspects()
+            .remove(suspect.getAsLong()); // removed last, since the check may add the slot again
       }
     }
     publish();

@@ -92,9 +92,9 @@ public final class RepairClient implements Agent {
   private RepairPlan plan = RepairPlan.EMPTY;
   private int nextUrgent;
   private int nextBacklog;
-  private @Nullable MissingShred reported;
+  private @Nullable MissingShred pendingMissing;
   private List<BlockRef> wantedLastRound = List.of();
-  private List<BlockRef> wantedForARound = List.of();
+  private List<BlockRef> wantedInBothRounds = List.of();
   private boolean hasResponses;
 
   /// Opens the port.
@@ -145,7 +145,7 @@ public final class RepairClient implements Agent {
     boolean hasRequests =
         nextUrgent < plan.urgent().size()
             || nextBacklog < plan.backlog().size()
-            || reported != null
+            || pendingMissing != null
             || !blocks.isEmpty();
     return hasRequests && peerCount > 0
         ? PACING_NS
@@ -173,23 +173,24 @@ public final class RepairClient implements Agent {
     peerCount = known.size();
     responsiveCount = peers.responsive();
     for (WarmPeer peer : peers.all()) {
-      if (peer.claimGreeting(now)) {
+      if (peer.tryStartHandshake(now)) {
         send(new MissingShred(plan.recentSlot(), 0, true), peer, (_, _) -> true, now);
       }
     }
     shreds.prune(now);
     List<BlockRef> wanted = List.copyOf(wiring.wanted().get());
-    wantedForARound =
+    wantedInBothRounds =
         wanted.stream()
             .filter(wantedLastRound::contains)
-            .toList(); // only blocks that are still wanted after a round; most arrive through turbine before that
+            .toList(); // only blocks that are still wanted after a round; most arrive through
+    // turbine before that
     wantedLastRound = wanted;
     updateBlocks(now);
   }
 
   private void updateBlocks(long now) {
     Set<BlockRef> wanted = new LinkedHashSet<>(plan.blocks());
-    wanted.addAll(wantedForARound);
+    wanted.addAll(wantedInBothRounds);
     blocks.setWanted(wanted, wiring.desk().wantedForLedger(), now);
   }
 
@@ -200,12 +201,13 @@ public final class RepairClient implements Agent {
         return false;
       }
     }
-    if (reported == null) {
-      reported = wiring.desk().nextMissing();
+    if (pendingMissing == null) {
+      pendingMissing = wiring.desk().nextMissing();
     }
-    for (; reported != null; reported = wiring.desk().nextMissing()) {
+    for (; pendingMissing != null; pendingMissing = wiring.desk().nextMissing()) {
       if (!shreds.request(
-          new RepairPlan.Need(reported.slot(), reported.index(), 1, 1, reported.orLater()),
+          new RepairPlan.Need(
+              pendingMissing.slot(), pendingMissing.index(), 1, 1, pendingMissing.orLater()),
           0,
           now)) {
         return false;

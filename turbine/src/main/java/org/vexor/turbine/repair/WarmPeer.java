@@ -30,13 +30,13 @@ final class WarmPeer {
   private int timeouts;
   private boolean isResponsive;
   private long lastResponseNs;
-  private long greetedNs;
-  private int greetings;
+  private long lastHandshakeNs;
+  private int unansweredHandshakes;
 
   WarmPeer(RepairPeer contact, long nowNs) {
     this.contact = contact;
     pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nowNs);
-    greetedNs = nowNs - SECOND;
+    lastHandshakeNs = nowNs - SECOND;
     lastResponseNs = nowNs;
   }
 
@@ -64,18 +64,18 @@ final class WarmPeer {
 
   /// Returns whether a request is due only to complete or renew the ping handshake, and records it
   /// as sent if so.
-  boolean claimGreeting(long nowNs) {
+  boolean tryStartHandshake(long nowNs) {
     isResponsive &= nowNs - lastResponseNs < KEEPALIVE_NS;
-    if (isResponsive || nowNs - greetedNs < SECOND) {
+    if (isResponsive || nowNs - lastHandshakeNs < SECOND) {
       return false;
     }
-    greetedNs = nowNs;
-    greetings++;
+    lastHandshakeNs = nowNs;
+    unansweredHandshakes++;
     return true;
   }
 
-  boolean isUseless() {
-    return greetings >= 3 || loss > 0.5;
+  boolean shouldBeReplaced() {
+    return unansweredHandshakes >= 3 || loss > 0.5;
   }
 
   void sent(long nowNs) {
@@ -92,7 +92,7 @@ final class WarmPeer {
     roundTripNs += (nowNs - sentNs - roundTripNs) / (isResponsive ? 8 : 1);
     loss -= loss / 16;
     timeouts = 0;
-    greetings = 0;
+    unansweredHandshakes = 0;
     isResponsive = true;
     lastResponseNs = nowNs;
   }

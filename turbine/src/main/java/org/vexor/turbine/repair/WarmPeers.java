@@ -44,7 +44,7 @@ final class WarmPeers {
     peers.forEach(peer -> unused.remove(peer.contact().identity()));
     peers.removeAll(
         peers.stream()
-            .filter(WarmPeer::isUseless)
+            .filter(WarmPeer::shouldBeReplaced)
             .limit(Math.min(MAX_EVICTIONS, unused.size()))
             .toList());
     if (++refreshes % REFRESHES_PER_ROTATION == 0 && peers.size() == SIZE && !unused.isEmpty()) {

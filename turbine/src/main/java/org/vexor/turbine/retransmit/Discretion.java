@@ -11,29 +11,29 @@ import org.vexor.turbine.shred.ShredView;
 /// Used only by the verifying thread. Does not allocate after construction.
 public final class Discretion {
   /// Ten seconds of mainnet. An evicted shred is never forwarded.
-  private static final int MAX_HELD_SHREDS = 1 << 17;
+  private static final int MAX_WITHHELD_SHREDS = 1 << 17;
 
   /// Ten minutes of mainnet, which is longer than any set stays open.
-  private static final int MAX_HELD_SETS = 1 << 16;
+  private static final int MAX_WITHHELD_SETS = 1 << 16;
 
   private final ShredSink forward;
   private final ShredSink retransmit;
-  private final boolean isNeeded;
-  private final RecentKeys heldShreds;
-  private final RecentKeys heldSets;
+  private final boolean hasPrivateSource;
+  private final RecentKeys withheldShreds;
+  private final RecentKeys withheldSets;
   private final ShredView rebuilt = new ShredView();
   private boolean isCurrentShredWithheld;
 
   /// @param forward receives each shred that may be forwarded, once
   /// @param retransmit receives the recovered shreds that may be forwarded; received ones reach it
   ///   by another path
-  /// @param isNeeded whether any source forbids forwarding
-  public Discretion(ShredSink forward, ShredSink retransmit, boolean isNeeded) {
+  /// @param hasPrivateSource whether any source forbids forwarding
+  public Discretion(ShredSink forward, ShredSink retransmit, boolean hasPrivateSource) {
     this.forward = forward;
     this.retransmit = retransmit;
-    this.isNeeded = isNeeded;
-    heldShreds = new RecentKeys(isNeeded ? MAX_HELD_SHREDS : 1);
-    heldSets = new RecentKeys(isNeeded ? MAX_HELD_SETS : 1);
+    this.hasPrivateSource = hasPrivateSource;
+    withheldShreds = new RecentKeys(hasPrivateSource ? MAX_WITHHELD_SHREDS : 1);
+    withheldSets = new RecentKeys(hasPrivateSource ? MAX_WITHHELD_SETS : 1);
   }
 
   /// Called before a received shred is offered to the assembler.
@@ -46,24 +46,24 @@ public final class Discretion {
   /// Called after the shred was offered.
   public void offered(ShredView shred, ShredFate fate) {
     if (!isCurrentShredWithheld) {
-      if (fate == ShredFate.KEPT || (isNeeded && heldShreds.remove(shredKey(shred)))) {
+      if (fate == ShredFate.KEPT || (hasPrivateSource && withheldShreds.remove(shredKey(shred)))) {
         forward.accept(shred.bytes(), shred.base(), shred.length());
       }
     } else if (fate == ShredFate.KEPT) {
-      heldShreds.add(shredKey(shred));
-      heldSets.add(setKey(shred));
+      withheldShreds.add(shredKey(shred));
+      withheldSets.add(setKey(shred));
     }
     isCurrentShredWithheld = false;
   }
 
   /// Called with each recovered shred.
   public void rebuilt(byte[] bytes, int offset, int length) {
-    if (isNeeded) {
+    if (hasPrivateSource) {
       if (rebuilt.parse(bytes, offset, length) != ShredRefusal.NONE) {
         return;
       }
-      if (isCurrentShredWithheld || heldSets.has(setKey(rebuilt))) {
-        heldShreds.add(shredKey(rebuilt));
+      if (isCurrentShredWithheld || withheldSets.has(setKey(rebuilt))) {
+        withheldShreds.add(shredKey(rebuilt));
         return;
       }
     }

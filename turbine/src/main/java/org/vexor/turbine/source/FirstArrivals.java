@@ -8,7 +8,7 @@ final class FirstArrivals {
   /// Ten seconds of mainnet.
   private static final int INDEX_BITS = 17;
 
-  private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+  private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
 
   private final long[] shreds = new long[1 << INDEX_BITS];
   private final long[] firstNs = new long[1 << INDEX_BITS];
@@ -22,7 +22,7 @@ final class FirstArrivals {
   void record(ShredView shred, Standing source, long receivedNs) {
     // Never 0, because the low bits are 2 for data and 3 for coding shreds.
     long key = (shred.slot() << Short.SIZE | shred.index()) << 2 | (shred.isData() ? 2 : 3);
-    int index = (int) ((key * GOLDEN) >>> (Long.SIZE - INDEX_BITS));
+    int index = (int) ((key * HASH_MULTIPLIER) >>> (Long.SIZE - INDEX_BITS));
     long bit = 1L << source.number();
     if (shreds[index] != key) {
       shreds[index] = key;

@@ -37,8 +37,8 @@ public final class ShredSources {
     for (ShredSource source : sources) {
       standings.add(new Standing(source.name(), standings.size(), source::lost));
     }
-    boolean isAnyHeld = sources.stream().anyMatch(ShredSource::staysHere);
-    discretion = new Discretion(forward, retransmit, isAnyHeld);
+    boolean hasPrivateSource = sources.stream().anyMatch(ShredSource::staysHere);
+    discretion = new Discretion(forward, retransmit, hasPrivateSource);
     arrivals = sources.isEmpty() ? Optional.empty() : Optional.of(new FirstArrivals());
   }
 

@@ -47,7 +47,7 @@ final class Segment {
   volatile long[] spans = {};
 
   /// The in-memory index, while the file has no valid one.
-  volatile @Nullable SlotIndex resident = new SlotIndex();
+  volatile @Nullable SlotIndex inMemoryIndex = new SlotIndex();
 
   Segment(Path directory, long sequence) {
     this.directory = directory;
@@ -88,7 +88,7 @@ final class Segment {
       newestNs = content.newestNs();
       length = content.length();
       isSealed = indexed.isPresent();
-      resident = isSealed ? null : content.index();
+      inMemoryIndex = isSealed ? null : content.index();
     }
   }
 
@@ -100,7 +100,7 @@ final class Segment {
         return indexed.get().index();
       }
       SlotIndex rebuilt = scanRecords(file, length).index();
-      resident = rebuilt;
+      inMemoryIndex = rebuilt;
       return rebuilt;
     }
   }
@@ -158,7 +158,7 @@ final class Segment {
 
   /// Whether the segment may have a slot from `first` to `last`, without reading its index.
   boolean mayContain(long first, long last) {
-    if (resident != null) {
+    if (inMemoryIndex != null) {
       return true;
     }
     long[] pairs = spans;

@@ -58,7 +58,7 @@ final class SegmentCatalog {
         } else if (attributes.size() >= SegmentFormat.HEADER_BYTES) {
           segment.load();
           segments.add(segment);
-          unlisted += segment.resident == null ? 1 : 0;
+          unlisted += segment.inMemoryIndex == null ? 1 : 0;
         }
       } catch (NoSuchFileException _) {
         // Purged by the writer since it was listed.
@@ -82,7 +82,7 @@ final class SegmentCatalog {
       segment.spans = Arrays.copyOfRange(values, at, at + (int) bounds);
       at += (int) bounds;
       segment.isSealed = true;
-      segment.resident = null;
+      segment.inMemoryIndex = null;
       segments.put(segment.sequence, segment);
     }
     return segments;
@@ -102,7 +102,7 @@ final class SegmentCatalog {
     unlisted = 0;
     LongStream.Builder out = LongStream.builder();
     for (Segment segment : table.all()) {
-      if (segment.resident == null) {
+      if (segment.inMemoryIndex == null) {
         long[] spans = segment.spans;
         out.add(segment.sequence).add(segment.length).add(segment.modifiedNs);
         out.add(segment.newestNs).add(segment.shreds).add(spans.length);

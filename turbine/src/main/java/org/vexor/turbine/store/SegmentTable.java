@@ -159,7 +159,7 @@ final class SegmentTable {
 
   /// A segment's index; empty if the file has been purged.
   SlotIndex index(Segment segment) throws IOException {
-    SlotIndex index = segment.resident;
+    SlotIndex index = segment.inMemoryIndex;
     if (index == null) {
       synchronized (this) {
         index = cache.get(segment);

@@ -47,11 +47,11 @@ final class SetAside {
   }
 
   /// Moves a store's contents here if it has shreds of another shred version.
-  void takeIfForeign(StoreContent content, int shredVersion) throws IOException {
+  void moveIfOtherCluster(StoreContent content, int shredVersion) throws IOException {
     Set<Integer> versions = versions(content);
     versions.remove(shredVersion);
     if (!versions.isEmpty()) {
-      take(
+      moveHere(
           content,
           content.table().all(),
           "has shred version %d, but the cluster has %d"
@@ -60,7 +60,7 @@ final class SetAside {
   }
 
   /// Moves segments and the finality log here, replacing the previous contents.
-  void take(StoreContent content, List<Segment> segments, String reason) throws IOException {
+  void moveHere(StoreContent content, List<Segment> segments, String reason) throws IOException {
     while (purgeOldest()) {}
     DurableFile.createDirectories(directory);
     // The log goes first: after a crash, the remaining segments cause another attempt.

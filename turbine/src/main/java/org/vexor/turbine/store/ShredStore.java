@@ -61,7 +61,7 @@ public final class ShredStore implements Closeable {
     content = StoreContent.open(directory);
     table = content.table();
     if (shredVersion.isPresent()) {
-      setAside.takeIfForeign(content, shredVersion.getAsInt());
+      setAside.moveIfOtherCluster(content, shredVersion.getAsInt());
     }
     List<Segment> segments = table.all();
     if (segments.isEmpty()) {
@@ -95,7 +95,7 @@ public final class ShredStore implements Closeable {
       List<Segment> earlier =
           table.all().stream().filter(each -> each.sequence < firstSequence).toList();
       if (!earlier.isEmpty()) {
-        setAside.take(
+        setAside.moveHere(
             content,
             earlier,
             "diverges from the cluster's finalized chain at slot " + entry.lastSlot());
@@ -280,7 +280,7 @@ public final class ShredStore implements Closeable {
     table.grow(sealed, end.limit(), 0);
     sealed.summarize(slots);
     sealed.isSealed = true;
-    sealed.resident = null;
+    sealed.inMemoryIndex = null;
     segment = new Segment(directory, sealed.sequence + 1);
     file.close();
     content.catalog().sealed(sealed);

@@ -124,7 +124,9 @@ public final class StoreRecorder implements ShredSink, Agent {
     if (now - backoffUntilNs < 0) {
       return 0;
     }
-    int entries = chain.size(); // counted before the ring is read, so that the shreds of these entries are already in it
+    int entries =
+        chain.size(); // counted before the ring is read, so that the shreds of these entries are
+    // already in it
     long unverified = unverifiedSlot;
     int read = ring.read(append, MAX_BATCH);
     queued.addAndGet(-read);

@@ -72,10 +72,10 @@ public final class TurbineTree {
 
   /// Creates trees with a custom fanout.
   ///
-  /// @param oneForAnAddress whether only the highest-staked node of each IP address receives
+  /// @param onePerIpAddress whether only the highest-staked node of each IP address receives
   ///   shreds. Development clusters send to all
-  public TurbineTree(Collection<TreeNode> nodes, int fanout, boolean oneForAnAddress) {
-    this.nodes = arrange(nodes, oneForAnAddress);
+  public TurbineTree(Collection<TreeNode> nodes, int fanout, boolean onePerIpAddress) {
+    this.nodes = arrange(nodes, onePerIpAddress);
     this.fanout = fanout;
     order = new int[this.nodes.size()];
     long[] stakes = new long[order.length];
@@ -97,7 +97,7 @@ public final class TurbineTree {
 
   /// Sorts by descending stake. Staked nodes without an address stay, because every node's shuffle
   /// includes them.
-  private static List<TreeNode> arrange(Collection<TreeNode> nodes, boolean oneForAnAddress) {
+  private static List<TreeNode> arrange(Collection<TreeNode> nodes, boolean onePerIpAddress) {
     List<TreeNode> sorted = new ArrayList<>(nodes);
     sorted.sort(
         Comparator.comparingLong(TreeNode::stake).thenComparing(TreeNode::identity).reversed());
@@ -108,7 +108,7 @@ public final class TurbineTree {
       boolean isFree =
           node.tvu().isPresent()
               && node.tvu().get().isIpv4()
-              && usedAddresses.add(oneForAnAddress ? ipOf(node.tvu().get()) : node.tvu().get());
+              && usedAddresses.add(onePerIpAddress ? ipOf(node.tvu().get()) : node.tvu().get());
       if ((isFree || node.stake() != 0) && identities.add(node.identity())) {
         arranged.add(isFree ? node : node.withoutAddress());
       }

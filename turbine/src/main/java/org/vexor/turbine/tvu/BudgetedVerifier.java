@@ -88,7 +88,7 @@ final class BudgetedVerifier {
     if (outcome != VerifyOutcome.VERIFIED) {
       counters.unverified(outcome);
       if (outcome != VerifyOutcome.UNKNOWN_LEADER) {
-        blame(source);
+        recordRejectedSource(source);
       }
       return false;
     }
@@ -101,13 +101,13 @@ final class BudgetedVerifier {
 
   private void shed(long source) {
     counters.shed(ShedReason.SIGNATURE_BUDGET);
-    blame(source);
+    recordRejectedSource(source);
   }
 
-  private void blame(long source) {
+  private void recordRejectedSource(long source) {
     boolean isAddress = source < REPAIR || source >= ShredSources.MOST;
     if (isAddress) {
-      counters.blame(source);
+      counters.recordRejectedSource(source);
     }
   }
 

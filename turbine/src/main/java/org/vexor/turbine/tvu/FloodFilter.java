@@ -10,12 +10,12 @@ import org.vexor.turbine.shred.ShredRefusal;
 /// thread-safe.
 final class FloodFilter {
   private static final long PERIOD_NS = 5_000_000_000L;
-  private static final long JUNK_PER_PERIOD = 10_000;
+  private static final long FLOOD_PACKETS_PER_PERIOD = 10_000;
 
   private final int shredVersion;
   private final LongSupplier clockNs;
   private Optional<PacketPort> filtering = Optional.empty();
-  private long junk;
+  private long invalidPackets;
   private long filteredBefore;
   private long periodStartNs;
 
@@ -26,11 +26,13 @@ final class FloodFilter {
   }
 
   void refused(PacketPort port, ShredRefusal refusal) {
-    boolean isJunk =
+    boolean isFilterable =
         refusal == ShredRefusal.TOO_SHORT
             || refusal == ShredRefusal.UNKNOWN_VARIANT
             || refusal == ShredRefusal.WRONG_VERSION;
-    if (isJunk && ++junk == JUNK_PER_PERIOD && port.requireShreds(shredVersion)) {
+    if (isFilterable
+        && ++invalidPackets == FLOOD_PACKETS_PER_PERIOD
+        && port.requireShreds(shredVersion)) {
       filtering = Optional.of(port);
     }
   }
@@ -43,13 +45,13 @@ final class FloodFilter {
     if (filtering.isPresent()) {
       PacketPort port = filtering.get();
       long filtered = port.counters().filteredTooShort() + port.counters().filteredWrongVersion();
-      if (junk + filtered - filteredBefore < JUNK_PER_PERIOD) {
+      if (invalidPackets + filtered - filteredBefore < FLOOD_PACKETS_PER_PERIOD) {
         boolean _ = port.requireShreds(-1);
         filtering = Optional.empty();
       }
       filteredBefore = filtered;
     }
     periodStartNs = nowNs;
-    junk = 0;
+    invalidPackets = 0;
   }
 }

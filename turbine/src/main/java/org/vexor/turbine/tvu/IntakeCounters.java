@@ -31,7 +31,7 @@ public final class IntakeCounters {
 
   // An instance has one writer. Readers add those of the other threads and of the XDP program.
   private final AtomicLongArray counts = new AtomicLongArray(UNVERIFIED + OUTCOMES.length);
-  private final TopSources blamed = new TopSources();
+  private final TopSources rejectedSources = new TopSources();
   private final List<IntakeCounters> others = new CopyOnWriteArrayList<>();
   private final List<TrafficCounters> ports = new CopyOnWriteArrayList<>();
   private final BlockAssembler assembler;
@@ -74,8 +74,8 @@ public final class IntakeCounters {
     increment(UNVERIFIED + outcome.ordinal());
   }
 
-  void blame(long source) {
-    blamed.add(source);
+  void recordRejectedSource(long source) {
+    rejectedSources.add(source);
   }
 
   private void increment(int counter) {
@@ -113,7 +113,9 @@ public final class IntakeCounters {
   /// lower bounds.
   public Map<String, Long> topRejectedSources(int limit) {
     return TopSources.top(
-        Stream.concat(Stream.of(this), others.stream()).map(counters -> counters.blamed).toList(),
+        Stream.concat(Stream.of(this), others.stream())
+            .map(counters -> counters.rejectedSources)
+            .toList(),
         limit);
   }
 

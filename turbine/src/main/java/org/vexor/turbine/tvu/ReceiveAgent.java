@@ -48,7 +48,7 @@ final class ReceiveAgent implements Stage, DatagramHandler {
       next.accept(datagram, headers);
     } else {
       counters.refuse(refusal);
-      counters.blame(SourceKey.of(datagram));
+      counters.recordRejectedSource(SourceKey.of(datagram));
       flood.refused(port, refusal);
     }
   }

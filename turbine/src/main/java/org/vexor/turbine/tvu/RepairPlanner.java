@@ -20,7 +20,7 @@ import org.vexor.turbine.repair.RepairPlan;
 final class RepairPlanner {
   /// How long to wait for turbine to complete an FEC set, from the first shred of that set or of a
   /// later one.
-  private static final long TURBINE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long TURBINE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /// Turbine is no longer expected to deliver slots that are further behind the head than this.
   private static final int TURBINE_SLOTS = 3;
@@ -36,10 +36,10 @@ final class RepairPlanner {
 
   private static final int MAX_OPEN_SLOTS = 80;
 
-  private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(600);
+  private static final long NO_PROGRESS_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(600);
 
   /// A finalized block that stays incomplete this long is fetched by its id.
-  private static final long BY_ID_NS = TimeUnit.SECONDS.toNanos(3);
+  private static final long FETCH_BY_ID_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
   private final BlockAssembler assembler;
   private final SlotWindow window;
@@ -89,19 +89,20 @@ final class RepairPlanner {
         open++;
         assembler.missing(slot, nowNs, backlog);
       } else if (slot <= head || window.isStalled()) {
-        assembler.missing(slot, slot < head - TURBINE_SLOTS ? nowNs : nowNs - TURBINE_NS, live);
+        assembler.missing(
+            slot, slot < head - TURBINE_SLOTS ? nowNs : nowNs - TURBINE_TIMEOUT_NS, live);
       }
     }
     if (backlog.list.size() != backlogSize) {
       backlogSize = backlog.list.size();
       backlogChangedNs = nowNs;
     }
-    int limit = nowNs - backlogChangedNs >= SILENCE_NS ? MAX_OPEN_SLOTS : OPEN_SLOTS;
+    int limit = nowNs - backlogChangedNs >= NO_PROGRESS_TIMEOUT_NS ? MAX_OPEN_SLOTS : OPEN_SLOTS;
     discover(chain, open < limit ? PROBES : 0, live, nowNs);
     return new RepairPlan(
         live.list,
         backlog.list,
-        byId(chain, nowNs),
+        blocksToFetchById(chain, nowNs),
         Math.max(0, chain.finalizedSlot() < 0 ? head - 1 : chain.finalizedSlot()));
   }
 
@@ -133,17 +134,17 @@ final class RepairPlanner {
         continue;
       }
       long sinceNs = probedSinceNs.getOrDefault(first, nowNs);
-      long silences = (nowNs - sinceNs) / SILENCE_NS;
+      long timeouts = (nowNs - sinceNs) / NO_PROGRESS_TIMEOUT_NS;
       if (first >= window.head() - LIVE_SLOTS) {
         probes.probe(first, last, 1);
-      } else if (silences > 0) {
+      } else if (timeouts > 0) {
         probed.put(first, sinceNs);
         if (budget > 0) {
           probes.probe(first, last, Math.max(1, last - first));
         }
         if (maySample && last - first > 1) {
           long step = Math.ceilDiv(last - first, PROBES);
-          probes.probe(first + 1 + silences % step, last - 1, step);
+          probes.probe(first + 1 + timeouts % step, last - 1, step);
           maySample = false;
         }
       } else if (left > 0) {
@@ -156,7 +157,7 @@ final class RepairPlanner {
   }
 
   /// Finalized blocks that requests by index cannot complete.
-  private List<BlockRef> byId(ChainProgress chain, long nowNs) {
+  private List<BlockRef> blocksToFetchById(ChainProgress chain, long nowNs) {
     List<BlockRef> blocks = new ArrayList<>();
     Map<BlockRef, Long> open = new HashMap<>();
     for (ChainProgress.Hole hole : chain.holes()) {
@@ -164,7 +165,7 @@ final class RepairPlanner {
       if (assembler.hasSeen(block.slot()) && !assembler.hasFinished(block)) {
         long sinceNs = openSinceNs.getOrDefault(block, nowNs);
         open.put(block, sinceNs);
-        if (!assembler.canComplete(block.slot()) || nowNs - sinceNs >= BY_ID_NS) {
+        if (!assembler.canComplete(block.slot()) || nowNs - sinceNs >= FETCH_BY_ID_AFTER_NS) {
           blocks.add(block);
         }
       }

@@ -30,8 +30,8 @@ final class SlotWindow {
   private static final long JUMP_NS = TimeUnit.SECONDS.toNanos(2);
   private static final int MAX_VOTES = 256;
 
-  private final ShredFilter narrow;
-  private final ShredFilter open;
+  private final ShredFilter narrowFilter;
+  private final ShredFilter wideFilter;
   private volatile boolean isStalled = true;
   private volatile long head = -1;
   private volatile ChainProgress chain = ChainProgress.UNKNOWN;
@@ -46,19 +46,19 @@ final class SlotWindow {
 
   SlotWindow(int shredVersion, long nowNs) {
     this.nowNs = nowNs;
-    narrow = new ShredFilter(shredVersion, 0, SLOTS_AHEAD);
-    open = new ShredFilter(shredVersion, 0, Long.MAX_VALUE);
+    narrowFilter = new ShredFilter(shredVersion, 0, SLOTS_AHEAD);
+    wideFilter = new ShredFilter(shredVersion, 0, Long.MAX_VALUE);
   }
 
   /// The filter to apply now. Thread-safe.
   ShredFilter filter() {
-    return isStalled ? open : narrow;
+    return isStalled ? wideFilter : narrowFilter;
   }
 
   /// Sets the maximum number of shreds per slot. Thread-safe.
   void limit(SlotLimits limits) {
-    narrow.limit(limits);
-    open.limit(limits);
+    narrowFilter.limit(limits);
+    wideFilter.limit(limits);
   }
 
   /// Sets the progress of the finalized chain, which takes effect at the next [#tick]. Thread-safe.
@@ -108,9 +108,9 @@ final class SlotWindow {
     } else if (nowNs - movedNs >= STALL_NS) {
       isStalled = true;
     }
-    narrow.advanceRoot(root());
+    narrowFilter.advanceRoot(root());
     if (progress.finalizedSlot() >= 0) {
-      open.advanceRoot(root());
+      wideFilter.advanceRoot(root());
     }
   }
 
@@ -118,7 +118,7 @@ final class SlotWindow {
     head = slot;
     movedNs = nowNs;
     candidateVotes = 0;
-    narrow.advanceRoot(root());
+    narrowFilter.advanceRoot(root());
     isStalled = false;
   }
 

@@ -18,7 +18,7 @@ import org.vexor.turbine.verify.ShredVerifier;
 
 /// Verifies the shreds that passed the filter, and adds them to their blocks. Not thread-safe.
 final class VerifyStage {
-  private static final long PLAN_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long PLAN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// Repaired shreds per duty cycle, so that a backfill cannot starve turbine.
   private static final int REPAIRED_LIMIT = 64;
@@ -76,14 +76,14 @@ final class VerifyStage {
 
   /// Adds a verified shred to its block, and returns whether it was new.
   boolean assemble(ShredView shred, byte[] root, byte[] leaf, int input, long receivedNs) {
-    boolean staysHere = input >= 0 && sources.source(input).staysHere();
+    boolean forbidsForwarding = input >= 0 && sources.source(input).staysHere();
     if (input != BudgetedVerifier.REPAIR) {
       window.seen(shred.slot());
-      if (!staysHere) {
+      if (!forbidsForwarding) {
         turbine.accept(shred.bytes(), shred.base(), shred.length());
       }
     }
-    sources.offering(staysHere);
+    sources.offering(forbidsForwarding);
     boolean isNew = assembler.add(shred, root, leaf, kept);
     Standing standing =
         switch (input) {
@@ -106,7 +106,7 @@ final class VerifyStage {
     long now = clockNs.getAsLong();
     verifier.tick(now);
     if (now - nextPlanNs >= 0) {
-      nextPlanNs = now + PLAN_NS;
+      nextPlanNs = now + PLAN_INTERVAL_NS;
       window.tick(now);
       assembler.focus(
           window.chain().nextSlot(),

@@ -36,7 +36,7 @@ public final class WarmUp {
 
   /// Small engines: every round opens two, and zeroing larger ones would take longer than
   /// processing the shreds.
-  private static final EngineOptions MEMORY = EngineOptions.DEFAULT.withFrames(256, 128);
+  private static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(256, 128);
 
   /// Every fifth shred is dropped, to exercise recovery.
   private static final int DROP_EVERY = 5;
@@ -82,7 +82,7 @@ public final class WarmUp {
   private long round(ThreadingMode threading) {
     var network = new MemoryNetwork(1, System::nanoTime);
     TvuReceiver receiver = receiver(network, threading);
-    try (PacketEngine sender = network.engine(MEMORY)) {
+    try (PacketEngine sender = network.engine(ENGINE_OPTIONS)) {
       PacketPort from = sender.open(PortOptions.bind(FROM), (_, _) -> {});
       for (int i = 0; i < shreds.size(); i++) {
         MemorySegment shred = shreds.get(i);
@@ -107,7 +107,7 @@ public final class WarmUp {
   private TvuReceiver receiver(MemoryNetwork network, ThreadingMode threading) {
     return new TvuReceiver(
         new TvuReceiver.Wiring(
-            network.engine(MEMORY),
+            network.engine(ENGINE_OPTIONS),
             PortOptions.bind(TO),
             VERSION,
             SlotLeaders.always(leader.publicKey()),

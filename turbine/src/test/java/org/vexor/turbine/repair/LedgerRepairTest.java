@@ -151,7 +151,7 @@ final class LedgerRepairTest {
   }
 
   @Test
-  void aReaderIsToldToWaitOnlyWhileRepairIsUnderWay() throws IOException {
+  void isBeingRepairedOnlyWhileARepairIsInProgress() throws IOException {
     zeroPage(segment(2), 8_192);
     StoreContent content = StoreContent.open(directory);
     var _ = content.standing(103);

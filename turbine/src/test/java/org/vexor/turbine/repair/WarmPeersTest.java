@@ -32,7 +32,7 @@ final class WarmPeersTest {
     for (long now = 0; now < 28_000 * MS; now += 1_000 * MS) {
       peers.refresh(known, now);
       for (WarmPeer peer : peers.all()) {
-        if (peer.claimGreeting(now) && peer.contact().repair().port() % 3 != 0) {
+        if (peer.tryStartHandshake(now) && peer.contact().repair().port() % 3 != 0) {
           peer.responded(now, now + MS);
         }
       }

@@ -49,8 +49,8 @@ final class ShredSourcesTest {
   private final PacketEngine senderEngine = network.engine(EngineOptions.DEFAULT);
   private final PacketPort sender =
       senderEngine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
-  private final ShredSource open = new ShredSource("open", false);
-  private final ShredSource secret = new ShredSource("secret", true);
+  private final ShredSource publicSource = new ShredSource("open", false);
+  private final ShredSource privateSource = new ShredSource("secret", true);
   private final List<BlockSummary> finished = new ArrayList<>();
   private final List<String> kept = new ArrayList<>();
   private final List<String> forwarded = new ArrayList<>();
@@ -61,7 +61,7 @@ final class ShredSourcesTest {
     ShredSink retransmit = (bytes, at, length) -> retransmitted.add(name(bytes, at, length));
     var sources =
         new ShredSources(
-            List.of(open, secret),
+            List.of(publicSource, privateSource),
             (bytes, at, length) -> forwarded.add(name(bytes, at, length)),
             retransmit);
     ShredSink keep = (bytes, at, length) -> kept.add(name(bytes, at, length));
@@ -101,10 +101,10 @@ final class ShredSourcesTest {
   @Test
   void creditsSourceOfFirstCopy() {
     List<byte[]> shreds = shreds(100);
-    deliver(open, shreds, 5 * MS);
+    deliver(publicSource, shreds, 5 * MS);
     turbine(shreds.subList(0, 100)); // a millisecond later
-    deliver(secret, shreds.subList(0, 50), 9 * MS);
-    deliver(open, shreds.subList(0, 10), 9 * MS); // duplicates
+    deliver(privateSource, shreds.subList(0, 50), 9 * MS);
+    deliver(publicSource, shreds.subList(0, 10), 9 * MS); // duplicates
     assertEquals(1, finished.size());
     assertEquals(shreds.size(), standing("open").shreds());
     assertEquals(shreds.size(), standing("open").first());
@@ -130,7 +130,7 @@ final class ShredSourcesTest {
       }
     }
     turbine(subset.subList(0, 1));
-    deliver(secret, subset, 7 * MS);
+    deliver(privateSource, subset, 7 * MS);
     assertEquals(1, finished.size());
     assertTrue(finished.getFirst().recovered() > 0);
     assertTrue(kept.size() > subset.size(), "rebuilt shreds are kept, too");
@@ -144,18 +144,18 @@ final class ShredSourcesTest {
 
   @Test
   void countsBadDatagramsAndRejectsOffersWhenFull() {
-    deliver(open, List.of(new byte[3], new byte[4000]), 5 * MS);
+    deliver(publicSource, List.of(new byte[3], new byte[4000]), 5 * MS);
     assertEquals(2, receiver.counters().sourcedDatagrams());
     assertEquals(0, receiver.counters().unaccounted());
     byte[] shred = shreds(100).getFirst();
     int accepted = 0;
-    while (secret.offer(MemorySegment.ofArray(shred), 0, shred.length, 0)) {
+    while (privateSource.offer(MemorySegment.ofArray(shred), 0, shred.length, 0)) {
       accepted++;
     }
     assertTrue(accepted > 1000);
     drain();
-    assertTrue(secret.offer(MemorySegment.ofArray(shred), 0, shred.length, 0));
-    assertFalse(secret.name().isEmpty());
+    assertTrue(privateSource.offer(MemorySegment.ofArray(shred), 0, shred.length, 0));
+    assertFalse(privateSource.name().isEmpty());
   }
 
   private Standing standing(String name) {

@@ -146,7 +146,7 @@ final class LongLedgerTest {
   }
 
   @Test
-  void aRecordThatRotsWhileTheLogIsOpenReadsAsAGap() throws IOException {
+  void aRecordCorruptedWhileTheLogIsOpenReadsAsAGap() throws IOException {
     FinalityLog log = log();
     log.append(chain(1, 3_000));
     corrupt(FinalityLog.FILE, 9);

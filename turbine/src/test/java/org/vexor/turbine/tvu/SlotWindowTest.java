@@ -10,7 +10,7 @@ final class SlotWindowTest {
   private final SlotWindow window = new SlotWindow(7, 0);
   private long nowNs;
 
-  private void play(long first, int slots, long... alsoSeen) {
+  private void advanceSlots(long first, int slots, long... alsoSeen) {
     for (int i = 0; i < slots; i++) {
       nowNs += 200_000_000;
       window.tick(nowNs);
@@ -25,14 +25,14 @@ final class SlotWindowTest {
 
   @Test
   void distantShredsDoNotMoveAHeadThatAdvances() {
-    play(1_000, 1);
-    play(1_001, 100, 90_000, 5);
+    advanceSlots(1_000, 1);
+    advanceSlots(1_001, 100, 90_000, 5);
     assertEquals(1_100, window.head());
   }
 
   @Test
   void aBurstDoesNotMoveAStalledHead() {
-    play(1_000, 1);
+    advanceSlots(1_000, 1);
     window.tick(60_000_000_000L);
     LongStream.range(90_000, 90_100).forEach(window::seen);
     assertEquals(1_000, window.head());
@@ -40,17 +40,17 @@ final class SlotWindowTest {
 
   @Test
   void aWrongFirstShredIsCorrectedByTheMajority() {
-    play(900_000, 1);
-    play(1_000, 20, 70_000);
+    advanceSlots(900_000, 1);
+    advanceSlots(1_000, 20, 70_000);
     assertEquals(1_019, window.head());
   }
 
   @Test
   void aCertificateMovesTheHeadAndABackfillHoldsTheRoot() {
-    play(1_000, 1);
+    advanceSlots(1_000, 1);
     window.follow(new ChainProgress(900, 1_001, 9_000, List.of()));
     window.tick(nowNs);
-    play(2_000, 50); // a replay
+    advanceSlots(2_000, 50); // a replay
     assertEquals(9_000, window.head());
     assertEquals(1_001 - 512, window.root());
   }
