@@ -25,7 +25,7 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 final class MonitoringFilesTest {
   private static final Path DIRECTORY = Path.of("..", "packaging", "monitoring");
   private static final Pattern METRIC_NAME = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
-  private static final Pattern FIGURE = Pattern.compile("figures.put\\(\"([a-z_]+)\"");
+  private static final Pattern COMPONENT_METRIC = Pattern.compile("metrics.put\\(\"([a-z_]+)\"");
   private static final Pattern LITERAL = Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
 
   private static Set<String> names(Pattern pattern, String text) {
@@ -59,7 +59,7 @@ final class MonitoringFilesTest {
         .forEach(queried::remove);
     queried.remove("vexor_component_finality_behind_slots"); // a metric of FinalityRow
     queried.remove("vexor_component_ledger_blocks_lost"); // a metric of Ledger
-    for (String figure : names(FIGURE, sources())) {
+    for (String figure : names(COMPONENT_METRIC, sources())) {
       Stream.of("streams", "nats")
           .forEach(row -> queried.remove("vexor_component_" + row + "_" + figure));
     }
