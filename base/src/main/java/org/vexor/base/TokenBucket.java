@@ -6,7 +6,7 @@ public final class TokenBucket {
   private double perSecond;
   private double capacity;
 
-  /// Tokens times nanoseconds per second, so that small integral rates stay exact.
+  /// The tokens in the bucket, scaled by 10^9 so that small integral rates stay exact.
   private double balance;
 
   private long refilledNs;

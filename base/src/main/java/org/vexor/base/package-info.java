@@ -1,5 +1,5 @@
 /// Rate limiters, backoff, bounded maps and durable files for the other modules. Internal, and not
-/// thread-safe unless a class says so. Limiters take the time as a parameter.
+/// thread-safe unless documented otherwise. Limiters take the time as a parameter.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.base;

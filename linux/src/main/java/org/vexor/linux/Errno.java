@@ -184,7 +184,8 @@ public final class Errno {
 
   private Errno() {}
 
-  /// Returns the symbolic name of an error number, such as `EPERM`, or `errno N` if it has none.
+  /// Returns the symbolic name of an error number, such as `EPERM`, or `errno N` for an unknown
+  /// number.
   public static String name(int errno) {
     boolean named = errno > 0 && errno < NAMES.length && !NAMES[errno].isEmpty();
     return named ? NAMES[errno] : "errno " + errno;

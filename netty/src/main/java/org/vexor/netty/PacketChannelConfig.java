@@ -25,9 +25,10 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 
-/// The options of a [PacketDatagramChannel]. Buffer sizes and address reuse must be set before
-/// `bind`; the others can change at any time. An option that the backend does not support throws,
-/// either when it is set or, on an unbound channel, at `bind`.
+/// The options of a [PacketDatagramChannel]. Buffer sizes and address and port reuse must be set
+/// before `bind`, and `DATAGRAM_CHANNEL_ACTIVE_ON_REGISTRATION` before registration; the others can
+/// change at any time. An option that the backend does not support throws, either when it is set
+/// or, on an unbound channel, at `bind`.
 ///
 /// `RCVBUF_ALLOCATOR` only limits the messages per read loop. Receive buffers are the engine's
 /// frames, so the engine determines their size.

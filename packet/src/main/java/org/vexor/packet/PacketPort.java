@@ -103,7 +103,7 @@ public interface PacketPort extends AutoCloseable {
   /// [TrafficCounters#filtered]; use it on one port number per interface.
   ///
   /// @param shredVersion 0 to 65535; negative turns the filter off
-  /// @return false when the backend has no such filter; only AF_XDP has
+  /// @return false if the backend has no such filter; only AF_XDP has one
   default boolean requireShreds(int shredVersion) {
     return false;
   }

@@ -20,8 +20,9 @@ final class ConnectionStreams {
     this.channel = channel;
   }
 
-  /// Netty consumes a stream ID even when the limit is reached, and the peer treats each skipped ID
-  /// as a stream that stays open (RFC 9000 §2.1, §3.2).
+  /// Whether the peer's stream limit allows another stream. This is checked first because Netty
+  /// consumes a stream ID even when the limit is reached, and the peer treats each skipped ID as a
+  /// stream that stays open (RFC 9000 §2.1, §3.2).
   boolean mayOpen(StreamKind kind) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     if (direct == null) {
@@ -64,6 +65,9 @@ final class ConnectionStreams {
     return address != -1 && QuicheCalls.capacity(address, stream.streamId()) >= bytes;
   }
 
+  /// Closes a stream's channel if quiche has freed the stream.
+  ///
+  /// @return false if quiche still holds the stream
   boolean closeForgotten(QuicStreamChannel stream) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     long address = direct == null ? -1 : direct.address();

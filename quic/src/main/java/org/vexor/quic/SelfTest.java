@@ -21,8 +21,8 @@ import org.vexor.quic.message.MessageSink;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Exercises Netty's private members end to end on an in-memory network: a handshake, a datagram
-/// and an acknowledged message.
+/// Checks that this module's access to Netty's private members works, by running a handshake, an
+/// acknowledged message and a datagram over an in-memory network.
 final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 256, 128);
@@ -64,7 +64,8 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
                           new Application.Handlers(
                               (opened, _) -> opened.onDatagrams(test::received)))
                       .withTimeout(TIMEOUT)));
-      // The datagram goes last: unlike a stream it is not retransmitted through Netty's pipeline.
+      // The datagram is sent last. Unlike stream data, a lost datagram is not retransmitted through
+      // Netty's pipeline.
       boolean passed =
           connection.execute(() -> test.send(connection))
               && await(test.message)

@@ -195,8 +195,8 @@ final class AdmissionTest {
     return grown;
   }
 
-  /// Returns a server with room for `capacity` handshakes, after `attempts` clients have started
-  /// one.
+  /// Returns a server that allows `capacity` concurrent handshakes, after `attempts` clients have
+  /// started one.
   private QuicServer halfOpen(int capacity, int attempts) throws Exception {
     ConnectionLimits limits =
         ALWAYS_RETRY

@@ -139,7 +139,8 @@ public final class NodeContext {
     return cluster.follower();
   }
 
-  /// The leader schedule; empty if there is none, and shred signatures are not verified.
+  /// The leader schedule; empty if the node runs without one, in which case shred signatures are
+  /// not verified.
   public Optional<SlotLeaders> leaders() {
     return config.leaders.or(() -> epochs().map(EpochFollower::leaders));
   }

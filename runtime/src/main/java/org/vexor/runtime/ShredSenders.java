@@ -14,8 +14,8 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.retransmit.RetransmitQueue;
 
 /// Decides on which thread and engine the retransmit and forward senders run. A NIC queue has one
-/// AF_XDP socket with one owner, so with AF_XDP they run on the first receive thread. On other
-/// backends each has its own engine and, unless its work is light, its own thread.
+/// AF_XDP socket, which a single thread owns, so with AF_XDP they run on the first receive thread.
+/// On other backends each has its own engine and, unless its work is light, its own thread.
 final class ShredSenders {
   private final List<Agent> hosted = new ArrayList<>();
 

@@ -135,7 +135,7 @@ public final class ClusterSender implements AutoCloseable {
   /// @param transaction must not be modified afterwards
   /// @return the outcome, once the transaction is confirmed or can no longer land. It completes on
   ///   an internal thread, which must not be blocked; exceptionally if the sender has failed, or if
-  ///   so many later transactions were sent that this one's history was evicted
+  ///   later transactions have evicted this one from the history
   /// @throws IllegalArgumentException if the transaction is malformed
   public CompletableFuture<TransactionStory> send(byte[] transaction) {
     var view = new TransactionView();

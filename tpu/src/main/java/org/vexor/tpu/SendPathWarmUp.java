@@ -45,7 +45,8 @@ public final class SendPathWarmUp {
 
   private SendPathWarmUp() {}
 
-  /// Blocks for a few seconds, and for at most 30. Call it once per process, on any thread.
+  /// Blocks for a few seconds, and for at most 30. Call it once per process; the calling thread
+  /// does not matter.
   ///
   /// @param cancelled ends the warm-up early
   /// @return the number of transactions that were delivered

@@ -27,7 +27,7 @@ final class Standstill {
     return nowNs - lastFinalizedNs >= TIMEOUT_NS;
   }
 
-  /// Returns the next batch to retransmit, cycling through `nextBatch`, or nothing if none is due.
+  /// Returns the next batch to retransmit, cycling through `candidates`; empty if none is due.
   List<byte[]> nextBatch(long nowNs, Supplier<List<byte[]>> candidates) {
     if (!isActive(nowNs) || nowNs - lastSentNs < RETRANSMIT_INTERVAL_NS) {
       return List.of();

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 
 final class AgentThreadTest {
-  /// The thread checks for shutdown where it runs the vote timers.
+  /// The same loop iteration runs the vote timers and checks for shutdown, so a `close` that
+  /// returns shows that the timers are not starved.
   @Test
   void aQueueThatNeverEmptiesDoesNotStarveTheDutyCycle() throws InterruptedException {
     var setup =

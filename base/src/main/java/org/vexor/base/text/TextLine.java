@@ -26,7 +26,7 @@ public record TextLine(int number, String text) {
 
   /// The only line of a file with one secret, which may start with `#`.
   ///
-  /// @throws IllegalArgumentException if there is none, or it is ambiguous
+  /// @throws IllegalArgumentException if the secret is missing or ambiguous
   public static String secret(String text) {
     List<String> lines = text.lines().map(TextLine::strip).filter(line -> !line.isEmpty()).toList();
     if (lines.size() > 1) {

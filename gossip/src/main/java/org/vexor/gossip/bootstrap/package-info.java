@@ -4,7 +4,7 @@
 /// [org.vexor.gossip.bootstrap.ContactFile] restores the peers of the last run.
 ///
 /// Malformed input is reported as a result, never thrown. This is the only gossip package that uses
-/// TCP or files. Its calls block, and may be made from any thread.
+/// TCP or files. Its calls block, and are thread-safe.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.gossip.bootstrap;

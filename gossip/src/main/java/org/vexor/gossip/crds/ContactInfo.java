@@ -79,7 +79,7 @@ public record ContactInfo(
         owner, newWallclockMs, outsetUs, shredVersion, version, addresses, sockets, extensions);
   }
 
-  /// Returns the socket advertised for `key`, or empty if there is none, its port is 0 or its
+  /// Returns the socket advertised for `key`, or empty if it is missing, its port is 0 or its
   /// address is not unicast.
   public Optional<Endpoint> socket(SocketKey key) {
     for (ContactSocket socket : sockets) {

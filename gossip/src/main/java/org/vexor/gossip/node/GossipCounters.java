@@ -10,7 +10,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.overload.SourceKey;
 import org.vexor.packet.overload.TopSources;
 
-/// The counters of a [GossipNode]. Written by the node's thread, and readable from any thread.
+/// The counters of a [GossipNode]. Only the node's thread writes them; reads are thread-safe.
 public final class GossipCounters {
   private static final GossipCount[] COUNTS = GossipCount.values();
 

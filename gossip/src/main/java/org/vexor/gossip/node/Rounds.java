@@ -109,8 +109,9 @@ final class Rounds {
   }
 
   /// Pushes our contact info to the entrypoints once per refresh, even if they are not in the
-  /// active set: no peer pulls from an unknown node, and in a large cluster its few peers may be
-  /// slow to relay it. Also queues it again when the active set gets its first peers.
+  /// active set. No peer pulls from a node that it does not know, and in a large cluster our few
+  /// peers may be slow to relay the contact info. Also queues the contact info again when the
+  /// active set gets its first peers.
   private void announce(CrdsValue self, List<Endpoint> entrypoints, long nowMs) {
     for (Endpoint entrypoint : entrypoints) {
       boolean isVerified =

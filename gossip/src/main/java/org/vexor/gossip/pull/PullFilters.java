@@ -19,7 +19,7 @@ public final class PullFilters {
   private static final int PARTS_PER_ROUND_DIVISOR = 8;
   private static final int MAXIMUM_PARTS_PER_ROUND = 1024;
 
-  /// Request size without the caller and the Bloom bits: tag; key count and room for 8 keys (3 are
+  /// Request size without the caller and the Bloom bits: tag; key count and space for 8 keys (3 are
   /// used); option tag, word count, bit length and set bit count; mask and mask bits.
   private static final int OVERHEAD_BYTES = 4 + 8 + 8 * 8 + 1 + 8 + 8 + 8 + 8 + 4;
 

@@ -96,7 +96,7 @@ final class ContactInfoTest {
         bytes(contact(List.of(LOOPBACK), new ContactSocket(0, 0, 5), new ContactSocket(1, 0, 300)));
     var in = new WireReader(bytes);
     bytes[bytes.length - 3] = (byte) 0xff;
-    bytes[bytes.length - 2] = (byte) 0x7f; // 5 + 16383
+    bytes[bytes.length - 2] = (byte) 0x7f; // the second port becomes 5 + 16383, which still fits
     var fault = new ValidationError();
     ContactInfoCodec.read(in, fault);
     assertEquals(GossipRefusal.NONE, fault.reason());

@@ -53,7 +53,7 @@ public final class InterfaceSetup implements AutoCloseable {
 
   /// Opens a handle for an existing interface.
   ///
-  /// @throws KernelException ENODEV if there is none with that name
+  /// @throws KernelException ENODEV if no interface has that name
   public static InterfaceSetup of(String name) {
     try (NetworkReader reader = NetworkReader.open()) {
       int index =

@@ -141,7 +141,7 @@ final class NetlinkSocket implements AutoCloseable {
   /// Receives one datagram into the buffer, for [#messages]. Blocks unless `flags` has
   /// MSG_DONTWAIT.
   ///
-  /// @return its length, 0 if it is not from the kernel, or `-errno`: EAGAIN if there is none,
+  /// @return its length, 0 if it is not from the kernel, or `-errno`: EAGAIN if nothing is queued,
   ///   ENOBUFS if events were lost, EMSGSIZE if it was truncated
   long receive(int flags) {
     while (true) {

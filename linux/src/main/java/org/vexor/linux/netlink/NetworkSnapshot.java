@@ -65,7 +65,8 @@ public final class NetworkSnapshot {
   }
 
   /// Returns the route that the kernel would choose for an unmarked, unbound socket without a TOS.
-  /// If there is none, its kind is [RouteKind#UNREACHABLE]. Learned path MTUs are not included.
+  /// If no route matches, the result's kind is [RouteKind#UNREACHABLE]. Learned path MTUs are not
+  /// included.
   public Route route(long high, long low) {
     return routing.route(high, low, 0, 0);
   }

@@ -5,6 +5,7 @@ import org.vexor.linux.socket.SocketAddress;
 
 /// An entry of a kernel routing table (RTM_NEWROUTE).
 ///
+/// @param high with `low`, the destination network as a 128-bit address, with IPv4 mapped
 /// @param prefix the prefix length out of 128, so 96..128 for IPv4
 /// @param metric unsigned; the lowest wins
 record RouteEntry(
@@ -28,8 +29,11 @@ record RouteEntry(
   /// A cached per-destination route (path MTU, redirect), which changes without an event.
   private static final int RTM_F_CLONED = 0x200;
 
-  /// Parses an rtmsg (family 0, dst_len 1, src_len 2, tos 3, table 4, type 7, flags 8:4) and its
-  /// attributes. Empty if it is malformed, dead, cached or specific to a TOS.
+  /// Parses an rtmsg and its attributes. Empty if the route is malformed, dead, cached or specific
+  /// to a TOS.
+  ///
+  /// The byte offsets are: family 0, dst_len 1, src_len 2, tos 3, table 4, type 7, flags 8 (4
+  /// bytes).
   static Optional<RouteEntry> parse(Bytes body) {
     int family = body.u8(0);
     boolean ipv4 = family == AF_INET;

@@ -61,7 +61,7 @@ final class RouteTable {
     return order <= 0 ? first : second;
   }
 
-  /// Returns the longest prefix match, or `fallback` if there is none.
+  /// Returns the longest prefix match, or `fallback` if no route matches.
   Route lookup(long high, long low, Route fallback) {
     for (int length : lengths) {
       long at = byPrefix.get(length, high & highMask(length), low & lowMask(length));

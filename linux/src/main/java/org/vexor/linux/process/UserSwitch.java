@@ -28,7 +28,7 @@ public record UserSwitch(String name, long uid, long gid, String home) {
   private static final int LOOKUP_TIMEOUT_SECONDS = 20;
   private static final int PASSWD_FIELDS = 7;
 
-  /// Looks a user up by name or id; empty when there is none.
+  /// Looks up a user by name or id; empty if the user does not exist.
   public static Optional<UserSwitch> to(String user) throws IOException, InterruptedException {
     Process getent = new ProcessBuilder("/usr/bin/getent", "passwd", "--", user).start();
     try {

@@ -107,7 +107,7 @@ public final class TunDevice implements AutoCloseable {
 
   /// Reads one outbound packet from the kernel, without blocking.
   ///
-  /// @return its length, or `-errno`; `-EAGAIN` if there is none
+  /// @return its length, or `-errno`; `-EAGAIN` if no packet is queued
   public int read(long address, int capacity) {
     return (int) Syscall.READ.call(file.number(), address, capacity);
   }

@@ -275,7 +275,7 @@ public final class IoUring implements AutoCloseable {
     return ring.get(JAVA_INT, completion(i) + UringLayout.CQE_FLAGS);
   }
 
-  /// Returns the buffer id in a completion's flags, or -1 if it has none.
+  /// Returns the buffer id in a completion's flags, or -1 if the completion used no buffer.
   public static int bufferId(int flags) {
     return (flags & CQE_F_BUFFER) == 0 ? -1 : flags >>> CQE_BUFFER_SHIFT;
   }

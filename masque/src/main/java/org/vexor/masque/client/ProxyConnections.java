@@ -23,7 +23,8 @@ import org.vexor.quic.cache.Backoff;
 final class ProxyConnections {
   private static final Duration REDIAL_INTERVAL = Duration.ofMillis(400);
 
-  /// Covers the first seconds of an outage; after that the regular retries are as fast.
+  /// The number of rapid attempts, which cover the first seconds of an outage. After that the
+  /// regular retries reconnect just as quickly.
   private static final int REDIALS = 8;
 
   private final EventLoop control;
@@ -145,8 +146,8 @@ final class ProxyConnections {
     requests.retryQueued();
   }
 
-  /// Retires connections of a worse version than the best. They get no new tunnels, and theirs
-  /// move.
+  /// Retires connections with a less preferred HTTP version than the best one. They get no new
+  /// tunnels, and their existing tunnels migrate.
   private void retireWorse() {
     ProxyLink best = links.getFirst().link;
     links.removeIf(
@@ -197,8 +198,8 @@ final class ProxyConnections {
     failures = 0;
   }
 
-  /// Marks a silent connection as suspect, and starts replacing it. Tunnels that can will move; TCP
-  /// tunnels wait.
+  /// Marks an unresponsive connection as suspect, and starts replacing it. Tunnels migrate if they
+  /// can; TCP tunnels wait.
   private void suspect(LinkState linkState) {
     linkState.isSuspect = true;
     boolean _ = links.remove(linkState);

@@ -5,8 +5,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.vexor.quic.QuicConnection;
 
-/// Closes the channels of finished streams once QUIC has collected them. Netty does not always
-/// notice, and would keep them for the life of the connection. Confined to its event loop.
+/// Closes the channels of finished streams once quiche has freed their state. Netty does not always
+/// notice that, and would keep the channels for the life of the connection. Confined to its event
+/// loop.
 final class StreamReaper {
   /// More than one per new stream, so that the queue shrinks.
   private static final int CHECKS_PER_STREAM = 3;

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.vexor.base.BoundedMaps;
 
-/// A bounded set of peers with a recent direct attempt, whose entries expire. The oldest is evicted
-/// first. Thread-safe.
+/// A bounded set of peers to which a direct connection recently failed or was attempted, depending
+/// on the instance. Entries expire, and the oldest is evicted first. Thread-safe.
 final class RecentFailures {
   private final Duration retention;
   private final Map<InetSocketAddress, Long> failedNs;

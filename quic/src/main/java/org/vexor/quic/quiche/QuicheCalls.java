@@ -157,7 +157,8 @@ public final class QuicheCalls {
   /// Generates the next packet.
   ///
   /// @param info the address of a `quiche_send_info` to fill
-  /// @return its length, 0 to retry, [#DONE] if there is none, or another negative error code
+  /// @return its length, 0 to retry, [#DONE] if there is nothing to send, or another negative error
+  ///   code
   public static int sendPacket(long connection, long address, int capacity, long info) {
     try {
       return (int) PACKET_SEND.invokeExact(connection, address, capacity, info);
@@ -177,7 +178,7 @@ public final class QuicheCalls {
 
   /// Removes the oldest received datagram from quiche's queue.
   ///
-  /// @return its length, or [#DONE] if there is none
+  /// @return its length, or [#DONE] if the queue is empty
   public static int receiveDatagram(long connection, long address, int capacity) {
     try {
       return (int) DATAGRAM_RECEIVE.invokeExact(connection, address, capacity);

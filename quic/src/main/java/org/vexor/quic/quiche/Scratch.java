@@ -46,6 +46,7 @@ public final class Scratch {
     return OF_THREAD.get();
   }
 
+  /// Returns the reusable array for a batch of stream IDs.
   public long[] streams() {
     return streams;
   }
@@ -54,6 +55,7 @@ public final class Scratch {
     return memory.address();
   }
 
+  /// Returns the address to which quiche writes a stream read's FIN flag.
   public long endFlagAddress() {
     return flags.address();
   }
@@ -62,6 +64,7 @@ public final class Scratch {
     return flags.address() + RESET_CODE_OFFSET;
   }
 
+  /// Returns whether the last stream read set the FIN flag.
   public boolean ended() {
     return flags.get(ValueLayout.JAVA_BYTE, 0) != 0;
   }

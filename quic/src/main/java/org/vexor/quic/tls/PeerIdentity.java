@@ -38,7 +38,8 @@ public record PeerIdentity(List<X509Certificate> certificates, boolean untrusted
     }
   }
 
-  /// Returns the key of the leaf certificate, or empty if there is none or it is not Ed25519.
+  /// Returns the key of the leaf certificate, or empty if the peer sent no certificate or the key
+  /// is not Ed25519.
   public Optional<Ed25519Key> ed25519() {
     return certificates.isEmpty() ? Optional.empty() : Ed25519Key.of(certificates.getFirst());
   }

@@ -20,7 +20,7 @@ final class PemFiles {
 
   /// Returns all certificates of a file, in order.
   ///
-  /// @throws IllegalArgumentException if it has none, or one is malformed
+  /// @throws IllegalArgumentException if the file contains no certificate, or a malformed one
   static List<X509Certificate> certificates(Path file) {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");

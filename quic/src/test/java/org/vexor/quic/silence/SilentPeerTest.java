@@ -24,7 +24,7 @@ final class SilentPeerTest {
       new SilenceTimes(Duration.ofMillis(600), Duration.ofSeconds(5), Duration.ofSeconds(10));
   private static final byte[] ID = {1, 2, 3, 4, 5, 6, 7, 8, 9};
 
-  /// Not relied on: the test polls the watch itself, on its own clock.
+  /// Only required by `add`: the test polls the watch itself, on a simulated clock.
   private final EventLoop loop = new DefaultEventLoop();
 
   private final Recorded connection = new Recorded();

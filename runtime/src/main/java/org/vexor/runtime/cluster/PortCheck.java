@@ -11,9 +11,9 @@ import org.vexor.gossip.bootstrap.IpEchoClient;
 import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
 import org.vexor.packet.Endpoint;
 
-/// The result of checking whether a UDP port is reachable from the cluster. As when Agave starts,
-/// an entrypoint is asked to send a datagram to the port. The check binds the port itself, so it
-/// must run before the node binds it.
+/// The result of checking whether a UDP port is reachable from the cluster. Like Agave at start-up,
+/// the check asks an entrypoint to send a datagram to the port. The check binds the port itself, so
+/// it must run before the node binds it.
 public sealed interface PortCheck {
   /// A datagram arrived.
   record Reachable() implements PortCheck {}

@@ -30,7 +30,7 @@ final class CompletedBlocks {
     return found != null && found.block().equals(block) ? found : null;
   }
 
-  /// The lowest slot at or after `slot` that has a block; `Long.MAX_VALUE` if there is none.
+  /// The lowest slot at or after `slot` that has a block; `Long.MAX_VALUE` if no such slot exists.
   long lowestFrom(long slot) {
     return Objects.requireNonNullElse(bySlot.ceilingKey(slot), Long.MAX_VALUE);
   }

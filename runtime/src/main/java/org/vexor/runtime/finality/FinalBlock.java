@@ -6,7 +6,7 @@ import org.vexor.solana.certificate.BlockRef;
 /// A finalized block.
 ///
 /// @param parentSlot negative for an unverified block that has not been received
-/// @param stake lamports that signed its certificate; 0 if it has none of its own
+/// @param stake lamports that signed its certificate; 0 if it has no certificate of its own
 /// @param totalStake of the validator set; 0 if it has no certificate of its own
 /// @param afterNs from its completion here until it was known to be finalized; empty if it
 ///   completed later

@@ -53,9 +53,10 @@ public final class LeaderRoutes implements AutoCloseable {
 
   /// A QUIC endpoint whose packets go through the proxy, with one tunnel per leader.
   ///
-  /// Path MTU discovery works as usual, since the tunnel drops oversized packets. Leaders are told
-  /// to send only minimum-size packets: they send little besides acknowledgements, and masque-go's
-  /// proxy closes a tunnel at the first packet that does not fit, such as a leader's MTU probe.
+  /// Path MTU discovery works as usual, since the tunnel drops oversized packets. The endpoint
+  /// limits leaders to minimum-size packets: they send little besides acknowledgements, and
+  /// masque-go's proxy closes a tunnel at the first packet that does not fit, such as a leader's
+  /// MTU probe.
   private static final class Tunnel implements Supplier<Optional<Route>>, AutoCloseable {
     private final ProxyPath proxy;
     private final PortLoops loops;

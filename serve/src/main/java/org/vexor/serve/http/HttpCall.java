@@ -31,7 +31,7 @@ public final class HttpCall {
     return path;
   }
 
-  /// The raw query; empty if there is none.
+  /// The raw query string; empty if the URI has no query.
   public String query() {
     return query;
   }

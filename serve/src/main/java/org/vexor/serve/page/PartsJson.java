@@ -10,7 +10,8 @@ import org.vexor.packet.Backend;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// Topic `parts`: the rows of `vexor status`. The field `now` marks an alert.
+/// The JSON of the dashboard topic `parts`: one object per component, as in `vexor status`. The
+/// field `now` marks an alert.
 public final class PartsJson {
   /// Components whose numbers the Tunnels panel shows.
   private static final Set<String> WITH_METRICS = Set.of("MASQUE", "routes");

@@ -76,7 +76,7 @@ record RpcParams(JsonNode list, JsonNode id) {
     }
   }
 
-  /// The commitment in the options, or `otherwise` if there is none.
+  /// The commitment in the options, or `otherwise` if it is omitted.
   Commitment commitment(int index, Commitment otherwise) throws Invalid {
     JsonNode named = at(index).path("commitment");
     if (named.isMissingNode() || named.isNull()) {

@@ -58,9 +58,9 @@ final class ScriptedChain {
   private static final int SLOTS_PER_TABLE = 4;
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// @param parentSlot the slots after it, up to this block, are skipped
+  /// @param parentSlot the parent's slot; the slots between it and this block are skipped
   /// @param watched the transactions that name or load [#WATCHED]
-  /// @param isReadable false if a transaction has a version of the future
+  /// @param isReadable false if a transaction has an unknown version
   @SuppressWarnings("ArrayRecordComponent") // never modified or compared
   record Block(
       BlockRef ref,
@@ -127,7 +127,7 @@ final class ScriptedChain {
     return leaders.get((int) (slot / 4 % leaders.size()));
   }
 
-  /// The validator set has another key in each epoch.
+  /// The voter's BLS key, which differs in each epoch.
   private BlsSecretKey voter(long slot) {
     return BlsSecretKey.generate(ByteBuffer.allocate(32).putLong(epochs.epoch(slot)).array());
   }

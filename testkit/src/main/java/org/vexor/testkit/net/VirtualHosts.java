@@ -69,7 +69,8 @@ public final class VirtualHosts implements AutoCloseable {
   /// address.
   public void join() {
     String queues = Integer.toString(options.queues);
-    // Created inside the left namespace, to avoid clashes with the real host's interface names.
+    // The pair is created inside the left namespace, to avoid clashes with the real host's
+    // interface names.
     String mtu = Integer.toString(options.mtu);
     String[] end = {"mtu", mtu, "numrxqueues", queues, "numtxqueues", queues};
     List<String> command =

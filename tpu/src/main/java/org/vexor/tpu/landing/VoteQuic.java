@@ -22,7 +22,8 @@ import org.vexor.tpu.vote.VoteStreams;
 public final class VoteQuic implements VoteStreams, AutoCloseable {
   private final QuicSender sender;
 
-  /// @param paths with the staked identity; remain the caller's to close
+  /// @param paths the routes to the leaders, which must use the staked identity; the caller closes
+  ///   them
   /// @param lines receives the delivery result of each vote, on an event loop
   VoteQuic(LeaderPaths paths, Consumer<String> lines) {
     sender =

@@ -62,7 +62,8 @@ final class Pending {
     return ended || paused;
   }
 
-  /// Uses up one automatic retry; false if it has ended, is paused or has none left.
+  /// Uses up one automatic retry; false if the transaction has ended, is paused or has no retries
+  /// left.
   synchronized boolean takeRetry() {
     if (ended || paused || retries == 0) {
       return false;

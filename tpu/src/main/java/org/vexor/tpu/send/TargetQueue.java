@@ -59,7 +59,7 @@ final class TargetQueue {
     wake();
   }
 
-  /// Marks the connection as used, and starts connecting if there is none.
+  /// Marks the connection as used, and starts connecting if no connection exists.
   void touch(ConnectionCache cache, long nowNs) {
     if (nowNs - touchedNs < TOUCH_INTERVAL_NS) {
       return;

@@ -83,6 +83,7 @@ public record ServerLimits(
         idleTimeout);
   }
 
+  /// Returns a copy with these connection limits per staked identity and per unstaked address.
   public ServerLimits withConnectionsOfOne(int identity, int address) {
     return new ServerLimits(
         stakedConnections,

@@ -32,7 +32,7 @@ final class RouteChangeTest {
     lab.close();
   }
 
-  /// Offers a better route the first three times that it is asked.
+  /// Offers a better route on the first three calls.
   private static final class SwitchingConnector implements Connector {
     private final LeaderPaths paths;
     private final AtomicInteger remaining = new AtomicInteger(3);

@@ -82,7 +82,8 @@ final class TpuServerTest {
     assertEquals(0, lab.received.count.get());
   }
 
-  /// After close code 5, the transactions in flight are not resent to that server.
+  /// After close code 5 (`invalid_stream`), the transactions in flight are not resent to that
+  /// server.
   @Test
   void aTransactionThatIsTooLargeEndsItsConnection() {
     TpuServer server = server(ServerLimits.DEFAULT, true);

@@ -22,7 +22,7 @@ public record AssemblerOptions(
     long maxAgeNs,
     boolean keepComplete,
     BlockChecks checks) {
-  /// Leaves room for a few FEC sets, which need two slabs each.
+  /// Enough memory for a few FEC sets, which need two slabs each.
   private static final long MIN_BYTES = 1 << 20;
 
   /// Validates the limits.

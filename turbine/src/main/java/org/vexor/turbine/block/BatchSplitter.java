@@ -66,8 +66,8 @@ final class BatchSplitter {
     }
   }
 
-  /// Returns the number of batches before the last `UpdateParent`, which discards them, or 0 if
-  /// there is none.
+  /// Returns the number of batches before the last `UpdateParent`, which discards them, or 0
+  /// without an `UpdateParent`.
   int countBeforeUpdateParent(List<FecSet> sets) {
     int[] counts = new int[2]; // the total so far, and the count at the last update
     forEachBatch(

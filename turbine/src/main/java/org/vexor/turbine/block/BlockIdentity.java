@@ -55,7 +55,8 @@ final class BlockIdentity {
         .filter(root -> !root.equals(Hash.ZERO));
   }
 
-  /// Returns the ID of a complete block, or empty if it has none, as with unchained FEC sets.
+  /// Returns the ID of a complete block, or empty for a block without an ID, such as one with
+  /// unchained FEC sets.
   Optional<Hash> blockId(List<FecSet> sets, List<BlockComponent> components, Parent parent) {
     if (components.stream().allMatch(BlockComponent.Entries.class::isInstance)) {
       return Optional.of(sets.getLast())

@@ -94,7 +94,8 @@ public record BlockSummary(
   /// @param markers a summary of the block markers in `components`
   /// @param digests empty unless requested
   /// @param components the contents of the batches, in order
-  /// @param liveEntries the entries after `UpdateParent`, or all if there is none
+  /// @param liveEntries the entries after `UpdateParent`, or all entries in a block without that
+  ///   marker
   /// @param liveTransactions the transactions of those entries
   @SuppressWarnings("deprecation") // `markers` is kept for compatibility
   public record Content(

@@ -39,7 +39,7 @@ final class OpenSlots {
     return ordered;
   }
 
-  /// The highest slot, or -1 if there is none.
+  /// The highest open slot, or -1 if no slot is open.
   long highest() {
     long highest = -1;
     for (SlotAssembler slot : slots.values()) {

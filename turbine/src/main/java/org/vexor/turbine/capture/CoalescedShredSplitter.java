@@ -35,7 +35,7 @@ final class CoalescedShredSplitter implements DatagramSink {
   }
 
   /// Returns the smallest offset at which a second shred of the same slot begins, or the total
-  /// length if there is none.
+  /// length if no second shred is found.
   private int segmentBytes(byte[] bytes) {
     if (view.parse(bytes, 0, MAX_DATAGRAM_BYTES) != ShredRefusal.NONE) {
       return bytes.length;

@@ -19,7 +19,7 @@ import org.vexor.turbine.store.ChainEntry;
 final class SlotBatches {
   /// The last event that the listener received for the slot.
   sealed interface Outcome {
-    /// The listener has the whole block. Its id is zero if it has none.
+    /// The listener has the whole block. `blockId` is zero for a block without an id.
     record Delivered(Hash blockId) implements Outcome {}
 
     record Abandoned() implements Outcome {}

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.shred.ShredView;
 
-/// Creates, fills, recovers and recycles [FecSet]s. A set is recovered as soon as it has as many
-/// shreds as it has data shreds. Not thread-safe.
+/// Creates, fills, recovers and recycles [FecSet]s. A set with N data shreds is recovered as soon
+/// as any N of its shreds have arrived. Not thread-safe.
 ///
 /// A collecting set holds up to two pooled slabs of 39,296 bytes, each taken with its first shred.
 /// A complete set keeps only the data slab.

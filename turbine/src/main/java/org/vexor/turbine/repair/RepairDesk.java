@@ -70,7 +70,7 @@ public final class RepairDesk {
     return isQueued;
   }
 
-  /// The next missing shred; null when there is none.
+  /// The next missing shred; null if the queue is empty.
   @Nullable MissingShred nextMissing() {
     return missing.poll();
   }
@@ -98,12 +98,12 @@ public final class RepairDesk {
     return ledgerBlocks.poll();
   }
 
-  /// The next block that was fetched by its id; null if there is none.
+  /// The next block that was fetched by its id; null if the queue is empty.
   public @Nullable RepairedBlock nextBlock() {
     return blocks.poll();
   }
 
-  /// The next repaired shred; null if there is none.
+  /// The next repaired shred; null if the queue is empty.
   public byte @Nullable [] nextRepaired() {
     return repaired.poll();
   }

@@ -10,8 +10,8 @@ import org.vexor.solana.Pubkey;
 ///
 /// @param sender the identity that must have signed it
 /// @param nonce echoed in the response
-/// @param index of a data shred; 0 if the kind has none
-/// @param block the block id; zero if the kind has none
+/// @param index of a data shred; 0 for request kinds without an index
+/// @param block the block id; zero for request kinds without one
 record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index, Hash block) {
   static final int SIGNED_FROM = 68;
   static final int MAX_BYTES = 188;

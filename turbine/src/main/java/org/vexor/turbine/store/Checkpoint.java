@@ -23,7 +23,8 @@ final class Checkpoint {
     }
   }
 
-  /// The slot up to which the unverified chain is stored; negative if there is none.
+  /// The slot up to which the unverified chain is stored; negative if no unverified chain is
+  /// stored.
   long unverifiedSlot() {
     return savedUnverifiedSlot;
   }

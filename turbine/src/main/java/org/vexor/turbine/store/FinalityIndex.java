@@ -92,7 +92,7 @@ final class FinalityIndex {
     tail = null;
   }
 
-  /// The last slot of the newest record; negative if there is none.
+  /// The last slot of the newest record; negative if there are no records.
   synchronized long lastSlot() {
     return tail == null ? -1 : tail.lastSlot();
   }
@@ -106,7 +106,7 @@ final class FinalityIndex {
     return tail != null && tail.lastSlot() >= slot ? tail : null;
   }
 
-  /// The last slot of the last page that ends before `slot`; negative if there is none.
+  /// The last slot of the last page that ends before `slot`; negative if no page does.
   synchronized long endBefore(long slot) {
     if (tail != null && tail.lastSlot() < slot) {
       return tail.lastSlot();

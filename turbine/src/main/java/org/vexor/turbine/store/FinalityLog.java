@@ -33,7 +33,7 @@ public final class FinalityLog {
 
   /// Consecutive corrupt records of one file.
   ///
-  /// @param afterSlot the last slot of the record before them; negative if there is none
+  /// @param afterSlot the last slot of the record before them; negative if no record precedes them
   /// @param next the first valid record after them
   private record Damage(Position start, int count, long afterSlot, @Nullable ChainEntry next) {}
 

@@ -37,7 +37,7 @@ final class SegmentScan {
     window.order(ByteOrder.LITTLE_ENDIAN).limit(0);
   }
 
-  /// Advances to the next intact record; false if there is none.
+  /// Advances to the next intact record; false if no intact record remains.
   boolean next() throws IOException {
     for (long at = next; at + RECORD_HEADER_BYTES <= end; at++) {
       if (isIntact(at)) {

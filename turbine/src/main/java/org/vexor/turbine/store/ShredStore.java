@@ -23,7 +23,7 @@ import org.vexor.base.DurableFile;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Writes a store. Not thread-safe, but [#content] may be read by any thread.
+/// Writes a store. Not thread-safe, but other threads may read [#content].
 ///
 /// [#append] only fills a buffer. Committed shreds survive the death of the process; sealed
 /// segments also survive a power failure.

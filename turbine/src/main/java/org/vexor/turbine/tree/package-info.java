@@ -6,9 +6,7 @@
 /// ```
 ///
 /// Each shred seeds a stake-weighted shuffle of the nodes, so every node computes the same tree
-///
 /// independently, and higher stakes tend to be nearer the root. A node with a different node list
-///
 /// sends some shreds to the wrong peers. Source: Agave, turbine/src/cluster_nodes.rs.
 @NullMarked
 @API(status = API.Status.INTERNAL)

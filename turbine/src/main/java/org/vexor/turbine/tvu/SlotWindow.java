@@ -4,13 +4,13 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.SlotLimits;
 
-/// Tracks the cluster's current slot, the head, and keeps the shred filter around it.
+/// Tracks the cluster's current slot (the head), and limits the shred filter to a range of slots
+/// around it. Owned by the verifying thread unless stated otherwise.
 ///
 /// Any leader can sign a shred for a distant slot of its own, so shreds move the head only in small
-/// steps. It jumps only to a verified certificate or, while it is stalled, to the slot around which
-/// most shreds have been advancing for seconds. During a stall the filter accepts a wider range, so
-/// a wrong head cannot keep the cluster's shreds out. Owned by the verifying thread unless stated
-/// otherwise.
+/// steps. The head jumps in two cases: to the slot of a verified certificate, or, during a stall,
+/// to the slot that most shreds agree on, once that slot has been advancing for seconds. During a
+/// stall the filter accepts a wider range, so a wrong head cannot keep the cluster's shreds out.
 final class SlotWindow {
   /// Slots behind the head, or behind an unfinished backfill, that are still accepted.
   private static final long SLOTS_BEHIND = 512;

@@ -62,7 +62,7 @@ final class SlotVotes {
   }
 
   /// Aggregates a certificate if enough stake has voted. Signatures are verified only once the
-  /// unverified stake reaches the threshold.
+  /// stake of all votes, verified or not, reaches the threshold.
   ///
   /// @param forged receives the votes with invalid signatures, by rank
   Optional<Certificate> certify(

@@ -19,7 +19,8 @@ final class ReachabilityProbe {
   /// The result of a probe.
   ///
   /// @param isReachable whether an address responded
-  /// @param isCertain whether a failure is definite, rather than a missing response
+  /// @param isCertain false if a UDP probe got no response, which is inconclusive; always true over
+  ///   TCP, even after a timeout
   /// @param fact the observation for the responding address, or else for all
   /// @param largestBytes the largest UDP payload that got a response
   record Result(

@@ -39,8 +39,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   /// The MTU of Ethernet.
   private static final int MAX_MTU = 1_500;
 
-  /// How long to wait for an assignment. Most proxies send one unsolicited, and connect-ip-go 0.1.0
-  /// cannot handle a request.
+  /// How long to wait for an address assignment. Most proxies send one unsolicited, and
+  /// connect-ip-go 0.1.0 cannot handle an ADDRESS_REQUEST capsule.
   private static final long ASSIGNMENT_WAIT_MS = 500;
 
   private static final List<AssignedAddress> ANY_ADDRESSES =

@@ -74,8 +74,9 @@ public final class QueueRings {
     return filled;
   }
 
-  /// Returns how many more packets can arrive without filling the RX ring or using the last
-  /// `hostFrames`.
+  /// Returns how many more packets can arrive without filling the RX ring or using reserved frames.
+  ///
+  /// @param hostFrames the frames reserved for the host's own traffic; see [NicLayout#hostFrames]
   int spare(int hostFrames) {
     int entries = receive.size() - Math.min(QueueSession.UNPUBLISHED, receive.size() / 2);
     return Math.max(0, Math.min(entries, filled - hostFrames) - receive.backlog());

@@ -61,7 +61,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   private final RankMapRpc rankMaps;
   private final UpstreamFeed feed;
 
-  /// The highest processed slot given to a client, who may send it back as `minContextSlot`.
+  /// The highest processed slot returned to a client, which may send it back as `minContextSlot`.
   private final AtomicLong processedSlot = new AtomicLong(-1);
 
   private volatile Optional<Subscribers> subscribers = Optional.empty();

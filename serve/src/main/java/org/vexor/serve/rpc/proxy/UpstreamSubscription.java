@@ -17,7 +17,7 @@ final class UpstreamSubscription {
   final CompletableFuture<Void> confirmed = new CompletableFuture<>();
   final List<BiConsumer<String, JsonNode>> listeners = new CopyOnWriteArrayList<>();
 
-  /// The upstream subscription id; negative while there is none. Guarded by the [UpstreamFeed].
+  /// The upstream subscription id; negative while not subscribed. Guarded by the [UpstreamFeed].
   long upstreamId = -1;
 
   UpstreamSubscription(Topic topic) {

@@ -142,7 +142,7 @@ final class Filters {
     }
   }
 
-  /// @param commitment `UNRECOGNIZED` if the call has none
+  /// @param commitment `UNRECOGNIZED` if the call has no commitment level
   private void slots(Map<String, SubscribeRequestFilterSlots> filters, CommitmentLevel commitment) {
     checkUnindexed("slots", filters);
     reportsGaps = filters.keySet().stream().anyMatch(name -> !name.equals(RECONNECT_FILTER));

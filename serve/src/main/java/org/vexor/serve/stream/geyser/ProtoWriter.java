@@ -41,7 +41,7 @@ final class ProtoWriter {
     return length;
   }
 
-  /// Ends the innermost nested message, moving it to make room for its length prefix.
+  /// Ends the innermost nested message, shifting it to insert its length prefix.
   ProtoWriter end(int start) {
     int count = length - start;
     int prefix = (Integer.SIZE - Integer.numberOfLeadingZeros(count | 1) + 6) / 7;

@@ -154,7 +154,8 @@ public final class Feed<S> {
     return event;
   }
 
-  /// The next event that the consumer accepts; null if there is none or no room for it.
+  /// The next event that the consumer accepts; null if no event is available or the consumer has no
+  /// capacity for it.
   private @Nullable StreamEvent next(Position<S> position) {
     StreamEvent next = position.peek(log);
     for (; next != null && !position.accepts(next, output.isOrdered()); next = position.peek(log)) {

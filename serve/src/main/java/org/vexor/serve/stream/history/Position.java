@@ -80,7 +80,7 @@ final class Position<S> {
     };
   }
 
-  /// The next event; null if there is none.
+  /// The next event; null if no event is available.
   @Nullable StreamEvent peek(EventLog log) {
     return backlog.isEmpty() && sequence < log.end() ? log.get(sequence) : backlog.peek();
   }

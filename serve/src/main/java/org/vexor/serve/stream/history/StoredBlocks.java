@@ -175,7 +175,7 @@ public final class StoredBlocks implements EntryStream.Store {
     return ledger;
   }
 
-  /// The highest slot that the ledger held at start-up; negative if there is none. Thread-safe.
+  /// The highest slot that the ledger held at start-up; negative if it was empty. Thread-safe.
   public long lastSlotAtStart() {
     return lastSlotAtStart;
   }

@@ -52,7 +52,7 @@ final class AckHistory {
     isOpen = false;
   }
 
-  /// The highest acknowledged sequence number; 0 if there is none.
+  /// The highest acknowledged sequence number; 0 if nothing has been acknowledged.
   long highest() {
     return marks.isEmpty() ? 0 : marks.getLast().sequence();
   }

@@ -39,7 +39,7 @@ final class NatsPublisher {
   private boolean hasLoggedLoss;
 
   /// @param rewind restarts the ledger's chain at a slot; empty without a ledger
-  /// @param finalizedAtStart the end of that chain; negative if there is none
+  /// @param finalizedAtStart the last slot of that chain; negative if the chain is empty or absent
   /// @param checkpoint of the previous run, as saved locally
   NatsPublisher(
       Broker broker,

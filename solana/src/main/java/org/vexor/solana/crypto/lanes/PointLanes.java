@@ -7,6 +7,8 @@ import java.util.Arrays;
 /// Edwards Curves Revisited".
 ///
 /// T costs a multiplication and only additions use it, so it is computed only when `withT` is set.
+///
+/// "Loose" and "wide" mark unreduced sums, whose limb bounds [FieldLanes] defines.
 final class PointLanes {
   final long[] x = FieldLanes.zero();
   final long[] y = FieldLanes.zero();
