@@ -50,14 +50,17 @@ final class GuestTest {
     LocalnetRules rules = LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW).withTree();
     try (var simulation = new Simulation(OPTIONS.withSlots(12).withLoss(0.2).withRules(rules))) {
       VexorNode external = simulation.join(NodeConfig.builder());
+      var membership = external.context().membership().orElseThrow();
+      simulation.discover(() -> membership.repairPeers().size() == 3);
       simulation.produce(0);
+
       assertEquals(Optional.empty(), external.notReadyReason());
       assertEquals(
           List.of(),
           external.status().stream()
               .filter(row -> row.state() == ComponentStatus.State.DEGRADED)
               .toList());
-      assertEquals(3, external.context().membership().orElseThrow().repairPeers().size());
+      assertEquals(3, membership.repairPeers().size());
       assertEquals(12, external.context().receiver().finishedBlocks());
     }
   }

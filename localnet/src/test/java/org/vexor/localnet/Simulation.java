@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -140,13 +141,21 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  /// Waits for discovery and runs all slots. The clock jumps by `stallNs` in slot 2.
-  void produce(long stallNs) throws Exception {
-    while (localnet.validators().stream()
-        .anyMatch(each -> each.gossip().contacts().size() < nodes.size() - 1)) {
+  /// Runs gossip until `done` holds.
+  void discover(BooleanSupplier done) throws Exception {
+    while (!done.getAsBoolean()) {
       assertTrue(clock.get() < DISCOVERY_NS, "discovery timed out");
       step();
     }
+  }
+
+  /// Waits for discovery and runs all slots. The clock jumps by `stallNs` in slot 2.
+  void produce(long stallNs) throws Exception {
+    discover(
+        () ->
+            localnet.validators().stream()
+                .allMatch(each -> each.gossip().contacts().size() >= nodes.size() - 1));
+
     localnet.parts().leaders().start();
     long startNs = clock.get();
     long endNs = startNs + (options.slots() + 10) * options.slotNs();

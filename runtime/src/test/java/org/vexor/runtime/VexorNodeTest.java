@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +99,8 @@ final class VexorNodeTest {
         .rpc(rpc.url().toString())
         .ledger(ledger)
         .retransmitBytesPerSecond(1_000_000)
-        .forward(List.of(entrypoint.localEndpoint()))
+        // With fewer destinations, forwarding has no thread of its own.
+        .forward(Stream.of(9, 10, 11).map(Endpoint::loopback).toList())
         .log(
             (level, message) -> {
               if (level == System.Logger.Level.ERROR) {

@@ -97,7 +97,9 @@ final class TvuWatchTest {
     List<String> lines =
         log.toString().lines().filter(line -> line.startsWith("warning: TVU:")).toList();
     assertEquals(1, lines.size(), log::toString);
-    assertTrue(lines.getFirst().contains("(unknown_variant): they are not valid"), lines::toString);
+    assertTrue(
+        lines.getFirst().contains("(unknown_variant): their shred variant is unknown"),
+        lines::toString);
     assertTrue(watch.hearing().trouble().isPresent());
   }
 
