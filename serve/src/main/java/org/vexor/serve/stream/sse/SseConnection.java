@@ -107,9 +107,16 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
         .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
         .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
         .set("X-Accel-Buffering", "no");
-    var _ = channel.writeAndFlush(response);
+        var _ = channel.write(response);
     feed.join(this, fromSlot);
   }
+
+  /// Sends the response header. Called on the stream thread when the connection joins, so that a
+  /// client that has the header misses no later event.
+  void joined() {
+    channel.flush();
+  }
+
 
   private void refuse(HttpResponseStatus status, String reason) {
     var response =
