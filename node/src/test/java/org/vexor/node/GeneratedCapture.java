@@ -20,13 +20,21 @@ public record GeneratedCapture(Path file, long shreds, String leader) {
   /// The shred version.
   public static final int VERSION = 7;
 
-  private static final int BATCH_BYTES = 80_000;
+  private static final int ENTRIES = 1666;
+
+  /// An entry without hashes or transactions is all zeros.
+  private static final int EMPTY_ENTRY_BYTES = 48;
 
   /// Writes `slots` slots of three FEC sets each.
   public static GeneratedCapture write(Path file, int slots) throws IOException {
     Keypair leader = Keypair.fromSeed(new byte[32]);
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);
-    byte[] batch = new byte[BATCH_BYTES];
+    byte[] batch =
+        ByteBuffer.allocate(Long.BYTES + ENTRIES * EMPTY_ENTRY_BYTES)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .putLong(ENTRIES)
+            .array();
+
     var count = new long[1];
     try (var out = new BufferedOutputStream(Files.newOutputStream(file))) {
       for (long slot = 100; slot < 100 + slots; slot++) {

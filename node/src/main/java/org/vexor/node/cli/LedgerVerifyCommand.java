@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
     name = "verify",
     description = {
       "Verify all checksums, and that every finalized block is stored.",
-      "Example: vexor ledger verify ledger"
+      "Example: vexor ledger verify ledger",
+      "Example: vexor ledger verify --repair ledger"
     },
     exitCodeList = {"2:The ledger is damaged"},
     mixinStandardHelpOptions = true)

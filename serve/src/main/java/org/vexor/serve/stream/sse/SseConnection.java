@@ -107,7 +107,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
         .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
         .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
         .set("X-Accel-Buffering", "no");
-        var _ = channel.write(response);
+    var _ = channel.write(response);
     feed.join(this, fromSlot);
   }
 
@@ -116,7 +116,6 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
   void joined() {
     channel.flush();
   }
-
 
   private void refuse(HttpResponseStatus status, String reason) {
     var response =

@@ -46,7 +46,7 @@ public final class SseFeed implements Output<SseConnection> {
   void join(SseConnection connection, Optional<Long> fromSlot) {
     streamThread.execute(
         () -> {
-                    readers.add(connection);
+          readers.add(connection);
           connection.joined();
 
           if (fromSlot.isPresent() && history.stored().isPresent()) {
