@@ -101,7 +101,7 @@ final class SendersTest {
   @Test
   void clusterSenderDoesNotLeak() throws Exception {
     try (var sender = ChildProcess.start(OpenAndClose.class, "ClusterSender", url)) {
-      LeavesNothingTest.assertNoLeaks(sender, "landing", "tpu-client");
+      LeavesNothingTest.assertNoLeaks(sender, "landing", "landing-rpc", "tpu-client");
     }
   }
 
