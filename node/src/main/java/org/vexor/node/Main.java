@@ -10,7 +10,7 @@ import java.util.logging.Logger;
 import org.vexor.base.net.Connector;
 import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.node.cli.VexorCommand;
-import org.vexor.node.run.SystemTrust;
+import org.vexor.node.process.SystemTrust;
 
 /// The entry point of `vexor`.
 public final class Main {

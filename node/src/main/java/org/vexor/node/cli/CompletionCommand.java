@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.BuildVersion;
+import org.vexor.node.cli.common.UserException;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.manual.FishCompletion;
 import org.vexor.node.manual.ManPage;

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.vexor.base.text.Printable;
+import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;

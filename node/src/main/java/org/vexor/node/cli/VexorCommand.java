@@ -4,6 +4,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.vexor.node.cli.aggregate.AggregateCommand;
+import org.vexor.node.cli.common.BuildVersion;
+import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.doctor.DoctorCommand;
+import org.vexor.node.cli.doctor.RunOnlyOptions;
+import org.vexor.node.cli.gossip.GossipCommand;
+import org.vexor.node.cli.gossip.SpyCommand;
+import org.vexor.node.cli.keygen.KeygenCommand;
+import org.vexor.node.cli.ledger.LedgerCommand;
+import org.vexor.node.cli.localnet.LocalnetCommand;
+import org.vexor.node.cli.proxy.ProxyCommand;
+import org.vexor.node.cli.run.RunCommand;
+import org.vexor.node.cli.send.SendCommand;
+import org.vexor.node.cli.send.TransferCommand;
+import org.vexor.node.cli.shreds.ShredsCommand;
+import org.vexor.node.cli.status.StatusCommand;
+import org.vexor.node.cli.stream.StreamCommand;
+import org.vexor.node.cli.tpu.TpuCommand;
+import org.vexor.node.cli.tunnel.TunnelCommand;
+import org.vexor.node.cli.vote.VoteCommand;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
 import picocli.CommandLine;
@@ -11,6 +32,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /// The root of the command tree.
@@ -89,7 +111,25 @@ public final class VexorCommand implements Runnable {
             .filter(each -> !NEED_ALL_COMMANDS.contains(each))
             .toList();
     return commandLine(requested.isEmpty() ? COMMANDS : requested, System.getenv())
-        .setExecutionStrategy(LogOptions::execute);
+        .setExecutionStrategy(VexorCommand::executeAsMain);
+  }
+
+  /// Runs the parsed command as the main program, whose standard streams and signals it takes over.
+  private static int executeAsMain(ParseResult all) {
+    Integer help = CommandLine.executeHelpRequest(all);
+    if (help != null) {
+      return help;
+    }
+    CommandSpec command = all.asCommandLineList().getLast().getCommandSpec();
+    try {
+      if (command.userObject() instanceof RunCommand run) {
+        run.switchUser(); // Must precede opening the log file, or root would own it.
+      }
+      LogOptions.redirectOutput(all.commandSpec().commandLine(), command);
+    } catch (UserException | InterruptedException e) {
+      throw new CommandLine.ExecutionException(command.commandLine(), "cannot start", e);
+    }
+    return new CommandLine.RunLast().execute(all);
   }
 
   private static String name(Class<?> command) {
@@ -97,7 +137,7 @@ public final class VexorCommand implements Runnable {
     return annotation == null ? "" : annotation.name();
   }
 
-  static CommandLine commandLine(Map<String, String> environment) {
+  public static CommandLine commandLine(Map<String, String> environment) {
     return commandLine(COMMANDS, environment);
   }
 

@@ -1,8 +1,12 @@
-/// The commands of `vexor`, one class each, with their option groups and error handling.
+/// The root of the `vexor` command: the command tree, help, completion, `vexor config` and error
+/// reporting. Start with [VexorCommand]. Each other command has a subpackage, and `common` holds
+/// what several commands share.
 ///
 /// Results go to standard output and messages to standard error. The exit status is 0 for success,
 /// 1 for a failure, and 2 for a usage or configuration error, which [UsageErrors] or
-/// [ExecutionErrors] reports in one line. Entry point: [VexorCommand].
+/// [ExecutionErrors] reports in one line.
+///
+/// Commands and option groups are not thread-safe: picocli populates and calls them on one thread.
 @NullMarked
 package org.vexor.node.cli;
 

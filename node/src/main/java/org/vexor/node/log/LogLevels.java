@@ -9,6 +9,10 @@ import java.util.logging.Level;
 ///
 /// @param components by logger name below `org.vexor`
 public record LogLevels(Level base, Map<String, Level> components) {
+  /// The current names of packages that earlier releases logged under another name.
+  private static final Map<String, String> RENAMED =
+      Map.of("node.run", "node.process", "serve.front", "serve.rpc.proxy");
+
   /// Parses a comma-separated list.
   ///
   /// @throws IllegalArgumentException if a level is unknown
@@ -30,7 +34,8 @@ public record LogLevels(Level base, Map<String, Level> components) {
       if (equals < 0) {
         base = level;
       } else {
-        components.put(item.substring(0, equals).strip().replace('-', '_'), level);
+        String name = item.substring(0, equals).strip().replace('-', '_');
+        components.put(RENAMED.getOrDefault(name, name), level);
       }
     }
     return new LogLevels(base, Map.copyOf(components));

@@ -16,7 +16,7 @@ import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gossip.bootstrap.IpEchoClient;
-import org.vexor.node.run.SystemTrust;
+import org.vexor.node.process.SystemTrust;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;

@@ -5,8 +5,8 @@ import java.io.StringWriter;
 import java.util.List;
 
 /// The exit code and output of a command that was run in this process.
-record CliRun(int exitCode, String out, String err) {
-  static CliRun of(String... arguments) {
+public record CliRun(int exitCode, String out, String err) {
+  public static CliRun of(String... arguments) {
     var out = new StringWriter();
     var err = new StringWriter();
     int exitCode =
@@ -17,7 +17,7 @@ record CliRun(int exitCode, String out, String err) {
     return new CliRun(exitCode, out.toString(), err.toString());
   }
 
-  List<String> errLines() {
+  public List<String> errLines() {
     return err.lines().toList();
   }
 }

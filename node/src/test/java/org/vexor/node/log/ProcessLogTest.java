@@ -15,7 +15,10 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.cli.run.RunCommand;
+import org.vexor.node.process.SystemTrust;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.serve.rpc.proxy.RpcProxyService;
 
 final class ProcessLogTest {
   private static final String REMOTE = "a\r\nwarning: forged\033[2J";
@@ -62,6 +65,18 @@ final class ProcessLogTest {
             });
     assertEquals(1, lines.size());
     assertTrue(lines.getFirst().endsWith("\"component\":\"gossip\",\"message\":\"shown\"}"));
+  }
+
+  @Test
+  void formerPackageNamesSetTheLevelOfTheirClasses() {
+    LogLevels levels = LogLevels.parse("error,node.cli=debug,node.run=info,serve.front=warn");
+    assertEquals(Level.FINE, levels.threshold(component(RunCommand.class)));
+    assertEquals(Level.INFO, levels.threshold(component(SystemTrust.class)));
+    assertEquals(Level.WARNING, levels.threshold(component(RpcProxyService.class)));
+  }
+
+  private static String component(Class<?> type) {
+    return type.getName().substring("org.vexor.".length());
   }
 
   @Test

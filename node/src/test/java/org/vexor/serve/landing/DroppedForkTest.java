@@ -19,7 +19,7 @@ import org.vexor.localnet.Fault;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.localnet.chain.SeenBlock;
-import org.vexor.node.localnet.RunningLocalnet;
+import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.vexor.localnet.Localnet;
-import org.vexor.node.localnet.RunningLocalnet;
+import org.vexor.node.cli.localnet.RunningLocalnet;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;

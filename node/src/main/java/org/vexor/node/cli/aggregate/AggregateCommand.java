@@ -1,0 +1,202 @@
+package org.vexor.node.cli.aggregate;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.MetricsOption;
+import org.vexor.node.cli.common.ReportOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.node.process.HangupSignal;
+import org.vexor.node.process.HealthMonitor;
+import org.vexor.node.process.StopSignal;
+import org.vexor.packet.Endpoint;
+import org.vexor.quic.tls.TcpTlsContext;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.quic.tls.TlsOptions;
+import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.aggregate.Aggregator;
+import org.vexor.serve.aggregate.NodeRegistry;
+import org.vexor.serve.aggregate.TokenAuthenticator;
+import org.vexor.serve.http.HttpPort;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `vexor aggregate`: collects the status and metrics of many nodes.
+@Command(
+    name = "aggregate",
+    description = {
+      "Collect the status and metrics of many nodes for one dashboard and one Prometheus target.",
+      "Example: vexor aggregate --listen 0.0.0.0:9100 --cert cert.pem --key key.pem --token report.token --read-token read.token --state nodes.txt",
+      "Nodes connect with --report-to URL, also from behind NAT. Runs until Ctrl-C or SIGTERM."
+    },
+    mixinStandardHelpOptions = true)
+public final class AggregateCommand implements Callable<Integer>, Validated {
+  private static final int MIN_TOKEN_LENGTH = 16;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "[ADDR:]PORT",
+      required = true,
+      description =
+          "TCP address for reports, dashboard and metrics; requires --token unless it is loopback (default ADDR: 127.0.0.1)")
+  private String listen = "";
+
+  @Option(
+      names = "--token",
+      paramLabel = "FILE",
+      description =
+          "File with the bearer token that nodes report with; without --read-token it also grants read access")
+  private @Nullable Path token;
+
+  @Option(
+      names = "--read-token",
+      paramLabel = "FILE",
+      description =
+          "File with a separate token for reading: Prometheus sends it as a bearer token, browsers as the password")
+  private @Nullable Path readToken;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "PEM certificate chain; enables TLS, and is reloaded on SIGHUP")
+  private @Nullable Path cert;
+
+  @Option(names = "--key", paramLabel = "FILE", description = "PEM private key of --cert")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--state",
+      paramLabel = "FILE",
+      description =
+          "File that keeps the node names, so that a dead node is still reported after a restart")
+  private @Nullable Path state;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void validate() throws UserException, ConfigException {
+    var _ = new NodeRegistry(Optional.ofNullable(state), (_, _) -> {}, System::nanoTime);
+    var _ = authenticator();
+    var _ = certificate();
+  }
+
+  @Override
+  public Integer call() throws UserException, ConfigException {
+    NodeLog log = ProcessLog.of(spec.commandLine().getErr());
+    Optional<TokenAuthenticator> authenticator = authenticator();
+    Optional<TcpTlsContext> tls = certificate().map(initial -> tls(initial, log));
+    if (tls.isEmpty() && !isLoopback()) {
+      log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
+    }
+    var registry = new NodeRegistry(Optional.ofNullable(state), log, System::nanoTime);
+    var components = new Components();
+    components.add(registry);
+    var end = new CompletableFuture<Optional<NodeFailure>>();
+    StopSignal stop =
+        StopSignal.install(() -> end.complete(Optional.empty()), Duration.ofSeconds(2));
+    try (var feed = MetricsOption.feed("aggregate", components)) {
+      var aggregator = new Aggregator(authenticator, registry, feed);
+      try (var port = HttpPort.start(aggregator.site(), tls, MetricsOption.address(listen));
+          var supervisor = new Supervisor(System::nanoTime, log)) {
+        components.add(supervisor);
+        supervisor.watch("vexor-http", port.executor());
+        supervisor.everySecond(registry::tick);
+        HealthMonitor.attach(aggregator.self(), supervisor, log);
+        var _ = supervisor.failure().thenAccept(failure -> end.complete(Optional.of(failure)));
+        supervisor.start();
+        announce((tls.isPresent() ? "https://" : "http://") + advertisedAddress(port.address()));
+        end.join()
+            .ifPresent(
+                failure -> {
+                  throw failure;
+                });
+      }
+    } catch (IOException e) {
+      throw new UserException("--listen " + listen + ": " + e.getMessage(), e);
+    } finally {
+      stop.finished();
+    }
+    return 0;
+  }
+
+  /// The address to print for nodes: the host name if `bound` is a wildcard address, to which they
+  /// cannot connect.
+  private static String advertisedAddress(InetSocketAddress bound) throws UserException {
+    return bound.getAddress().isAnyLocalAddress()
+        ? ReportOptions.hostName() + ":" + bound.getPort()
+        : Endpoint.of(bound).toString();
+  }
+
+  private void announce(String url) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println("  dashboard     " + url + "/");
+    out.println("  metrics       " + url + "/metrics");
+    out.println("  nodes report  --report-to " + url);
+    out.flush();
+  }
+
+  private boolean isLoopback() throws UserException {
+    return MetricsOption.address("--listen", listen).getAddress().isLoopbackAddress();
+  }
+
+  private Optional<TokenAuthenticator> authenticator() throws UserException {
+    Optional<String> report = ReportOptions.secret("--token", token);
+    String read = ReportOptions.secret("--read-token", readToken).or(() -> report).orElse("");
+    if (report.isEmpty() && readToken != null) {
+      throw new UserException("--read-token requires --token FILE for the nodes");
+    }
+    if (!isLoopback() && Math.min(report.orElse("").length(), read.length()) < MIN_TOKEN_LENGTH) {
+      throw new UserException(
+          "--listen %s requires authentication: set --token FILE. Tokens need at least %d characters; create one with 'openssl rand -hex 32'"
+              .formatted(listen, MIN_TOKEN_LENGTH));
+    }
+    return report.map(secret -> new TokenAuthenticator(secret, read));
+  }
+
+  private Optional<TlsIdentity> certificate() throws UserException {
+    if (cert == null && key == null) {
+      return Optional.empty();
+    }
+    if (cert == null || key == null) {
+      throw new UserException("--cert and --key must be given together");
+    }
+    try {
+      return Optional.of(TlsIdentity.fromPem(cert, key));
+    } catch (IllegalArgumentException | UncheckedIOException e) {
+      throw new UserException("--cert, --key: " + e.getMessage(), e);
+    }
+  }
+
+  private TcpTlsContext tls(TlsIdentity initial, NodeLog log) {
+    var current = new AtomicReference<>(initial);
+    HangupSignal.on(
+        () -> {
+          try {
+            certificate().ifPresent(current::set);
+            log.info("certificate reloaded");
+          } catch (UserException e) {
+            log.warn("keeping the old certificate: " + e.getMessage());
+          }
+        });
+    return TcpTlsContext.server(
+        TlsOptions.of("http/1.1")
+            .withIdentity(TlsIdentity.following(() -> Objects.requireNonNull(current.get()))));
+  }
+}

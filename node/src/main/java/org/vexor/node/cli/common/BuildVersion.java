@@ -1,0 +1,30 @@
+package org.vexor.node.cli.common;
+
+import java.io.IOException;
+import org.vexor.serve.version.BuildInfo;
+import picocli.CommandLine.IVersionProvider;
+
+/// The output of `vexor version`.
+public final class BuildVersion implements IVersionProvider {
+
+  @Override
+  public String[] getVersion() throws IOException {
+    return new String[] {
+      "vexor " + version() + " (commit " + BuildInfo.CURRENT.commit() + ")",
+      "java "
+          + Runtime.version()
+          + " ("
+          + System.getProperty("java.vm.name")
+          + "), "
+          + System.getProperty("os.name")
+          + " "
+          + System.getProperty("os.version")
+          + " "
+          + System.getProperty("os.arch")
+    };
+  }
+
+  public static String version() throws IOException {
+    return BuildInfo.CURRENT.version();
+  }
+}

@@ -1,0 +1,71 @@
+package org.vexor.node.cli.common;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.solana.crypto.Keypair;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The gossip identity and the contacts file.
+public final class GossipNodeOptions {
+  private static final System.Logger LOG = System.getLogger(GossipNodeOptions.class.getName());
+
+  @Mixin private final IdentityOption identity = new IdentityOption();
+
+  @Option(
+      names = "--contacts",
+      paramLabel = "FILE",
+      description = "File that stores known gossip peers, to bootstrap from them after a restart")
+  private @Nullable Path contacts;
+
+  public Keypair keypair() throws UserException {
+    return identity.keypair();
+  }
+
+  public Optional<Keypair> configuredKeypair() throws UserException {
+    return identity.isGiven() ? Optional.of(identity.keypair()) : Optional.empty();
+  }
+
+  public Optional<Path> contactFile() {
+    return Optional.ofNullable(contacts);
+  }
+
+  /// The addresses of the entrypoints. A name that does not resolve is a warning if another does.
+  public static List<Endpoint> entrypoints(List<String> texts) throws UserException {
+    var endpoints = new ArrayList<Endpoint>();
+    var failures = new ArrayList<UserException>();
+    for (String text : entrypointNames(texts).names()) {
+      try {
+        endpoints.add(endpoint("--entrypoint", text));
+      } catch (UserException e) {
+        failures.add(e);
+      }
+    }
+    if (endpoints.isEmpty() && !failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+    failures.forEach(e -> LOG.log(System.Logger.Level.WARNING, "{0}", e.getMessage()));
+    return endpoints;
+  }
+
+  public static Entrypoints entrypointNames(List<String> texts) throws UserException {
+    try {
+      return new Entrypoints(texts);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--entrypoint: " + e.getMessage(), e);
+    }
+  }
+
+  public static Endpoint endpoint(String option, String text) throws UserException {
+    try {
+      return Endpoint.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(option + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package org.vexor.node.cli.common;
+
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.page.Watched;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Adds reporting to an aggregator to [MetricsOption], and `--http`, a former name of `--metrics`.
+/// Both may be given.
+public final class HttpOptions extends MetricsOption {
+  @Option(
+      names = "--http",
+      hidden = true,
+      paramLabel = "[ADDR:]PORT",
+      description =
+          "Serve the dashboard, /metrics, /livez and /readyz without authentication; same as --metrics (default ADDR: 127.0.0.1)")
+  private @Nullable String http;
+
+  @Mixin private ReportOptions reportOptions = new ReportOptions();
+
+  @Override
+  public StatusOptions.Served serve(Watched program, PrintWriter messages, Supervisor supervisor)
+      throws UserException {
+    StatusOptions.Served server = super.serve(program, messages, supervisor);
+    StatusOptions.Served reporter = reportOptions.start(program, messages);
+    return () -> {
+      reporter.close();
+      server.close();
+    };
+  }
+
+  @Override
+  public Map<String, String> given() {
+    var all = new TreeMap<>(super.given());
+    if (http != null) {
+      all.put("--http", http);
+    }
+    return all;
+  }
+
+  @Override
+  public void validate() throws UserException {
+    super.validate();
+    var _ = reportOptions.target();
+  }
+}

@@ -1,0 +1,40 @@
+package org.vexor.node.cli.common;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import picocli.CommandLine.Option;
+
+/// The `--identity` option.
+public final class IdentityOption implements Validated {
+  @Option(
+      names = "--identity",
+      paramLabel = "KEYPAIR",
+      converter = InputFile.class,
+      description = "Identity keypair file (default: a new identity at every start)")
+  private @Nullable Path file;
+
+  boolean isGiven() {
+    return file != null;
+  }
+
+  public Keypair keypair() throws UserException {
+    if (file == null) {
+      return Keypair.generate();
+    }
+    try {
+      return KeypairFile.read(file);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserException("--identity " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    if (file != null) {
+      var _ = keypair();
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package org.vexor.node.cli.common;
+
+import java.io.IOException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import org.vexor.runtime.io.FileFailure;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Converts the path of an input file, and fails early if the file is missing or unreadable.
+public final class InputFile implements ITypeConverter<Path> {
+  @Override
+  public Path convert(String text) {
+    Path file = Path.of(text);
+    try {
+      FileSystems.getDefault().provider().checkAccess(file, AccessMode.READ);
+      return file;
+    } catch (IOException e) {
+      throw new TypeConversionException(text + ": " + FileFailure.why(e));
+    }
+  }
+}

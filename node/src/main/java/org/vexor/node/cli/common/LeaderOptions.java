@@ -1,0 +1,82 @@
+package org.vexor.node.cli.common;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.cluster.LeaderScheduleJson;
+import org.vexor.turbine.verify.SlotLeaders;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Option;
+
+/// A leader schedule that is given on the command line.
+public final class LeaderOptions implements Validated {
+  /// Slots in an epoch of the public clusters.
+  private static final int EPOCH_SLOTS = 432_000;
+
+  /// The two mutually exclusive sources.
+  static final class Leaders {
+    @Option(
+        names = "--leader",
+        paramLabel = "PUBKEY",
+        description = "Identity of the leader of all slots, instead of a leader schedule")
+    private @Nullable String leader;
+
+    @Option(
+        names = "--leader-schedule",
+        paramLabel = "FILE",
+        description =
+            "Leader schedule: JSON from getLeaderSchedule or 'solana leader-schedule --output json'")
+    private @Nullable Path schedule;
+  }
+
+  @ArgGroup(exclusive = true)
+  private @Nullable Leaders leaders;
+
+  @Option(
+      names = "--epoch-start",
+      paramLabel = "SLOT",
+      description =
+          "First slot of the epoch of --leader-schedule (default: the lowest absolute slot in the file, or 0)")
+  private @Nullable Long epochStart;
+
+  /// Whether `--leader` or `--leader-schedule` is set.
+  public boolean areGiven() {
+    return leaders != null;
+  }
+
+  /// The configured leaders, if any.
+  public Optional<SlotLeaders> slotLeaders() throws UserException {
+    if (leaders == null) {
+      return Optional.empty();
+    }
+    if (leaders.leader != null) {
+      try {
+        return Optional.of(SlotLeaders.always(Pubkey.fromBase58(leaders.leader)));
+      } catch (IllegalArgumentException e) {
+        throw new UserException("--leader: " + e.getMessage(), e);
+      }
+    }
+    return Optional.of(schedule(leaders.schedule == null ? Path.of("") : leaders.schedule));
+  }
+
+  private SlotLeaders schedule(Path file) throws UserException {
+    try {
+      return SlotLeaders.of(
+          epochStart == null
+              ? LeaderScheduleJson.read(file, EPOCH_SLOTS)
+              : LeaderScheduleJson.read(file, epochStart, EPOCH_SLOTS));
+    } catch (IOException e) {
+      throw new UserException(
+          "--leader-schedule " + file + " cannot be read: " + e.getMessage(), e);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--leader-schedule: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    var _ = slotLeaders();
+  }
+}

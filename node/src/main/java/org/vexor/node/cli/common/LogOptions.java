@@ -1,0 +1,142 @@
+package org.vexor.node.cli.common;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.log.EscapingWriter;
+import org.vexor.node.log.LineOutput;
+import org.vexor.node.log.LogFormat;
+import org.vexor.node.log.LogLevels;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.node.process.HangupSignal;
+import org.vexor.node.process.Progress;
+import org.vexor.node.process.SystemSignal;
+import org.vexor.runtime.io.FileFailure;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/// The logging options of commands that run until they are stopped.
+public final class LogOptions {
+  private static final String MIXIN = "log";
+  private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
+
+  /// Commands that colour or redraw the terminal, and print no remote text.
+  private static final Set<String> OWN_CONTROL_CHARACTERS = Set.of("help", "spy");
+
+  /// Commands whose standard output is a log as well. `run` opens its own.
+  private static final Set<String> LOGS_TO_STDOUT =
+      Set.of("proxy", "ip", "socks", "transparent", "udp");
+
+  @Option(
+      names = "--log",
+      paramLabel = "FILE",
+      description =
+          "Append the log to FILE, which SIGHUP and SIGUSR1 reopen; - for standard error (default: standard error, but standard output for the status lines of proxy and tunnel)")
+  private @Nullable String file;
+
+  @Option(
+      names = "--log-format",
+      paramLabel = "plain|time|json",
+      converter = Formats.class,
+      description =
+          "Log format: plain (message only), time (with timestamp and level) or json (default: plain; time with --log)")
+  private @Nullable LogFormat format;
+
+  @Option(
+      names = "--log-level",
+      paramLabel = "LEVELS",
+      converter = Levels.class,
+      description =
+          "Log level: error, warn, info or debug, also per component, as in info,gossip=debug (default: info)")
+  private @Nullable LogLevels levels;
+
+  @Option(names = "--quiet", description = "Log only warnings and errors")
+  private boolean quiet;
+
+  static final class Formats implements CommandLine.ITypeConverter<LogFormat> {
+    @Override
+    public LogFormat convert(String text) {
+      return Arrays.stream(LogFormat.values())
+          .filter(each -> each.name().equalsIgnoreCase(text))
+          .findFirst()
+          .orElseThrow(
+              () -> new TypeConversionException("'" + text + "' is not plain, time or json"));
+    }
+  }
+
+  static final class Levels implements CommandLine.ITypeConverter<LogLevels> {
+    @Override
+    public LogLevels convert(String text) {
+      try {
+        return LogLevels.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+
+  public static void addTo(CommandSpec command) {
+    command.addMixin(MIXIN, CommandSpec.forAnnotatedObject(new LogOptions()));
+  }
+
+  private static Optional<LogOptions> of(CommandSpec command) {
+    return Optional.ofNullable(command.mixins().get(MIXIN))
+        .map(mixin -> (LogOptions) mixin.userObject());
+  }
+
+  /// Whether `--quiet` or `--log-format json` is set, which suppresses the text line for each slot.
+  public static boolean isTerse(CommandSpec command) {
+    return of(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
+  }
+
+  /// Whether `--log` is set. Without it, `proxy` and `tunnel` print their status lines to standard
+  /// output, where scripts wait for them.
+  public static boolean hasDestination(CommandSpec command) {
+    return of(command).filter(log -> log.file != null).isPresent();
+  }
+
+  /// Redirects the standard streams of the main program: to the log if `command` has these options,
+  /// and otherwise through a writer that escapes control characters.
+  ///
+  /// @throws UserException if the log file cannot be opened
+  public static void redirectOutput(CommandLine program, CommandSpec command) throws UserException {
+    Optional<LogOptions> options = of(command);
+    if (options.isPresent()) {
+      options.get().install(program, command.name());
+    } else if (!OWN_CONTROL_CHARACTERS.contains(command.name())) {
+      program
+          .setOut(EscapingWriter.to(program.getOut()))
+          .setErr(EscapingWriter.to(program.getErr()));
+    }
+  }
+
+  private void install(CommandLine line, String command) throws UserException {
+    Optional<Path> path =
+        file == null || file.equals("-") ? Optional.empty() : Optional.of(Path.of(file));
+    try {
+      line.setErr(
+          ProcessLog.install(
+              path,
+              Objects.requireNonNullElse(
+                  format, path.isPresent() ? LogFormat.TIME : LogFormat.PLAIN),
+              Objects.requireNonNullElse(levels, LogLevels.parse(quiet ? "warn" : "info"))));
+      if (LOGS_TO_STDOUT.contains(command)) {
+        line.setOut(EscapingWriter.to(LineOutput.stdout(LineOutput.JSON_MARKER).writer()));
+      }
+    } catch (IOException e) {
+      throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
+    }
+    SystemSignal.on("USR1", LineOutput::reopenAll);
+    // SIGHUP reopens the outputs. It is not caught for a log on a terminal, since closing the
+    // terminal must still stop the command.
+    if (path.isPresent() || (SERVICES.contains(command) && !Progress.isTerminal())) {
+      HangupSignal.on(() -> {});
+    }
+  }
+}

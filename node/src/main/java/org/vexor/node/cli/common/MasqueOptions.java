@@ -1,0 +1,245 @@
+package org.vexor.node.cli.common;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Target;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.gateway.masque.MasqueNode;
+import org.vexor.gateway.masque.ProxyUse;
+import org.vexor.gateway.masque.ProxyVerdict;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.packet.PortException;
+import org.vexor.runtime.route.Egress;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.crypto.Keypair;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// The MASQUE client options of sending commands. Each overrides its key in `[masque]`.
+public final class MasqueOptions implements Validated {
+  /// Covers most handshakes and the health check.
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+  /// Exceeds the handshake timeout, so that the cause of a failure is known.
+  private static final Duration TIMEOUT_IF_REQUIRED = Duration.ofSeconds(12);
+
+  @Option(
+      names = "--enable-masque",
+      description = "Use a MASQUE proxy according to --masque-policy (default: off)")
+  private boolean enabled;
+
+  @Option(
+      names = "--masque-proxy-host",
+      paramLabel = "HOST|URL",
+      description = "Host name of the MASQUE proxy, or https://NAME:PASSWORD@HOST:PORT")
+  private @Nullable String host;
+
+  @Option(
+      names = "--masque-proxy-port",
+      paramLabel = "PORT",
+      description = "UDP and TCP port of the MASQUE proxy (default: 443)")
+  private @Nullable Integer port;
+
+  @Option(
+      names = "--masque-ca",
+      paramLabel = "FILE",
+      description =
+          "PEM file with the CAs of the MASQUE proxy's certificate (default: the JVM's trust "
+              + "store)")
+  private @Nullable Path ca;
+
+  @Option(
+      names = "--masque-proxy-key",
+      paramLabel = "HEX",
+      description = "Pin the Ed25519 key of the MASQUE proxy instead of using --masque-ca")
+  private @Nullable String key;
+
+  @Option(
+      names = "--masque-auth",
+      paramLabel = "FILE|NAME:PASSWORD",
+      description =
+          "MASQUE credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
+  private @Nullable String auth;
+
+  @Option(
+      names = "--masque-policy",
+      paramLabel = "direct|race|bind|require",
+      description =
+          "When to use the MASQUE proxy: direct (as failover), race (try both paths), bind (direct with --masque-bind) or require (always) (default: direct)")
+  private @Nullable String policy;
+
+  @Option(
+      names = "--masque-bind",
+      description =
+          "Receive on public UDP ports of the MASQUE proxy (NAT traversal), with any --masque-policy; only for 'vexor run' (default: off)")
+  private boolean bind;
+
+  @Option(
+      names = "--masque-echo",
+      paramLabel = "HOST:PORT",
+      description = "UDP echo server for the health check of the MASQUE proxy")
+  private @Nullable String echo;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "TOML configuration file with this command's table and [masque]")
+  private @Nullable Path file;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  /// The `[masque]` table, overridden by the options.
+  public MasqueConfig config() throws ConfigException {
+    MasqueConfig base = file == null ? MasqueConfig.DEFAULT : MasqueConfig.read(file);
+    return new MasqueConfig(
+        enabled || base.enabled(),
+        orBase(host, base.host()),
+        port == null ? base.port() : port,
+        orBase(ca, base.ca()),
+        orBase(key, base.key()),
+        orBase(auth, base.auth()),
+        base.http(),
+        policy == null ? base.policy() : MasqueConfig.Policy.of(policy),
+        orBase(echo, base.echo()),
+        bind || base.bind());
+  }
+
+  /// Whether the options, rather than the file, select a proxy.
+  public boolean isOnCommandLine() {
+    return enabled || host != null;
+  }
+
+  private static <T> Optional<T> orBase(@Nullable T override, Optional<T> base) {
+    return override == null ? base : Optional.of(override);
+  }
+
+  /// A command's outbound routes and the proxy client that they use.
+  public record Outward(Egress way, Optional<ProxyUse> proxy) implements AutoCloseable {
+    @Override
+    public void close() {
+      proxy.ifPresent(ProxyUse::close);
+    }
+  }
+
+  /// Starts the proxy of a short-lived command, and waits for its first health check.
+  ///
+  /// @throws UserException if a setting is invalid, or a required proxy is unavailable
+  public Outward open(PrintWriter messages) throws UserException {
+    requireNoBypass();
+    warn(messages);
+    Optional<MasqueConfig> enabledConfig = enabledConfig();
+    if (enabledConfig.isEmpty()) {
+      return new Outward(Egress.DIRECT, Optional.empty());
+    }
+    if (bind) {
+      messages.println("warning: --masque-bind has no effect on this command");
+    }
+    MasqueConfig config = enabledConfig.get();
+    var isStarting = new AtomicBoolean(config.isRequired());
+    ProxyUse proxy = start(config, Optional.empty(), messages, isStarting::get);
+    ProxyStart.route(config, CompletableFuture.completedFuture(proxy));
+    ProxyVerdict verdict =
+        proxy.node().awaitVerdict(config.isRequired() ? TIMEOUT_IF_REQUIRED : TIMEOUT);
+    if (config.isRequired() && !verdict.isUsable()) {
+      proxy.close();
+      throw new UserException("cannot use the required MASQUE proxy: " + verdict);
+    }
+    isStarting.set(false);
+    return new Outward(proxy.egress(), Optional.of(proxy));
+  }
+
+  /// Rejects the command's options whose traffic would bypass a required proxy.
+  public void requireNoBypass() throws UserException {
+    if (enabledConfig().filter(MasqueConfig::isRequired).isEmpty()) {
+      return;
+    }
+    if (!command.name().equals("run") && !values("--entrypoint").isEmpty()) {
+      throw bypass("--entrypoint", "use --rpc, or send through the --rpc-bind port of 'vexor run'");
+    }
+    if (!values("--forward").stream().allMatch(Target::isLoopbackAuthority)) {
+      throw bypass("--forward", "forward only to loopback");
+    }
+    if (!values("--report-proxy").stream()
+        .map(url -> url.replaceFirst(".*[@/](?=.)", ""))
+        .allMatch(Target::isLoopbackAuthority)) {
+      throw bypass(
+          "--report-proxy",
+          "remove it, and set HTTPS_PROXY if the MASQUE proxy is behind an HTTP proxy");
+    }
+  }
+
+  private List<String> values(String option) {
+    OptionSpec found = command.findOption(option);
+    return found == null ? List.of() : found.stringValues();
+  }
+
+  private static UserException bypass(String option, String fix) {
+    return new UserException(
+        option + " would bypass the proxy, which --masque-policy require forbids; " + fix);
+  }
+
+  /// Prints a warning for each setting that has no effect.
+  public void warn(PrintWriter messages) throws UserException {
+    try {
+      config().warnings().forEach(warning -> messages.println("warning: " + warning));
+      messages.flush();
+    } catch (ConfigException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// The configuration, if the proxy is enabled.
+  ///
+  /// @throws UserException if it is invalid
+  public Optional<MasqueConfig> enabledConfig() throws UserException {
+    try {
+      return Optional.of(config()).filter(MasqueConfig::enabled);
+    } catch (ConfigException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// Starts the client, which logs each change of the proxy's health.
+  ///
+  /// @param identity the client certificate's key, if the proxy requests one
+  /// @param callerReportsFailure while true, a failure is not logged
+  /// @throws UserException if a setting is invalid
+  static ProxyUse start(
+      MasqueConfig config,
+      Optional<Keypair> identity,
+      PrintWriter messages,
+      BooleanSupplier callerReportsFailure)
+      throws UserException {
+    Consumer<String> lines = ProcessLog.of(messages).named("masque")::info;
+    try {
+      MasqueNode node =
+          MasqueNode.start(
+              config,
+              identity,
+              (verdict, line) -> {
+                if (verdict.isUsable() || !callerReportsFailure.getAsBoolean()) {
+                  lines.accept(line);
+                }
+              });
+      return new ProxyUse(node, lines);
+    } catch (ConfigException | PortException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void validate() throws ConfigException {
+    config().validate();
+  }
+}

@@ -1,0 +1,149 @@
+package org.vexor.node.cli.common;
+
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.PortConfig;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.cluster.PortCheck;
+import picocli.CommandLine.Option;
+
+/// The ports that a node binds and the addresses that it advertises.
+public final class NodePortOptions {
+  private static final int DEFAULT_TVU_PORT = 9004;
+
+  @Option(
+      names = "--tvu-bind",
+      paramLabel = "ADDR:PORT",
+      description =
+          "UDP address of the TVU; public clusters send shreds to only one node per IP address (default 0.0.0.0:9004)")
+  private @Nullable String tvuBind;
+
+  @Option(
+      names = "--bind-address",
+      paramLabel = "IP",
+      description =
+          "IP address for the TVU, gossip and repair ports; an alternative to --tvu-bind (default 0.0.0.0)")
+  private @Nullable String bindAddress;
+
+  @Option(
+      names = "--gossip-port",
+      paramLabel = "PORT",
+      description = "UDP port for gossip; an alternative to --gossip-bind (default 9001)")
+  private @Nullable Integer gossipPort;
+
+  @Option(
+      names = "--dynamic-port-range",
+      paramLabel = "MIN-MAX",
+      description =
+          "UDP ports for TVU, gossip, repair, retransmit, forwarding and the TPU client, unless set individually; MAX is excluded (default: ports without a default use 9020-9060)")
+  private @Nullable String range;
+
+  @Option(
+      names = {"--public-address", "--gossip-host"},
+      paramLabel = "IP",
+      description =
+          "IP address to advertise in gossip (default: the bind address, or else the address that the entrypoints see)")
+  private @Nullable String publicAddress;
+
+  @Option(
+      names = "--public-tvu-address",
+      paramLabel = "HOST:PORT",
+      description = "TVU address to advertise in gossip, for NAT with port mapping")
+  private @Nullable String publicTvu;
+
+  @Option(
+      names = "--advertise-shared-tvu",
+      description =
+          "Advertise the TVU even if another node has one on the same public IP address; turbine then serves only one of them")
+  private boolean advertiseSharedTvu;
+
+  public PortConfig config() throws UserException {
+    Optional<Endpoint> host =
+        publicAddress == null
+            ? Optional.empty()
+            : Optional.of(host("--public-address", publicAddress));
+    Optional<Endpoint> tvu =
+        publicTvu == null
+            ? Optional.empty()
+            : Optional.of(GossipNodeOptions.endpoint("--public-tvu-address", publicTvu));
+    if (host.filter(Endpoint::isAnyLocal).isPresent()
+        || tvu.filter(at -> at.isAnyLocal() || at.port() == 0).isPresent()) {
+      throw new UserException(
+          "--public-address, --public-tvu-address: peers cannot reach a wildcard address or port 0");
+    }
+    return new PortConfig(range(), host.map(Endpoint::address), tvu, advertiseSharedTvu);
+  }
+
+  public Endpoint tvu(ClusterConfig cluster) throws UserException {
+    if (tvuBind != null && bindAddress != null) {
+      throw new UserException("set either --tvu-bind or --bind-address, not both");
+    }
+    if (tvuBind != null) {
+      return GossipNodeOptions.endpoint("--tvu-bind", tvuBind);
+    }
+    Endpoint host = host("--bind-address", bindAddress == null ? "0.0.0.0" : bindAddress);
+    int gossip =
+        gossipPort != null ? gossipPort : cluster.gossipBind().map(Endpoint::port).orElse(0);
+    return firstFree(host, gossip).orElse(host.withPort(DEFAULT_TVU_PORT));
+  }
+
+  public ClusterConfig withGossip(ClusterConfig cluster, Endpoint tvu) throws UserException {
+    if (cluster.gossipBind().isPresent()) {
+      if (gossipPort != null) {
+        throw new UserException("set either --gossip-bind or --gossip-port, not both");
+      }
+      return cluster;
+    }
+    if (gossipPort != null && (gossipPort < 0 || gossipPort > 0xffff)) {
+      throw new UserException("--gossip-port " + gossipPort + ": must be between 0 and 65535");
+    }
+    return new ClusterConfig(
+        cluster.entrypoints(),
+        cluster.rpc(),
+        cluster.genesis(),
+        gossipPort == null ? firstFree(tvu, tvu.port()) : Optional.of(tvu.withPort(gossipPort)));
+  }
+
+  /// The first free port of `--dynamic-port-range` other than `reserved`. If none is free, returns
+  /// the first of the range, so that binding it reports why.
+  private Optional<Endpoint> firstFree(Endpoint host, int reserved) throws UserException {
+    return range()
+        .map(
+            ports ->
+                IntStream.range(ports.min(), ports.max())
+                    .filter(port -> port != reserved)
+                    .mapToObj(host::withPort)
+                    .filter(PortCheck::isFree)
+                    .findFirst()
+                    .orElse(host.withPort(ports.min())));
+  }
+
+  private Optional<PortConfig.Range> range() throws UserException {
+    return range("--dynamic-port-range", range);
+  }
+
+  /// Parses `MIN-MAX`, if it is given.
+  public static Optional<PortConfig.Range> range(String option, @Nullable String range)
+      throws UserException {
+    if (range == null) {
+      return Optional.empty();
+    }
+    if (!range.matches("[0-9]{1,5}-[0-9]{1,5}")) {
+      throw new UserException(option + " " + range + ": expected MIN-MAX, such as 9000-9020");
+    }
+    String[] bounds = range.split("-", -1);
+    try {
+      return Optional.of(
+          new PortConfig.Range(Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1])));
+    } catch (IllegalArgumentException e) {
+      throw new UserException(option + " " + range + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static Endpoint host(String option, String text) throws UserException {
+    return GossipNodeOptions.endpoint(
+        option, (text.contains(":") && !text.startsWith("[") ? "[" + text + "]" : text) + ":0");
+  }
+}

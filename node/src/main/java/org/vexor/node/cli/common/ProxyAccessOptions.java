@@ -1,0 +1,78 @@
+package org.vexor.node.cli.common;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.masque.ProxyAccess;
+import org.vexor.runtime.status.ConfigException;
+import picocli.CommandLine.Option;
+
+/// The options for connecting to a MASQUE proxy, shared by `tunnel` and `doctor`.
+public final class ProxyAccessOptions implements Validated {
+  @Option(
+      names = "--proxy",
+      paramLabel = "URL",
+      required = true,
+      description =
+          "MASQUE proxy: https://HOST:PORT, HOST:PORT, or a URI template with {target_host} and"
+              + " {target_port}")
+  private String proxy = "";
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description =
+          "PEM file with the CAs of the proxy's certificate (default: the JVM's trust store)")
+  private @Nullable Path ca;
+
+  @Option(
+      names = "--proxy-key",
+      paramLabel = "HEX",
+      description = "Pin the Ed25519 key of the proxy's certificate instead of using --ca")
+  private @Nullable String proxyKey;
+
+  @Option(
+      names = "--auth",
+      paramLabel = "FILE|NAME:PASSWORD",
+      description =
+          "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
+  private @Nullable String auth;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "PEM file with the client certificate (mTLS)")
+  private @Nullable Path cert;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "PEM file with the private key for --cert (PKCS#8)")
+  private @Nullable Path key;
+
+  @Option(
+      names = {"--http-versions", "--http"},
+      paramLabel = "V[,V]",
+      split = ",",
+      description = "Allowed HTTP versions: 3, 2, 1.1 (default: all, newest first)")
+  private List<String> http = List.of();
+
+  public ProxyAccess access() {
+    return new ProxyAccess(
+        proxy,
+        Optional.ofNullable(ca),
+        Optional.ofNullable(proxyKey),
+        Optional.ofNullable(auth),
+        Optional.ofNullable(cert),
+        Optional.ofNullable(key),
+        http);
+  }
+
+  @Override
+  public void validate() throws ConfigException {
+    if (!proxy.isEmpty()) {
+      var _ = access().options();
+    }
+  }
+}

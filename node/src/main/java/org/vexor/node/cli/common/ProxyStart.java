@@ -1,0 +1,132 @@
+package org.vexor.node.cli.common;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.gateway.masque.MasqueNode;
+import org.vexor.gateway.masque.ProxyUse;
+import org.vexor.gateway.masque.ProxyVerdict;
+import org.vexor.gateway.outbound.OutboundRouter;
+import org.vexor.runtime.cluster.ProxyUsage;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.solana.crypto.Keypair;
+
+/// Starts a node's MASQUE client in the background, since loading its classes takes longer than
+/// connecting. Only [#await] is thread-safe.
+public final class ProxyStart implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ProxyUsage usage;
+  private final Optional<FutureTask<ProxyUse>> starting;
+  private volatile boolean isAwaited;
+  private boolean closed;
+
+  private ProxyStart(
+      Optional<MasqueConfig> config, Optional<Keypair> identity, PrintWriter messages) {
+    usage =
+        config
+            .map(proxy -> new ProxyUsage(true, proxy.isRequired(), proxy.hasBoundPorts()))
+            .orElse(ProxyUsage.NONE);
+    isAwaited = usage.isRequired() || usage.hasBoundPorts();
+    starting =
+        config.map(
+            proxy ->
+                new FutureTask<>(
+                    () -> MasqueOptions.start(proxy, identity, messages, () -> isAwaited)));
+  }
+
+  /// Makes the proxy a route for outbound TCP.
+  static void route(MasqueConfig config, Future<ProxyUse> started) {
+    OutboundRouter.installed().ifPresent(router -> router.useTunnel(started, config.isRequired()));
+  }
+
+  /// Starts the client, if a proxy is enabled.
+  ///
+  /// @param identity the client certificate's key, if the proxy requests one
+  /// @throws UserException if the options are invalid
+  public static ProxyStart begin(
+      MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
+      throws UserException {
+    options.warn(messages);
+    Optional<MasqueConfig> wanted = options.enabledConfig();
+    var start = new ProxyStart(wanted, identity, messages);
+    start.starting.ifPresent(task -> route(wanted.orElseThrow(), task));
+    start.starting.ifPresent(task -> Thread.ofPlatform().daemon().name("masque-start").start(task));
+    return start;
+  }
+
+  public ProxyUsage usage() {
+    return usage;
+  }
+
+  /// Waits until the proxy is usable, if the node cannot start without it.
+  ///
+  /// @param onWait receives the current reason, and empty at the end
+  /// @throws UserException if the proxy rejects the credentials
+  public void awaitUsable(Consumer<Optional<String>> onWait, NodeLog log)
+      throws UserException, InterruptedException {
+    if (!isAwaited) {
+      return;
+    }
+    MasqueNode node = await().orElseThrow().node();
+    long warnedNs = System.nanoTime() - WARNING_INTERVAL_NS;
+    for (ProxyVerdict verdict = node.verdict(); !verdict.isUsable(); verdict = node.verdict()) {
+      if (verdict.kind() == ProxyVerdict.Kind.REFUSED) {
+        throw new UserException(
+            "MASQUE proxy " + node.authority() + " " + verdict + "; check --masque-auth");
+      }
+      String reason = "waiting for the MASQUE proxy " + node.authority() + ": " + verdict;
+      onWait.accept(Optional.of(reason));
+      if (verdict.kind() != ProxyVerdict.Kind.TRYING
+          && System.nanoTime() - warnedNs >= WARNING_INTERVAL_NS) {
+        warnedNs = System.nanoTime();
+        log.warn(reason + "; retrying");
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+    isAwaited = false;
+    onWait.accept(Optional.empty());
+  }
+
+  /// Waits until the client has started; empty without a proxy.
+  ///
+  /// @throws UserException if a setting is invalid
+  public Optional<ProxyUse> await() throws UserException {
+    return starting.isEmpty() ? Optional.empty() : Optional.of(result(starting.get()));
+  }
+
+  private static ProxyUse result(FutureTask<ProxyUse> task) throws UserException {
+    try {
+      return task.get();
+    } catch (ExecutionException e) {
+      Throwable cause = e.getCause();
+      if (cause instanceof UserException) {
+        throw new UserException(String.valueOf(cause.getMessage()), cause);
+      }
+      throw new IllegalStateException("cannot start the MASQUE client", cause);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UserException("interrupted while connecting to the MASQUE proxy", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      await().ifPresent(ProxyUse::close);
+    } catch (UserException _) {
+      // The client did not start, and await() has reported why.
+    }
+  }
+}

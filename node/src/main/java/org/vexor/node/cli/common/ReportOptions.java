@@ -1,0 +1,119 @@
+package org.vexor.node.cli.common;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.HttpProxy;
+import org.vexor.base.text.TextLine;
+import org.vexor.base.text.UserFile;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.runtime.io.FileFailure;
+import org.vexor.serve.aggregate.NodeRegistry;
+import org.vexor.serve.aggregate.Uplink;
+import org.vexor.serve.page.Watched;
+import picocli.CommandLine.Option;
+
+/// The options for reporting to an aggregator.
+public final class ReportOptions {
+  @Option(
+      names = "--report-to",
+      paramLabel = "URL",
+      description =
+          "URL of an aggregator ('vexor aggregate') to send status and metrics to, over an outbound WebSocket")
+  private @Nullable String url;
+
+  @Option(
+      names = "--report-as",
+      paramLabel = "NAME",
+      description = "Name of this node at the aggregator (default: the host name)")
+  private @Nullable String name;
+
+  @Option(
+      names = "--report-token",
+      paramLabel = "FILE",
+      description = "File with the aggregator's bearer token")
+  private @Nullable Path token;
+
+  @Option(
+      names = "--report-proxy",
+      paramLabel = "[NAME:PASSWORD@]HOST:PORT",
+      description =
+          "HTTP proxy (CONNECT) for the connection to the aggregator, instead of HTTPS_PROXY")
+  private @Nullable String proxy;
+
+  /// Starts reporting, if it is configured.
+  StatusOptions.Served start(Watched program, PrintWriter messages) throws UserException {
+    Optional<Uplink> uplink =
+        target().map(to -> Uplink.start(to, program, ProcessLog.of(messages).named("report")));
+    return () -> uplink.ifPresent(Uplink::close);
+  }
+
+  Optional<Uplink.To> target() throws UserException {
+    if (url == null) {
+      return Optional.empty();
+    }
+    if (!url.matches("https?://[^/\\s]+/?.*")) {
+      throw new UserException(
+          "--report-to " + url + ": expected http://HOST:PORT or https://HOST:PORT");
+    }
+    try {
+      return Optional.of(
+          new Uplink.To(
+              URI.create(url),
+              name(),
+              secret("--report-token", token),
+              Optional.ofNullable(proxy).map(ReportOptions::httpProxy)));
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--report-to " + url + ": " + e.getMessage(), e);
+    }
+  }
+
+  private String name() throws UserException {
+    String chosen = name == null ? hostName() : name;
+    try {
+      return NodeRegistry.requireValidName(chosen);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--report-as '" + chosen + "': " + e.getMessage(), e);
+    }
+  }
+
+  /// The host name, preferably from the kernel, because the JDK fails if the name does not resolve.
+  public static String hostName() throws UserException {
+    Path kernel = Path.of("/proc/sys/kernel/hostname");
+    try {
+      return Files.isReadable(kernel)
+          ? UserFile.SECRET.read(kernel).strip()
+          : InetAddress.getLocalHost().getHostName();
+    } catch (IOException e) {
+      throw new UserException(
+          "cannot determine the host name: " + e.getMessage() + "; set --report-as NAME", e);
+    }
+  }
+
+  private static HttpProxy httpProxy(String text) {
+    try {
+      return HttpProxy.parse(text.replaceFirst("^https://", ""));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("--report-proxy " + e.getMessage(), e);
+    }
+  }
+
+  /// Reads a token file.
+  public static Optional<String> secret(String option, @Nullable Path file) throws UserException {
+    if (file == null) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(TextLine.secret(UserFile.SECRET.read(file)));
+    } catch (IOException e) {
+      throw new UserException(option + " " + file + ": " + FileFailure.why(e), e);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(option + " " + file + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package org.vexor.node.cli.common;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcUrl;
+
+/// Parses the values of `--rpc`.
+public final class RpcUrls {
+  private RpcUrls() {}
+
+  /// A client with failover in the given order.
+  public static RpcClient client(List<String> given, Duration timeout) throws UserException {
+    return new RpcClient(read(given), timeout);
+  }
+
+  public static List<RpcUrl> read(List<String> given) throws UserException {
+    List<RpcUrl> urls = new ArrayList<>();
+    for (String text : given) {
+      try {
+        urls.add(RpcUrl.parse(text));
+      } catch (IllegalArgumentException e) {
+        throw new UserException("--rpc: " + e.getMessage(), e);
+      }
+    }
+    return urls;
+  }
+}

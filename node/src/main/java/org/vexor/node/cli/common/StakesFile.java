@@ -1,0 +1,48 @@
+package org.vexor.node.cli.common;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.vexor.base.text.UserFile;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.cluster.StakesJson;
+import org.vexor.tpu.server.Stakes;
+
+/// Stakes from a file, in any form that [StakesJson] reads.
+public final class StakesFile implements Stakes {
+  private final Map<Pubkey, Long> stakes;
+  private final long total;
+
+  private StakesFile(Map<Pubkey, Long> stakes) {
+    this.stakes = Map.copyOf(stakes);
+    this.total = stakes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /// Reads a stakes file.
+  ///
+  /// @throws IOException if it cannot be read or is not text
+  /// @throws IllegalArgumentException if it is malformed; for a table, the message has the line
+  ///   number
+  public static StakesFile read(Path file) throws IOException {
+    return new StakesFile(parse(file));
+  }
+
+  /// The stakes of a `--stakes` file, which must not be empty: that is usually a failed download.
+  public static Map<Pubkey, Long> parse(Path file) throws IOException {
+    String text = UserFile.CLUSTER_DATA.read(file);
+    if (text.isBlank()) {
+      throw new IllegalArgumentException("the file is empty; write {} if no node has stake");
+    }
+    return StakesJson.parse(text);
+  }
+
+  @Override
+  public long of(Pubkey identity) {
+    return stakes.getOrDefault(identity, 0L);
+  }
+
+  @Override
+  public long total() {
+    return total;
+  }
+}

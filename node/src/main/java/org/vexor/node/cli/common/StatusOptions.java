@@ -1,0 +1,59 @@
+package org.vexor.node.cli.common;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.status.StatusDocument;
+import org.vexor.node.status.StatusException;
+import org.vexor.node.status.StatusServer;
+import org.vexor.packet.report.EngineStatus;
+import org.vexor.runtime.status.Components;
+import picocli.CommandLine.Option;
+
+/// The `--status-socket` option.
+public final class StatusOptions {
+  private static final String NONE = "none";
+
+  @Option(
+      names = "--status-socket",
+      paramLabel = "PATH",
+      description =
+          "Unix socket for 'vexor status', in a directory with mode 0700, or none (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
+  private @Nullable String socket;
+
+  /// A started service, whose `close` throws no checked exception.
+  public interface Served extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /// Opens the status socket. A failure is only a warning.
+  public Served serve(Components components, Supplier<EngineStatus> engine, PrintWriter messages) {
+    return serve(components, Optional.of(engine), messages);
+  }
+
+  /// Opens the status socket of a process that may have no packet engine yet.
+  ///
+  /// @param engine empty while a node is starting
+  public Served serve(
+      Components components, Optional<Supplier<EngineStatus>> engine, PrintWriter messages) {
+    if (NONE.equals(socket)) {
+      return () -> {};
+    }
+    try {
+      var document = new StatusDocument(BuildVersion.version(), components, engine);
+      Optional<Path> path = Optional.ofNullable(socket).map(Path::of);
+      StatusServer server =
+          path.isPresent()
+              ? StatusServer.start(path.get(), document)
+              : StatusServer.start(document);
+      return server::close;
+    } catch (StatusException | IOException e) {
+      messages.println("warning: cannot open the status socket: " + e.getMessage());
+      return () -> {};
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package org.vexor.node.cli.common;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// Finds options of one command that would bind the same TCP port.
+public final class TcpListeners {
+  private record Listener(String option, InetSocketAddress address) {
+    boolean conflictsWith(Listener other) {
+      return address.getPort() == other.address.getPort()
+          && (address.equals(other.address)
+              || address.getAddress().isAnyLocalAddress()
+              || other.address.getAddress().isAnyLocalAddress());
+    }
+  }
+
+  private TcpListeners() {}
+
+  /// Fails if two of the options would bind the same port.
+  ///
+  /// @param options whose values are `[ADDR:]PORT`
+  public static void requireDistinct(CommandSpec command, String... options) throws UserException {
+    List<Listener> listeners = new ArrayList<>();
+    for (String option : options) {
+      if (command.findOption(option).getValue() instanceof String text) {
+        InetSocketAddress address = MetricsOption.address(option, text);
+        if (address.getPort() != 0) {
+          add(listeners, new Listener(option, address));
+          if (option.equals("--rpc-bind") && address.getPort() < 0xffff) {
+            var next = new InetSocketAddress(address.getAddress(), address.getPort() + 1);
+            add(listeners, new Listener("the WebSocket of --rpc-bind", next));
+          }
+        }
+      }
+    }
+  }
+
+  private static void add(List<Listener> listeners, Listener added) throws UserException {
+    for (Listener other : listeners) {
+      if (added.conflictsWith(other)) {
+        throw new UserException(
+            "%s and %s both use TCP port %d; change one"
+                .formatted(other.option, added.option, added.address.getPort()));
+      }
+    }
+    listeners.add(added);
+  }
+}

@@ -1,0 +1,102 @@
+package org.vexor.node.cli.doctor;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongFunction;
+import org.vexor.solana.bls.BlsSignature;
+import org.vexor.solana.certificate.Certificate;
+import org.vexor.solana.certificate.CertificateCheck;
+import org.vexor.solana.certificate.CertificateKind;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.Signers;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.FinalCertificate;
+import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.BlockListener.AbandonReason;
+import org.vexor.turbine.block.BlockSummary;
+
+/// Verifies finalization certificates in block footers until one is valid. One thread delivers
+/// blocks; the results are thread-safe.
+final class CertificateProbe implements BlockListener {
+  private final LongFunction<Optional<RankMap>> ranks;
+  private final int shredVersion;
+  private volatile OptionalLong verifiedSlot = OptionalLong.empty();
+  private volatile Optional<String> rejection = Optional.empty();
+  private final LongAdder blocks = new LongAdder();
+
+  CertificateProbe(LongFunction<Optional<RankMap>> ranks, int shredVersion) {
+    this.ranks = ranks;
+    this.shredVersion = shredVersion;
+  }
+
+  @Override
+  public void finished(BlockSummary block) {
+    blocks.increment();
+    for (BlockComponent component : block.content().components()) {
+      if (!isVerified() && component instanceof BlockComponent.Footer footer) {
+        footer.finality().ifPresent(this::verify);
+      }
+    }
+  }
+
+  @Override
+  public void abandoned(BlockSummary partial, AbandonReason reason) {}
+
+  private void verify(FinalCertificate certificate) {
+    Optional<String> fault =
+        fault(
+                certificate.isFast() ? CertificateKind.FAST_FINALIZE : CertificateKind.FINALIZE,
+                certificate,
+                certificate.finalized())
+            .or(
+                () ->
+                    certificate
+                        .notarized()
+                        .flatMap(votes -> fault(CertificateKind.NOTARIZE, certificate, votes)));
+    rejection =
+        fault.map(
+            why -> "the certificate for slot " + certificate.slot() + " was rejected: " + why);
+    if (fault.isEmpty()) {
+      verifiedSlot = OptionalLong.of(certificate.slot());
+    }
+  }
+
+  private Optional<String> fault(
+      CertificateKind kind, FinalCertificate certificate, BlsAggregate votes) {
+    Optional<RankMap> validators = ranks.apply(certificate.slot());
+    if (validators.isEmpty()) {
+      return Optional.of("no validator set for its epoch");
+    }
+    Optional<Signers> signers = Signers.parse(votes.bitmap().bytes());
+    Optional<BlsSignature> signature = BlsSignature.parse(votes.signature().bytes());
+    if (signers.isEmpty() || signature.isEmpty()) {
+      return Optional.of("malformed");
+    }
+    CertificateCheck check =
+        new Certificate(
+                kind,
+                certificate.slot(),
+                kind.isOfBlock() ? Optional.of(certificate.blockId()) : Optional.empty(),
+                signature.get(),
+                signers.get())
+            .check(validators.get(), shredVersion);
+    return check.isValid() ? Optional.empty() : Optional.of(check.verdict().name());
+  }
+
+  boolean isVerified() {
+    return verifiedSlot.isPresent();
+  }
+
+  void report(ClusterReport report) {
+    if (isVerified()) {
+      report.ok("certificate", "verified the finalization of slot " + verifiedSlot.getAsLong());
+    } else {
+      report.problem(
+          "certificate",
+          rejection.orElse("no certificate in " + blocks.sum() + " complete blocks"),
+          "fix the problems above, and check that --rpc and --entrypoint belong to the same cluster");
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package org.vexor.node.cli.doctor;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PortException;
+import org.vexor.runtime.cluster.ClockSkew;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.cluster.Consensus;
+import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.runtime.cluster.EpochFollower;
+import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.cluster.PortCheck;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcClients;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcUrl;
+
+/// Checks each assumption that `vexor run` makes about a cluster and the path to it. It joins with
+/// a temporary identity, and its report contains no secrets. Not thread-safe.
+public final class ClusterDoctor {
+  private static final Duration PORT_TIMEOUT = Duration.ofSeconds(2);
+  private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
+
+  private final ClusterConfig config;
+  private final Endpoint tvu;
+  private final InstantSource wallClock;
+  private final LongSupplier clockNs;
+  private final ClusterReport report;
+
+  private interface RpcCheck {
+    String run() throws RpcException;
+  }
+
+  /// @param config with entrypoints and an RPC URL
+  public ClusterDoctor(
+      ClusterConfig config,
+      Endpoint tvu,
+      InstantSource wallClock,
+      LongSupplier clockNs,
+      ClusterReport report) {
+    this.config = config;
+    this.tvu = tvu;
+    this.wallClock = wallClock;
+    this.clockNs = clockNs;
+    this.report = report;
+  }
+
+  /// Runs all checks.
+  ///
+  /// @param timeout how long to wait for peers, shreds, a repair response and a certificate
+  public void examine(Duration timeout) throws InterruptedException {
+    Optional<JoinPlan> plan = entrypoints();
+    Optional<EpochFollower> follower = rpc();
+    try {
+      if (plan.isEmpty()) {
+        report.skipped("needs an entrypoint", "gossip", "shreds", "repair", "certificate");
+      } else {
+        new TrialNode(plan.get(), follower, clockNs).run(tvu, timeout, report);
+      }
+    } catch (PortException e) {
+      report.problem(
+          "gossip",
+          String.valueOf(e.getMessage()),
+          "stop the running node, or choose free ports with --tvu-bind and --gossip-bind");
+      report.skipped("needs the ports", "shreds", "repair", "certificate");
+    } finally {
+      follower.ifPresent(EpochFollower::close);
+    }
+  }
+
+  private Optional<JoinPlan> entrypoints() {
+    Entrypoints.Survey survey = config.entrypoints().query();
+    String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
+    if (survey.shredVersion().isEmpty()) {
+      report.problem("entrypoint", survey.problem(), fix);
+      report.skipped("needs an entrypoint", "gossip_port", "tvu_port");
+      return Optional.empty();
+    }
+    int version = survey.shredVersion().getAsInt();
+    Endpoint seen = survey.addresses().getFirst();
+    String fact =
+        "%d of %d report shred version %d; this host is seen as %s"
+            .formatted(
+                Collections.frequency(survey.versions(), version),
+                survey.answers().size() + survey.failures().size(),
+                version,
+                seen.address().getHostAddress());
+    if (survey.failures().isEmpty()) {
+      report.ok("entrypoint", fact);
+    } else {
+      report.warn(
+          "entrypoint", fact + "; no response from " + String.join(", ", survey.failures()), fix);
+    }
+    port("gossip_port", config.gossip(tvu), survey);
+    port("tvu_port", tvu, survey);
+    return Optional.of(
+        new JoinPlan(
+            Keypair.generate(),
+            version,
+            config.gossip(tvu),
+            seen,
+            survey.resolved(),
+            Optional.empty()));
+  }
+
+  private void port(String check, Endpoint bind, Entrypoints.Survey survey) {
+    String port = bind.port() == 0 ? "an ephemeral UDP port" : "UDP port " + bind.port();
+    switch (PortCheck.of(bind, survey, PORT_TIMEOUT)) {
+      case PortCheck.Reachable _ -> report.ok(check, "the entrypoint reaches " + port);
+      case PortCheck.Unreachable _ ->
+          report.problem(
+              check,
+              "the entrypoint cannot reach " + port,
+              "allow it in the firewall, and forward it if this host is behind NAT");
+      case PortCheck.Failed(String why) -> report.skipped(why, check);
+    }
+  }
+
+  private Optional<EpochFollower> rpc() {
+    RpcClients clients = config.rpcClients(wallClock);
+    try (RpcClient client = clients.open()) {
+      var rpc = new ClusterRpc(client);
+      boolean responds =
+          check(
+              "rpc",
+              () ->
+                  "%s: slot %d, version %s, genesis hash %s"
+                      .formatted(
+                          config.rpc().stream()
+                              .map(RpcUrl::toString)
+                              .collect(Collectors.joining(", ")),
+                          rpc.slot(),
+                          orUnknown(() -> client.call("getVersion").path("solana-core").asText()),
+                          orUnknown(() -> rpc.genesisHash().toString())));
+      clock(client.clockOffset());
+      if (!responds) {
+        report.skipped("needs an RPC node", "lookup_tables", "leader_schedule", "validator_set");
+        return Optional.empty();
+      }
+      if (!client.troubles().isEmpty()) {
+        report.warn("rpc_failover", String.join("; ", client.troubles()), RPC_FIX);
+      }
+      lookupTables(rpc);
+      EpochFollower follower = EpochFollower.start(clients.openWithPriority());
+      EpochFollower.Known known = follower.known();
+      report.ok(
+          "leader_schedule",
+          "slot %d, epoch %d; leaders known to slot %d; %d staked identities"
+              .formatted(known.slot(), known.epoch(), known.lastSlot(), follower.stakes().size()));
+      validatorSet(follower);
+      return Optional.of(follower);
+    } catch (RpcException e) {
+      report.problem("leader_schedule", String.valueOf(e.getMessage()), RPC_FIX);
+      report.skipped("needs the leader schedule", "validator_set");
+      return Optional.empty();
+    }
+  }
+
+  /// Returns an optional detail, or `unknown` if the call fails: providers may block methods that a
+  /// node does not need.
+  private static String orUnknown(RpcCheck detail) {
+    try {
+      return detail.run();
+    } catch (RpcException e) {
+      return "unknown (error " + e.code() + ")";
+    }
+  }
+
+  private boolean check(String name, RpcCheck check) {
+    try {
+      report.ok(name, check.run());
+      return true;
+    } catch (RpcException e) {
+      report.problem(name, String.valueOf(e.getMessage()), RPC_FIX);
+      return false;
+    }
+  }
+
+  private void lookupTables(ClusterRpc rpc) {
+    try {
+      var _ = rpc.addressTables(List.of(Pubkey.ZERO));
+      report.ok("lookup_tables", "getMultipleAccounts is available");
+    } catch (RpcException e) {
+      report.warn(
+          "lookup_tables", "account filters will miss transactions: " + e.getMessage(), RPC_FIX);
+    }
+  }
+
+  private void clock(Optional<Duration> offset) {
+    if (offset.isEmpty()) {
+      report.skipped("no Date header from the RPC node", "clock");
+      return;
+    }
+    ClockSkew.describe(offset.get())
+        .ifPresentOrElse(
+            why -> report.problem("clock", why, ClockSkew.FIX),
+            () ->
+                report.ok(
+                    "clock",
+                    "within %d s of the RPC node's".formatted(offset.get().abs().toSeconds() + 1)));
+  }
+
+  private void validatorSet(EpochFollower follower) {
+    Optional<RankMap> ranks = follower.ranks(follower.known().slot());
+    if (ranks.isPresent()) {
+      report.ok(
+          "validator_set",
+          "%d validators in epoch %d"
+              .formatted(ranks.get().validators().size(), ranks.get().epoch()));
+    } else if (follower.terms().consensus() instanceof Consensus.Tower) {
+      report.skipped("the cluster runs Tower consensus", "validator_set");
+    } else {
+      report.problem("validator_set", follower.ranksFailure().orElse("not available"), RPC_FIX);
+    }
+  }
+}

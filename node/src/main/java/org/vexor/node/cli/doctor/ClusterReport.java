@@ -1,0 +1,78 @@
+package org.vexor.node.cli.doctor;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.vexor.packet.doctor.Finding;
+import org.vexor.packet.doctor.Remedy;
+import org.vexor.packet.doctor.State;
+
+/// The findings of a [ClusterDoctor], passed on as they are made. Not thread-safe.
+public final class ClusterReport {
+  private final List<Finding> findings = new ArrayList<>();
+  private final Consumer<Finding> listener;
+
+  public ClusterReport(Consumer<Finding> listener) {
+    this.listener = listener;
+  }
+
+  /// A report that prints each finding at once.
+  public static ClusterReport printing(PrintWriter out) {
+    return new ClusterReport(
+        finding -> {
+          String line = "  %-9s%-18s%s%n";
+          out.printf(line, finding.state().word(), finding.topic(), finding.fact());
+          finding.remedies().forEach(remedy -> out.printf(line, "", "  fix", remedy.text()));
+          out.flush();
+        });
+  }
+
+  void ok(String check, String fact) {
+    add(check, State.OK, fact);
+  }
+
+  void warn(String check, String fact, String fix) {
+    add(check, State.WARN, fact, Remedy.advice(fix));
+  }
+
+  void problem(String check, String fact, String fix) {
+    add(check, State.PROBLEM, fact, Remedy.advice(fix));
+  }
+
+  void skipped(String why, String... checks) {
+    for (String check : checks) {
+      add(check, State.UNKNOWN, "not checked: " + why);
+    }
+  }
+
+  private void add(String check, State state, String fact, Remedy... remedies) {
+    // Keeps the finding on one line: it may quote a server's multi-line error page.
+    findings.add(Finding.of(check, state, fact.replaceAll("\\p{Cntrl}+", " "), "", remedies));
+    listener.accept(findings.getLast());
+  }
+
+  /// Whether no check found a problem.
+  public boolean passed() {
+    return findings.stream().noneMatch(finding -> finding.state() == State.PROBLEM);
+  }
+
+  /// The whole report.
+  public ObjectNode json() {
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("passed", passed());
+    ArrayNode checks = json.putArray("checks");
+    for (Finding finding : findings) {
+      ObjectNode check =
+          checks
+              .addObject()
+              .put("check", finding.topic())
+              .put("state", finding.state().word())
+              .put("fact", finding.fact());
+      finding.remedies().forEach(remedy -> check.put("fix", remedy.text()));
+    }
+    return json;
+  }
+}

@@ -1,0 +1,51 @@
+package org.vexor.node.cli.doctor;
+
+import java.io.PrintWriter;
+import java.util.List;
+import org.vexor.packet.doctor.Diagnosis;
+import org.vexor.packet.doctor.Finding;
+import org.vexor.packet.probe.AsRoot;
+import org.vexor.packet.select.Prospect;
+
+/// Prints a diagnosis as text: the findings in columns, then the backend that would be chosen and
+/// why.
+///
+/// ```
+///   problem  capabilities  effective none; permitted none; ambient none
+///                          AF_XDP cannot be used: missing CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF
+///            fix           sudo setcap ...
+/// ```
+public final class DiagnosisText {
+  private DiagnosisText() {}
+
+  /// Prints findings without the backend selection.
+  ///
+  /// @param root how this user runs a command as root
+  public static void print(PrintWriter out, AsRoot root, List<Finding> findings) {
+    new FindingLines(out, root).print("process and host", "interface ", findings);
+  }
+
+  /// Prints the findings and the backend selection.
+  public static void print(PrintWriter out, Diagnosis diagnosis) {
+    var lines = new FindingLines(out, diagnosis.surroundings().root());
+    lines.print("process and host", "interface ", diagnosis.findings());
+    out.println();
+    out.println("backend selection");
+    boolean chosen = false;
+    for (Prospect prospect : diagnosis.prospects()) {
+      String backend = prospect.backend().label();
+      switch (prospect) {
+        case Prospect.Open(var _, String how) -> {
+          lines.line(chosen ? "behind" : "chosen", backend, how);
+          chosen = true;
+        }
+        case Prospect.Closed(var _, String outcome, String remedy) -> {
+          lines.line("not used", backend, outcome);
+          if (!remedy.isEmpty()) {
+            lines.line("", "fix", remedy);
+          }
+        }
+      }
+    }
+  }
+}

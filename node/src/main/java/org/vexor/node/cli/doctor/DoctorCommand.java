@@ -1,0 +1,274 @@
+package org.vexor.node.cli.doctor;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.gateway.masque.ProxyAccess;
+import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
+import org.vexor.gateway.masque.doctor.ProxyDoctor;
+import org.vexor.masque.uri.UdpTarget;
+import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.BuildVersion;
+import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.NodePortOptions;
+import org.vexor.node.cli.common.ProxyAccessOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.run.ClusterAccessOptions;
+import org.vexor.node.cli.run.ThreadOptions;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PortException;
+import org.vexor.packet.doctor.Diagnosis;
+import org.vexor.packet.doctor.Doctor;
+import org.vexor.packet.doctor.Finding;
+import org.vexor.packet.doctor.FixScript;
+import org.vexor.packet.doctor.State;
+import org.vexor.packet.doctor.Validator;
+import org.vexor.packet.probe.Surroundings;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.json.DiagnosisJson;
+import org.vexor.turbine.tvu.TvuReceiver;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `vexor doctor`: diagnoses the host, a cluster connection or a MASQUE proxy, and prints fixes.
+@Command(
+    name = "doctor",
+    description = {
+      "Check this host for AF_XDP, or its connection to a cluster or a MASQUE proxy.",
+      "Example: vexor doctor --interface eth0",
+      "Example: vexor doctor --cluster testnet",
+      "Example: vexor doctor --proxy proxy.example:443 --auth credentials",
+      "By default, checks capabilities, kernel, memory and network interfaces, prints a fix for each problem, and shows which backend 'vexor run' would choose. Changes nothing and needs no privileges.",
+      "Accepts every option of 'vexor run', and ignores those that it does not check.",
+      "With --proxy, or a node's --enable-masque, checks DNS, reachability, handshake, SETTINGS, tunnel, echo and path MTU over each HTTP version.",
+      "With --cluster, or --entrypoint and --rpc, joins the cluster for up to a minute and checks entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output contains no secrets."
+    },
+    exitCodeList = {
+      "1:AF_XDP or the newest allowed HTTP version is unavailable, or a cluster check failed"
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Exits with status 1 if AF_XDP or the newest allowed HTTP version is unavailable, or if a cluster check fails."
+    })
+public final class DoctorCommand implements Callable<Integer> {
+  private static final int PROBLEMS_FOUND = 1;
+
+  @Mixin private BackendOptions backendOptions = new BackendOptions();
+
+  @Mixin private NodePortOptions ports = new NodePortOptions();
+
+  @Mixin private MasqueOptions masque = new MasqueOptions();
+
+  /// The output format.
+  static final class OutputFormat {
+    @Option(names = "--json", description = "Print one JSON object")
+    private boolean json;
+
+    @Option(
+        names = "--fix-script",
+        description =
+            "Print the fixes as a shell script for root; disruptive ones are commented out")
+    private boolean fixScript;
+  }
+
+  @ArgGroup(exclusive = true)
+  private OutputFormat format = new OutputFormat();
+
+  /// Selects the check for another validator client.
+  static final class OtherValidator {
+    @Option(
+        names = "--for",
+        paramLabel = "VALIDATOR",
+        required = true,
+        description = "Check the host for the AF_XDP requirements of agave or firedancer")
+    private String validator = "";
+
+    @Option(
+        names = "--program",
+        paramLabel = "FILE",
+        description = "Validator executable for --for (default: found in PATH)")
+    private @Nullable Path program;
+  }
+
+  @ArgGroup(exclusive = false, heading = "%nFor another validator:%n")
+  private @Nullable OtherValidator other;
+
+  /// Selects the proxy check.
+  static final class ProxyCheck {
+    @ArgGroup(exclusive = false, multiplicity = "1")
+    private ProxyAccessOptions access = new ProxyAccessOptions();
+
+    @Option(
+        names = "--echo",
+        paramLabel = "HOST:PORT",
+        description =
+            "UDP echo server to test through the proxy (default: only request a tunnel to an unassigned address)")
+    private @Nullable String echo;
+  }
+
+  @ArgGroup(exclusive = false, heading = "%nMASQUE proxy check:%n")
+  private @Nullable ProxyCheck proxy;
+
+  @Mixin private ClusterAccessOptions cluster = new ClusterAccessOptions();
+
+  @Option(
+      names = "--cluster-timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description =
+          "Maximum wait for shreds, a repair response and a certificate, in seconds"
+              + " (default ${DEFAULT-VALUE})")
+  private int clusterTimeout;
+
+  @Spec private CommandSpec spec;
+
+  DoctorCommand() {}
+
+  @Override
+  public Integer call() throws UserException, InterruptedException {
+    RunOnlyOptions.reportIgnored(spec);
+    if (proxy == null && masque.isOnCommandLine()) {
+      int status = examineProxyOfNode();
+      return cluster.isGiven() ? Math.max(status, examineCluster()) : status;
+    }
+    if (cluster.isGiven()) {
+      return examineCluster();
+    }
+    if (proxy != null) {
+      return examine(proxy.access.access(), Optional.ofNullable(proxy.echo));
+    }
+    String system = System.getProperty("os.name", "unknown");
+    if (!system.equals("Linux")) {
+      throw new UserException(
+          "the host check requires Linux; on " + system + " Vexor uses the JDK's UDP sockets");
+    }
+    if (other != null) {
+      return examineFor(other);
+    }
+    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(selection());
+    PrintWriter out = spec.commandLine().getOut();
+    if (format.json) {
+      out.println(DiagnosisJson.of(diagnosis).toPrettyString());
+    } else if (format.fixScript) {
+      out.print(FixScript.of(diagnosis));
+    } else {
+      DiagnosisText.print(out, diagnosis);
+    }
+    out.flush();
+    return diagnosis.isBest() ? 0 : PROBLEMS_FOUND;
+  }
+
+  private int examineCluster() throws UserException, InterruptedException {
+    if (proxy != null || other != null || format.fixScript) {
+      throw new UserException(
+          "a cluster check cannot be combined with --proxy, --for or --fix-script");
+    }
+    if (!cluster.hasEntrypoints() || !cluster.hasRpc()) {
+      throw new UserException(
+          "a cluster check needs --cluster NAME, or both --entrypoint and --rpc");
+    }
+    if (clusterTimeout < 1) {
+      throw new UserException("--cluster-timeout " + clusterTimeout + ": must be at least 1 s");
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    ClusterReport report = format.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
+    ClusterConfig config = cluster.config();
+    Endpoint tvu = ports.tvu(config);
+    var doctor =
+        new ClusterDoctor(
+            ports.withGossip(config, tvu), tvu, InstantSource.system(), System::nanoTime, report);
+    String version;
+    try {
+      version = BuildVersion.version();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (!format.json) {
+      out.println("vexor " + version + ": cluster check");
+      out.flush();
+    }
+    doctor.examine(Duration.ofSeconds(clusterTimeout));
+    if (format.json) {
+      out.println(report.json().put("version", version).toPrettyString());
+    }
+    out.flush();
+    return report.passed() ? 0 : 1;
+  }
+
+  private int examineFor(OtherValidator selected) throws UserException {
+    if (format.fixScript) {
+      throw new UserException("--fix-script cannot be combined with --for");
+    }
+    Validator validator =
+        BackendOptions.word("--for", selected.validator, Validator.values(), Validator::word);
+    List<Finding> findings =
+        new Doctor(Surroundings.here())
+            .examineFor(validator, selection(), Optional.ofNullable(selected.program));
+    PrintWriter out = spec.commandLine().getOut();
+    if (format.json) {
+      out.println(DiagnosisJson.of(findings, Surroundings.here().root()).toPrettyString());
+    } else {
+      DiagnosisText.print(out, Surroundings.here().root(), findings);
+    }
+    out.flush();
+    boolean isBest =
+        findings.stream()
+            .noneMatch(one -> one.state() == State.WARN || one.state() == State.PROBLEM);
+    return isBest ? 0 : PROBLEMS_FOUND;
+  }
+
+  private int examineProxyOfNode() throws UserException, InterruptedException {
+    try {
+      MasqueConfig config = masque.config();
+      return examine(config.access(), config.echo());
+    } catch (ConfigException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private int examine(ProxyAccess access, Optional<String> echo)
+      throws UserException, InterruptedException {
+    if (format.fixScript) {
+      throw new UserException("--fix-script cannot be combined with a proxy check");
+    }
+    ProxyDiagnosis diagnosis;
+    try {
+      diagnosis = ProxyDoctor.examine(access.options(), echo.map(UdpTarget::of));
+    } catch (ConfigException | PortException | IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    if (format.json) {
+      out.println(ProxyDiagnosisJson.of(diagnosis).toPrettyString());
+    } else {
+      ProxyDiagnosisText.print(out, diagnosis);
+    }
+    out.flush();
+    return diagnosis.isOptimal() ? 0 : PROBLEMS_FOUND;
+  }
+
+  /// The backend selection of `vexor run` with the same options.
+  private Selection selection() throws UserException {
+    try {
+      return backendOptions.selection(
+          ports.tvu(cluster.config()), TvuReceiver.engineOptions(new ThreadOptions().threading()));
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--tvu-bind: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package org.vexor.node.cli.doctor;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
+import org.vexor.masque.http.HttpVersion;
+import org.vexor.packet.doctor.Finding;
+import org.vexor.packet.probe.AsRoot;
+import org.vexor.serve.json.FindingJson;
+
+/// The output of `vexor doctor --proxy URL --json`. Topics, states and field names are stable; the
+/// descriptive texts may change.
+public final class ProxyDiagnosisJson {
+  private ProxyDiagnosisJson() {}
+
+  public static ObjectNode of(ProxyDiagnosis diagnosis) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("proxy", diagnosis.proxy());
+    json.put("best", diagnosis.isOptimal());
+    diagnosis
+        .choice()
+        .ifPresentOrElse(used -> json.put("http", used.label()), () -> json.putNull("http"));
+    ArrayNode findings = json.putArray("findings");
+    diagnosis
+        .findings()
+        .forEach(finding -> findings.add(FindingJson.of(finding, "http", AsRoot.DIRECTLY)));
+    ArrayNode versions = json.putArray("versions");
+    for (HttpVersion version : diagnosis.versions()) {
+      ObjectNode each = versions.addObject();
+      each.put("http", version.label());
+      each.put("usable", diagnosis.usable().contains(version));
+      each.put("obstacle", diagnosis.failureOf(version).map(Finding::topic).orElse(""));
+    }
+    return json;
+  }
+}

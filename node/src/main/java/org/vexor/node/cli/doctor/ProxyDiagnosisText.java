@@ -1,0 +1,32 @@
+package org.vexor.node.cli.doctor;
+
+import java.io.PrintWriter;
+import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
+import org.vexor.masque.http.HttpVersion;
+import org.vexor.packet.doctor.Finding;
+import org.vexor.packet.probe.AsRoot;
+
+/// Prints the steps of a proxy diagnosis in columns, and the HTTP version that would be used.
+public final class ProxyDiagnosisText {
+  private ProxyDiagnosisText() {}
+
+  public static void print(PrintWriter out, ProxyDiagnosis diagnosis) {
+    // None of these fixes needs root.
+    var lines = new FindingLines(out, AsRoot.DIRECTLY);
+    lines.print("proxy " + diagnosis.proxy(), "over ", diagnosis.findings());
+    out.println();
+    out.println("HTTP version selection");
+    for (HttpVersion version : diagnosis.versions()) {
+      boolean chosen = diagnosis.choice().filter(version::equals).isPresent();
+      if (diagnosis.usable().contains(version)) {
+        lines.line(
+            chosen ? "chosen" : "behind",
+            version.label(),
+            chosen ? "the newest version that works" : "fallback if newer versions fail");
+      } else {
+        String why = diagnosis.failureOf(version).map(Finding::fact).orElse("cannot open a tunnel");
+        lines.line("not used", version.label(), why);
+      }
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package org.vexor.node.cli.doctor;
+
+import java.util.Arrays;
+import java.util.List;
+import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.run.RunCommand;
+import org.vexor.node.manual.CommandTree;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// Lets `doctor` take the command line of `run`, by adding the options that it lacks as hidden ones
+/// without effect.
+public final class RunOnlyOptions {
+  private static final String DESCRIPTION = "Ignored";
+
+  private RunOnlyOptions() {}
+
+  public static void addTo(CommandSpec doctor) {
+    CommandSpec run = CommandSpec.forAnnotatedObject(new RunCommand());
+    LogOptions.addTo(run);
+    for (OptionSpec option : run.options()) {
+      if (Arrays.stream(option.names()).noneMatch(doctor.optionsMap()::containsKey)) {
+        doctor.addOption(
+            OptionSpec.builder(option.names())
+                .arity(option.arity())
+                .type(option.arity().max() == 0 ? boolean.class : String[].class)
+                .hidden(true)
+                .description(DESCRIPTION)
+                .build());
+      }
+    }
+  }
+
+  /// Names the given options that have no effect.
+  static void reportIgnored(CommandSpec doctor) {
+    List<String> ignored =
+        doctor.commandLine().getParseResult().matchedOptions().stream()
+            .filter(option -> List.of(option.description()).contains(DESCRIPTION))
+            .map(CommandTree::name)
+            .distinct()
+            .toList();
+    if (!ignored.isEmpty()) {
+      doctor.commandLine().getErr().println("not checked: " + String.join(", ", ignored));
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package org.vexor.node.cli.doctor;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.cluster.EpochFollower;
+import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.status.ReceiveHealth;
+import org.vexor.serve.landing.TemporaryNode;
+import org.vexor.turbine.repair.MissingShred;
+import org.vexor.turbine.repair.RepairClient;
+import org.vexor.turbine.tvu.TvuReceiver;
+
+/// A short-lived unstaked node that joins gossip, receives shreds, requests a repair and verifies a
+/// certificate. Not thread-safe.
+final class TrialNode implements Service {
+  private static final Duration TICK = Duration.ofMillis(250);
+
+  /// After this time without a peer that serves repair, the cluster is assumed to have none.
+  private static final long DISCOVERY_NS = TimeUnit.SECONDS.toNanos(20);
+
+  /// Repair requests cycle through this many slots below the RPC node's slot, since some may have
+  /// been skipped.
+  private static final int PROBED_SLOTS = 8;
+
+  private final JoinPlan plan;
+  private final Optional<EpochFollower> follower;
+  private final LongSupplier clockNs;
+  private final CertificateProbe certificates;
+  private final boolean hasValidatorSet;
+  private final LongAdder turbineShreds = new LongAdder();
+  private boolean hasRepairPeers = true;
+
+  TrialNode(JoinPlan plan, Optional<EpochFollower> follower, LongSupplier clockNs) {
+    this.plan = plan;
+    this.follower = follower;
+    this.clockNs = clockNs;
+    certificates =
+        new CertificateProbe(slot -> follower.flatMap(rpc -> rpc.ranks(slot)), plan.shredVersion());
+    hasValidatorSet = follower.flatMap(rpc -> rpc.ranks(rpc.known().slot())).isPresent();
+  }
+
+  /// Runs until every check that can be made has passed, or until the timeout.
+  ///
+  /// @throws org.vexor.packet.PortException if a port cannot be bound
+  void run(Endpoint tvu, Duration timeout, ClusterReport report) throws InterruptedException {
+    NodeConfig.Builder config =
+        NodeConfig.builder()
+            .leaders(follower.map(EpochFollower::leaders).orElse((_, _) -> false))
+            .stakes(follower.map(EpochFollower::stakes).orElse(Map.of()))
+            .service(this);
+    try (VexorNode node = TemporaryNode.start(config, plan, tvu)) {
+      Membership membership = node.context().membership().orElseThrow();
+      RepairClient repair = node.context().repairClient().orElseThrow();
+      await(membership, repair, timeout);
+      node.termination().getNow(null); // throws if the node has failed
+      report(membership, node.context().receiver(), repair, report);
+    }
+  }
+
+  @Override
+  public void prepare(NodeContext node) {
+    node.subscribe().blocks(certificates);
+    node.subscribe().turbineShreds((_, _, _) -> turbineShreds.increment());
+  }
+
+  private void await(Membership membership, RepairClient repair, Duration timeout)
+      throws InterruptedException {
+    long startNs = clockNs.getAsLong();
+    for (long ticks = 1; !isDone(membership, repair); ticks++) {
+      long elapsedNs = clockNs.getAsLong() - startNs;
+      if (elapsedNs >= timeout.toNanos()) {
+        return;
+      }
+      hasRepairPeers = elapsedNs < DISCOVERY_NS || !membership.repairPeers().isEmpty();
+      if (follower.isPresent() && repair.answered() == 0) {
+        long slot = Math.max(1, follower.get().known().slot() - ticks % PROBED_SLOTS);
+        boolean _ = repair.request(new MissingShred(slot, 0, true));
+      }
+      Thread.sleep(TICK);
+    }
+  }
+
+  private boolean isDone(Membership membership, RepairClient repair) {
+    boolean receives =
+        (membership.sharedAddress().isPresent()
+                || (turbineShreds.sum() > 0 && (certificates.isVerified() || !hasValidatorSet)))
+            && (repair.answered() > 0 || !hasRepairPeers);
+    return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receives);
+  }
+
+  private void report(
+      Membership membership, TvuReceiver receiver, RepairClient repair, ClusterReport report) {
+    List<KnownContact> peers = membership.node().contacts();
+    if (peers.isEmpty()) {
+      report.problem(
+          "gossip",
+          "no peers",
+          "check the clock, and that UDP passes both ways on the gossip port");
+    } else {
+      report.ok(
+          "gossip",
+          "%d peers, %d of them staked"
+              .formatted(
+                  peers.size(), peers.stream().filter(peer -> peer.stakeLamports() > 0).count()));
+    }
+    if (follower.isEmpty()) {
+      report.skipped("needs the leader schedule", "shreds", "repair", "certificate");
+      return;
+    }
+    Map<String, Long> drops = new TreeMap<>(receiver.counters().drops());
+    drops.values().removeIf(count -> count == 0);
+    String shreds =
+        turbineShreds.sum()
+            + " verified shreds from turbine"
+            + (drops.isEmpty() ? "" : "; dropped " + drops);
+    Optional<ReceiveHealth.Trouble> shared = membership.sharedAddress();
+    if (shared.isPresent()) {
+      report.problem("shreds", shared.get().why(), shared.get().action());
+    } else if (turbineShreds.sum() > 0) {
+      report.ok("shreds", shreds);
+    } else {
+      report.problem(
+          "shreds",
+          shreds,
+          "check the TVU port, and that --rpc and --entrypoint belong to the same cluster");
+    }
+    String repairs =
+        "%d of %d requests answered; %d peers serve repair"
+            .formatted(repair.answered(), repair.asked(), membership.repairPeers().size());
+    if (repair.answered() > 0) {
+      report.ok("repair", repairs);
+    } else if (!peers.isEmpty() && membership.repairPeers().isEmpty()) {
+      report.warn(
+          "repair",
+          "no peer advertises a repair port",
+          "run a peer with --ledger, which serves repair");
+    } else {
+      report.problem(
+          "repair", repairs, "check the clock, and that outbound UDP and its replies are allowed");
+    }
+    if (shared.isPresent() && !certificates.isVerified()) {
+      report.skipped("needs shreds", "certificate");
+    } else if (hasValidatorSet) {
+      certificates.report(report);
+    } else {
+      report.skipped("needs the validator set", "certificate");
+    }
+  }
+}

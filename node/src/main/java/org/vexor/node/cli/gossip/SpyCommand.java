@@ -1,0 +1,217 @@
+package org.vexor.node.cli.gossip;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.vexor.gossip.bootstrap.Bootstrap;
+import org.vexor.gossip.crds.IpAddress;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.GossipListener;
+import org.vexor.gossip.node.GossipOptions;
+import org.vexor.gossip.service.GossipService;
+import org.vexor.node.cli.common.GossipNodeOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PortException;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.serve.spy.ContactCsv;
+import org.vexor.serve.spy.ContactJson;
+import org.vexor.serve.spy.ContactRow;
+import org.vexor.serve.spy.ContactTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `vexor spy`: joins gossip for a limited time and lists the nodes.
+@Command(
+    name = "spy",
+    description = {
+      "List the nodes in a cluster's gossip.",
+      "Example: vexor spy --entrypoint entrypoint.testnet.solana.com:8001 --seconds 30",
+      "The entrypoints must all report the same shred version."
+    },
+    exitCodeList = {"1:No node was discovered"},
+    mixinStandardHelpOptions = true,
+    footer = {"", "Exits with status 1 if no node was discovered."})
+public final class SpyCommand implements Callable<Integer> {
+  private static final int ECHO_TIMEOUT_MS = 3_000;
+  private static final int WATCHED_ROWS = 30;
+  private static final int UNKNOWN = -1;
+  private static final int NO_NODES = 1;
+
+  @Option(
+      names = "--entrypoint",
+      paramLabel = "HOST:PORT",
+      required = true,
+      description = "Gossip entrypoint of the cluster to join; repeatable")
+  private List<String> entrypoints = List.of();
+
+  @Option(
+      names = "--shred-version",
+      paramLabel = "VERSION",
+      defaultValue = "-1",
+      description =
+          "Shred version of the cluster (default: the version that the entrypoints report)")
+  private int shredVersion;
+
+  @Option(
+      names = {"--gossip-bind", "--bind"},
+      paramLabel = "ADDR:PORT",
+      defaultValue = "0.0.0.0:0",
+      description = "UDP address for gossip, which peers must reach (default: any free port)")
+  private String bind = "";
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "20",
+      description = "Duration of node discovery in seconds (default ${DEFAULT-VALUE})")
+  private int seconds;
+
+  @Option(
+      names = "--until",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Stop as soon as this many nodes are discovered (default: no limit)")
+  private int until;
+
+  @Option(names = "--watch", description = "Print the node list every second during discovery")
+  private boolean watch;
+
+  @Option(names = "--json", description = "Print the node list as JSON")
+  private boolean json;
+
+  @Option(names = "--csv", description = "Print the node list as CSV")
+  private boolean csv;
+
+  @Option(
+      names = "--filter",
+      paramLabel = "TEXT",
+      defaultValue = "",
+      description =
+          "List only nodes whose identity, version, client or addresses contain this text")
+  private String filter = "";
+
+  @Option(
+      names = "--sort",
+      paramLabel = "KEY",
+      defaultValue = "IDENTITY",
+      description = "Sort the nodes by one of ${COMPLETION-CANDIDATES} (default ${DEFAULT-VALUE})")
+  private ContactRow.Order order = ContactRow.Order.IDENTITY;
+
+  @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
+
+  @Spec private CommandSpec spec;
+
+  SpyCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    if (json && csv) {
+      throw new ParameterException(spec.commandLine(), "--json and --csv are mutually exclusive");
+    }
+    if (seconds < 1) {
+      throw new UserException("--seconds " + seconds + " is out of range: must be at least 1");
+    }
+    List<Endpoint> seeds = GossipNodeOptions.entrypoints(entrypoints);
+    OptionalInt wanted =
+        shredVersion == UNKNOWN ? OptionalInt.empty() : OptionalInt.of(shredVersion);
+    return switch (Bootstrap.learn(seeds, wanted, ECHO_TIMEOUT_MS)) {
+      case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.why());
+      case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.why());
+      case Bootstrap.Outcome.Learned learned -> spy(seeds, learned);
+    };
+  }
+
+  /// @return the exit status
+  private int spy(List<Endpoint> seeds, Bootstrap.Outcome.Learned learned) throws UserException {
+    Endpoint local = GossipNodeOptions.endpoint("--gossip-bind", bind);
+    Endpoint advertised = advertised(local, learned.address());
+    var options =
+        GossipOptions.of(
+            learned.shredVersion(),
+            Map.of(SocketKey.GOSSIP, advertised),
+            TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+            seeds);
+    try (GossipService service =
+        GossipService.start(
+            PacketEngines.local(EngineOptions.DEFAULT),
+            PortOptions.bind(local),
+            nodeOptions.keypair(),
+            options,
+            GossipListener.NONE,
+            nodeOptions.contactFile())) {
+      listen(service);
+      print(service, learned.shredVersion());
+      boolean hasPeers = !service.node().contacts().isEmpty();
+      if (!hasPeers) {
+        reportNoNodes(service.node().port().localEndpoint(), advertised);
+      }
+      return hasPeers ? 0 : NO_NODES;
+    } catch (PortException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// Explains an empty result. IP echo over TCP has succeeded by now, so UDP is probably blocked.
+  private void reportNoNodes(Endpoint local, Endpoint advertised) {
+    PrintWriter messages = spec.commandLine().getErr();
+    messages.println(
+        "no gossip response in %d s, although the entrypoints respond over TCP; allow UDP port %d in both directions in firewalls and NAT, and check that peers can reach this host at %s"
+            .formatted(seconds, local.port(), advertised.address().getHostAddress()));
+    messages.flush();
+  }
+
+  /// The address to advertise: the bind address or, for a wildcard, the one that the entrypoints
+  /// see.
+  private static Endpoint advertised(Endpoint local, IpAddress address) {
+    return local.isAnyLocal() ? address.withPort(local.port()) : local;
+  }
+
+  private void listen(GossipService service) {
+    PrintWriter messages = spec.commandLine().getErr();
+    var never = new CountDownLatch(1);
+    try {
+      for (int second = 1; second <= seconds && service.isRunning(); second++) {
+        boolean isEnough = until > 0 && service.node().contacts().size() >= until;
+        if (isEnough || never.await(1, TimeUnit.SECONDS)) {
+          return;
+        }
+        if (watch) {
+          messages.print("\u001b[H\u001b[J"); // home, erase to the end of the screen
+          ContactTable.print(rows(service), WATCHED_ROWS, messages);
+          messages.println(second + " s of " + seconds + "; press Ctrl-C to stop");
+          messages.flush();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private List<ContactRow> rows(GossipService service) {
+    return ContactRow.of(service.node().contacts(), filter, order, System.currentTimeMillis());
+  }
+
+  private void print(GossipService service, int version) {
+    PrintWriter out = spec.commandLine().getOut();
+    List<ContactRow> rows = rows(service);
+    if (json) {
+      out.println(ContactJson.of(version, rows));
+    } else if (csv) {
+      ContactCsv.print(rows, out);
+    } else {
+      ContactTable.print(rows, Integer.MAX_VALUE, out);
+    }
+    out.flush();
+  }
+}

@@ -1,0 +1,8 @@
+/// The commands that use only gossip: `vexor spy` ([SpyCommand]) lists a cluster's nodes, and
+/// `vexor gossip serve` ([GossipServeCommand]) runs an entrypoint.
+///
+/// Both print on the main thread, while gossip runs on its own.
+@NullMarked
+package org.vexor.node.cli.gossip;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,88 @@
+package org.vexor.node.cli.keygen;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.text.UserFile;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor keygen`: creates and inspects keypair files in the format of the Solana CLI.
+@Command(
+    name = "keygen",
+    description = {
+      "Create a Solana keypair file, or show its public key.",
+      "Example: vexor keygen identity.json",
+      "Example: vexor keygen --show identity.json"
+    },
+    mixinStandardHelpOptions = true)
+public final class KeygenCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(index = "0", paramLabel = "FILE", description = "Keypair file")
+  private Path file;
+
+  @Option(names = "--show", description = "Print the public key of an existing keypair file")
+  private boolean show;
+
+  @Option(names = "--force", description = "Overwrite an existing keypair file; its key is lost")
+  private boolean force;
+
+  @Option(
+      names = "--from",
+      paramLabel = "KEY_FILE|-",
+      description =
+          "Import a key, as JSON or a wallet's base58, from this file; - for standard input")
+  private @Nullable String from;
+
+  @Override
+  public Integer call() throws UserException {
+    if (show && force) {
+      throw new ParameterException(spec.commandLine(), "--show cannot be combined with --force");
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    try {
+      if (show) {
+        out.println(KeypairFile.read(file).publicKey());
+      } else {
+        Keypair keypair = from == null ? Keypair.generate() : importKey(from);
+        KeypairFile.write(file, keypair, force);
+        Pubkey key = keypair.publicKey();
+        out.println("wrote " + file + ", public key " + key);
+      }
+      return 0;
+    } catch (FileAlreadyExistsException e) {
+      throw new UserException(
+          file + " already exists; --force overwrites it and destroys its key", e);
+    } catch (NoSuchFileException e) {
+      throw new UserException(
+          show ? file + ": no such file" : file + ": its directory does not exist", e);
+    } catch (AccessDeniedException e) {
+      throw new UserException(file + ": permission denied", e);
+    } catch (IOException | UnsupportedOperationException e) {
+      throw new UserException(file + ": " + e.getMessage(), e);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static Keypair importKey(String source) throws IOException {
+    return source.equals("-")
+        ? KeypairFile.parse(UserFile.SECRET.bytes(System.in))
+        : KeypairFile.read(Path.of(source));
+  }
+}

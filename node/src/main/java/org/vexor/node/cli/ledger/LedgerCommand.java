@@ -1,0 +1,84 @@
+package org.vexor.node.cli.ledger;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.io.FileFailure;
+import org.vexor.turbine.store.StoreContent;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `vexor ledger`: the parent of the commands for the ledger of `run --ledger`.
+@Command(
+    name = "ledger",
+    description = {
+      "Inspect, export or import a ledger.",
+      "Example: vexor ledger info /var/lib/vexor/ledger",
+      "Reading is safe while the node runs."
+    },
+    subcommands = {
+      LedgerInfoCommand.class,
+      LedgerSlotCommand.class,
+      LedgerVerifyCommand.class,
+      LedgerExportCommand.class,
+      LedgerImportCommand.class
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    mixinStandardHelpOptions = true)
+public final class LedgerCommand implements Runnable {
+  private static final long BATCH_SLOTS = 16_384;
+
+  record Count(long slots, long shreds) {}
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "missing subcommand: info, slot, verify, export or import");
+  }
+
+  /// Opens a ledger read-only.
+  static StoreContent open(Path directory) throws UserException {
+    if (!Files.isDirectory(directory)) {
+      throw new UserException(directory + ": no such directory");
+    }
+    try {
+      StoreContent content = StoreContent.open(directory);
+      if (content.files() == 0) {
+        throw new UserException(
+            directory + ": contains no ledger; `vexor run --ledger` creates one");
+      }
+      return content;
+    } catch (IOException e) {
+      throw unreadable(directory, e);
+    }
+  }
+
+  /// Counts the stored slots and shreds in a range, in batches, so that a ledger of any length fits
+  /// the heap.
+  static Count count(StoreContent content, SlotSpan span) {
+    long slots = 0;
+    long shreds = 0;
+    OptionalLong from = content.ceilingSlot(span.first());
+    while (from.isPresent() && from.getAsLong() <= span.last()) {
+      long to = from.getAsLong() + Math.min(BATCH_SLOTS, span.last() - from.getAsLong());
+      for (int count : content.slots(from.getAsLong(), to).values()) {
+        slots++;
+        shreds += count;
+      }
+      from = to == span.last() ? OptionalLong.empty() : content.ceilingSlot(to + 1);
+    }
+    return new Count(slots, shreds);
+  }
+
+  static UserException unreadable(Path directory, IOException cause) {
+    String message = Files.isRegularFile(directory) ? "not a directory" : FileFailure.why(cause);
+    return new UserException(
+        message.contains(directory.toString()) ? message : directory + ": " + message, cause);
+  }
+}

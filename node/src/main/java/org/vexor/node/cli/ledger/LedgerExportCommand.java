@@ -1,0 +1,105 @@
+package org.vexor.node.cli.ledger;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.zip.GZIPOutputStream;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.process.Progress;
+import org.vexor.turbine.capture.CaptureWriter;
+import org.vexor.turbine.store.StoreContent;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor ledger export`.
+@Command(
+    name = "export",
+    description = {
+      "Export a ledger's shreds to a capture file, in slot order.",
+      "Example: vexor ledger export ledger blocks.pcap --slots 100-200"
+    },
+    mixinStandardHelpOptions = true)
+final class LedgerExportCommand implements Callable<Integer> {
+  /// The ledger stores no addresses, so the pcap headers use the default TVU port.
+  private static final int TVU_PORT = 9004;
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
+  private Path directory;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description =
+          "File to create: pcap if the name contains .pcap, otherwise shreds prefixed by a u16"
+              + " length; gzip-compressed if the name ends with .gz.")
+  private Path file;
+
+  @Option(
+      names = "--slots",
+      paramLabel = "FIRST-LAST",
+      converter = SlotSpan.Converter.class,
+      description = "Slot range to export (default: all)")
+  private SlotSpan span = SlotSpan.ALL;
+
+  @Override
+  public Integer call() throws UserException {
+    if (Files.exists(file)) {
+      throw new UserException(file + ": already exists; choose another name");
+    }
+    StoreContent content = LedgerCommand.open(directory);
+    long slots = LedgerCommand.count(content, span).slots();
+    long shreds = 0;
+    try (CaptureWriter writer = writer();
+        var progress = Progress.of("slots exported", slots)) {
+      for (long slot = content.ceilingSlot(span.first()).orElse(-1);
+          slot >= span.first() && slot <= span.last();
+          slot = slot == Long.MAX_VALUE ? -1 : content.ceilingSlot(slot + 1).orElse(-1)) {
+        shreds += write(content, slot, writer);
+        progress.add(1);
+      }
+    } catch (IOException e) {
+      throw new UserException(file + ": cannot write: " + e.getMessage(), e);
+    }
+    spec.commandLine()
+        .getOut()
+        .printf("%,d shreds of %,d slots written to %s%n", shreds, slots, file)
+        .flush();
+    return 0;
+  }
+
+  private CaptureWriter writer() throws IOException {
+    String name = file.getFileName().toString();
+    OutputStream out = new BufferedOutputStream(Files.newOutputStream(file));
+    OutputStream packed = name.endsWith(".gz") ? new GZIPOutputStream(out) : out;
+    return name.contains(".pcap")
+        ? CaptureWriter.pcap(packed, TVU_PORT, TVU_PORT)
+        : CaptureWriter.u16List(packed);
+  }
+
+  private static int write(StoreContent content, long slot, CaptureWriter writer)
+      throws IOException {
+    IOException[] failure = new IOException[1];
+    int shreds =
+        content.read(
+            slot,
+            (timeNs, shred) -> {
+              try {
+                writer.write(timeNs, shred, 0, shred.length);
+              } catch (IOException e) {
+                failure[0] = e;
+              }
+            });
+    if (failure[0] != null) {
+      throw failure[0];
+    }
+    return shreds;
+  }
+}

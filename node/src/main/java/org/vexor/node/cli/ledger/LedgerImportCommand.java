@@ -1,0 +1,129 @@
+package org.vexor.node.cli.ledger;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.shreds.CaptureFiles;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.ShredStore;
+import org.vexor.turbine.store.StoreOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor ledger import`.
+@Command(
+    name = "import",
+    description = {
+      "Import capture files into a ledger, creating it if necessary.",
+      "Example: vexor ledger import ledger blocks.pcap",
+      "Stop its node first.",
+      "Duplicates are skipped. Signatures are not verified."
+    },
+    mixinStandardHelpOptions = true)
+final class LedgerImportCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
+  private Path directory;
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "FILE",
+      description = "Capture files in any format of `vexor shreds decode`")
+  private List<Path> files = new ArrayList<>();
+
+  private final ShredView view = new ShredView();
+
+  /// The shreds already stored for each slot, as their index and type packed into an int.
+  private final Map<Long, Set<Integer>> storedBySlot = new HashMap<>();
+
+  private long added;
+  private long duplicates;
+  private long refused;
+
+  @Override
+  public Integer call() throws UserException {
+    PrintWriter out = spec.commandLine().getOut();
+    try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(Long.MAX_VALUE / 2))) {
+      for (Path file : files) {
+        List<IOException> failures = new ArrayList<>();
+        var read =
+            CaptureFiles.read(
+                file,
+                datagram -> {
+                  if (failures.isEmpty()) {
+                    importDatagram(store, datagram, failures);
+                  }
+                });
+        if (!failures.isEmpty()) {
+          throw failures.getFirst();
+        }
+        CaptureFiles.warnIfTruncated(file, read, spec.commandLine().getErr());
+      }
+      store.commit();
+    } catch (IOException e) {
+      throw LedgerCommand.unreadable(directory, e);
+    }
+    out.printf(
+        "%,d shreds added, %,d duplicates, %,d invalid datagrams%n", added, duplicates, refused);
+    out.flush();
+    return 0;
+  }
+
+  private void importDatagram(ShredStore store, byte[] datagram, List<IOException> failures) {
+    try {
+      importDatagram(store, datagram);
+    } catch (IOException e) {
+      failures.add(e);
+    }
+  }
+
+  private void importDatagram(ShredStore store, byte[] datagram) throws IOException {
+    if (view.parse(datagram, 0, datagram.length) != ShredRefusal.NONE) {
+      refused++;
+      return;
+    }
+    Set<Integer> slotKeys = storedBySlot.get(view.slot());
+    if (slotKeys == null) {
+      slotKeys = stored(store, view.slot());
+      storedBySlot.put(view.slot(), slotKeys);
+      view.parse(datagram, 0, datagram.length);
+    }
+    if (!slotKeys.add(shredKey(view))) {
+      duplicates++;
+      return;
+    }
+    store.append(System.currentTimeMillis() * 1_000_000, datagram, 0, view.length());
+    added++;
+  }
+
+  private Set<Integer> stored(ShredStore store, long slot) throws IOException {
+    Set<Integer> keys = new HashSet<>();
+    store
+        .content()
+        .read(
+            slot,
+            (timeNs, shred) -> {
+              if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
+                keys.add(shredKey(view));
+              }
+            });
+    return keys;
+  }
+
+  private static int shredKey(ShredView shred) {
+    return shred.index() << 1 | (shred.isData() ? 1 : 0);
+  }
+}

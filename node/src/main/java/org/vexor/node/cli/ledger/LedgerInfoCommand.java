@@ -1,0 +1,74 @@
+package org.vexor.node.cli.ledger;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.serve.json.GapJson;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.StoreContent;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor ledger info`.
+@Command(
+    name = "info",
+    description = {
+      "Show a ledger's slot range, finality, gaps and disk usage.",
+      "Example: vexor ledger info ledger --json"
+    },
+    mixinStandardHelpOptions = true)
+final class LedgerInfoCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "DIR", description = "Ledger directory")
+  private Path directory;
+
+  @Option(names = "--json", description = "Print one JSON object")
+  private boolean json;
+
+  @Override
+  public Integer call() throws UserException {
+    StoreContent content = LedgerCommand.open(directory);
+    LedgerCommand.Count count = LedgerCommand.count(content, SlotSpan.ALL);
+    long slots = count.slots();
+    long shreds = count.shreds();
+    OptionalLong first = content.ceilingSlot(0);
+    long last = content.lastSlot().orElse(-1);
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      var object = JsonNodeFactory.instance.objectNode();
+      object.put("slots", slots);
+      object.put("first_slot", slots == 0 ? null : (Long) first.getAsLong());
+      object.put("last_slot", slots == 0 ? null : (Long) last);
+      object.put("shreds", shreds).put("files", content.files()).put("bytes", content.bytes());
+      object.put(
+          "finalized_slot", content.finality().last().map(ChainEntry::lastSlot).orElse(null));
+      var gaps = object.putArray("gaps");
+      content.finality().gaps().forEach(gap -> GapJson.write(gap, gaps.addObject()));
+      out.println(object.toPrettyString());
+    } else {
+      out.printf(
+          "%s, %,d shreds in %d %s of %,d MiB%n",
+          slots == 0
+              ? "no slots"
+              : "%,d slots from %d to %d".formatted(slots, first.getAsLong(), last),
+          shreds,
+          content.files(),
+          content.files() == 1 ? "file" : "files",
+          content.bytes() >> 20);
+      content
+          .finality()
+          .last()
+          .ifPresent(end -> out.println("finalized up to slot " + end.lastSlot()));
+      content.finality().gaps().forEach(gap -> out.println(gap.describe()));
+    }
+    out.flush();
+    return 0;
+  }
+}

@@ -1,0 +1,60 @@
+package org.vexor.node.cli.ledger;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.shreds.BlockText;
+import org.vexor.node.cli.shreds.CaptureDecoder;
+import org.vexor.node.cli.shreds.DecodeCommand;
+import org.vexor.turbine.store.StoreContent;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor ledger slot`.
+@Command(
+    name = "slot",
+    description = {
+      "Reassemble and verify stored blocks.",
+      "Example: vexor ledger slot ledger 100-110 --json"
+    },
+    mixinStandardHelpOptions = true)
+final class LedgerSlotCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
+  private Path directory;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "SLOT",
+      converter = SlotSpan.Converter.class,
+      description = "A slot, or FIRST-LAST")
+  private SlotSpan span;
+
+  @Option(names = "--json", description = "Print a JSON array with one object per slot")
+  private boolean json;
+
+  @Override
+  public Integer call() throws UserException {
+    StoreContent content = LedgerCommand.open(directory);
+    var slots = content.slots(span.first(), span.last()).keySet();
+    if (slots.isEmpty()) {
+      throw new UserException(directory + ": no such slot; `vexor ledger info` shows the range");
+    }
+    var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
+    try {
+      for (long slot : slots) {
+        content.standing(slot).forEach(decoder::add);
+      }
+    } catch (IOException e) {
+      throw LedgerCommand.unreadable(directory, e);
+    }
+    BlockText.print(spec.commandLine().getOut(), decoder.finish().blocks(), json);
+    return 0;
+  }
+}

@@ -1,0 +1,72 @@
+package org.vexor.node.cli.ledger;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.process.Progress;
+import org.vexor.runtime.io.FileFailure;
+import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.store.SuspectSlots;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor ledger verify`.
+@Command(
+    name = "verify",
+    description = {
+      "Verify all checksums, and that every finalized block is stored.",
+      "Example: vexor ledger verify ledger",
+      "Example: vexor ledger verify --repair ledger"
+    },
+    exitCodeList = {"2:The ledger is damaged"},
+    mixinStandardHelpOptions = true)
+final class LedgerVerifyCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "DIR", description = "Ledger directory")
+  private Path directory;
+
+  @Option(
+      names = "--repair",
+      description = "Have the node fetch the damaged blocks from peers, now or at its next start")
+  private boolean repair;
+
+  @Override
+  public Integer call() throws UserException {
+    StoreContent content = LedgerCommand.open(directory);
+    StoreContent.Check check;
+    try (var progress = Progress.of("bytes verified", content.bytes())) {
+      check = content.verify(progress::add);
+    } catch (IOException e) {
+      throw LedgerCommand.unreadable(directory, e);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.printf("%,d shreds intact, %,d bytes damaged%n", check.shreds(), check.damaged());
+    out.flush();
+    PrintWriter err = spec.commandLine().getErr();
+    check.faults().forEach(fault -> err.println("vexor: " + fault));
+    if (!check.damagedSlots().isEmpty()) {
+      err.println(
+          "vexor: " + (repair ? requestRepair(check) : "add --repair to fetch them from peers"));
+    }
+    err.flush();
+    return check.faults().isEmpty() ? 0 : 2;
+  }
+
+  private String requestRepair(StoreContent.Check check) throws UserException {
+    try {
+      SuspectSlots.request(directory, check.damagedSlots());
+    } catch (IOException e) {
+      throw new UserException(
+          "cannot request a repair in %s: %s; run this command as the node's user"
+              .formatted(directory, FileFailure.why(e)),
+          e);
+    }
+    return "requested their repair from the node; verify again in a few minutes";
+  }
+}

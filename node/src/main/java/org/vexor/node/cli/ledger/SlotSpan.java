@@ -1,0 +1,27 @@
+package org.vexor.node.cli.ledger;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// An inclusive slot range on the command line.
+record SlotSpan(long first, long last) {
+  static final SlotSpan ALL = new SlotSpan(0, Long.MAX_VALUE);
+
+  /// Reads `SLOT` or `FIRST-LAST`.
+  static final class Converter implements ITypeConverter<SlotSpan> {
+    @Override
+    public SlotSpan convert(String text) {
+      String[] ends = text.split("-", -1);
+      try {
+        long first = Long.parseLong(ends[0]);
+        long last = ends.length == 1 ? first : Long.parseLong(ends[1]);
+        if (ends.length <= 2 && first <= last) {
+          return new SlotSpan(first, last);
+        }
+      } catch (NumberFormatException e) {
+        // Reported below.
+      }
+      throw new TypeConversionException("'" + text + "' is neither a slot nor FIRST-LAST");
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package org.vexor.node.cli.localnet;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import org.vexor.localnet.Localnet;
+import org.vexor.localnet.bank.Account;
+import org.vexor.localnet.bank.Bank;
+import org.vexor.localnet.bank.Banks;
+import org.vexor.localnet.bank.Outcome;
+import org.vexor.serve.rpc.Commitment;
+import org.vexor.solana.Base58;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionView;
+
+/// The JSON-RPC account methods (solana.com/docs/rpc/http), served from a localnet's banks.
+/// Thread-safe.
+final class AccountMethods {
+  private static final int INVALID_PARAMS = -32602;
+  private static final int INTERNAL = -32603;
+
+  /// As in Agave (rpc-client-api/src/request.rs).
+  private static final int MAX_ACCOUNTS = 100;
+
+  /// The `rentEpoch` of a rent-exempt account: the maximum u64.
+  private static final BigInteger RENT_EXEMPT =
+      BigInteger.ONE.shiftLeft(Long.SIZE).subtract(BigInteger.ONE);
+
+  /// The cost of a system program instruction (Agave's DEFAULT_COMPUTE_UNITS).
+  private static final int COMPUTE_UNITS = 150;
+
+  private static final JsonMapper MAPPER = new JsonMapper();
+
+  private final Localnet localnet;
+  private final Banks banks;
+  private final ToLongFunction<Commitment> slots;
+
+  /// @param slots the highest slot at a commitment level
+  AccountMethods(Localnet localnet, Banks banks, ToLongFunction<Commitment> slots) {
+    this.localnet = localnet;
+    this.banks = banks;
+    this.slots = slots;
+  }
+
+  /// The result of an account method; empty for other methods.
+  Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
+    return switch (method) {
+      case "getBalance" -> {
+        long slot = slot(params.path(1));
+        Optional<Account> account = banks.at(slot).account(key(params.path(0)));
+        yield Optional.of(withContext(slot, number(account.map(Account::lamports).orElse(0L))));
+      }
+      case "getAccountInfo" -> {
+        long slot = slot(params.path(1));
+        yield Optional.of(withContext(slot, account(slot, params.path(0), params.path(1))));
+      }
+      case "getMultipleAccounts" -> Optional.of(accounts(params.path(0), params.path(1)));
+      case "getMinimumBalanceForRentExemption" ->
+          Optional.of(number(Account.minimumLamports(Math.max(0, params.path(0).asLong()))));
+      case "getFeeForMessage" -> Optional.of(fee(params));
+      case "requestAirdrop" -> Optional.of(airdrop(params));
+      case "simulateTransaction" -> Optional.of(simulate(params));
+      default -> Optional.empty();
+    };
+  }
+
+  private long slot(JsonNode options) {
+    String named = options.path("commitment").asText("finalized").toUpperCase(Locale.ROOT);
+    Commitment commitment =
+        Arrays.stream(Commitment.values())
+            .filter(each -> each.name().equals(named))
+            .findFirst()
+            .orElse(Commitment.FINALIZED);
+    return slots.applyAsLong(commitment);
+  }
+
+  private static JsonNode number(long value) {
+    return JsonNodeFactory.instance.numberNode(value);
+  }
+
+  private static JsonNode withContext(long slot, JsonNode value) {
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
+    result.putObject("context").put("slot", slot);
+    result.set("value", value);
+    return result;
+  }
+
+  private static Pubkey key(JsonNode text) throws RpcException {
+    try {
+      return Pubkey.fromBase58(text.asText());
+    } catch (IllegalArgumentException e) {
+      throw new RpcException("Invalid param: " + e.getMessage(), INVALID_PARAMS);
+    }
+  }
+
+  private JsonNode accounts(JsonNode keys, JsonNode options) throws RpcException {
+    if (!keys.isArray() || keys.size() > MAX_ACCOUNTS) {
+      throw new RpcException("Too many inputs provided; max " + MAX_ACCOUNTS, INVALID_PARAMS);
+    }
+    long slot = slot(options);
+    ArrayNode all = JsonNodeFactory.instance.arrayNode();
+    for (JsonNode key : keys) {
+      all.add(account(slot, key, options));
+    }
+    return withContext(slot, all);
+  }
+
+  private JsonNode account(long slot, JsonNode key, JsonNode options) throws RpcException {
+    Optional<Account> found = banks.at(slot).account(key(key));
+    if (found.isEmpty()) {
+      return JsonNodeFactory.instance.nullNode();
+    }
+    Account account = found.get();
+    byte[] data = slice(account.data().bytes(), options.path("dataSlice"));
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    String encoding = options.path("encoding").asText("");
+    switch (encoding) {
+      case "" -> json.put("data", Base58.encode(data));
+      case "base58" -> json.putArray("data").add(Base58.encode(data)).add(encoding);
+      default -> json.putArray("data").add(Base64.getEncoder().encodeToString(data)).add("base64");
+    }
+    return json.put("executable", false)
+        .put("lamports", account.lamports())
+        .put("owner", account.owner().toString())
+        .put("rentEpoch", RENT_EXEMPT)
+        .put("space", account.data().length());
+  }
+
+  private static byte[] slice(byte[] data, JsonNode slice) {
+    if (slice.isMissingNode()) {
+      return data;
+    }
+    int from = Math.clamp(slice.path("offset").asLong(), 0, data.length);
+    int length = Math.clamp(slice.path("length").asLong(), 0, data.length - from);
+    return Arrays.copyOfRange(data, from, from + length);
+  }
+
+  /// The first byte of the message header is the number of required signatures.
+  private JsonNode fee(JsonNode params) throws RpcException {
+    byte[] message = base64(params.path(0));
+    int header =
+        message.length > 0 && message[0] < 0 ? 1 : 0; // a version prefix has the high bit set
+    if (message.length <= header) {
+      throw new RpcException("Invalid params: no message", INVALID_PARAMS);
+    }
+    return withContext(slot(params.path(1)), number(message[header] * Bank.LAMPORTS_PER_SIGNATURE));
+  }
+
+  private static byte[] base64(JsonNode text) throws RpcException {
+    try {
+      return Base64.getDecoder().decode(text.asText());
+    } catch (IllegalArgumentException e) {
+      throw new RpcException("invalid base64 encoding: " + e.getMessage(), INVALID_PARAMS);
+    }
+  }
+
+  private JsonNode airdrop(JsonNode params) throws RpcException {
+    JsonNode lamports = params.path(1);
+    if (!lamports.canConvertToLong() || lamports.asLong() <= 0) {
+      throw new RpcException("Invalid params: lamports must be above 0", INVALID_PARAMS);
+    }
+    Transaction airdrop = localnet.gift(key(params.path(0)), lamports.asLong());
+    Outcome outcome = banks.at(slots.applyAsLong(Commitment.PROCESSED)).simulate(airdrop, _ -> {});
+    if (outcome.error().isPresent()) {
+      throw new RpcException("airdrop request failed: " + outcome.error().get(), INTERNAL);
+    }
+    if (!localnet.submit(airdrop.signatures().getFirst(), airdrop.toByteArray())) {
+      throw new RpcException("airdrop request failed: too many transactions are pending", INTERNAL);
+    }
+    return JsonNodeFactory.instance.textNode(airdrop.signatures().getFirst().toString());
+  }
+
+  private JsonNode simulate(JsonNode params) throws RpcException {
+    boolean isBase64 = params.path(1).path("encoding").asText().equals("base64");
+    byte[] bytes = isBase64 ? base64(params.path(0)) : Base58.decode(params.path(0).asText());
+    TransactionView view = new TransactionView();
+    if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
+        || view.sanitize() != TransactionRefusal.NONE) {
+      throw new RpcException("invalid transaction: failed to sanitize", INVALID_PARAMS);
+    }
+    Transaction transaction = Transaction.of(view);
+    long slot = slots.applyAsLong(Commitment.PROCESSED);
+    ObjectNode value = JsonNodeFactory.instance.objectNode();
+    ArrayNode log = JsonNodeFactory.instance.arrayNode();
+    Outcome outcome = banks.at(slot).simulate(transaction, log::add);
+    value.set("err", error(outcome));
+    value.set("logs", log);
+    value.putNull("accounts").putNull("returnData");
+    value.put("unitsConsumed", COMPUTE_UNITS * transaction.message().instructions().size());
+    return withContext(slot, value);
+  }
+
+  private static JsonNode error(Outcome outcome) {
+    try {
+      return MAPPER.readTree(outcome.error().orElse("null"));
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("not JSON: " + outcome, e);
+    }
+  }
+}

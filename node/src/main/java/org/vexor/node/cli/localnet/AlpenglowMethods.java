@@ -1,0 +1,62 @@
+package org.vexor.node.cli.localnet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.vexor.solana.Epochs;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.RankedValidator;
+import org.vexor.solana.entry.BlsAggregate;
+
+/// The JSON-RPC methods that only Alpenglow clusters have (Agave 4.5).
+final class AlpenglowMethods {
+  /// The flag of the point at infinity, which is the aggregate of no signatures.
+  private static final int INFINITY = 0x40;
+
+  private AlpenglowMethods() {}
+
+  /// getVatActiveSetRankMap. The value is null for a slot of another epoch.
+  ///
+  /// @param now the context slot
+  static JsonNode rankMap(RankMap ranks, JsonNode slot, long now) {
+    ObjectNode response = JsonNodeFactory.instance.objectNode();
+    response.putObject("context").put("slot", now);
+    if (Epochs.PUBLIC_CLUSTERS.epoch(Math.max(0, slot.asLong())) != ranks.epoch()) {
+      return response.putNull("value");
+    }
+    ObjectNode result = response.putObject("value");
+    result.put("epoch", ranks.epoch()).put("totalStake", ranks.totalStake());
+    ArrayNode validators = result.putArray("validators");
+    for (RankedValidator each : ranks.validators()) {
+      validators
+          .addObject()
+          .put("rank", validators.size() - 1)
+          .put("votePubkey", each.voteAccount().toString())
+          .put("nodePubkey", each.identity().toString())
+          .put("blsPubkeyCompressed", each.key().toString())
+          .put("stake", each.stake());
+    }
+    return response;
+  }
+
+  /// getAgGenesisCert: the genesis block, with an empty set of signers.
+  static JsonNode genesisCertificate(Hash genesis) {
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
+    ObjectNode block = result.putObject("block").put("slot", 0);
+    bytes(block.putArray("blockId"), genesis.bytes());
+    byte[] signature = new byte[BlsAggregate.UNCOMPRESSED_BYTES];
+    signature[0] = INFINITY;
+    ObjectNode votes = result.putObject("signature");
+    bytes(votes.putArray("signature"), signature);
+    votes.putArray("bitmap");
+    return result;
+  }
+
+  private static void bytes(ArrayNode array, byte[] bytes) {
+    for (byte each : bytes) {
+      array.add(each & 0xff);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package org.vexor.node.cli.localnet;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.vexor.localnet.LocalnetListener;
+import org.vexor.localnet.SlotReport;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+
+/// The status row of a localnet, which is degraded while no block is finalized. Forwards all events
+/// to the output. One thread sends events; the status is thread-safe.
+public final class ClusterRow implements LocalnetListener, ComponentSource {
+  private final LocalnetListener output;
+  private volatile String stallReason = "the nodes are discovering each other";
+  private volatile String last = "";
+  private final LongAdder slots = new LongAdder();
+  private final LongAdder skipped = new LongAdder();
+
+  public ClusterRow(LocalnetListener output) {
+    this.output = output;
+  }
+
+  @Override
+  public void discovered(long tookNs) {
+    stallReason = "";
+    output.discovered(tookNs);
+  }
+
+  @Override
+  public void slot(SlotReport report) {
+    slots.increment();
+    last =
+        "slot %d on %d of %d nodes%s"
+            .formatted(
+                report.slot(),
+                report.completeOn(),
+                report.nodes(),
+                report
+                    .finality()
+                    .filter(finality -> finality.finalOn() > 0)
+                    .map(
+                        finality ->
+                            ", finalized after "
+                                + TimeUnit.NANOSECONDS.toMillis(finality.medianNs())
+                                + " ms")
+                    .orElse(""));
+    output.slot(report);
+  }
+
+  @Override
+  public void skipped(long slot, int leader, long lateNs) {
+    skipped.increment();
+    output.skipped(slot, leader, lateNs);
+  }
+
+  @Override
+  public void passedOver(long slot, int leader, String why) {
+    skipped.increment();
+    output.passedOver(slot, leader, why);
+  }
+
+  @Override
+  public void standstill(long forNs, String why) {
+    stallReason = why;
+    output.standstill(forNs, why);
+  }
+
+  /// Why finality has stalled; empty if it has not.
+  public String stallReason() {
+    return stallReason;
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    return List.of(
+        new ComponentStatus(
+            "Cluster",
+            stallReason.isEmpty() ? State.READY : State.DEGRADED,
+            stallReason,
+            last,
+            "",
+            Map.of("slots", slots.sum(), "skipped", skipped.sum())));
+  }
+}

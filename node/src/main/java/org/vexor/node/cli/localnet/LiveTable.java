@@ -1,0 +1,64 @@
+package org.vexor.node.cli.localnet;
+
+import java.io.PrintWriter;
+import java.util.ArrayDeque;
+import org.vexor.localnet.SlotReport;
+
+/// A table of the newest slots and the totals, redrawn in place with ANSI sequences.
+final class LiveTable extends TextOutput {
+  /// Fits a terminal of 24 lines together with the header and the totals.
+  private static final int ROWS = 14;
+
+  private final ArrayDeque<String> rows = new ArrayDeque<>();
+  private int drawnLines;
+  private long slots;
+  private long complete;
+  private long transactions;
+  private long recovered;
+
+  LiveTable(PrintWriter out) {
+    super(out);
+  }
+
+  @Override
+  public void slot(SlotReport report) {
+    slots++;
+    complete += report.isGood() ? 1 : 0;
+    transactions += report.transactions();
+    recovered += report.recovered();
+    draw(Text.line(report));
+  }
+
+  @Override
+  public void skipped(long slot, int leader, long lateNs) {
+    draw(Text.skipped(slot, leader, lateNs));
+  }
+
+  @Override
+  public void passedOver(long slot, int leader, String why) {
+    draw(Text.passedOver(slot, leader, why));
+  }
+
+  @Override
+  public void standstill(long forNs, String why) {
+    draw(Text.standstill(forNs, why));
+  }
+
+  private void draw(String row) {
+    PrintWriter out = out();
+    rows.addLast(row);
+    if (rows.size() > ROWS) {
+      rows.removeFirst();
+    }
+    if (drawnLines > 0) {
+      // Move the cursor up to the first row, and erase to the end of the screen.
+      out.print("\u001b[" + drawnLines + "F\u001b[J");
+    }
+    rows.forEach(out::println);
+    out.printf(
+        "%d slots, %d complete on all nodes; %d transactions; %d shreds recovered. Ctrl-C to stop.%n",
+        slots, complete, transactions, recovered);
+    out.flush();
+    drawnLines = rows.size() + 1;
+  }
+}

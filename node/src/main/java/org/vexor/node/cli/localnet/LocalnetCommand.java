@@ -1,0 +1,199 @@
+package org.vexor.node.cli.localnet;
+
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.localnet.EngineFactory;
+import org.vexor.localnet.Localnet;
+import org.vexor.localnet.LocalnetOptions;
+import org.vexor.localnet.LocalnetSummary;
+import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.process.SystemSignal;
+import org.vexor.packet.PortException;
+import org.vexor.serve.page.Watched;
+import org.vexor.turbine.tvu.ThreadingMode;
+import org.vexor.turbine.tvu.WarmUp;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `vexor localnet`: runs a cluster in this process, and reports its slots and shred counters.
+@Command(
+    name = "localnet",
+    description = {
+      "Run a local cluster in one process, with JSON-RPC and fault injection.",
+      "Example: vexor localnet",
+      "Example: vexor localnet --nodes 7 --seconds 20 --loss 0.2",
+      "Each validator is the node of 'vexor run' plus block production and voting. Stops after --seconds, Ctrl-C or SIGTERM and prints a summary."
+    },
+    exitCodeList = {
+      "1:A block of the chain is incomplete on a reachable node, or the shred counters do not reconcile"
+    },
+    mixinStandardHelpOptions = true)
+public final class LocalnetCommand implements Callable<Integer> {
+  private static final long NS_PER_SECOND = 1_000_000_000L;
+
+  private static final long WARM_UP_NS = 2 * NS_PER_SECOND;
+
+  /// The default RPC port of SDKs and the Solana CLI.
+  private static final int DEFAULT_RPC_PORT = 8899;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      defaultValue = "5",
+      description = "Number of validators, 2 to 50 (default ${DEFAULT-VALUE})")
+  private int nodes;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "SECONDS",
+      description = "Duration of block production in seconds (default: until Ctrl-C)")
+  private long seconds;
+
+  @Option(
+      names = "--tps",
+      paramLabel = "N",
+      defaultValue = "200",
+      description = "Generated transfers per second, 0 to 10000 (default ${DEFAULT-VALUE})")
+  private int tps;
+
+  @Option(
+      names = "--loss",
+      paramLabel = "FRACTION",
+      defaultValue = "0",
+      description = "Injected packet loss for turbine shreds, 0 to 1 (default 0)")
+  private double loss;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Seed for identities, stakes, leader schedule, transfers and packet loss (default ${DEFAULT-VALUE})")
+  private long seed;
+
+  @Option(
+      names = {"--rpc-port", "--rpc"},
+      paramLabel = "PORT",
+      description =
+          "JSON-RPC port on loopback, with WebSocket on the next port; 0 disables both (default: 8899, or the next free pair)")
+  private @Nullable Integer rpcPort;
+
+  @Mixin private RulesOptions rulesOptions = new RulesOptions();
+
+  @Mixin private HttpOptions httpOptions = new HttpOptions();
+
+  @Option(names = "--json", description = "Print one JSON object per line")
+  private boolean json;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws UserException {
+    requireRange("--nodes", nodes, 2, LocalnetOptions.MAX_NODES);
+    requireRange("--tps", tps, 0, LocalnetOptions.MAX_TRANSACTIONS_PER_SECOND);
+    boolean isEndless = !spec.commandLine().getParseResult().hasMatchedOption("--seconds");
+    long slotNs = rulesOptions.slotNs();
+    if (!isEndless) {
+      requireRange("--seconds", seconds, 1, LocalnetOptions.MAX_SLOTS * slotNs / NS_PER_SECOND);
+    }
+    if (!(loss >= 0 && loss <= 1)) {
+      throw new UserException("--loss " + loss + " is out of range: must be 0 to 1, such as 0.2");
+    }
+    long slots =
+        isEndless ? LocalnetOptions.MAX_SLOTS : Math.ceilDiv(seconds * NS_PER_SECOND, slotNs);
+    return run(
+        LocalnetOptions.DEFAULT
+            .withNodes(nodes)
+            .withSlots(slots)
+            .withSlotNs(slotNs)
+            .withTransactionsPerSecond(tps)
+            .withLoss(loss)
+            .withSeed(seed)
+            .withQuic()
+            .withRules(rulesOptions.rules(nodes)));
+  }
+
+  private int run(LocalnetOptions options) throws UserException {
+    PrintWriter out = spec.commandLine().getOut();
+    LocalnetOutput output = LocalnetOutput.of(out, json, isTerminal());
+    output.prepare(options);
+    var cluster = new ClusterRow(output);
+    Localnet localnet;
+    try {
+      localnet =
+          new Localnet(
+              options, EngineFactory.best(), System::nanoTime, System::currentTimeMillis, cluster);
+    } catch (PortException | IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    onStop(localnet::stop);
+
+    LocalnetSummary summary;
+    Watched page = LocalnetPage.of(localnet, cluster);
+    try (@Nullable IpEchoServer _ = echo(localnet);
+        RpcPort rpc =
+            RpcPort.open(
+                rpcPort == null ? RpcPort.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
+                () -> new LocalnetRpc(localnet),
+                page);
+        var _ = httpOptions.serve(page, spec.commandLine().getErr())) {
+      output.start(options, localnet);
+      rpc.address().ifPresent(output::rpc);
+      warmUp();
+      summary = localnet.run();
+    } catch (UserException e) {
+      // Only run() closes the nodes.
+      localnet.stop();
+      LocalnetSummary _ = localnet.run();
+      throw e;
+    }
+    output.end(summary);
+    out.flush();
+    return summary.isGood() ? 0 : 1;
+  }
+
+  /// Compiles the receive path while the nodes discover each other, so that the first slots do not
+  /// run in the interpreter.
+  private static void warmUp() {
+    long startNs = System.nanoTime();
+    long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > WARM_UP_NS);
+  }
+
+  /// The IP echo server, from which joining nodes learn the shred version.
+  private @Nullable IpEchoServer echo(Localnet localnet) {
+    try {
+      return IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion());
+    } catch (IOException e) {
+      spec.commandLine().getErr().println("localnet: " + e.getMessage());
+      return null;
+    }
+  }
+
+  /// Ctrl-C and SIGTERM stop the cluster instead of the JVM, so that the command can print its
+  /// summary and set the exit status.
+  private static void onStop(Runnable stop) {
+    SystemSignal.on("INT", stop);
+    SystemSignal.on("TERM", stop);
+  }
+
+  private static boolean isTerminal() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+  }
+
+  private static void requireRange(String option, long value, long min, long max)
+      throws UserException {
+    if (value < min || value > max) {
+      throw new UserException(
+          option + " " + value + " is out of range: must be " + min + " to " + max);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package org.vexor.node.cli.localnet;
+
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import org.vexor.localnet.Localnet;
+import org.vexor.localnet.LocalnetListener;
+import org.vexor.localnet.LocalnetOptions;
+import org.vexor.localnet.LocalnetSummary;
+
+/// Prints the progress and the summary of a localnet. Not thread-safe.
+public interface LocalnetOutput extends LocalnetListener {
+  /// Called before the nodes start.
+  default void prepare(LocalnetOptions options) {}
+
+  /// Called before the first slot.
+  void start(LocalnetOptions options, Localnet localnet);
+
+  /// Called when JSON-RPC is available.
+  ///
+  /// @param address the HTTP address; WebSocket is also on the next port
+  void rpc(InetSocketAddress address);
+
+  /// Called after the last slot.
+  void end(LocalnetSummary summary);
+
+  /// Selects JSON lines, a live table on a terminal, or plain lines.
+  static LocalnetOutput of(PrintWriter out, boolean json, boolean isTerminal) {
+    if (json) {
+      return new JsonLines(out);
+    }
+    return isTerminal ? new LiveTable(out) : new SlotLines(out);
+  }
+}

@@ -1,0 +1,54 @@
+package org.vexor.node.cli.localnet;
+
+import java.util.Optional;
+import org.vexor.localnet.Localnet;
+import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.report.EngineStatus;
+import org.vexor.packet.report.RateSampler;
+import org.vexor.runtime.status.Components;
+import org.vexor.serve.metrics.TransactionMetrics;
+import org.vexor.serve.page.GossipJson;
+import org.vexor.serve.page.SlotsJson;
+import org.vexor.serve.page.TrafficJson;
+import org.vexor.serve.page.TransactionsJson;
+import org.vexor.serve.page.Watched;
+import org.vexor.turbine.tvu.TvuReceiver;
+import org.vexor.turbine.verify.SlotLeaders;
+
+/// The dashboard and metrics of `vexor localnet`, from the view of its first node.
+final class LocalnetPage {
+  private LocalnetPage() {}
+
+  static Watched of(Localnet localnet, ClusterRow cluster) throws UserException {
+    var components = new Components();
+    components.add(cluster);
+    TvuReceiver receiver = localnet.receiver();
+    var rates = new RateSampler(receiver.engine().counters(), System::nanoTime);
+    var feed = HttpOptions.feed("localnet", components);
+    feed.add(
+        "slots",
+        1,
+        new SlotsJson(
+            receiver.progress(),
+            localnet.view()::rootedSlot,
+            SlotLeaders.of(localnet.cluster().schedule())));
+    feed.add(
+        "traffic",
+        2,
+        () -> TrafficJson.of(EngineStatus.of(receiver.engine(), rates), receiver.counters()));
+    feed.add("gossip", 4, () -> GossipJson.of(localnet.contacts()));
+    localnet
+        .transactions()
+        .ifPresent(history -> feed.add("transactions", 2, () -> TransactionsJson.of(history)));
+    return new Watched(
+        feed,
+        () ->
+            localnet
+                .transactions()
+                .map(TransactionMetrics::new)
+                .map(TransactionMetrics::get)
+                .orElse(""),
+        () -> Optional.of(cluster.stallReason()).filter(why -> !why.isEmpty()));
+  }
+}

@@ -1,0 +1,222 @@
+package org.vexor.node.cli.localnet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.localnet.Localnet;
+import org.vexor.localnet.chain.ChainView;
+import org.vexor.localnet.chain.RecentBlocks;
+import org.vexor.packet.Endpoint;
+import org.vexor.serve.rpc.Commitment;
+import org.vexor.serve.rpc.RpcNode;
+import org.vexor.serve.rpc.RpcSource;
+import org.vexor.serve.rpc.SlotNotification;
+import org.vexor.serve.rpc.Submitted;
+import org.vexor.serve.rpc.Subscribers;
+import org.vexor.serve.rpc.TransactionStatus;
+import org.vexor.solana.Epochs;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.LatestBlockhash;
+import org.vexor.solana.rpc.RankMapRpc;
+import org.vexor.solana.rpc.RpcException;
+
+/// Serves JSON-RPC from the state of a localnet's first node.
+public final class LocalnetRpc implements RpcSource {
+  private final Localnet localnet;
+  private final ChainView view;
+  private final Optional<AccountMethods> accounts;
+
+  public LocalnetRpc(Localnet localnet) {
+    this.localnet = localnet;
+    view = localnet.view();
+    accounts = localnet.banks().map(banks -> new AccountMethods(localnet, banks, this::slotOf));
+  }
+
+  @Override
+  public OptionalLong slot(Commitment commitment) {
+    return OptionalLong.of(slotOf(commitment));
+  }
+
+  private long slotOf(Commitment commitment) {
+    return switch (commitment) {
+      case PROCESSED -> view.blocks().latest().slot();
+      case CONFIRMED -> view.confirmedSlot();
+      case FINALIZED -> view.rootedSlot();
+    };
+  }
+
+  @Override
+  public OptionalLong blockHeight(Commitment commitment) {
+    return OptionalLong.of(view.blocks().at(slotOf(commitment)).height());
+  }
+
+  @Override
+  public Optional<LatestBlockhash> latestBlockhash(Commitment commitment) {
+    RecentBlocks.Block block = view.blocks().at(slotOf(commitment));
+    return Optional.of(
+        new LatestBlockhash(
+            block.blockhash(),
+            block.height() + RecentBlocks.BLOCKHASH_LIFE,
+            view.blocks().latest().slot()));
+  }
+
+  @Override
+  public Optional<Boolean> isBlockhashValid(Hash blockhash) {
+    return Optional.of(view.blocks().withBlockhash(blockhash).isPresent());
+  }
+
+  @Override
+  public Submitted submit(Signature signature, byte[] transaction) {
+    return localnet.submit(signature, transaction)
+        ? new Submitted.Accepted()
+        : new Submitted.Refused("too many transactions are pending, or the localnet has stopped");
+  }
+
+  @Override
+  public Optional<TransactionStatus> cachedStatus(Signature signature) {
+    OptionalLong slot = view.slotOf(signature);
+    if (slot.isEmpty()) {
+      return Optional.empty();
+    }
+    long blockSlot = slot.getAsLong();
+    Commitment reached = Commitment.PROCESSED;
+    for (Commitment commitment : Commitment.values()) {
+      if (blockSlot <= slotOf(commitment)) {
+        reached = commitment;
+      }
+    }
+    long confirmations = view.blocks().latest().height() - view.blocks().at(blockSlot).height();
+    Optional<String> error =
+        localnet.banks().flatMap(banks -> banks.at(blockSlot).error(signature));
+    return Optional.of(new TransactionStatus(blockSlot, reached, confirmations, error));
+  }
+
+  @Override
+  public Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
+    switch (method) {
+      case "getVoteAccounts" -> {
+        return Optional.of(VoteAccountsJson.of(localnet.cluster(), view, params.path(0)));
+      }
+      case "getRecentPerformanceSamples" -> {
+        return Optional.of(samples());
+      }
+      default -> {}
+    }
+    if (localnet.ranks().isPresent()) {
+      switch (method) {
+        case RankMapRpc.METHOD, RankMapRpc.LEGACY_METHOD -> {
+          long now = slotOf(Commitment.FINALIZED);
+          return Optional.of(AlpenglowMethods.rankMap(localnet.ranks().get(), params.path(0), now));
+        }
+        case "getAgGenesisCert" -> {
+          return Optional.of(AlpenglowMethods.genesisCertificate(localnet.cluster().genesis()));
+        }
+        default -> {}
+      }
+    } else if (method.equals("getAgGenesisCert")) {
+      return Optional.of(JsonNodeFactory.instance.nullNode()); // Tower consensus
+    }
+    return accounts.isPresent() ? accounts.get().call(method, params) : Optional.empty();
+  }
+
+  /// The result of `getRecentPerformanceSamples`: one sample over the whole run.
+  private JsonNode samples() {
+    ArrayNode samples = JsonNodeFactory.instance.arrayNode();
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(localnet.runningNs());
+    long slots = view.blocks().latest().slot();
+    if (seconds > 0 && slots > 0) {
+      samples
+          .addObject()
+          .put("slot", slots)
+          .put("numSlots", slots)
+          .put("samplePeriodSecs", seconds);
+    }
+    return samples;
+  }
+
+  @Override
+  public List<Pubkey> leaders(long firstSlot, int count) {
+    List<Pubkey> leaders = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Optional<Pubkey> leader = localnet.cluster().schedule().leader(firstSlot + i);
+      if (leader.isEmpty()) {
+        break;
+      }
+      leaders.add(leader.get());
+    }
+    return leaders;
+  }
+
+  @Override
+  public List<RpcNode> nodes() {
+    return localnet.cluster().members().stream()
+        .map(
+            member ->
+                new RpcNode(
+                    member.identity().publicKey(),
+                    socket(member.number(), SocketKey.GOSSIP),
+                    socket(member.number(), SocketKey.TVU),
+                    socket(member.number(), SocketKey.TPU_QUIC),
+                    socket(member.number(), SocketKey.TPU_VOTE),
+                    Optional.empty(),
+                    Optional.empty(),
+                    localnet.cluster().shredVersion()))
+        .toList();
+  }
+
+  private Optional<InetSocketAddress> socket(int node, SocketKey key) {
+    return localnet.socket(node, key).map(Endpoint::toSocketAddress);
+  }
+
+  @Override
+  public Optional<String> unhealthyReason() {
+    return view.blocks().latest().slot() == 0
+        ? Optional.of("no block has been produced yet")
+        : Optional.empty();
+  }
+
+  @Override
+  public Pubkey identity() {
+    return localnet.cluster().members().getFirst().identity().publicKey();
+  }
+
+  @Override
+  public Optional<Hash> genesis() {
+    return Optional.of(localnet.cluster().genesis());
+  }
+
+  @Override
+  public Epochs epochs() {
+    return Epochs.PUBLIC_CLUSTERS;
+  }
+
+  @Override
+  public void attach(Subscribers subscribers) {
+    view.onBlock(_ -> publish(subscribers));
+    view.onFinal(() -> publish(subscribers));
+  }
+
+  /// Synchronized because blocks and votes arrive on several threads.
+  private void publish(Subscribers subscribers) {
+    synchronized (subscribers) {
+      RecentBlocks.Block latest = view.blocks().latest();
+      subscribers.onSlot(new SlotNotification(latest.slot(), latest.parent(), view.rootedSlot()));
+      try {
+        subscribers.pollSignatures();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e); // unreachable: the statuses are in memory
+      }
+    }
+  }
+}

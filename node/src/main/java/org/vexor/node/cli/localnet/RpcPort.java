@@ -1,0 +1,78 @@
+package org.vexor.node.cli.localnet;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.vexor.node.cli.common.BuildVersion;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.serve.page.Watched;
+import org.vexor.serve.rpc.RpcServer;
+import org.vexor.serve.rpc.RpcSource;
+
+/// The optional JSON-RPC server of a localnet.
+final class RpcPort implements AutoCloseable {
+  private static final int MAX_PAIRS = 20;
+
+  private final Optional<RpcServer> server;
+
+  private RpcPort(Optional<RpcServer> server) {
+    this.server = server;
+  }
+
+  /// Starts the server on loopback.
+  ///
+  /// @param port 0 to disable it
+  /// @param program whose dashboard is served on the same port
+  static RpcPort open(int port, Supplier<RpcSource> source, Watched program) throws UserException {
+    if (port == 0) {
+      return new RpcPort(Optional.empty());
+    }
+    if (port < 1 || port > 65_534) {
+      throw new UserException("--rpc-port " + port + " is out of range: must be 1 to 65534");
+    }
+    try {
+      return new RpcPort(
+          Optional.of(
+              RpcServer.start(
+                  source.get(),
+                  new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                  BuildVersion.version(),
+                  program.site())));
+    } catch (IOException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// Finds two consecutive free ports at or above `from`.
+  ///
+  /// @return the first, or 0 if none is free within 40 ports
+  static int findFreePair(int from) {
+    for (int port = from; port < from + 2 * MAX_PAIRS; port += 2) {
+      if (isFree(port) && isFree(port + 1)) {
+        return port;
+      }
+    }
+    return 0;
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  Optional<InetSocketAddress> address() {
+    return server.map(RpcServer::address);
+  }
+
+  @Override
+  public void close() {
+    server.ifPresent(RpcServer::close);
+  }
+}

@@ -1,0 +1,139 @@
+package org.vexor.node.cli.localnet;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.config.Choice;
+import org.vexor.localnet.Consensus;
+import org.vexor.localnet.Fault;
+import org.vexor.localnet.LocalnetRules;
+import org.vexor.node.cli.common.UserException;
+import picocli.CommandLine.Option;
+
+/// The consensus, slot duration and fault injection options of a localnet.
+final class RulesOptions {
+  private static final long NS_PER_MS = 1_000_000;
+  private static final double NS_PER_SECOND = 1e9;
+  private static final int TOWER_SLOT_MS = 400;
+  private static final int ALPENGLOW_SLOT_MS = 250;
+  private static final int MIN_SLOT_MS = 50;
+  private static final int MAX_SLOT_MS = 60_000;
+
+  /// `6,7`, `6,7@5` or `6,7@5-15`.
+  private static final Pattern CUT_OFF =
+      Pattern.compile("(\\d+(?:,\\d+)*)(?:@(\\d+(?:\\.\\d+)?)(?:-(\\d+(?:\\.\\d+)?))?)?");
+
+  @Option(
+      names = "--consensus",
+      paramLabel = "KIND",
+      defaultValue = "alpenglow",
+      description = "Consensus protocol: alpenglow or tower (default" + " ${DEFAULT-VALUE})")
+  private String consensus = "alpenglow";
+
+  @Option(
+      names = "--slot-ms",
+      paramLabel = "MS",
+      description = "Slot duration in milliseconds, 50 to 60000 (default 250; with tower 400)")
+  private @Nullable Integer slotMs;
+
+  @Option(
+      names = "--repair",
+      description =
+          "Validators request missing shreds from each other; implied by --kill-leader, --cut-off and --fork")
+  private boolean repairs;
+
+  @Option(
+      names = "--kill-leader",
+      paramLabel = "SECONDS",
+      description = "Permanently disconnect the validator that is leader after this many seconds")
+  private List<Double> killed = List.of();
+
+  @Option(
+      names = "--cut-off",
+      paramLabel = "NODES[@FROM[-TO]]",
+      description =
+          "Partition NODES from the other validators between seconds FROM and TO, for example 6,7@5-15")
+  private List<String> cutOff = List.of();
+
+  @Option(
+      names = "--fork",
+      paramLabel = "NODE[@FROM]",
+      description =
+          "Isolate NODE during its first leader window after second FROM, so that its blocks form an abandoned fork; node 1 serves JSON-RPC")
+  private List<String> forks = List.of();
+
+  long slotNs() throws UserException {
+    int ms =
+        slotMs == null
+            ? consensus() == Consensus.TOWER ? TOWER_SLOT_MS : ALPENGLOW_SLOT_MS
+            : slotMs;
+    if (ms < MIN_SLOT_MS || ms > MAX_SLOT_MS) {
+      throw new UserException(
+          "--slot-ms %d is out of range: must be %d to %d".formatted(ms, MIN_SLOT_MS, MAX_SLOT_MS));
+    }
+    return ms * NS_PER_MS;
+  }
+
+  private Consensus consensus() throws UserException {
+    try {
+      return Choice.of(
+          "--consensus",
+          consensus,
+          Consensus.values(),
+          kind -> kind.name().toLowerCase(Locale.ROOT));
+    } catch (IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// @param nodes the number of validators
+  LocalnetRules rules(int nodes) throws UserException {
+    List<Fault> faults = new ArrayList<>();
+    for (double second : killed) {
+      faults.add(new Fault.LeaderKilled((long) (second * NS_PER_SECOND)));
+    }
+    for (String text : cutOff) {
+      faults.add(cutOff("--cut-off", text, nodes));
+    }
+    for (String text : forks) {
+      Fault.CutOff from = cutOff("--fork", text, nodes);
+      from.nodes().forEach(node -> faults.add(new Fault.Forked(node, from.fromNs())));
+    }
+    if (!faults.isEmpty() && consensus() == Consensus.TOWER) {
+      throw new UserException("--kill-leader, --cut-off and --fork need --consensus alpenglow");
+    }
+    LocalnetRules rules =
+        LocalnetRules.DEFAULT.withConsensus(consensus()).withAccounts().withFaults(faults);
+    if (consensus() == Consensus.TOWER) {
+      if (repairs) {
+        throw new UserException("--repair needs --consensus alpenglow");
+      }
+      return rules;
+    }
+    return repairs ? rules.withRepair() : rules.withTree();
+  }
+
+  private static Fault.CutOff cutOff(String option, String text, int nodes) throws UserException {
+    Matcher parts = CUT_OFF.matcher(text);
+    if (!parts.matches()) {
+      throw new UserException(option + " " + text + " is not of the form 6,7@5-15");
+    }
+    Set<Integer> numbers =
+        Arrays.stream(parts.group(1).split(","))
+            .map(number -> number.length() > 3 ? nodes : Integer.parseInt(number) - 1)
+            .collect(Collectors.toSet());
+    if (numbers.stream().anyMatch(number -> number < 0 || number >= nodes)) {
+      throw new UserException(
+          option + " " + text + " is out of range: nodes are numbered 1 to " + nodes);
+    }
+    double from = parts.group(2) == null ? 0 : Double.parseDouble(parts.group(2));
+    double until = parts.group(3) == null ? Double.MAX_VALUE : Double.parseDouble(parts.group(3));
+    return new Fault.CutOff(numbers, (long) (from * NS_PER_SECOND), (long) (until * NS_PER_SECOND));
+  }
+}

@@ -1,0 +1,296 @@
+package org.vexor.node.cli.localnet;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.vexor.localnet.ClientAccount;
+import org.vexor.localnet.Consensus;
+import org.vexor.localnet.Localnet;
+import org.vexor.localnet.LocalnetOptions;
+import org.vexor.localnet.LocalnetSummary;
+import org.vexor.localnet.ShredAccount;
+import org.vexor.localnet.SlotFinality;
+import org.vexor.localnet.SlotReport;
+
+/// The human-readable output. Nodes are numbered from 1.
+final class Text {
+  private static final double NS_PER_MS = 1e6;
+
+  private Text() {}
+
+  static String prepare(LocalnetOptions options) {
+    return String.format(
+        Locale.ROOT,
+        "localnet: %d nodes, %s, slots of %d ms",
+        options.nodes(),
+        options.rules().consensus() == Consensus.TOWER
+            ? "Tower with 64 ticks of " + options.hashesPerTick() + " hashes"
+            : "Alpenglow",
+        options.slotNs() / 1_000_000);
+  }
+
+  static List<String> start(LocalnetOptions options, Localnet localnet) {
+    String stakes =
+        localnet.cluster().members().stream()
+            .map(
+                member ->
+                    String.format(Locale.ROOT, "%d", member.lamports() / 1_000_000_000_000_000L))
+            .collect(Collectors.joining(", "));
+    return List.of(
+        "  stakes " + stakes + " million SOL, shred version " + localnet.cluster().shredVersion(),
+        String.format(
+            Locale.ROOT,
+            "  %d transfers/s, loss %s, seed %d, UDP on loopback (%s)",
+            options.transactionsPerSecond(),
+            options.loss(),
+            options.seed(),
+            localnet.backend()),
+        "  gossip entrypoint " + localnet.entrypoint());
+  }
+
+  /// The RPC addresses and example commands.
+  static List<String> rpc(InetSocketAddress address, String entrypoint) {
+    String url = http(address);
+    return List.of(
+        "  JSON-RPC " + url + ", WebSocket " + webSocket(address),
+        "  dashboard " + url + "/",
+        "try in another shell:",
+        "  solana airdrop 5 ADDRESS --url " + url,
+        "  ./vexor run --entrypoint " + entrypoint + " --rpc " + url);
+  }
+
+  static String http(InetSocketAddress address) {
+    return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort();
+  }
+
+  static String webSocket(InetSocketAddress address) {
+    return "ws://" + address.getAddress().getHostAddress() + ":" + (address.getPort() + 1);
+  }
+
+  static String discovered(int nodes, long tookNs) {
+    return String.format(
+        Locale.ROOT,
+        "  gossip: each of %d nodes knows the other %d after %.0f ms",
+        nodes,
+        nodes - 1,
+        tookNs / NS_PER_MS);
+  }
+
+  /// The column headings for [#line].
+  static String header(Consensus consensus) {
+    String header =
+        String.format(
+            Locale.ROOT,
+            "%6s  %6s  %6s  %9s  %12s  %8s  %5s",
+            "slot",
+            "leader",
+            "shreds",
+            "recovered",
+            "transactions",
+            "complete",
+            "ms");
+    return consensus == Consensus.TOWER
+        ? header
+        : header + String.format(Locale.ROOT, "  %5s  %5s", "final", "last");
+  }
+
+  static String line(SlotReport report) {
+    String line =
+        String.format(
+            Locale.ROOT,
+            "%6d  %6d  %6d  %9d  %12d  %8s  %5.0f",
+            report.slot(),
+            report.leader() + 1,
+            report.shreds(),
+            report.recovered(),
+            report.transactions(),
+            report.completeOn() + "/" + report.nodes(),
+            report.completeNs() / NS_PER_MS);
+    line += report.finality().map(Text::finality).orElse("");
+    return report.isGood() ? line : line + "  " + problems(report);
+  }
+
+  private static String finality(SlotFinality finality) {
+    return finality.finalOn() == 0
+        ? String.format(Locale.ROOT, "  %5s  %5s", "-", "-")
+        : String.format(
+            Locale.ROOT,
+            "  %5.0f  %5.0f",
+            finality.medianNs() / NS_PER_MS,
+            finality.longestNs() / NS_PER_MS);
+  }
+
+  static String passedOver(long slot, int leader, String why) {
+    return String.format(Locale.ROOT, "%6d  %6d  skipped by votes: %s", slot, leader + 1, why);
+  }
+
+  static String standstill(long forNs, String why) {
+    return forNs == 0
+        ? "        finality resumed"
+        : String.format(Locale.ROOT, "        no block finalized for %.1f s: %s", forNs / 1e9, why);
+  }
+
+  static String skipped(long slot, int leader, long lateNs) {
+    return String.format(
+        Locale.ROOT,
+        "%6d  %6d  skipped: the leader was %.0f ms late",
+        slot,
+        leader + 1,
+        lateNs / NS_PER_MS);
+  }
+
+  private static String problems(SlotReport report) {
+    List<String> parts = new ArrayList<>();
+    if (!report.missingOn().isEmpty()) {
+      parts.add("missing on " + nodes(report.missingOn()));
+    }
+    if (!report.differentOn().isEmpty()) {
+      parts.add("a different block on " + nodes(report.differentOn()));
+    }
+    report
+        .finality()
+        .filter(finality -> finality.finalOn() < report.nodes())
+        .ifPresent(
+            finality -> parts.add("finalized on " + finality.finalOn() + " of " + report.nodes()));
+    return String.join(", ", parts);
+  }
+
+  private static String nodes(List<Integer> numbers) {
+    return "node "
+        + numbers.stream().map(n -> String.valueOf(n + 1)).collect(Collectors.joining(", "));
+  }
+
+  static List<String> summary(LocalnetSummary summary, long nominalSlots) {
+    List<String> lines = new ArrayList<>();
+    lines.add("");
+    lines.add(
+        String.format(
+            Locale.ROOT,
+            "slots         %d produced%s, %d complete on all %d nodes, %d skipped",
+            summary.slots(),
+            nominalSlots == LocalnetOptions.MAX_SLOTS ? "" : " of " + nominalSlots + " nominal",
+            summary.completeSlots(),
+            summary.nodes(),
+            summary.skipped()));
+    lines.add(
+        String.format(
+            Locale.ROOT,
+            "  complete    %.0f ms from first shred to last node (median), maximum %.0f ms",
+            summary.medianCompleteNs() / NS_PER_MS,
+            summary.longestCompleteNs() / NS_PER_MS));
+    summary.finality().ifPresent(finality -> lines.add(finality(finality)));
+    summary
+        .incomplete()
+        .forEach(
+            slot ->
+                lines.add(
+                    String.format(Locale.ROOT, "  slot %d: %s", slot.slot(), problems(slot))));
+    lines.add(transactions(summary));
+    summary.client().ifPresent(client -> lines.addAll(client(client)));
+    ShredAccount shreds = summary.shreds();
+    lines.add(
+        String.format(
+            Locale.ROOT,
+            "shreds        %d sent = %d received + %d dropped by fault injection%s%s",
+            shreds.sent(),
+            shreds.received(),
+            shreds.lostByInjection(),
+            plus(shreds.lostOnTheWay()),
+            unexplainedSuffix(shreds.unexplainedOnTheWay())));
+    lines.add(
+        String.format(
+            Locale.ROOT,
+            "  received    %d = %d accepted + %d duplicate + %d late%s%s",
+            shreds.received(),
+            shreds.kept(),
+            shreds.duplicates(),
+            shreds.surplus(),
+            plus(shreds.refused()),
+            unexplainedSuffix(shreds.unexplainedAtReceivers())));
+    lines.add(String.format(Locale.ROOT, "  recovered   %d", summary.recovered()));
+    lines.add(verdict(summary));
+    return lines;
+  }
+
+  private static String finality(LocalnetSummary.Finality finality) {
+    return String.format(
+        Locale.ROOT,
+        "  finalized   %.0f ms from first shred to half of the nodes (median), maximum %.0f ms",
+        finality.medianNs() / NS_PER_MS,
+        finality.longestNs() / NS_PER_MS);
+  }
+
+  private static List<String> client(ClientAccount client) {
+    return List.of(
+        String.format(
+            Locale.ROOT,
+            "  over QUIC   %d sent = %d landed + %d expired%s%s",
+            client.sent(),
+            client.landed(),
+            client.expired(),
+            client.ended() == 0 ? "" : " + " + client.ended() + " abandoned",
+            client.open() == 0 ? "" : " + " + client.open() + " pending"),
+        String.format(
+            Locale.ROOT,
+            "              %.0f ms to land (median of the slowest leader)",
+            client.landP50Ns() / NS_PER_MS));
+  }
+
+  private static String transactions(LocalnetSummary summary) {
+    if (summary.hasAllTransactions()) {
+      return String.format(
+          Locale.ROOT,
+          "transactions  %d and %d votes in blocks, all found on every node",
+          summary.transactionsSent() - summary.votes(),
+          summary.votes());
+    }
+    return String.format(
+        Locale.ROOT,
+        "transactions  %d and %d votes in blocks, found on each node: %s",
+        summary.transactionsSent() - summary.votes(),
+        summary.votes(),
+        summary.transactionsFound().stream()
+            .map(String::valueOf)
+            .collect(Collectors.joining(", ")));
+  }
+
+  private static String plus(Map<String, Long> counts) {
+    return new TreeMap<>(counts)
+        .entrySet().stream()
+            .map(entry -> " + " + entry.getValue() + " " + entry.getKey())
+            .collect(Collectors.joining());
+  }
+
+  private static String unexplainedSuffix(long unexplained) {
+    return unexplained == 0 ? "" : " + " + unexplained + " UNEXPLAINED";
+  }
+
+  private static String verdict(LocalnetSummary summary) {
+    String skipped =
+        summary.skipped() == 0
+            ? "no slots skipped"
+            : summary.skipped() + " of " + (summary.slots() + summary.skipped()) + " slots skipped";
+    if (summary.isGood()) {
+      return summary.slots() + " blocks complete, " + skipped + ", shred counters reconcile";
+    }
+    List<String> faults = new ArrayList<>();
+    if (summary.slots() == 0) {
+      faults.add("no block was produced");
+    }
+    if (!summary.incomplete().isEmpty()) {
+      faults.add(
+          "incomplete slots: "
+              + summary.incomplete().stream()
+                  .map(slot -> String.valueOf(slot.slot()))
+                  .collect(Collectors.joining(", ")));
+    }
+    if (!summary.shreds().closes()) {
+      faults.add("shred counters do not reconcile");
+    }
+    return "FAILED: " + String.join("; ", faults) + "; " + skipped;
+  }
+}

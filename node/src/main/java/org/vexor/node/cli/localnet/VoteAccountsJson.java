@@ -1,0 +1,44 @@
+package org.vexor.node.cli.localnet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.vexor.localnet.Cluster;
+import org.vexor.localnet.chain.ChainView;
+
+/// getVoteAccounts (solana.com/docs/rpc/http/getvoteaccounts): each validator's stake and last
+/// vote.
+final class VoteAccountsJson {
+  /// A vote account that lags the newest block by more slots is delinquent.
+  private static final long DELINQUENT_SLOTS = 128;
+
+  private VoteAccountsJson() {}
+
+  /// @param options the request's configuration; `votePubkey` selects one account
+  static JsonNode of(Cluster cluster, ChainView view, JsonNode options) {
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
+    var current = result.putArray("current");
+    var delinquent = result.putArray("delinquent");
+    String only = options.path("votePubkey").asText();
+    long newest = view.blocks().latest().slot();
+    for (Cluster.Member member : cluster.members()) {
+      String key = member.voteAccount().toString();
+      if (!only.isEmpty() && !only.equals(key)) {
+        continue;
+      }
+      long voted = view.votedBy(member.voteAccount());
+      ObjectNode account =
+          (newest - voted > DELINQUENT_SLOTS ? delinquent : current)
+              .addObject()
+              .put("votePubkey", key)
+              .put("nodePubkey", member.identity().publicKey().toString())
+              .put("activatedStake", member.lamports())
+              .put("epochVoteAccount", true)
+              .put("commission", 0)
+              .put("lastVote", voted)
+              .put("rootSlot", view.rootOf(member.voteAccount()));
+      account.putArray("epochCredits");
+    }
+    return result;
+  }
+}

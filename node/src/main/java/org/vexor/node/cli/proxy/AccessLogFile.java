@@ -1,0 +1,106 @@
+package org.vexor.node.cli.proxy;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.masque.proxy.tunnel.TunnelRecord;
+import org.vexor.node.log.LineOutput;
+
+/// Writes one JSON line for each completed request, on its own thread. Records are dropped and
+/// counted when the queue is full.
+public final class AccessLogFile implements AccessLog, AutoCloseable {
+  private static final int QUEUE_CAPACITY = 8_192;
+  private static final double NS_PER_MS = 1e6;
+  private static final long CLOSE_TIMEOUT_MS = 500;
+
+  private final BlockingQueue<TunnelRecord> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
+  private final LongAdder dropped = new LongAdder();
+  private final PrintWriter out;
+  private final Thread writer;
+  private volatile boolean closed;
+
+  private AccessLogFile(PrintWriter out) {
+    this.out = out;
+    writer = Thread.ofPlatform().daemon().name("access-log").start(this::write);
+  }
+
+  /// Appends to a file.
+  public static AccessLogFile append(Path file) throws IOException {
+    return new AccessLogFile(
+        LineOutput.file("access-log", file, LineOutput.JSON_MARKER).flushingWriter());
+  }
+
+  /// Writes to `out`, and does not close it.
+  public static AccessLogFile to(PrintWriter out) {
+    return new AccessLogFile(out);
+  }
+
+  @Override
+  public void ended(TunnelRecord record) {
+    if (!queue.offer(record)) {
+      dropped.increment();
+    }
+  }
+
+  /// The number of dropped records.
+  public long dropped() {
+    return dropped.sum();
+  }
+
+  private void write() {
+    try {
+      while (!closed || !queue.isEmpty()) {
+        TunnelRecord next = queue.poll(CLOSE_TIMEOUT_MS / 5, TimeUnit.MILLISECONDS);
+        if (next != null) {
+          out.println(json(next));
+        }
+        if (queue.isEmpty()) {
+          out.flush();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static ObjectNode json(TunnelRecord record) {
+    ObjectNode node =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("time", Instant.now().toString())
+            .put("version", record.version().label())
+            .put("kind", record.kind())
+            .put("client", record.client().getAddress().getHostAddress())
+            .put("user", record.user())
+            .put("status", record.status())
+            .put("end", record.end())
+            .put("to_target_bytes", record.toTargetBytes())
+            .put("to_client_bytes", record.toClientBytes())
+            .put("ms", record.durationNs() / NS_PER_MS);
+    record.target().ifPresent(target -> node.put("target", target));
+    if (!record.assigned().isEmpty()) {
+      record.assigned().forEach(node.putArray("assigned")::add);
+    }
+    return node;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    try {
+      boolean _ = writer.join(Duration.ofMillis(CLOSE_TIMEOUT_MS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    out.flush();
+  }
+}

@@ -1,0 +1,282 @@
+package org.vexor.node.cli.proxy;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.util.ResourceLeakDetector;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.vexor.gateway.ip.IpGateway;
+import org.vexor.gateway.proxy.CredentialLoader;
+import org.vexor.gateway.proxy.ProxyCertificate;
+import org.vexor.gateway.proxy.ProxyConfig;
+import org.vexor.gateway.proxy.ProxyFigures;
+import org.vexor.gateway.proxy.ProxyService;
+import org.vexor.gateway.proxy.ProxySetup;
+import org.vexor.gateway.proxy.StakedNodes;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.bind.proxy.BindService;
+import org.vexor.masque.ip.proxy.IpService;
+import org.vexor.masque.proxy.MasqueProxy;
+import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.masque.uri.UriTemplate;
+import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.common.StatusOptions;
+import org.vexor.node.cli.common.TcpListeners;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.node.process.HangupSignal;
+import org.vexor.node.process.StopSignal;
+import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.StartupKeys;
+import org.vexor.packet.BackendReport;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PortException;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.aggregate.Uplink;
+import org.vexor.serve.metrics.ProxyMetrics;
+import org.vexor.serve.page.TrafficJson;
+import org.vexor.serve.page.Watched;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/// `vexor proxy`: runs a MASQUE proxy.
+@Command(
+    name = "proxy",
+    description = {
+      "Run a MASQUE proxy for UDP, TCP and IP over HTTP/3, HTTP/2 and HTTP/1.1.",
+      "Example: vexor proxy --listen 0.0.0.0:443 --self-signed pki --auth clients",
+      "Private and other special-purpose destinations are denied unless --allow lists them. Prints its counters on exit."
+    },
+    mixinStandardHelpOptions = true)
+public final class ProxyCommand implements Callable<Integer>, Validated {
+
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+
+  @Mixin private ProxyOptionsMixin proxyOptions = new ProxyOptionsMixin();
+
+  @Mixin private StatusOptions statusOptions = new StatusOptions();
+
+  @Mixin private HttpOptions httpOptions = new HttpOptions();
+
+  @Spec private CommandSpec spec;
+
+  ProxyCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    PrintWriter out = spec.commandLine().getOut();
+    if (System.getProperty("io.netty.leakDetection.level") == null) {
+      // Netty's leak detector samples one buffer in 128, which costs a few percent per datagram.
+      ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+    }
+    // Renegotiation lets a client waste the proxy's CPU, and HTTP/2 forbids it (RFC 9113 §9.2.1).
+    System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    try {
+      ProxyConfig config = proxyOptions.config();
+      Optional<AccessLogFile> log = accessLog(config, out);
+      AccessLog records = log.isPresent() ? log.get() : AccessLog.NONE;
+      Optional<StakedNodes> staked = proxyOptions.staked();
+      Optional<BindService> ports = proxyOptions.ports();
+      Optional<ProxyClient> upstream = proxyOptions.upstream();
+      var dependencies =
+          new ProxyService.Dependencies(
+              proxyOptions::config, files(config), records, staked, ports, upstream);
+      try (var service = new ProxyService(config, dependencies, line -> print(messages(), line))) {
+        serve(service, config, out);
+        log.filter(file -> file.dropped() > 0)
+            .ifPresent(
+                file ->
+                    print(
+                        messages(), "warning: access log: " + file.dropped() + " records dropped"));
+      } finally {
+
+        upstream.ifPresent(ProxyClient::close);
+        log.ifPresent(AccessLogFile::close);
+      }
+    } catch (ConfigException | PortException | IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    return 0;
+  }
+
+  private PrintWriter messages() {
+    return proxyOptions.json() || LogOptions.hasDestination(spec)
+        ? spec.commandLine().getErr()
+        : spec.commandLine().getOut();
+  }
+
+  private static Optional<AccessLogFile> accessLog(ProxyConfig config, PrintWriter out)
+      throws UserException {
+    if (config.accessLog().isEmpty()) {
+      return Optional.empty();
+    }
+    String file = config.accessLog().get();
+    try {
+      return Optional.of(
+          file.equals("-") ? AccessLogFile.to(out) : AccessLogFile.append(Path.of(file)));
+    } catch (IOException e) {
+      throw new UserException("access log " + file + " cannot be written: " + e.getMessage(), e);
+    }
+  }
+
+  private static void announce(IpService packets, ProxyConfig config, PrintWriter out) {
+    out.println("  IP tunnels    address pool " + packets.pool().networks());
+    switch (config.ip().egress()) {
+      case KERNEL -> {
+        out.println("                to forward their traffic, run:");
+        try {
+          IpGateway.setupCommands(packets).forEach(command -> out.println("  " + command));
+        } catch (IOException e) {
+          out.println("  cannot read the forwarding sysctls: " + e);
+        }
+      }
+      case NAT -> out.println("                NAT to this host's address");
+      case NONE -> out.println("                no egress; clients reach only each other");
+    }
+  }
+
+  private void serve(ProxyService service, ProxyConfig config, PrintWriter out)
+      throws ConfigException, UserException {
+    MasqueProxy proxy = service.proxy();
+    Components components = service.components();
+    StopSignal stop =
+        StopSignal.install(
+            () -> {},
+            proxy.ip().isPresent() ? config.drain().plus(CLEANUP_TIMEOUT) : config.drain());
+
+    var startupKeys = new StartupKeys(OptionTable.of(spec), proxyOptions.file());
+    HangupSignal.on(service::requestReload);
+    PrintWriter messages = messages();
+    PrintWriter report = proxyOptions.json() ? out : messages;
+    try (var _ = statusOptions.serve(components, service::engineStatus, messages);
+        var _ =
+            httpOptions.serve(
+                watched(components, proxy),
+                messages,
+                components,
+                Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
+      service.checkFirewall();
+      announce(proxy, config, service.certificate(), report);
+      long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(proxyOptions.seconds());
+      service.run(
+          () ->
+              stop.isRequested() || (proxyOptions.seconds() != 0 && System.nanoTime() - endNs >= 0),
+          startupKeys::changes);
+      printSummary(proxy, report);
+    } finally {
+      // After SIGINT the JVM halts as soon as `stop` is finished, so restore the host's network
+      // settings first.
+      service.restoreHost();
+      stop.finished();
+    }
+  }
+
+  private static Watched watched(Components components, MasqueProxy proxy) throws UserException {
+    // An unreachable aggregator must not take the proxy out of service.
+    var essential = new Components();
+    essential.add(
+        () ->
+            components.status().stream()
+                .filter(row -> !row.component().equals(Uplink.COMPONENT))
+                .toList());
+    return new Watched(
+        HttpOptions.feed("proxy", components)
+            .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
+        new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
+        () -> essential.worse(State.READY));
+  }
+
+  private List<Path> files(ProxyConfig config) {
+    var files = new ArrayList<Path>();
+    config.auth().ifPresent(files::add);
+    proxyOptions.file().ifPresent(files::add);
+    return files;
+  }
+
+  private static void print(PrintWriter to, String line) {
+    to.println(line);
+    to.flush();
+  }
+
+  private void announce(
+      MasqueProxy proxy, ProxyConfig config, ProxyCertificate certificate, PrintWriter out)
+      throws ConfigException {
+    Endpoint listen = Endpoint.of(proxy.localAddress());
+    String template = "https://" + listen + UriTemplate.DEFAULT_UDP_PATH;
+    String ca =
+        config.selfSigned().map(directory -> directory.resolve("ca.pem").toString()).orElse("");
+    if (proxyOptions.json()) {
+      ObjectNode node =
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("event", "start")
+              .put("listen", listen.toString())
+              .put("template", template)
+              .put("ca", ca)
+              .put("certificate", certificate.toString())
+              .put("pid", ProcessHandle.current().pid());
+      print(out, node.toString());
+      return;
+    }
+    out.println("proxy on " + listen + ", UDP and TCP");
+    out.println("  template      " + template);
+    BackendReport packets = proxy.sockets().all().getFirst().engine().report();
+    out.println("  packets       " + packets.backend().label() + ", " + packets.mode());
+    if (!ca.isEmpty()) {
+      out.println("  CA            " + ca);
+    }
+    out.println("  certificate   " + certificate);
+    certificate.problem().ifPresent(why -> out.println("warning: " + why));
+    out.println(
+        "  clients       "
+            + (proxy.settings().access().isOpen()
+                ? "no authentication (loopback only)"
+                : "authentication required"));
+    out.println("  allowed       global addresses" + exceptions(proxy));
+    proxy.ip().ifPresent(ip -> announce(ip.service(), config, out));
+    out.flush();
+  }
+
+  private static String exceptions(MasqueProxy proxy) {
+    var allow = proxy.settings().policy().allow();
+    return allow.isEmpty() ? "" : " and " + allow;
+  }
+
+  private void printSummary(MasqueProxy proxy, PrintWriter out) {
+    Map<String, Number> metrics = ProxyFigures.of(proxy);
+    if (proxyOptions.json()) {
+      ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", "summary");
+      metrics.forEach((name, value) -> node.put(name, value.longValue()));
+      print(out, node.toString());
+    } else {
+      metrics.forEach((name, value) -> out.println("  %-28s %s".formatted(name, value)));
+      out.flush();
+    }
+  }
+
+  @Override
+  public void validate() throws UserException, ConfigException {
+    ProxyConfig config = proxyOptions.config();
+    Object stakes = spec.findOption("--stakes").getValue();
+    // Skipped for a stakes URL, since validation must not query an RPC node.
+    if (!String.valueOf(stakes).contains("://")) {
+      var _ = ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked()));
+    }
+    ProxySetup.validate(config);
+    var _ = proxyOptions.ports();
+    TcpListeners.requireDistinct(spec, "--listen", "--http", "--metrics");
+  }
+}

@@ -1,0 +1,308 @@
+package org.vexor.node.cli.proxy;
+
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.ip.IpConfig;
+import org.vexor.gateway.ip.IpEgress;
+import org.vexor.gateway.proxy.ProxyConfig;
+import org.vexor.gateway.proxy.StakedNodes;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.bind.proxy.BindAddress;
+import org.vexor.masque.bind.proxy.BindService;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.masque.proxy.policy.Rule;
+import org.vexor.masque.proxy.request.Wanted.Transport;
+import org.vexor.node.cli.common.NodePortOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.settings.OptionTable;
+import org.vexor.runtime.PortConfig;
+import org.vexor.runtime.status.ConfigException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// The options of `vexor proxy`. Each overrides its key in `[proxy]`.
+final class ProxyOptionsMixin {
+  private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "ADDR:PORT",
+      description = "UDP and TCP listen address; authentication is required unless it is loopback")
+  private @Nullable String listen;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "PEM file with the proxy's certificate chain; reloaded when it changes")
+  private @Nullable Path cert;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "PEM file with the proxy's private key (default: the --cert file)")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--self-signed",
+      paramLabel = "DIR",
+      description = "Create a CA and certificate in this directory; clients need its ca.pem")
+  private @Nullable Path selfSigned;
+
+  @Option(
+      names = {"--cert-name", "--name"},
+      paramLabel = "HOST",
+      description = "Additional host name or address for the --self-signed certificate; repeatable")
+  private List<String> certificateNames = List.of();
+
+  @Option(
+      names = "--auth",
+      paramLabel = "FILE",
+      description =
+          "Credentials file with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME "
+              + "ED25519_KEY'; a secret may be sha256:HEX; reloaded when it changes")
+  private @Nullable Path auth;
+
+  @Option(
+      names = "--stakes",
+      paramLabel = "URL|FILE",
+      description =
+          "Admit staked nodes by their identity, from an RPC URL or a stakes file; refreshed "
+              + "every ten minutes")
+  private @Nullable String stakes;
+
+  @Option(
+      names = {"--min-stake", "--least-stake"},
+      paramLabel = "SOL",
+      defaultValue = "1",
+      description = "Minimum stake in SOL for --stakes (default: ${DEFAULT-VALUE})")
+  private long minStake;
+
+  @Option(
+      names = "--client-ca",
+      paramLabel = "FILE",
+      description = "PEM file with the CAs whose client certificates are admitted (mTLS)")
+  private @Nullable Path clientCa;
+
+  @Option(
+      names = "--allow",
+      paramLabel = "CIDR[:PORTS]",
+      description =
+          "Allow a private or special-purpose destination, such as 10.0.0.0/8:53,8000-8999 or "
+              + "[fd00::/8]:443; repeatable")
+  private List<String> allow = List.of();
+
+  @Option(
+      names = "--deny",
+      paramLabel = "CIDR[:PORTS]",
+      description = "Deny a destination, such as 8.8.0.0/16 or *:25; overrides --allow; repeatable")
+  private List<String> deny = List.of();
+
+  @Option(names = "--udp", description = "Carry only UDP, unless --tcp is also given")
+  private boolean udp;
+
+  @Option(names = "--tcp", description = "Carry only TCP, unless --udp is also given")
+  private boolean tcp;
+
+  @Option(
+      names = {"--bound-udp", "--bind-address"},
+      paramLabel = "ADDR[=PUBLIC]",
+      description =
+          "Offer public UDP ports on this address for NAT traversal (bound UDP); ADDR=PUBLIC "
+              + "behind a one-to-one NAT; repeatable (default: disabled)")
+  private List<String> bindAddresses = List.of();
+
+  @Option(
+      names = "--bound-udp-ports",
+      paramLabel = "MIN-MAX",
+      description =
+          "UDP ports that --bound-udp offers; a node takes up to 6, and MAX is excluded (default: ephemeral ports)")
+  private @Nullable String bindPortRange;
+
+  @Mixin private UpstreamOptions upstreamOptions = new UpstreamOptions();
+
+  @Option(
+      names = "--ip-pool",
+      paramLabel = "CIDR",
+      description =
+          "Enable IP tunnels (CONNECT-IP) and assign client addresses from this network; at "
+              + "most one IPv4 and one IPv6 pool; needs CAP_NET_ADMIN")
+  private List<String> ipPool = List.of();
+
+  @Option(
+      names = "--ip-route",
+      paramLabel = "CIDR",
+      description = "Route to advertise to IP tunnel clients; repeatable (default: all addresses)")
+  private List<String> ipRoutes = List.of();
+
+  @Option(
+      names = "--ip-egress",
+      paramLabel = "kernel|nat|none",
+      description =
+          "Egress of IP tunnels: kernel (you configure forwarding), nat (automatic forwarding and masquerading) or none (only between clients) (default: kernel)")
+  private @Nullable String ipEgress;
+
+  @Option(
+      names = "--ip-addresses-per-client",
+      paramLabel = "N",
+      description = "Maximum IP tunnels of one client (default: a quarter of the pool, at least 2)")
+  private @Nullable Integer ipAddressesPerClient;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--cores",
+      paramLabel = "N",
+      description = "Number of packet event loops (default: 1)")
+  private @Nullable Integer cores;
+
+  @Option(
+      names = "--backend",
+      paramLabel = "BACKEND",
+      description =
+          "Packet I/O for HTTP/3: udp, io_uring, af_xdp (one core) or auto (default: udp)")
+  private @Nullable String backend;
+
+  @Option(
+      names = "--interface",
+      paramLabel = "IF",
+      description = "Network interface for AF_XDP (default: that of the --listen address)")
+  private @Nullable String networkInterface;
+
+  @Option(
+      names = "--access-log",
+      paramLabel = "FILE",
+      description = "File for one JSON line per completed request; - for standard output")
+  private @Nullable String accessLog;
+
+  @Option(names = "--log-targets", description = "Include destinations in the access log")
+  private boolean logTargets;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "TOML configuration file; reloaded when it changes and on SIGHUP")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Exit after this many seconds (default: run until stopped)")
+  private int seconds;
+
+  @Option(names = "--json", description = "Print the start-up event and the summary as JSON lines")
+  private boolean json;
+
+  int seconds() {
+    return seconds;
+  }
+
+  /// The bound UDP service, if it is enabled.
+  ///
+  /// @throws ConfigException if an address is invalid
+  Optional<BindService> ports() throws ConfigException, UserException {
+    Optional<PortConfig.Range> range = NodePortOptions.range("--bound-udp-ports", bindPortRange);
+    if (range.isPresent() && bindAddresses.isEmpty()) {
+      throw new UserException("--bound-udp-ports requires --bound-udp");
+    }
+    try {
+      return bindAddresses.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              new BindService(
+                  bindAddresses.stream().map(BindAddress::parse).toList(),
+                  range.map(PortConfig.Range::min).orElse(0),
+                  range.map(PortConfig.Range::max).orElse(0)));
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("--bound-udp: " + e.getMessage(), e);
+    }
+  }
+
+  /// Starts the client of `--upstream`, if it is set. The caller closes it.
+  Optional<ProxyClient> upstream() throws ConfigException {
+    return upstreamOptions.start();
+  }
+
+  /// The staked nodes to admit, if `--stakes` is set.
+  ///
+  /// @throws ConfigException if the stakes are unavailable
+  Optional<StakedNodes> staked() throws ConfigException {
+    return stakes == null
+        ? Optional.empty()
+        : Optional.of(StakedNodes.of(stakes, Math.multiplyExact(minStake, LAMPORTS_PER_SOL)));
+  }
+
+  boolean json() {
+    return json;
+  }
+
+  Optional<Path> file() {
+    return Optional.ofNullable(file);
+  }
+
+  /// Reads the `[proxy]` table again, and overrides it with the options.
+  ProxyConfig config() throws ConfigException {
+    ProxyConfig base =
+        file == null
+            ? ProxyConfig.DEFAULT
+            : ProxyConfig.read(file, OptionTable.of(command).acceptedKeys().keySet());
+    try {
+      return new ProxyConfig(
+          orBase(listen, base.listen()),
+          orBase(cert, base.cert()),
+          orBase(key, base.key()),
+          orBase(selfSigned, base.selfSigned()),
+          orBase(auth, base.auth()),
+          orBase(clientCa, base.clientCa()),
+          allow.isEmpty() ? base.allow() : allow.stream().map(Rule::parse).toList(),
+          deny.isEmpty() ? base.deny() : deny.stream().map(Rule::parse).toList(),
+          transports(base.transports()),
+          base.templates(),
+          base.name(),
+          cores == null ? base.cores() : cores,
+          backend == null ? base.backend() : ProxyConfig.backend(backend),
+          orBase(networkInterface, base.networkInterface()),
+          base.packetBytes(),
+          orBase(accessLog, base.accessLog()),
+          logTargets || base.logTargets(),
+          base.drain(),
+          base.limits(),
+          certificateNames.isEmpty() ? base.names() : certificateNames,
+          new IpConfig(
+              ipPool.isEmpty() ? base.ip().pool() : networks(ipPool),
+              ipRoutes.isEmpty() ? base.ip().routes() : networks(ipRoutes),
+              ipEgress == null ? base.ip().egress() : IpEgress.parse(ipEgress),
+              ipAddressesPerClient == null
+                  ? base.ip().addressesPerClient()
+                  : ipAddressesPerClient));
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static List<Network> networks(List<String> texts) {
+    return texts.stream().map(Network::parse).toList();
+  }
+
+  private static <T> Optional<T> orBase(@Nullable T override, Optional<T> base) {
+    return override == null ? base : Optional.of(override);
+  }
+
+  private Set<Transport> transports(Set<Transport> base) {
+    var chosen = new HashSet<Transport>();
+    if (udp) {
+      chosen.add(Transport.UDP);
+    }
+    if (tcp) {
+      chosen.add(Transport.TCP);
+    }
+    return chosen.isEmpty() ? base : chosen;
+  }
+}

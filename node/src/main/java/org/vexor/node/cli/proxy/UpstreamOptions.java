@@ -1,0 +1,66 @@
+package org.vexor.node.cli.proxy;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.masque.ProxyAccess;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.ClientOptions;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.runtime.status.ConfigException;
+import picocli.CommandLine.Option;
+
+/// The options for chaining `vexor proxy` through an upstream proxy.
+final class UpstreamOptions implements Validated {
+  @Option(
+      names = "--upstream",
+      paramLabel = "URL",
+      description =
+          "Chain UDP and TCP tunnels through the proxy at https://[NAME:PASSWORD@]HOST:PORT, "
+              + "which also resolves names")
+  private @Nullable String url;
+
+  @Option(
+      names = "--upstream-ca",
+      paramLabel = "FILE",
+      description =
+          "PEM file with the CAs of the upstream proxy's certificate (default: the JVM's trust "
+              + "store)")
+  private @Nullable Path ca;
+
+  @Option(
+      names = "--upstream-auth",
+      paramLabel = "FILE",
+      description =
+          "Upstream credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
+  private @Nullable String auth;
+
+  Optional<ProxyClient> start() throws ConfigException {
+    return options().map(ProxyClient::start);
+  }
+
+  private Optional<ClientOptions> options() throws ConfigException {
+    if (url == null) {
+      if (ca != null || auth != null) {
+        throw new ConfigException("--upstream-ca and --upstream-auth require --upstream URL");
+      }
+      return Optional.empty();
+    }
+    var access =
+        new ProxyAccess(
+            url,
+            Optional.ofNullable(ca),
+            Optional.empty(),
+            Optional.ofNullable(auth),
+            Optional.empty(),
+            Optional.empty(),
+            List.of());
+    return Optional.of(access.options());
+  }
+
+  @Override
+  public void validate() throws ConfigException {
+    var _ = options();
+  }
+}

@@ -1,0 +1,75 @@
+package org.vexor.node.cli.run;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.Optional;
+import org.vexor.packet.BackendReport;
+import org.vexor.runtime.NodeListener;
+import org.vexor.serve.json.BlockJson;
+import org.vexor.serve.json.StatusJson;
+import org.vexor.turbine.block.BlockSummary;
+
+/// Prints one line for each slot, as JSON or text, and flushes it.
+public final class BlockEvents implements NodeListener {
+  private final PrintWriter output;
+  private final boolean json;
+
+  /// @param json whether lines are JSON objects
+  public BlockEvents(PrintWriter output, boolean json) {
+    this.output = output;
+    this.json = json;
+  }
+
+  /// Prints a change of the packet backend.
+  @Override
+  public void backend(BackendReport report) {
+    if (json) {
+      ObjectNode event = JsonNodeFactory.instance.objectNode();
+      event.put("event", "backend");
+      event.setAll(StatusJson.of(report));
+      print(event.toString());
+    }
+  }
+
+  @Override
+  public void finished(BlockSummary block) {
+    print(json ? event(block, Optional.empty()) : text(block, "complete"));
+  }
+
+  @Override
+  public void abandoned(BlockSummary partial, AbandonReason reason) {
+    String why = reason.name().toLowerCase(Locale.ROOT);
+    print(json ? event(partial, Optional.of(why)) : text(partial, "abandoned: " + why));
+  }
+
+  private static String event(BlockSummary block, Optional<String> abandoned) {
+    ObjectNode event = JsonNodeFactory.instance.objectNode();
+    event.put("event", "block");
+    event.put("state", abandoned.isPresent() ? "abandoned" : "complete");
+    abandoned.ifPresent(reason -> event.put("reason", reason));
+    event.setAll(BlockJson.of(block, Optional.empty()));
+    return event.toString();
+  }
+
+  private static String text(BlockSummary block, String state) {
+    BlockSummary.Content content = block.content();
+    return "slot %d %s: %d shreds received, %d recovered, %d FEC sets, %d entries, %d transactions%s%s"
+        .formatted(
+            block.slot(),
+            state,
+            block.shreds(),
+            block.recovered(),
+            block.fecSets().size(),
+            content.entries(),
+            content.liveTransactions(),
+            block.blockId().map(id -> ", block " + id).orElse(""),
+            content.lastEntryHash().map(hash -> ", last entry " + hash).orElse(""));
+  }
+
+  private void print(String line) {
+    output.println(line);
+    output.flush();
+  }
+}

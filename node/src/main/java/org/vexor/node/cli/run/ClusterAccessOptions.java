@@ -1,0 +1,96 @@
+package org.vexor.node.cli.run;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.GossipNodeOptions;
+import org.vexor.node.cli.common.RpcUrls;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.cluster.PublicCluster;
+import org.vexor.solana.Hash;
+import picocli.CommandLine.Option;
+
+/// The options that select a cluster, shared by `run` and `doctor`.
+public final class ClusterAccessOptions {
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description =
+          "Public cluster: mainnet-beta, testnet or devnet. Sets the defaults of --entrypoint,"
+              + " --rpc and --expected-genesis-hash")
+  private @Nullable String cluster;
+
+  @Option(
+      names = "--entrypoint",
+      paramLabel = "HOST:PORT",
+      description = "Gossip entrypoint of the cluster to join; repeatable")
+  private List<String> entrypoints = List.of();
+
+  @Option(
+      names = "--gossip-bind",
+      paramLabel = "ADDR:PORT",
+      description =
+          "UDP address for gossip (default: port "
+              + ClusterConfig.DEFAULT_GOSSIP_PORT
+              + " on the TVU's address; any free port if that is loopback or has port 0)")
+  private @Nullable String gossipBind;
+
+  @Option(
+      names = {"--rpc", "-u", "--url"},
+      paramLabel = "URL",
+      description =
+          "RPC node for leader schedules, stakes and validator sets: a URL, mainnet-beta,"
+              + " testnet, devnet or localhost. Repeat it for failover")
+  private List<String> rpc = List.of();
+
+  @Option(
+      names = "--expected-genesis-hash",
+      paramLabel = "HASH",
+      description = "Use only RPC nodes that report this genesis hash (base58)")
+  private @Nullable String genesis;
+
+  public boolean hasEntrypoints() {
+    return cluster != null || !entrypoints.isEmpty();
+  }
+
+  public boolean hasRpc() {
+    return cluster != null || !rpc.isEmpty();
+  }
+
+  public boolean isGiven() {
+    return hasEntrypoints() || hasRpc() || genesis != null || gossipBind != null;
+  }
+
+  public ClusterConfig config() throws UserException {
+    var config =
+        new ClusterConfig(
+            GossipNodeOptions.entrypointNames(entrypoints),
+            RpcUrls.read(rpc),
+            genesis(),
+            gossipBind == null
+                ? Optional.empty()
+                : Optional.of(GossipNodeOptions.endpoint("--gossip-bind", gossipBind)));
+    return cluster == null
+        ? config
+        : config.withDefaults(
+            BackendOptions.word(
+                "--cluster", cluster, PublicCluster.values(), PublicCluster::moniker));
+  }
+
+  private Optional<Hash> genesis() throws UserException {
+    if (genesis != null && !hasRpc()) {
+      throw new UserException("--expected-genesis-hash needs --rpc URL, which reports the hash");
+    }
+    try {
+      return Optional.ofNullable(genesis).map(Hash::fromBase58);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--expected-genesis-hash: " + e.getMessage(), e);
+    }
+  }
+
+  String name() {
+    return cluster == null ? "" : cluster;
+  }
+}

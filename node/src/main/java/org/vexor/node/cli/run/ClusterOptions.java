@@ -1,0 +1,93 @@
+package org.vexor.node.cli.run;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.GossipNodeOptions;
+import org.vexor.node.cli.common.StakesFile;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The cluster that a node joins, and its identity there.
+final class ClusterOptions {
+
+  private static final int UNKNOWN = -1;
+
+  @Option(
+      names = {"--shred-version", "--expected-shred-version"},
+      paramLabel = "VERSION",
+      defaultValue = "-1",
+      description =
+          "Expected shred version, 0 to 65535; other shreds are dropped (default: the version"
+              + " that the entrypoints report)")
+  private int shredVersion = UNKNOWN;
+
+  @Mixin private ClusterAccessOptions access = new ClusterAccessOptions();
+
+  @Option(
+      names = "--stakes",
+      paramLabel = "FILE",
+      description =
+          "Stake distribution: JSON from getVoteAccounts or 'solana validators --output json', {\"identity\": lamports}, or 'KEY LAMPORTS' lines (default: from --rpc)")
+  private @Nullable Path stakes;
+
+  @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
+
+  void configure(NodeConfig.Builder node) throws UserException {
+    stakes().ifPresent(node::stakes);
+    node.identity(nodeOptions.keypair());
+    nodeOptions.contactFile().ifPresent(node::contacts);
+    if (shredVersion != UNKNOWN) {
+      node.shredVersion(shredVersion);
+    }
+  }
+
+  /// The identity of `--identity`, if it is set.
+  Optional<Keypair> identity() throws UserException {
+    return nodeOptions.configuredKeypair();
+  }
+
+  /// Whether gossip entrypoints are configured.
+  boolean hasEntrypoints() {
+    return access.hasEntrypoints();
+  }
+
+  /// Whether an RPC node is configured.
+  boolean hasRpc() {
+    return access.hasRpc();
+  }
+
+  private Optional<Map<Pubkey, Long>> stakes() throws UserException {
+    if (stakes == null) {
+      return Optional.empty();
+    }
+    try {
+      Map<Pubkey, Long> parsed = StakesFile.parse(stakes);
+      if (parsed.isEmpty()) {
+        System.getLogger("org.vexor.stakes")
+            .log(
+                System.Logger.Level.WARNING,
+                "--stakes " + stakes + " is empty: every node is treated as unstaked");
+      }
+      return Optional.of(parsed);
+    } catch (IOException | IllegalArgumentException | ArithmeticException e) {
+      throw new UserException("--stakes " + stakes + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// The name given with `--cluster`, or an empty string.
+  String name() {
+    return access.name();
+  }
+
+  ClusterConfig access() throws UserException {
+    return access.config();
+  }
+}

@@ -1,0 +1,46 @@
+package org.vexor.node.cli.run;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+
+/// Asks the operator to confirm that the host is still reachable. If XDP has cut off the session,
+/// no confirmation arrives and the program is detached.
+final class Confirmation {
+  private static final System.Logger LOG = System.getLogger(Confirmation.class.getName());
+
+  private Confirmation() {}
+
+  /// Prompts, and calls `confirmed` on another thread when a line is entered.
+  ///
+  /// @param seconds the timeout to show in the prompt
+  static void ask(int seconds, InputStream input, PrintWriter messages, Runnable confirmed) {
+    messages.println(
+        "press Enter within "
+            + seconds
+            + " s to keep AF_XDP; otherwise the XDP program is detached");
+    messages.flush();
+    Thread.ofPlatform()
+        .daemon()
+        .name("vexor-confirmation")
+        .start(() -> await(input, messages, confirmed));
+  }
+
+  private static void await(InputStream input, PrintWriter messages, Runnable confirmed) {
+    try {
+      int read;
+      do {
+        read = input.read();
+      } while (read >= 0 && read != '\n');
+      if (read == '\n') {
+        confirmed.run();
+        messages.println("confirmed: keeping AF_XDP");
+        messages.flush();
+      }
+    } catch (IOException e) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "--xdp-confirm: cannot read standard input: " + e.getMessage());
+    }
+  }
+}

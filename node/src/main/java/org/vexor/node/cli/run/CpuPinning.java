@@ -1,0 +1,68 @@
+package org.vexor.node.cli.run;
+
+import java.util.BitSet;
+import java.util.List;
+import org.agrona.concurrent.Agent;
+import org.vexor.linux.process.Affinity;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.status.ConfigException;
+
+/// Pins the TVU's threads in pipeline order. Threads beyond the list stay unpinned.
+record CpuPinning(List<Integer> cpus) implements Service {
+  @Override
+  public void prepare(NodeContext node) throws ConfigException {
+    BitSet allowed = Affinity.get();
+    for (int cpu : cpus) {
+      if (cpu < 0 || !allowed.get(cpu)) {
+        throw new ConfigException(
+            "--tvu-cpus: CPU %d is not available; this process may use %s".formatted(cpu, allowed));
+      }
+    }
+  }
+
+  @Override
+  public void start(NodeContext node) {
+    List<Agent> stages = node.receiver().stages();
+    node.supervisor()
+        .decorate(
+            agent -> {
+              // The first stage's agent is a wrapper, so it is not in `stages` and is recognized by
+              // its role name.
+              boolean isFirst =
+                  !stages.contains(agent) && agent.roleName().equals(stages.getFirst().roleName());
+              int index = isFirst ? 0 : stages.indexOf(agent);
+              return index >= 0 && index < cpus.size() ? new Pinned(agent, cpus.get(index)) : agent;
+            });
+  }
+
+  private static final class Pinned implements Agent {
+    private final Agent agent;
+    private final BitSet cpu = new BitSet();
+    private boolean isPinned;
+
+    private Pinned(Agent agent, int number) {
+      this.agent = agent;
+      cpu.set(number);
+    }
+
+    @Override
+    public int doWork() throws Exception {
+      if (!isPinned) {
+        Affinity.set(cpu);
+        isPinned = true;
+      }
+      return agent.doWork();
+    }
+
+    @Override
+    public String roleName() {
+      return agent.roleName();
+    }
+
+    @Override
+    public void onClose() {
+      agent.onClose();
+    }
+  }
+}

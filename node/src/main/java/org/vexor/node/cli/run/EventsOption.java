@@ -1,0 +1,52 @@
+package org.vexor.node.cli.run;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.StatusOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.log.LineOutput;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.io.FileFailure;
+import picocli.CommandLine.Option;
+
+/// The output of block and finality events.
+final class EventsOption {
+  @Option(
+      names = "--events",
+      paramLabel = "FILE|-",
+      description =
+          "Append block and finality events as JSON lines to FILE, which SIGHUP and SIGUSR1 reopen; - for standard output")
+  private @Nullable String events;
+
+  @Option(
+      names = "--no-slot-lines",
+      description =
+          "Do not print a text line for each slot; --quiet and --log-format json imply this. Does not affect --events")
+  private boolean noSlotLines;
+
+  /// Opens the output and subscribes it to the node.
+  ///
+  /// @param isTerse whether `--quiet` or `--log-format json` disables the text lines
+  StatusOptions.Served open(NodeConfig.Builder node, boolean isTerse) throws UserException {
+    boolean json = events != null;
+    if (!json && (noSlotLines || isTerse)) {
+      return () -> {};
+    }
+    try {
+      LineOutput output =
+          events == null || events.equals("-")
+              ? LineOutput.stdout(json ? LineOutput.JSON_MARKER : count -> count + " lines lost")
+              : LineOutput.file("events", Path.of(events), LineOutput.JSON_MARKER);
+      // A finalized block must reach the file before the ledger records it, or a crash loses the
+      // event.
+      node.digests(json)
+          .listener(new BlockEvents(output.writer(), json))
+          .listener(new FinalityEvents(json ? output.flushingWriter() : output.writer(), json));
+      return output::close;
+    } catch (IOException e) {
+      throw new UserException(
+          "--events " + events + " cannot be written: " + FileFailure.why(e), e);
+    }
+  }
+}

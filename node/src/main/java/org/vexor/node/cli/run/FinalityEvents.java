@@ -1,0 +1,89 @@
+package org.vexor.node.cli.run;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.util.Locale;
+import org.vexor.runtime.NodeListener;
+import org.vexor.runtime.finality.FinalBlock;
+import org.vexor.runtime.finality.FinalBlock.How;
+import org.vexor.serve.json.GapJson;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Prints the finalized chain, one line for each block or gap, as JSON or text.
+public final class FinalityEvents implements NodeListener {
+  private static final double NS_PER_MS = 1e6;
+
+  private final PrintWriter output;
+  private final boolean json;
+
+  /// @param output shared with the events of blocks; each line is written at once
+  /// @param json whether lines are JSON objects
+  public FinalityEvents(PrintWriter output, boolean json) {
+    this.output = output;
+    this.json = json;
+  }
+
+  @Override
+  public void finalized(FinalBlock block) {
+    print(json ? event(block) : text(block));
+  }
+
+  @Override
+  public void unverified(FinalBlock block) {
+    finalized(block);
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    print(
+        json
+            ? GapJson.write(gap, JsonNodeFactory.instance.objectNode().put("event", "gap"))
+                .toString()
+            : gap.describe());
+  }
+
+  private void print(String line) {
+    output.println(line);
+    output.flush();
+  }
+
+  private static String event(FinalBlock block) {
+    ObjectNode event = JsonNodeFactory.instance.objectNode();
+    event.put("event", "finalized");
+    event.put("slot", block.block().slot());
+    event.put("block_id", block.block().id().toString());
+    event.put("finality", block.how().name().toLowerCase(Locale.ROOT));
+    event.put("verified", block.how() != How.NAMED);
+    if (block.totalStake() > 0) {
+      event.put("stake", block.stake());
+      event.put("total_stake", block.totalStake());
+    }
+    block.afterNs().ifPresent(ns -> event.put("ms_after_last_shred", ns / NS_PER_MS));
+    block.toldBy().ifPresent(slot -> event.put("by_slot", slot));
+    if (block.parentSlot() >= 0) {
+      event.put("parent_slot", block.parentSlot());
+    }
+    return event.toString();
+  }
+
+  private static String text(FinalBlock block) {
+    var text = new StringBuilder("slot " + block.block().slot() + " final: ");
+    text.append(
+        switch (block.how()) {
+          case FAST -> "in one round, %.1f %% of stake".formatted(percent(block));
+          case SLOW -> "in two rounds, %.1f %% of stake".formatted(percent(block));
+          case ANCESTOR -> "ancestor of a finalized block";
+          case NAMED -> "certificate not verified";
+        });
+    block
+        .afterNs()
+        .ifPresent(ns -> text.append(", %.0f ms after its last shred".formatted(ns / NS_PER_MS)));
+    block.toldBy().ifPresent(slot -> text.append(", certificate in slot ").append(slot));
+    return text.toString();
+  }
+
+  private static double percent(FinalBlock block) {
+    return 100.0 * block.stake() / block.totalStake();
+  }
+}

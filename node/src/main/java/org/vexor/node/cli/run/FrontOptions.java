@@ -1,0 +1,50 @@
+package org.vexor.node.cli.run;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.BuildVersion;
+import org.vexor.node.cli.common.MetricsOption;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.sending.SendingService;
+import org.vexor.serve.rpc.proxy.RpcProxyService;
+import picocli.CommandLine.Option;
+
+/// The options of the node's JSON-RPC proxy.
+final class FrontOptions {
+  @Option(
+      names = {"--rpc-bind", "--rpc-port"},
+      paramLabel = "[ADDR:]PORT",
+      description =
+          "Serve a JSON-RPC proxy that sends transactions to the leaders, with WebSocket on the next port; requires --entrypoint and --rpc (default ADDR: 127.0.0.1)")
+  private @Nullable String bind;
+
+  /// The RPC proxy, if it is configured.
+  Optional<RpcProxyService> service(ClusterOptions cluster, SendingService.Routes routes)
+      throws UserException {
+    if (bind == null) {
+      return Optional.empty();
+    }
+    validate(cluster);
+    try {
+      return Optional.of(
+          new RpcProxyService(MetricsOption.address(bind), BuildVersion.version(), routes));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserException("--rpc-bind: " + e.getMessage(), e);
+    }
+  }
+
+  void validate(ClusterOptions cluster) throws UserException {
+    if (bind == null) {
+      return;
+    }
+    if (!cluster.hasEntrypoints()) {
+      throw new UserException(
+          "--rpc-bind needs --entrypoint HOST:PORT to find the leaders through gossip");
+    }
+    if (!cluster.hasRpc()) {
+      throw new UserException("--rpc-bind needs --rpc URL to fetch blockhashes");
+    }
+    var _ = MetricsOption.address("--rpc-bind", bind);
+  }
+}

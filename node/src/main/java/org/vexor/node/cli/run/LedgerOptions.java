@@ -1,0 +1,40 @@
+package org.vexor.node.cli.run;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.NodeConfig;
+import picocli.CommandLine.Option;
+
+/// The options of the node's ledger.
+final class LedgerOptions {
+  @Option(
+      names = "--ledger",
+      paramLabel = "DIR",
+      description =
+          "Directory that stores blocks and their finality; after a restart the node backfills from its end (default: none)")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--ledger-size",
+      paramLabel = "GIB",
+      defaultValue = "20",
+      description =
+          "Maximum ledger size in GiB; the oldest slots are purged first (default ${DEFAULT-VALUE}, two hours of mainnet)")
+  private int gibibytes;
+
+  void configure(NodeConfig.Builder node) throws UserException {
+    if (directory == null) {
+      return;
+    }
+    if (gibibytes < 1) {
+      throw new UserException("--ledger-size " + gibibytes + ": must be at least 1 GiB");
+    }
+    node.ledger(directory).ledgerBytes((long) gibibytes << 30);
+  }
+
+  Optional<Path> directory() {
+    return Optional.ofNullable(directory);
+  }
+}

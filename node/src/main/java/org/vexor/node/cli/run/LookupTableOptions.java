@@ -1,0 +1,24 @@
+package org.vexor.node.cli.run;
+
+import org.vexor.node.cli.common.UserException;
+import org.vexor.serve.stream.table.KnownTables;
+import picocli.CommandLine.Option;
+
+/// The cache of address lookup tables.
+final class LookupTableOptions {
+  @Option(
+      names = "--lookup-table-cache",
+      paramLabel = "MIB",
+      defaultValue = "" + KnownTables.DEFAULT_MIB,
+      description =
+          "Size of the address lookup table cache in MiB; the least recently used tables are"
+              + " evicted (default ${DEFAULT-VALUE})")
+  private int mib = KnownTables.DEFAULT_MIB;
+
+  long maxBytes() throws UserException {
+    if (mib < 1) {
+      throw new UserException("--lookup-table-cache " + mib + ": must be at least 1 MiB");
+    }
+    return (long) mib << 20;
+  }
+}

@@ -1,0 +1,77 @@
+package org.vexor.node.cli.run;
+
+import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.LeaderOptions;
+import org.vexor.node.cli.common.NodePortOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.select.Selection;
+import org.vexor.packet.select.Wanted;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.PortConfig;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.turbine.tvu.TvuReceiver;
+import picocli.CommandLine.Mixin;
+
+/// The options of `vexor run` that make up the node's configuration.
+final class NodeOptions {
+  @Mixin private final NodePortOptions ports = new NodePortOptions();
+
+  @Mixin final ClusterOptions cluster = new ClusterOptions();
+  @Mixin final BackendOptions backend = new BackendOptions();
+  @Mixin final ThreadOptions threads = new ThreadOptions();
+  @Mixin private final LeaderOptions leader = new LeaderOptions();
+  @Mixin private final FinalityOptions finality = new FinalityOptions();
+  @Mixin final LedgerOptions ledger = new LedgerOptions();
+  @Mixin private final StreamOptions stream = new StreamOptions();
+  @Mixin private final RepairOptions repair = new RepairOptions();
+  @Mixin private final CheckOptions check = new CheckOptions();
+  @Mixin private final SenderOptions sender = new SenderOptions();
+  @Mixin private final RetransmitOptions retransmit = new RetransmitOptions();
+  @Mixin private final SourceOptions source = new SourceOptions();
+
+  /// Reads the options and the files that they name. Keeps no port open and starts no thread.
+  NodeConfig.Builder configure() throws UserException {
+    ClusterConfig access = cluster.access();
+    Endpoint tvu = ports.tvu(access);
+    PortConfig advertised = ports.config();
+    Selection selection = backend.selection(tvu, TvuReceiver.engineOptions(threads.threading()));
+    boolean isLocal =
+        access.entrypoints().areLoopback()
+            && advertised.publicAddress().isEmpty()
+            && advertised.publicTvu().isEmpty();
+    NodeConfig.Builder node =
+        NodeConfig.builder()
+            .cluster(ports.withGossip(access, tvu))
+            .ports(advertised)
+            .tvu(selection)
+            .threading(threads.threading())
+            .idle(threads.idle());
+    if (isLocal && BackendOptions.isAutomatic(selection)) {
+      node.tvu(selection.withWanted(Wanted.UDP)).service(new LoopbackNotice());
+    }
+    leader.slotLeaders().ifPresent(node::leaders);
+    threads.configure(node);
+    cluster.configure(node);
+    finality.configure(node);
+    ledger.configure(node);
+    stream.configure(node);
+    repair.configure(node);
+    check.configure(node);
+    sender.configure(node);
+    retransmit.configure(node);
+    source.configure(node, threads.idle(), backend.networkInterface(), cluster.identity());
+    return node;
+  }
+
+  /// Logs why the backend defaults to UDP: the shreds of a cluster on this host never arrive on a
+  /// NIC, so XDP is attached only on request.
+  private static final class LoopbackNotice implements Service {
+    @Override
+    public void prepare(NodeContext node) {
+      node.log().info("all entrypoints are on loopback: defaulting to --backend udp");
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package org.vexor.node.cli.run;
+
+import java.util.Optional;
+import org.vexor.gateway.masque.ProxyUse;
+import org.vexor.node.cli.common.ProxyStart;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.cluster.ProxyUsage;
+import org.vexor.runtime.route.Egress;
+import org.vexor.runtime.status.ConfigException;
+
+/// Routes a node's ports through its MASQUE proxy, if it has one, and publishes its start-up waits.
+record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements NodeEnvironment {
+  /// Waits until the proxy's client has started.
+  Optional<ProxyUse> use() throws ConfigException {
+    try {
+      return proxy.await();
+    } catch (UserException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  Egress routes() throws ConfigException {
+    return use().map(ProxyUse::egress).orElse(Egress.DIRECT);
+  }
+
+  @Override
+  public ProxyUsage proxyUsage() {
+    return proxy.usage();
+  }
+
+  @Override
+  public void onStartupWait(Optional<String> reason) {
+    startup.waitingFor(reason);
+  }
+
+  @Override
+  public PacketEngine tvuEngine(Selection selection) throws ConfigException {
+    return isDirect("tvu") ? SYSTEM.tvuEngine(selection) : engine("tvu", selection.engine());
+  }
+
+  @Override
+  public PacketEngine engine(String role, EngineOptions options) throws ConfigException {
+    if (isDirect(role)) {
+      return SYSTEM.engine(role, options);
+    }
+    if (proxyUsage().hasBoundPorts()) {
+      startup.waitingFor(Optional.of("waiting for a bound UDP port of the MASQUE proxy: " + role));
+    }
+    return routes().engine(role, options);
+  }
+
+  @Override
+  public boolean isDirect(String role) {
+    ProxyUsage usage = proxyUsage();
+    return switch (role) {
+      case "tvu" -> !usage.hasBoundPorts();
+      case "votor" -> !usage.hasBoundPorts() && !usage.isRequired();
+      case "forward" -> true;
+      default -> !usage.isAvailable();
+    };
+  }
+}

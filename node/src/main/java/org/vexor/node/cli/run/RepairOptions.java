@@ -1,0 +1,59 @@
+package org.vexor.node.cli.run;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.finality.ChainLimits;
+import picocli.CommandLine.Option;
+
+/// Options of the repair client and server.
+final class RepairOptions {
+
+  @Option(
+      names = "--no-repair",
+      negatable = true,
+      defaultValue = "true",
+      fallbackValue = "true",
+      description =
+          "Do not request missing shreds from peers; lost blocks are then reported as gaps")
+  private boolean repair;
+
+  @Option(
+      names = "--no-serve-repair",
+      negatable = true,
+      defaultValue = "true",
+      fallbackValue = "true",
+      description = "Do not answer repair requests from --ledger; answering uses up to 12 MB/s")
+  private boolean serve;
+
+  @Option(
+      names = "--serve-repair-port",
+      paramLabel = "PORT",
+      description =
+          "UDP port for repair requests from other nodes (default: the TVU port + 1, or any free port if that is in use)")
+  private @Nullable Integer port;
+
+  @Option(
+      names = "--backfill-slots",
+      paramLabel = "SLOTS",
+      defaultValue = "10000",
+      description =
+          "Maximum number of slots to repair after an outage or restart; older slots are reported as a gap (default ${DEFAULT-VALUE}, 35 minutes of mainnet)")
+  private int backfillSlots;
+
+  @Option(
+      names = "--repair-timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "20",
+      description =
+          "Seconds to wait for a finalized block that no peer serves, before reporting a gap (default ${DEFAULT-VALUE})")
+  private int timeoutSeconds;
+
+  void configure(NodeConfig.Builder node) {
+    node.repair(new ChainLimits(repair, backfillSlots, Duration.ofSeconds(timeoutSeconds)))
+        .serveRepair(serve);
+    if (port != null) {
+      node.serveRepairPort(port);
+    }
+  }
+}

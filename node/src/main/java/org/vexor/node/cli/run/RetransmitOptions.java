@@ -1,0 +1,32 @@
+package org.vexor.node.cli.run;
+
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.NodeConfig;
+import picocli.CommandLine.Option;
+
+/// The options of turbine retransmit.
+final class RetransmitOptions {
+  private static final long BYTES_PER_MBIT = 1_000_000 / Byte.SIZE;
+
+  @Option(
+      names = "--retransmit",
+      description =
+          "Retransmit shreds to this node's children in the turbine tree; bandwidth grows with stake, and unstaked nodes on public clusters have no children")
+  private boolean retransmit;
+
+  @Option(
+      names = "--retransmit-limit",
+      paramLabel = "MBIT",
+      defaultValue = "500",
+      description = "Retransmit rate limit in Mbit/s (default ${DEFAULT-VALUE})")
+  private int mbit;
+
+  void configure(NodeConfig.Builder node) throws UserException {
+    if (mbit < 1) {
+      throw new UserException("--retransmit-limit " + mbit + ": must be at least 1 Mbit/s");
+    }
+    if (retransmit) {
+      node.retransmitBytesPerSecond(mbit * BYTES_PER_MBIT);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package org.vexor.node.cli.run;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.ProxyStart;
+import org.vexor.node.cli.common.StatusOptions;
+import org.vexor.node.cli.common.TcpListeners;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.packet.Backend;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.rpc.proxy.RpcProxyService;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/// `vexor run`: runs a [VexorNode] until it is stopped or fails.
+@Command(
+    name = "run",
+    description = {
+      "Run a node: receive and verify shreds (TVU), reassemble blocks and report finality.",
+      "Example: vexor run --cluster testnet --identity identity.json --ledger ledger --grpc 9010 --metrics 8080",
+      "Example: vexor run --entrypoint 127.0.0.1:8001 --rpc localhost",
+      "Example: vexor run --config vexor.toml",
+      "Runs until Ctrl-C or SIGTERM, then prints a summary of all packets."
+    },
+    mixinStandardHelpOptions = true)
+public final class RunCommand implements Callable<Integer>, Validated {
+  /// The time that the ledger and the streams get to write pending data.
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(8);
+
+  /// Delays the JIT warm-up, so that it does not compete for CPU with the handshake with the MASQUE
+  /// proxy.
+  private static final Duration WARM_UP_AFTER_PROXY = Duration.ofSeconds(1);
+
+  @Mixin private NodeOptions options = new NodeOptions();
+  @Mixin private UserOption user = new UserOption();
+  @Mixin private EventsOption events = new EventsOption();
+  @Mixin private HttpOptions http = new HttpOptions();
+  @Mixin private StatusOptions status = new StatusOptions();
+  @Mixin private MasqueOptions masque = new MasqueOptions();
+  @Mixin private FrontOptions rpcProxy = new FrontOptions();
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws UserException, ConfigException, InterruptedException {
+    switchUser();
+    options.threads.requestShortTimeSlices();
+    PrintWriter messages = spec.commandLine().getErr();
+    masque.requireNoBypass();
+    NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));
+    masque.enabledConfig().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_AFTER_PROXY)));
+    try (var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
+        var signals = new NodeSignals(SHUTDOWN_TIMEOUT);
+        var _ = events.open(config, LogOptions.isTerse(spec));
+        var startup = new StartupMonitor();
+        ProxyStart proxy = ProxyStart.begin(masque, options.cluster.identity(), messages)) {
+      var environment = new ProxyEnvironment(proxy, startup);
+      Optional<RpcProxyService> rpc = rpcProxy.service(options.cluster, environment::routes);
+      rpc.ifPresent(config::service);
+      config
+          .environment(environment)
+          .service(signals.service())
+          .service(new MonitoringService(http, status, environment, rpc, options, messages));
+      NodeConfig built = config.build();
+      if (built.joins() || built.hasRpc() || proxy.usage().isAvailable()) {
+        startup.open(http, status, messages);
+      }
+      proxy.awaitUsable(startup::waitingFor, ProcessLog.of(messages));
+      try (VexorNode node = VexorNode.start(built)) {
+        confirm(node.context(), messages);
+        signals.await(node);
+      }
+    }
+    return 0;
+  }
+
+  @Override
+  public void validate() throws UserException, ConfigException {
+    var _ = options.configure().build();
+    masque.requireNoBypass();
+    rpcProxy.validate(options.cluster);
+    TcpListeners.requireDistinct(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
+  }
+
+  private void confirm(NodeContext node, PrintWriter messages) {
+    int seconds = options.backend.confirmSeconds();
+    if (seconds > 0 && node.engineStatus().backend().backend() == Backend.AF_XDP) {
+      Confirmation.ask(
+          seconds, System.in, messages, () -> PacketEngines.confirm(node.receiver().engine()));
+    }
+  }
+
+  /// Applies `--user`; does nothing the second time.
+  public void switchUser() throws UserException, InterruptedException {
+    user.apply(options.backend.mayUseXdp());
+  }
+}

@@ -1,0 +1,28 @@
+package org.vexor.node.cli.run;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Subnet;
+import org.vexor.runtime.NodeConfig;
+import picocli.CommandLine.Option;
+
+/// The allowlist of the TVU port.
+final class SenderOptions {
+  @Option(
+      names = "--tvu-allow",
+      paramLabel = "CIDR",
+      split = ",",
+      description =
+          "Allowlist of networks that may send shreds, such as 10.0.0.0/8. Also applies to"
+              + " AF_XDP, which bypasses the host firewall (default: all)")
+  private List<String> allowed = new ArrayList<>();
+
+  void configure(NodeConfig.Builder node) throws UserException {
+    try {
+      node.tvuSenders(allowed.stream().map(Subnet::parse).toList());
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--tvu-allow: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package org.vexor.node.cli.run;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.InputFile;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.tvu.IdleMode;
+import org.vexor.serve.source.SourceAddress;
+import org.vexor.serve.source.Sources;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.turbine.source.ShredSources;
+import picocli.CommandLine.Option;
+
+/// The options for shred sources other than turbine and repair.
+final class SourceOptions {
+  @Option(
+      names = "--source",
+      paramLabel = "URL",
+      description = {
+        "Additional shred source: udp://ADDR:PORT, udp://GROUP:PORT?interface=IF (multicast) or file:PATH; repeatable.",
+        "Shreds of a source with the prefix private+ are never retransmitted or forwarded. shredstream://HOST:PORT/REGION is deprecated"
+      })
+  private List<String> urls = List.of();
+
+  @Option(
+      names = "--shredstream-key",
+      paramLabel = "KEYPAIR",
+      converter = InputFile.class,
+      description =
+          "Deprecated. Keypair file that authenticates a shredstream:// source"
+              + " (default: --identity)")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--shredstream-bind",
+      paramLabel = "ADDR:PORT",
+      defaultValue = "0.0.0.0:20000",
+      description =
+          "Deprecated. UDP address for the shreds of a shredstream:// source"
+              + " (default ${DEFAULT-VALUE})")
+  private String shredstreamBind = "";
+
+  private final List<SourceAddress> addresses = new ArrayList<>();
+
+  /// @param networkInterface the default interface for multicast groups
+  /// @param identity the node's identity, if it is configured
+  void configure(
+      NodeConfig.Builder node,
+      IdleMode idle,
+      Optional<String> networkInterface,
+      Optional<Keypair> identity)
+      throws UserException {
+    if (urls.size() > ShredSources.MOST) {
+      throw new UserException(
+          "--source: %d sources exceed the maximum of %d"
+              .formatted(urls.size(), ShredSources.MOST));
+    }
+    if (urls.stream().filter(url -> url.contains("shredstream://")).count() > 1) {
+      throw new UserException(
+          "--source: only one shredstream:// source is allowed; it may list several regions");
+    }
+    for (String url : urls) {
+      try {
+        SourceAddress address = SourceAddress.parse(url);
+        if (address instanceof SourceAddress.CaptureFile(var file) && !Files.isReadable(file)) {
+          throw new UserException("--source " + url + ": not a readable file");
+        }
+        addresses.add(address);
+      } catch (IllegalArgumentException e) {
+        throw new UserException("--source: " + e.getMessage(), e);
+      }
+    }
+    if (!urls.isEmpty()) {
+      node.service(new Sources(urls, idle, networkInterface, subscription(identity)));
+    }
+  }
+
+  private Sources.Subscription subscription(Optional<Keypair> identity) throws UserException {
+    boolean hasShredstream =
+        addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
+    if (hasShredstream && key == null && identity.isEmpty()) {
+      throw new UserException(
+          "--source shredstream:// requires --shredstream-key FILE, a keypair approved by the block engine");
+    }
+    try {
+      Keypair keypair = key == null ? identity.orElseGet(Keypair::generate) : KeypairFile.read(key);
+      return new Sources.Subscription(keypair, Endpoint.parse(shredstreamBind), Optional.empty());
+    } catch (IOException e) {
+      throw new UserException("--shredstream-key " + key + ": " + e.getMessage(), e);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--shredstream-bind or --shredstream-key: " + e.getMessage(), e);
+    }
+  }
+}

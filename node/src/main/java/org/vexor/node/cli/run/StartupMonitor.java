@@ -1,0 +1,84 @@
+package org.vexor.node.cli.run;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.StatusOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Components;
+import org.vexor.serve.http.HttpAnswer;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.page.Watched;
+
+/// Serves the status socket and the HTTP ports while a node starts, and reports what it is waiting
+/// for. The [MonitoringService] then takes the addresses over. Only [#status] is thread-safe.
+final class StartupMonitor implements ComponentSource, AutoCloseable {
+  private static final String STARTING = "starting";
+
+  private final ArrayDeque<StatusOptions.Served> servers = new ArrayDeque<>();
+  private volatile Optional<String> waitReason = Optional.empty();
+
+  /// @throws UserException if an HTTP port cannot be bound
+  void open(HttpOptions http, StatusOptions status, PrintWriter messages) throws UserException {
+    var components = new Components();
+    components.add(this);
+    servers.push(status.serve(components, Optional.empty(), messages));
+    http.validate();
+    for (Map.Entry<String, String> given : http.given().entrySet()) {
+      PageFeed feed = HttpOptions.feed("run", new Components());
+      feed.addComponent(this);
+      servers.push(feed::close);
+      try {
+        servers.push(HttpPort.start(site(feed), HttpOptions.address(given.getValue()))::close);
+      } catch (IOException e) {
+        throw new UserException(given.getKey() + " " + given.getValue() + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  /// Serves `/livez`, and `/metrics` during a wait. All other requests get 503 with the reason, so
+  /// that no client takes an empty dashboard or partial metrics for a running node.
+  private HttpSite site(PageFeed feed) throws IOException {
+    return new Watched(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
+        .site()
+        .guard(
+            call -> {
+              Optional<String> reason = waitReason;
+              boolean isServed =
+                  call.path().equals("/livez")
+                      || (call.path().equals("/metrics") && reason.isPresent());
+              return isServed
+                  ? Optional.empty()
+                  : Optional.of(
+                      HttpAnswer.of("text/plain; charset=utf-8", reason.orElse(STARTING) + "\n")
+                          .withStatus(503));
+            });
+  }
+
+  /// Sets what the node is waiting for; empty when the wait has ended.
+  void waitingFor(Optional<String> reason) {
+    waitReason = reason;
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    return List.of(
+        new ComponentStatus(
+            "startup", ComponentStatus.State.DEGRADED, waitReason.orElse(STARTING), "", ""));
+  }
+
+  @Override
+  public void close() {
+    while (!servers.isEmpty()) {
+      servers.pop().close();
+    }
+  }
+}

@@ -1,0 +1,321 @@
+package org.vexor.node.cli.run;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.InputFile;
+import org.vexor.node.cli.common.MetricsOption;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.serve.stream.StreamBuffers;
+import org.vexor.serve.stream.StreamConfig;
+import org.vexor.serve.stream.StreamService;
+import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.access.StreamLimits;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.nats.NatsConfig;
+import org.vexor.serve.stream.nats.NatsCredentials;
+import org.vexor.serve.stream.sse.SseConfig;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The outputs of a node: gRPC, server-sent events, NATS and forwarded shreds.
+final class StreamOptions implements Validated {
+  private static final int MAX_REQUEST_MIB = 256;
+  private static final int MAX_REPLICAS = 5;
+
+  @Option(
+      names = "--grpc",
+      paramLabel = "[ADDR:]PORT",
+      description =
+          "TCP port for Yellowstone and ShredStream gRPC clients; on loopback without"
+              + " ADDR (default: none)")
+  private @Nullable String grpc;
+
+  @Option(
+      names = "--grpc-cert",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description =
+          "PEM certificate chain that enables TLS on the gRPC port; reloaded when it"
+              + " changes (default: plaintext)")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--grpc-key",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "PEM private key of --grpc-cert (default: in the certificate file)")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--grpc-meta",
+      description =
+          "Add a placeholder meta with loaded addresses to Yellowstone transactions, for"
+              + " Carbon, Vixen and solana-streamer. Failed transactions then look successful")
+  private boolean meta;
+
+  @Option(
+      names = "--no-grpc-compression",
+      description = "Never compress gRPC responses; compression takes up to one core")
+  private boolean noCompression;
+
+  @Option(
+      names = "--grpc-max-request",
+      paramLabel = "MIB",
+      defaultValue = "" + GrpcConfig.DEFAULT_REQUEST_MIB,
+      description =
+          "Maximum size of a gRPC request in MiB; one MiB holds 22,000 accounts (default"
+              + " ${DEFAULT-VALUE})")
+  private int maxRequestMib;
+
+  @Option(
+      names = "--sse",
+      paramLabel = "[ADDR:]PORT",
+      description =
+          "TCP port for server-sent events at /entries; on loopback without ADDR"
+              + " (default: none)")
+  private @Nullable String sse;
+
+  @Option(
+      names = "--sse-origin",
+      paramLabel = "ORIGIN",
+      split = ",",
+      description =
+          "Web origins that may read server-sent events (CORS), or * for all (default:" + " none)")
+  private List<String> origins = List.of();
+
+  @Option(
+      names = "--stream-tokens",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description =
+          "File of 'NAME TOKEN' lines that authenticate gRPC and server-sent event"
+              + " clients; reloaded when it changes (default: no authentication)")
+  private @Nullable Path tokens;
+
+  @Option(
+      names = "--stream-max-subscribers",
+      paramLabel = "N",
+      defaultValue = "" + StreamLimits.DEFAULT_SUBSCRIBERS,
+      description =
+          "Maximum number of gRPC and server-sent event subscriptions (default"
+              + " ${DEFAULT-VALUE})")
+  private int maxSubscribers;
+
+  @Option(
+      names = "--stream-max-filters",
+      paramLabel = "N",
+      defaultValue = "" + StreamLimits.DEFAULT_FILTERS,
+      description = "Maximum number of filters in one gRPC request (default ${DEFAULT-VALUE})")
+  private int maxFilters;
+
+  @Option(
+      names = "--stream-max-accounts",
+      paramLabel = "N",
+      defaultValue = "" + StreamLimits.DEFAULT_ACCOUNTS,
+      description =
+          "Maximum number of accounts in the filters of all gRPC subscriptions; each"
+              + " takes 60 bytes of heap (default ${DEFAULT-VALUE})")
+  private int maxAccounts;
+
+  @Mixin private LookupTableOptions lookupTables = new LookupTableOptions();
+
+  @Option(
+      names = "--forward",
+      paramLabel = "ADDR:PORT",
+      split = ",",
+      description =
+          "UDP addresses that are sent a copy of every received or recovered shred"
+              + " (default: none)")
+  private List<String> targets = List.of();
+
+  @Option(
+      names = "--nats",
+      paramLabel = "URL",
+      description =
+          "NATS JetStream server to publish entries to; separate the servers of a cluster"
+              + " with commas (default: none)")
+  private @Nullable String nats;
+
+  @Option(
+      names = "--nats-stream",
+      paramLabel = "NAME",
+      defaultValue = "vexor",
+      description =
+          "Name and subject prefix of the NATS stream, which is created if absent"
+              + " (default ${DEFAULT-VALUE})")
+  private String natsStream = "";
+
+  @Option(
+      names = "--nats-creds",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "NATS credentials file: a .creds file, or a user's NKey seed (default: none)")
+  private @Nullable Path natsCredentials;
+
+  @Option(
+      names = "--nats-cert",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "PEM client certificate chain for mutual TLS with NATS (default: none)")
+  private @Nullable Path natsCertificate;
+
+  @Option(
+      names = "--nats-key",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "PEM private key of --nats-cert (default: in the certificate file)")
+  private @Nullable Path natsKey;
+
+  @Option(
+      names = "--nats-domain",
+      paramLabel = "NAME",
+      description = "JetStream domain of the NATS stream (default: that of the server)")
+  private @Nullable String natsDomain;
+
+  @Option(
+      names = "--nats-max-size",
+      paramLabel = "MIB",
+      description =
+          "Maximum size of the NATS stream in MiB if the node creates it; the oldest messages"
+              + " are removed first (default: no limit)")
+  private @Nullable Integer natsMaxMib;
+
+  @Option(
+      names = "--nats-replicas",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Replicas of the NATS stream if the node creates it; use 3 on a cluster"
+              + " (default ${DEFAULT-VALUE})")
+  private int natsReplicas;
+
+  void configure(NodeConfig.Builder node) throws UserException {
+    try {
+      node.forwardTo(targets);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--forward: " + e.getMessage(), e);
+    }
+    require(key == null || certificate != null, "--grpc-key requires --grpc-cert");
+    require(
+        grpc != null || (certificate == null && !meta),
+        "--grpc-cert and --grpc-meta require --grpc");
+    require(sse != null || origins.isEmpty(), "--sse-origin requires --sse");
+    require(
+        grpc != null || sse != null || tokens == null, "--stream-tokens requires --grpc or --sse");
+    require(nats != null || natsCredentials == null, "--nats-creds requires --nats");
+    require(
+        nats != null || (natsCertificate == null && natsDomain == null && natsMaxMib == null),
+        "--nats-cert, --nats-domain and --nats-max-size require --nats");
+    require(natsKey == null || natsCertificate != null, "--nats-key requires --nats-cert");
+    if (grpc == null && nats == null && sse == null) {
+      return;
+    }
+    var limits =
+        new StreamLimits(
+            within("--stream-max-subscribers", maxSubscribers, Integer.MAX_VALUE),
+            within("--stream-max-filters", maxFilters, Integer.MAX_VALUE),
+            within("--stream-max-accounts", maxAccounts, Integer.MAX_VALUE));
+    int requestBytes = within("--grpc-max-request", maxRequestMib, MAX_REQUEST_MIB) << 20;
+    Optional<GrpcConfig.Tls> tls =
+        Optional.ofNullable(certificate)
+            .map(file -> new GrpcConfig.Tls(file, key == null ? file : key));
+    node.service(
+        new StreamService(
+            new StreamConfig(
+                address("--grpc", grpc)
+                    .map(at -> new GrpcConfig(at, tls, requestBytes, meta, !noCompression)),
+                address("--sse", sse).map(at -> new SseConfig(at, origins)),
+                nats == null ? Optional.empty() : Optional.of(natsConfig(nats)),
+                Optional.ofNullable(tokens),
+                limits,
+                lookupTables.maxBytes(),
+                nats == null ? StreamBuffers.DEFAULT : StreamBuffers.WITH_NATS)));
+  }
+
+  private static Optional<InetSocketAddress> address(String option, @Nullable String text)
+      throws UserException {
+    try {
+      return Optional.ofNullable(text).map(MetricsOption::address);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(option + " " + text + ": " + e.getMessage(), e);
+    }
+  }
+
+  private NatsConfig natsConfig(String urls) throws UserException {
+    require(
+        natsStream.matches("[A-Za-z0-9_-]{1,64}"),
+        "--nats-stream '" + natsStream + "': use 1 to 64 letters, digits, '-' and '_'");
+    require(
+        natsDomain == null || natsDomain.matches("[A-Za-z0-9_-]{1,64}"),
+        "--nats-domain '" + natsDomain + "': use 1 to 64 letters, digits, '-' and '_'");
+    String invalid = "--nats: expected a URL such as nats://USER:PASSWORD@HOST:4222";
+    List<URI> servers = new ArrayList<>();
+    for (String url : urls.split(",", -1)) {
+      try {
+        servers.add(URI.create(url.contains("://") ? url : "nats://" + url));
+      } catch (IllegalArgumentException _) { // its message may contain the password
+        throw new UserException(invalid);
+      }
+      require(servers.getLast().getHost() != null, invalid);
+    }
+    return new NatsConfig(
+        servers,
+        natsStream,
+        Optional.ofNullable(natsCredentials),
+        Optional.ofNullable(natsCertificate)
+            .map(file -> new NatsConfig.Certificate(file, natsKey == null ? file : natsKey)),
+        Optional.ofNullable(natsDomain),
+        within("--nats-replicas", natsReplicas, MAX_REPLICAS),
+        natsMaxMib == null
+            ? Optional.empty()
+            : Optional.of((long) within("--nats-max-size", natsMaxMib, Integer.MAX_VALUE) << 20));
+  }
+
+  private static int within(String option, int value, int max) throws UserException {
+    require(
+        value >= 1 && value <= max,
+        "%s %d: must be between 1 and %d".formatted(option, value, max));
+    return value;
+  }
+
+  private static void require(boolean condition, String message) throws UserException {
+    if (!condition) {
+      throw new UserException(message);
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    try {
+      var _ = new AccessControl(Optional.ofNullable(tokens), StreamLimits.DEFAULT);
+      if (natsCredentials != null) {
+        var _ = new NatsCredentials(natsCredentials);
+      }
+    } catch (IOException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    validate("--grpc-cert", certificate, key);
+    validate("--nats-cert", natsCertificate, natsKey);
+  }
+
+  private static void validate(String option, @Nullable Path certificate, @Nullable Path key)
+      throws UserException {
+    try {
+      if (certificate != null) {
+        var _ = TlsIdentity.fromPem(certificate, key == null ? certificate : key);
+      }
+    } catch (IllegalArgumentException | UncheckedIOException e) {
+      throw new UserException(option + ": " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package org.vexor.node.cli.run;
+
+import java.util.List;
+import java.util.Locale;
+import org.vexor.linux.process.TimeSlice;
+import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.TvuThreads;
+import org.vexor.runtime.tvu.IdleMode;
+import org.vexor.turbine.tvu.ThreadingMode;
+import picocli.CommandLine.Option;
+
+/// The threading and idle strategy of the TVU.
+public final class ThreadOptions {
+  /// Two for the TVU, one for garbage collection and the other threads, and one for the kernel.
+  private static final int CORES_FOR_DEDICATED = 4;
+
+  @Option(
+      names = "--threads",
+      paramLabel = "MODE",
+      defaultValue = "auto",
+      description =
+          "TVU threading: shared (one thread receives and verifies), dedicated (one thread"
+              + " each), or auto for dedicated from 4 cores (default ${DEFAULT-VALUE})")
+  private String threads = "auto";
+
+  @Option(
+      names = "--idle",
+      paramLabel = "STRATEGY",
+      defaultValue = "sleep",
+      description =
+          "Idle strategy of the TVU threads: sleep, backoff, yield, or spin for the lowest"
+              + " latency at one core each, also for the TPU client (default ${DEFAULT-VALUE})")
+  private String idle = "sleep";
+
+  @Option(
+      names = "--receive-threads",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "TVU receive threads. They divide the NIC's queues on AF_XDP, and use"
+              + " SO_REUSEPORT otherwise (default ${DEFAULT-VALUE})")
+  private int receiveThreads = 1;
+
+  @Option(
+      names = "--verify-threads",
+      paramLabel = "N",
+      defaultValue = "0",
+      description =
+          "Threads that verify shreds in parallel, followed by one that assembles"
+              + " blocks; 0 leaves the layout to --threads (default ${DEFAULT-VALUE})")
+  private int verifyThreads;
+
+  @Option(
+      names = "--tvu-cpus",
+      paramLabel = "CPU",
+      split = ",",
+      description =
+          "Pin the TVU threads to these CPUs, one each in the order receive,"
+              + " verify, assemble (default: no pinning)")
+  private List<Integer> cpus = List.of();
+
+  void configure(NodeConfig.Builder node) throws UserException {
+    try {
+      node.tvuThreads(new TvuThreads(receiveThreads, verifyThreads));
+    } catch (IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    if (!cpus.isEmpty()) {
+      node.service(new CpuPinning(cpus));
+    }
+  }
+
+  public ThreadingMode threading() throws UserException {
+    if (threads.equals("auto")) {
+      return Runtime.getRuntime().availableProcessors() >= CORES_FOR_DEDICATED
+          ? ThreadingMode.DEDICATED
+          : ThreadingMode.SHARED;
+    }
+    return BackendOptions.word(
+        "--threads", threads, ThreadingMode.values(), mode -> mode.name().toLowerCase(Locale.ROOT));
+  }
+
+  IdleMode idle() throws UserException {
+    return BackendOptions.word("--idle", idle, IdleMode.values(), IdleMode::word);
+  }
+
+  /// Requests short time slices for this thread and those that it starts, which lowers their
+  /// wake-up latency on a busy host.
+  void requestShortTimeSlices() {
+    boolean _ = TimeSlice.set(TimeSlice.SHORTEST_NS);
+  }
+}

@@ -1,0 +1,79 @@
+package org.vexor.node.cli.run;
+
+import java.io.IOException;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.process.EffectiveCapabilities;
+import org.vexor.linux.process.UserSwitch;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.packet.probe.Surroundings;
+import org.vexor.runtime.status.NodeLog;
+import picocli.CommandLine.Option;
+
+/// Drops root before the node opens its files and ports.
+final class UserOption implements Validated {
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description =
+          "When started as root, run as this user with only the capabilities that"
+              + " AF_XDP needs (default: keep the current user)")
+  private @Nullable String user;
+
+  /// Restarts the process as the user, unless it runs as that user already.
+  ///
+  /// @param mayUseXdp false drops every capability
+  void apply(boolean mayUseXdp) throws UserException, InterruptedException {
+    if (user == null) {
+      return;
+    }
+    String option = "--user " + user + ": ";
+    try {
+      UserSwitch target = target(user);
+      Surroundings here = Surroundings.here();
+      if (here.privileges().uid() == target.uid()) {
+        return;
+      }
+      if (here.privileges().uid() != 0) {
+        throw new UserException(option + "only root can change the user; start with sudo");
+      }
+      target.restart(mayUseXdp ? here.capabilities().wanted() : Set.of());
+    } catch (IOException | KernelException e) {
+      throw new UserException(option + e.getMessage(), e);
+    }
+  }
+
+  /// Lowers the capabilities of AF_XDP in this thread and in the threads that it starts.
+  static EffectiveCapabilities lowerCapabilities(NodeLog log) {
+    try {
+      if (System.getProperty("os.name", "").equals("Linux")) {
+        return EffectiveCapabilities.lower(Surroundings.here().capabilities().wanted());
+      }
+    } catch (KernelException e) {
+      log.warn("capabilities stay effective in all threads: " + e.getMessage());
+    }
+    return EffectiveCapabilities.lower(Set.of());
+  }
+
+  @Override
+  public void validate() throws UserException, InterruptedException {
+    if (user != null) {
+      try {
+        var _ = target(user);
+      } catch (IOException e) {
+        throw new UserException("--user " + user + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private static UserSwitch target(String name)
+      throws UserException, IOException, InterruptedException {
+    return UserSwitch.to(name)
+        .orElseThrow(
+            () ->
+                new UserException(
+                    "--user " + name + ": no such user; create it with useradd --system"));
+  }
+}

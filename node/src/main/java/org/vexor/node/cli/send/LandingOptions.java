@@ -1,0 +1,319 @@
+package org.vexor.node.cli.send;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.Target;
+import org.vexor.node.cli.common.RpcUrls;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PortException;
+import org.vexor.runtime.route.Egress;
+import org.vexor.serve.landing.Broadcast;
+import org.vexor.serve.landing.ClusterLink;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.LandingRules;
+import org.vexor.tpu.leader.FanOut;
+import org.vexor.turbine.verify.SlotLeaders;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options of commands that send transactions to the leaders.
+public final class LandingOptions {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final long POLL_INTERVAL_NS = 5_000_000;
+  private static final long START_TIMEOUT_NS = 15_000_000_000L;
+
+  /// After this delay, a message reports what the command is waiting for.
+  private static final long SLOW_NS = 700_000_000L;
+
+  /// The handshake timeout of Agave's servers.
+  private static final long CONNECT_NS = 2_000_000_000L;
+
+  @Option(
+      names = {"--rpc", "-u", "--url"},
+      paramLabel = "URL",
+      description =
+          "RPC node for the leader schedule and transaction status: a URL, mainnet-beta, testnet, devnet or localhost. Repeat it for failover")
+  private List<String> urls = List.of();
+
+  @Option(
+      names = "--leaders",
+      paramLabel = "N",
+      description =
+          "Leader fanout: number of current and upcoming leaders to send to, 1 to 16 (default 2)")
+  private @Nullable Integer leaders;
+
+  @Option(
+      names = "--ws",
+      paramLabel = "URL",
+      description =
+          "WebSocket URL for slot notifications (default: the --rpc URL with its port + 1)")
+  private @Nullable String webSocket;
+
+  @Option(
+      names = "--commitment",
+      paramLabel = "LEVEL",
+      defaultValue = "confirmed",
+      description =
+          "Commitment level to wait for: processed, confirmed or finalized (default ${DEFAULT-VALUE})")
+  private String commitment = "confirmed";
+
+  @Option(
+      names = "--strict-leader-keys",
+      description =
+          "Send only to leaders whose TLS key is their identity; this excludes Firedancer")
+  private boolean strictKeys;
+
+  @Option(names = "--skip-preflight", description = "Skip the preflight simulation on the RPC node")
+  private boolean skipsPreflight;
+
+  @Mixin private final LinkOptions linkOptions = new LinkOptions();
+
+  /// Uses the Solana CLI's RPC URL if no cluster is configured, and reports it.
+  void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
+    if (urls.isEmpty() && !hasEntrypoints() && config.rpc().isPresent()) {
+      urls = List.of(config.rpc().get());
+      webSocket = webSocket == null ? config.webSocket().orElse(null) : webSocket;
+      messages.println(
+          "using the RPC URL from the Solana CLI configuration "
+              + config.file()
+              + ": "
+              + redactedUrl());
+      messages.flush();
+    }
+  }
+
+  private String redactedUrl() {
+    try {
+      return url().toString();
+    } catch (UserException e) {
+      return "an invalid URL";
+    }
+  }
+
+  /// Simulates a transaction on the RPC node, unless `--skip-preflight` is set.
+  void preflight(ClusterRpc rpc, byte[] transaction) throws UserException {
+    if (!skipsPreflight) {
+      Trial.require(rpc, transaction);
+    }
+  }
+
+  /// Whether an RPC node is configured.
+  boolean hasRpc() {
+    return !urls.isEmpty();
+  }
+
+  private List<String> urls() throws UserException {
+    if (urls.isEmpty()) {
+      throw new UserException("no RPC node for blockhashes and transaction status: set --rpc URL");
+    }
+    return urls;
+  }
+
+  private RpcUrl url() throws UserException {
+    return RpcUrls.read(urls()).getFirst();
+  }
+
+  public RpcClient rpc() throws UserException {
+    return RpcUrls.client(urls(), TIMEOUT);
+  }
+
+  LandingRules rules() throws UserException {
+    FanOut fanOut = FanOut.DEFAULT.withLeaders(leaders(FanOut.DEFAULT.leaders()));
+    try {
+      return new LandingRules(fanOut, strictKeys, commitment);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--commitment: " + e.getMessage(), e);
+    }
+  }
+
+  private int leaders(int defaultCount) throws UserException {
+    int wanted = leaders == null ? defaultCount : leaders;
+    if (wanted < 1 || wanted > FanOut.MOST_LEADERS) {
+      throw new UserException(
+          "--leaders " + wanted + " is out of range: must be 1 to " + FanOut.MOST_LEADERS);
+    }
+    return wanted;
+  }
+
+  /// The local address to send from: loopback if the RPC node is on loopback.
+  public Endpoint local() throws UserException {
+    try {
+      InetAddress node = Connector.SYSTEM.router().resolve(Target.of(url().uri()));
+      return node.isLoopbackAddress() ? Endpoint.loopback(0) : Endpoint.of(node, 0).anyLocal();
+    } catch (UnknownHostException _) {
+      // A proxy may resolve the name. Otherwise the first request reports the failure.
+      return Endpoint.loopback(0).anyLocal();
+    }
+  }
+
+  /// Like [#link(Keypair, PrintWriter)], with a temporary identity.
+  public Optional<ClusterLink> link(PrintWriter messages) throws UserException {
+    return hasEntrypoints() ? link(Keypair.generate(), messages) : Optional.empty();
+  }
+
+  /// An unopened gossip connection; empty without `--entrypoint`.
+  ///
+  /// @param identity must not be in use by another gossip node
+  public Optional<ClusterLink> link(Keypair identity, PrintWriter messages) throws UserException {
+    return linkOptions.link(identity, local(), messages);
+  }
+
+  /// Opens a sender that uses only gossip, once it has a target.
+  ///
+  /// @param schedule the leader schedule, if one is configured
+  Broadcast broadcast(
+      Optional<SlotLeaders> schedule,
+      Egress egress,
+      Keypair identity,
+      HistoryListener listener,
+      PrintWriter messages)
+      throws UserException {
+    if (!hasEntrypoints()) {
+      throw new UserException("no cluster is configured: set --rpc URL or --entrypoint HOST:PORT");
+    }
+    int maxTargets = leaders(schedule.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
+    Broadcast broadcast;
+    try {
+      broadcast =
+          Broadcast.join(
+              new Broadcast.Wiring(
+                  linkOptions.linkWithoutRpc(Keypair.generate(), messages),
+                  schedule,
+                  maxTargets,
+                  linkOptions.local().toSocketAddress(),
+                  egress,
+                  identity,
+                  listener),
+              Duration.ofNanos(START_TIMEOUT_NS));
+    } catch (PortException | IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    boolean _ = await(broadcast::connect, CONNECT_NS);
+    if (broadcast.targets().isEmpty()) {
+      broadcast.close();
+      throw new UserException(noTargetMessage(broadcast.voters(), broadcast.tpuNodes()));
+    }
+    return broadcast;
+  }
+
+  private static String noTargetMessage(int voters, int tpuNodes) {
+    String help = ": set --rpc URL, --leader PUBKEY or --leader-schedule FILE";
+    return voters > 0
+        ? "none of the " + voters + " voting nodes advertises a TPU port" + help
+        : tpuNodes == 0
+            ? "no node in gossip advertises a TPU port" + help
+            : "cannot identify the leader among "
+                + tpuNodes
+                + " nodes, because gossip carries no votes (as on Alpenglow)"
+                + help;
+  }
+
+  /// Whether gossip entrypoints are configured.
+  public boolean hasEntrypoints() {
+    return linkOptions.isGiven();
+  }
+
+  /// Opens a sender, once it knows at least one leader.
+  ///
+  /// @param link is closed with the result
+  public Landing landing(
+      ClusterRpc rpc,
+      Optional<ClusterLink> link,
+      Egress egress,
+      Keypair identity,
+      HistoryListener listener,
+      Consumer<String> warnings)
+      throws UserException {
+    Landing landing = open(rpc, link, egress, identity, listener, warnings);
+    try {
+      landing.subscribeSlots(webSocket == null ? url().webSocket() : URI.create(webSocket));
+    } catch (IllegalArgumentException e) {
+      landing.close();
+      throw new UserException("--ws: " + e.getMessage(), e);
+    }
+    try {
+      landing.start();
+    } catch (PortException e) {
+      landing.close();
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    if (!await(() -> !landing.plan().targets().isEmpty(), SLOW_NS)) {
+      warnings.accept("waiting for the leader schedule from " + url());
+    }
+    if (!await(() -> !landing.plan().targets().isEmpty())) {
+      landing.close();
+      throw new UserException(
+          landing.rpcTrouble().orElseGet(() -> "no leader is known: " + landing.plan().troubles()));
+    }
+    if (link.isPresent() && !await(() -> link.get().knows(landing.plan().targets()))) {
+      warnings.accept(
+          "the next leaders are not in gossip yet; using their addresses from the RPC node");
+    }
+    if (link.isPresent() && !await(link.get()::hasReceivedBlock)) {
+      warnings.accept(
+          "no complete block from turbine yet; using the RPC node for transaction status");
+    }
+    // Connect first, or the first transactions would miss their slots during handshakes. An
+    // unresponsive leader is not waited for.
+    if (!await(landing::isConnected, SLOW_NS)) {
+      warnings.accept("connecting to the next leaders");
+      boolean _ = await(landing::isConnected, CONNECT_NS - SLOW_NS);
+    }
+    return landing;
+  }
+
+  private Landing open(
+      ClusterRpc rpc,
+      Optional<ClusterLink> link,
+      Egress egress,
+      Keypair identity,
+      HistoryListener listener,
+      Consumer<String> warnings)
+      throws UserException {
+    try {
+      InetSocketAddress local = local().toSocketAddress();
+      return new Landing(
+          rpc,
+          link,
+          loops -> egress.leaders(loops, local, 1, identity).paths(),
+          rules(),
+          listener,
+          warnings);
+    } catch (IOException | IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static boolean await(BooleanSupplier condition) {
+    return await(condition, START_TIMEOUT_NS);
+  }
+
+  private static boolean await(BooleanSupplier condition, long timeoutNs) {
+    long startNs = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - startNs > timeoutNs) {
+        return false;
+      }
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
+    }
+    return true;
+  }
+}

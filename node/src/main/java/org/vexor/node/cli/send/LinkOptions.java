@@ -1,0 +1,99 @@
+package org.vexor.node.cli.send;
+
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gossip.bootstrap.Bootstrap;
+import org.vexor.node.cli.common.GossipNodeOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.serve.landing.ClusterLink;
+import org.vexor.solana.crypto.Keypair;
+import picocli.CommandLine.Option;
+
+/// The gossip and turbine options of commands that send transactions.
+final class LinkOptions {
+  private static final int ECHO_TIMEOUT_MS = 3_000;
+
+  @Option(
+      names = "--entrypoint",
+      paramLabel = "HOST:PORT",
+      description =
+          "Gossip entrypoint; leader addresses from gossip take precedence over those from --rpc; repeatable")
+  private List<String> entrypoints = List.of();
+
+  @Option(
+      names = "--gossip-bind",
+      paramLabel = "ADDR:PORT",
+      description = "UDP address for gossip, which peers must reach (default: any free port)")
+  private @Nullable String gossipBind;
+
+  @Option(
+      names = "--tvu-bind",
+      paramLabel = "ADDR:PORT",
+      description =
+          "UDP address for shreds, to confirm transactions from turbine; requires --entrypoint. Public clusters serve one node per IP address")
+  private @Nullable String tvuBind;
+
+  /// Whether gossip entrypoints are configured.
+  boolean isGiven() {
+    return !entrypoints.isEmpty();
+  }
+
+  /// The default bind address: loopback if the first entrypoint is on loopback.
+  Endpoint local() throws UserException {
+    Endpoint first = GossipNodeOptions.entrypoints(entrypoints).getFirst();
+    InetSocketAddress address = first.toSocketAddress();
+    return address.getAddress().isLoopbackAddress() ? Endpoint.loopback(0) : first.anyLocal();
+  }
+
+  /// A cluster connection for use without RPC. It always has a TVU port, since only blocks can then
+  /// confirm transactions.
+  ClusterLink linkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
+    if (tvuBind == null) {
+      tvuBind = local().toString();
+    }
+    return link(identity, local(), messages).orElseThrow();
+  }
+
+  /// An unopened cluster connection; empty without `--entrypoint`.
+  ///
+  /// @param identity the gossip identity
+  /// @param local the default bind address
+  Optional<ClusterLink> link(Keypair identity, Endpoint local, PrintWriter messages)
+      throws UserException {
+    if (entrypoints.isEmpty()) {
+      if (gossipBind != null || tvuBind != null) {
+        throw new UserException("--gossip-bind and --tvu-bind need --entrypoint");
+      }
+      return Optional.empty();
+    }
+    Endpoint bind =
+        gossipBind == null ? local : GossipNodeOptions.endpoint("--gossip-bind", gossipBind);
+    Optional<Endpoint> tvu = Optional.empty();
+    if (tvuBind != null) {
+      tvu = Optional.of(GossipNodeOptions.endpoint("--tvu-bind", tvuBind));
+    }
+    List<Endpoint> endpoints = GossipNodeOptions.entrypoints(entrypoints);
+    return switch (Bootstrap.learn(endpoints, OptionalInt.empty(), ECHO_TIMEOUT_MS)) {
+      case Bootstrap.Outcome.Learned learned ->
+          Optional.of(
+              new ClusterLink(
+                  new JoinPlan(
+                      identity,
+                      learned.shredVersion(),
+                      bind,
+                      learned.address().withPort(0),
+                      endpoints,
+                      Optional.empty()),
+                  tvu,
+                  messages));
+      case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.why());
+      case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.why());
+    };
+  }
+}

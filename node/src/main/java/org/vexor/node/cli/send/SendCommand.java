@@ -1,0 +1,207 @@
+package org.vexor.node.cli.send;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.vexor.node.cli.common.IdentityOption;
+import org.vexor.node.cli.common.LeaderOptions;
+import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.serve.landing.Broadcast;
+import org.vexor.serve.landing.LandingReport;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.LandingRules;
+import org.vexor.tpu.send.Submission;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor send`: sends signed transactions to the leaders.
+@Command(
+    name = "send",
+    description = {
+      "Send signed transactions to the leaders over QUIC until they land or expire.",
+      "Example: vexor send --rpc devnet --commitment finalized transaction.b64",
+      "Transactions that have already landed are skipped. Without --rpc or --entrypoint, the RPC URL comes from the Solana CLI configuration.",
+      "With only --entrypoint, the leaders come from --leader or --leader-schedule. Without those, transactions go to at most 16 voting nodes, or nodes with a TPU port if gossip carries no votes (Alpenglow). They are confirmed from turbine if the leader is configured or is the only voter; otherwise their status is unknown."
+    },
+    exitCodeList = {"1:A transaction failed or was not confirmed"},
+    mixinStandardHelpOptions = true)
+public final class SendCommand implements Callable<Integer> {
+  private static final long POLL_INTERVAL_NS = 5_000_000;
+  private static final int MAX_STATUS_BATCH = 256;
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "FILE|TEXT|-",
+      description =
+          "Signed transactions: a file, - for standard input, or inline text; binary, base64, base58, hex or a JSON byte array; several on separate lines")
+  private List<String> transactions = List.of();
+
+  @Option(
+      names = "--json",
+      description = "Print one JSON line per transaction, with its delivery history")
+  private boolean json;
+
+  @Mixin private final IdentityOption identity = new IdentityOption();
+  @Mixin private final LandingOptions cluster = new LandingOptions();
+  @Mixin private final LeaderOptions leaders = new LeaderOptions();
+  @Mixin private final MasqueOptions masque = new MasqueOptions();
+
+  @Override
+  public Integer call() throws UserException {
+    List<TransactionView> views = new ArrayList<>();
+    for (String transaction : transactions) {
+      views.addAll(TransactionFiles.transactions(transaction, System.in));
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter messages = spec.commandLine().getErr();
+    cluster.applyDefaults(SolanaConfig.ofUser(), messages);
+    HistoryListener steps =
+        json || views.size() > 1
+            ? HistoryListener.NONE
+            : (of, step, detail) -> {
+              out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
+              out.flush();
+            };
+    if (!cluster.hasRpc()) {
+      return broadcast(views, steps, out, messages);
+    }
+    if (leaders.areGiven()) {
+      throw new UserException(
+          "--leader and --leader-schedule cannot be combined with --rpc, which provides the leader schedule");
+    }
+    try (RpcClient client = cluster.rpc();
+        MasqueOptions.Outward outward = masque.open(messages)) {
+      ClusterRpc rpc = new ClusterRpc(client);
+      try (Landing landing =
+          cluster.landing(
+              rpc,
+              cluster.link(messages),
+              outward.way(),
+              identity.keypair(),
+              steps,
+              messages::println)) {
+        return send(views, rpc, landing, out);
+      }
+    } catch (RpcException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// Sends without an RPC node, using only gossip.
+  private int broadcast(
+      List<TransactionView> views, HistoryListener steps, PrintWriter out, PrintWriter messages)
+      throws UserException {
+    try (MasqueOptions.Outward outward = masque.open(messages);
+        Broadcast broadcast =
+            cluster.broadcast(
+                leaders.slotLeaders(), outward.way(), identity.keypair(), steps, messages)) {
+      List<Signature> signatures = signatures(views);
+      for (int i = 0; i < views.size(); i++) {
+        Submission _ = broadcast.submit(signatures.get(i), views.get(i).bytes());
+      }
+      while (broadcast.open() > 0) {
+        LockSupport.parkNanos(POLL_INTERVAL_NS);
+      }
+      LandingReport report = new LandingReport(broadcast.history(), signatures);
+      report(report, signatures, out);
+      if (broadcast.seesBlocks() && !broadcast.hasReceivedBlock()) {
+        messages.println(
+            "no complete block arrived from turbine; the transactions may still have landed");
+      } else if (!broadcast.seesBlocks()) {
+        messages.println(
+            "cannot confirm the transactions: set --rpc URL, or --leader-schedule FILE with a reachable --tvu-bind");
+      }
+      return report.isSuccess() ? 0 : 1;
+    }
+  }
+
+  private static List<Signature> signatures(List<TransactionView> views) {
+    return views.stream().map(view -> Signature.of(view.bytes(), view.signatureOffset(0))).toList();
+  }
+
+  private void report(LandingReport report, List<Signature> signatures, PrintWriter out) {
+    if (json) {
+      report.json(out);
+      return;
+    }
+    if (signatures.size() == 1) {
+      out.println("signature  " + signatures.getFirst());
+    }
+    report.text(out);
+  }
+
+  private int send(List<TransactionView> views, ClusterRpc rpc, Landing landing, PrintWriter out)
+      throws UserException, RpcException {
+    List<Signature> signatures = signatures(views);
+    Map<Signature, SignatureStatus> before = landedBefore(rpc, signatures);
+    LandingRules rules = cluster.rules();
+    // The age of the blockhashes is unknown, so assume the longest lifetime.
+    long last = new TransferCommand.Blockhashes(rpc).current().lastValidSlot();
+    for (int i = 0; i < views.size(); i++) {
+      Signature signature = signatures.get(i);
+      SignatureStatus status = before.get(signature);
+      if (status == null) {
+        cluster.preflight(rpc, views.get(i).bytes());
+      }
+      if (status != null && rules.isSatisfiedBy(status.commitment())) {
+        landing.landedBefore(signature, status);
+      } else {
+        landing.submit(signature, views.get(i).bytes(), last);
+      }
+    }
+    while (landing.open() > 0) {
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
+    }
+    LandingReport report = new LandingReport(landing, signatures, rules);
+    report(report, signatures, out);
+    return report.isSuccess() ? 0 : 1;
+  }
+
+  /// Finds the transactions that have already landed, in the RPC node's history if it has one.
+  private static Map<Signature, SignatureStatus> landedBefore(
+      ClusterRpc rpc, List<Signature> signatures) throws RpcException {
+    Map<Signature, SignatureStatus> before = new HashMap<>();
+    for (int from = 0; from < signatures.size(); from += MAX_STATUS_BATCH) {
+      List<Signature> batch =
+          signatures.subList(from, Math.min(signatures.size(), from + MAX_STATUS_BATCH));
+      List<Optional<SignatureStatus>> statuses = statuses(rpc, batch);
+      for (int i = 0; i < batch.size(); i++) {
+        Signature signature = batch.get(i);
+        statuses.get(i).ifPresent(known -> before.put(signature, known));
+      }
+    }
+    return before;
+  }
+
+  private static List<Optional<SignatureStatus>> statuses(ClusterRpc rpc, List<Signature> batch)
+      throws RpcException {
+    try {
+      return rpc.signatureStatuses(batch, true).each();
+    } catch (RpcException e) {
+      if (e.code() == RpcException.NO_ANSWER) {
+        throw e;
+      }
+      return rpc.signatureStatuses(batch, false).each(); // the node has no transaction history
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package org.vexor.node.cli.send;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.vexor.base.text.TextLine;
+import org.vexor.base.text.UserFile;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.io.FileFailure;
+
+/// The settings of the Solana CLI (`solana config set`), which are the defaults for the RPC URL and
+/// the fee payer. The file is read only when a setting is needed. If it is unreadable or ambiguous,
+/// that is an error: a default could pay from the wrong key.
+///
+/// @param directory contains `cli/config.yml` and `id.json`, both optional
+record SolanaConfig(Path directory) {
+  /// A top-level YAML key with a quoted or plain scalar.
+  private static final Pattern SETTING =
+      Pattern.compile(
+          "\\w+\\h*:(?:\\h+(?:'([^']*)'|\"([^\"\\\\]*)\"|([^'\"#|>&*!].*?)))?(?:\\h+#.*)?");
+
+  static SolanaConfig ofUser() {
+    return new SolanaConfig(Path.of(System.getProperty("user.home", ""), ".config/solana"));
+  }
+
+  Path file() {
+    return directory.resolve("cli/config.yml");
+  }
+
+  Optional<String> rpc() throws UserException {
+    return setting("json_rpc_url").filter(value -> !value.isEmpty());
+  }
+
+  /// The WebSocket URL; empty if it derives from the RPC URL.
+  Optional<String> webSocket() throws UserException {
+    return setting("websocket_url").filter(value -> !value.isEmpty());
+  }
+
+  /// The keypair file of the fee payer; empty if it does not exist.
+  Optional<Path> key() throws UserException {
+    return Optional.of(setting("keypair_path").map(Path::of).orElse(directory.resolve("id.json")))
+        .filter(Files::isRegularFile);
+  }
+
+  private Optional<String> setting(String name) throws UserException {
+    String source = "Solana CLI configuration " + file() + ": ";
+    try {
+      return find(UserFile.SETTINGS.read(file()), name);
+    } catch (NoSuchFileException _) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new UserException(source + FileFailure.why(e), e);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(source + e.getMessage(), e);
+    }
+  }
+
+  private static Optional<String> find(String yaml, String name) {
+    Pattern key = Pattern.compile("\\b" + name + "['\"]?\\h*[:=]");
+    Optional<String> found = Optional.empty();
+    for (TextLine line :
+        TextLine.of(yaml).filter(each -> key.matcher(each.text()).find()).toList()) {
+      Matcher setting = SETTING.matcher(line.text());
+      if (!line.text().startsWith(name) || !setting.matches()) {
+        throw line.invalid("expected '" + name + ": VALUE'; rewrite it with 'solana config set'");
+      }
+      String value =
+          IntStream.rangeClosed(1, 3)
+              .mapToObj(setting::group)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse("");
+      if (found.isPresent() && !found.get().equals(value)) {
+        throw line.invalid(name + " is set twice; remove one");
+      }
+      found = Optional.of(value);
+    }
+    return found;
+  }
+}

@@ -1,0 +1,72 @@
+package org.vexor.node.cli.send;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.vexor.base.text.UserFile;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.solana.transaction.TransactionView;
+
+/// Reads the keypairs and transactions that commands name.
+public final class TransactionFiles {
+
+  private static final int MAX_PATH_LENGTH = 1_024;
+  private static final int MAX_QUOTED_LENGTH = 60;
+
+  private TransactionFiles() {}
+
+  public static Keypair keypair(String option, Path file) throws UserException {
+    try {
+      return KeypairFile.read(file);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserException(option + " " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// Reads exactly one transaction; see [#transactions].
+  public static TransactionView transaction(String given) throws UserException {
+    List<TransactionView> all = transactions(given, System.in);
+    if (all.size() > 1) {
+      throw new UserException(given + " has " + all.size() + " transactions; expected one");
+    }
+    return all.getFirst();
+  }
+
+  /// Reads at least one sanitized transaction, in any encoding of [TransactionText].
+  ///
+  /// @param given a file, `-` for standard input, or the text itself
+  static List<TransactionView> transactions(String given, InputStream standardInput)
+      throws UserException {
+    boolean isFile = given.length() < MAX_PATH_LENGTH && Files.exists(Path.of(given));
+    String name = given.equals("-") ? "standard input" : isFile ? given : "";
+    try {
+      if (name.isEmpty()) {
+        return TransactionText.read(given.getBytes(StandardCharsets.UTF_8));
+      }
+      return TransactionText.read(
+          isFile
+              ? UserFile.SETTINGS.bytes(Path.of(given))
+              : UserFile.SETTINGS.bytes(standardInput));
+    } catch (IOException e) {
+      throw new UserException(name + " cannot be read: " + e.getMessage(), e);
+    } catch (IllegalArgumentException e) {
+      if (!name.isEmpty()) {
+        throw new UserException(name + ": " + e.getMessage(), e);
+      }
+      String start =
+          given.length() < MAX_QUOTED_LENGTH
+              ? given
+              : given.substring(0, MAX_QUOTED_LENGTH) + "...";
+      throw new UserException(
+          (given.contains(".") || given.startsWith("/")) && given.length() < MAX_PATH_LENGTH
+              ? start + ": no such file"
+              : start + ": " + e.getMessage(),
+          e);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package org.vexor.node.cli.send;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.vexor.base.text.TextLine;
+import org.vexor.base.text.UserFile;
+import org.vexor.solana.Base58;
+import org.vexor.solana.internal.JsonInput;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionView;
+
+/// Decodes signed transactions from binary, base64, base58, hex or a JSON byte array. The encoding
+/// is the first that yields a valid transaction.
+final class TransactionText {
+  /// A JSON byte array is the longest encoding, with five characters for each byte.
+  private static final int MAX_TEXT_LENGTH = 32 * 1024;
+
+  /// Longer than the lines of wrapped base64 or hex, and shorter than any transaction.
+  private static final int MAX_WRAPPED_LENGTH = 128;
+
+  private static final Pattern STRING_ARRAY = Pattern.compile("\\[\\s*\"");
+
+  private TransactionText() {}
+
+  private interface Decoder {
+    /// @throws IllegalArgumentException if the text has another encoding
+    byte[] bytes(String text);
+  }
+
+  private record Encoding(String name, Decoder decoder) {}
+
+  private static final List<Encoding> ENCODINGS =
+      List.of(
+          new Encoding("JSON", TransactionText::numbers),
+          new Encoding("hex", text -> HexFormat.of().parseHex(text.replaceFirst("^0x", ""))),
+          new Encoding("base64", text -> Base64.getMimeDecoder().decode(text)),
+          new Encoding("base64", text -> Base64.getUrlDecoder().decode(text)),
+          new Encoding("base58", Base58::decode));
+
+  /// Parses one transaction, one on each line, or a JSON array of encoded ones.
+  ///
+  /// @throws IllegalArgumentException with the reason, and the line or element
+  static List<TransactionView> read(byte[] content) {
+    TransactionView view = new TransactionView();
+    if (refusal(view, content) == TransactionRefusal.NONE) {
+      return List.of(signed(view));
+    }
+    String text;
+    try {
+      text = UserFile.decode(content).strip();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "not a valid transaction; as binary: %s; as text: %s"
+              .formatted(refusal(view, content), e.getMessage()),
+          e);
+    }
+    if (STRING_ARRAY.matcher(text).lookingAt()) {
+      return each("element", JsonInput.parse(text).valueStream().map(JsonNode::asText).toList());
+    }
+    List<TextLine> lines = TextLine.of(text).toList();
+    boolean isList = lines.size() > 1 && lines.getFirst().text().length() > MAX_WRAPPED_LENGTH;
+    String joined = lines.stream().map(TextLine::text).collect(Collectors.joining());
+    try {
+      return List.of(decode(joined));
+    } catch (IllegalArgumentException e) {
+      if (!isList) {
+        throw e;
+      }
+      return each("transaction", lines.stream().map(TextLine::text).toList());
+    }
+  }
+
+  private static List<TransactionView> each(String noun, List<String> texts) {
+    List<TransactionView> views = new ArrayList<>();
+    for (String text : texts) {
+      try {
+        views.add(decode(text));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(
+            "%s %d of %d: %s".formatted(noun, views.size() + 1, texts.size(), e.getMessage()), e);
+      }
+    }
+    return views;
+  }
+
+  private static TransactionView decode(String quoted) {
+    if (quoted.length() > MAX_TEXT_LENGTH) {
+      throw new IllegalArgumentException("exceeds the maximum transaction size");
+    }
+    TransactionView view = new TransactionView();
+    String text = quoted.replaceAll("^\"|\"$", "");
+    List<String> faults = new ArrayList<>();
+    for (Encoding each : ENCODINGS) {
+      byte[] bytes;
+      try {
+        bytes = each.decoder().bytes(text);
+      } catch (IllegalArgumentException e) {
+        continue; // try the next encoding
+      }
+      TransactionRefusal refusal = refusal(view, bytes);
+      if (refusal == TransactionRefusal.NONE) {
+        return signed(view);
+      }
+      faults.add("decoded as %s (%d bytes): %s".formatted(each.name(), bytes.length, refusal));
+    }
+    throw new IllegalArgumentException(
+        "not a valid transaction"
+            + (faults.isEmpty()
+                ? ": expected binary, base64, base58, hex or a JSON byte array"
+                : "; " + faults.getFirst()));
+  }
+
+  private static TransactionRefusal refusal(TransactionView view, byte[] bytes) {
+    TransactionRefusal refusal = view.parseExact(bytes, 0, bytes.length);
+    return refusal == TransactionRefusal.NONE ? view.sanitize() : refusal;
+  }
+
+  private static TransactionView signed(TransactionView view) {
+    for (int i = 0; i < view.signatureCount(); i++) {
+      int at = view.signatureOffset(i);
+      boolean isEmpty = true;
+      for (int j = at; j < at + 64; j++) {
+        isEmpty &= view.bytes()[j] == 0;
+      }
+      if (isEmpty) {
+        throw new IllegalArgumentException(
+            "signature " + (i + 1) + " of " + view.signatureCount() + " is missing: sign it first");
+      }
+    }
+    return view;
+  }
+
+  private static byte[] numbers(String text) {
+    if (!text.startsWith("[") || !text.endsWith("]")) {
+      throw new IllegalArgumentException("not a JSON array");
+    }
+    String[] numbers = text.substring(1, text.length() - 1).split(",", -1);
+    byte[] bytes = new byte[numbers.length];
+    for (int i = 0; i < bytes.length; i++) {
+      int number = Integer.parseInt(numbers[i].strip());
+      if (number < 0 || number > 255) {
+        throw new IllegalArgumentException("not a byte value");
+      }
+      bytes[i] = (byte) number;
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,253 @@
+package org.vexor.node.cli.send;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.serve.landing.LandingReport;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.LatestBlockhash;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.Landing;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `vexor transfer`: signs SOL transfers and sends them to the leaders over QUIC.
+@Command(
+    name = "transfer",
+    description = {
+      "Sign SOL transfers, send them to the leaders over QUIC and wait for confirmation.",
+      "Example: vexor transfer --rpc devnet --identity payer.json --to PUBKEY --lamports 1000000",
+      "Each transfer includes a random reference key, as in Solana Pay, so that equal transfers with the same blockhash are not deduplicated."
+    },
+    exitCodeList = {"1:A transfer did not land"},
+    mixinStandardHelpOptions = true)
+public final class TransferCommand implements Callable<Integer>, Validated {
+  private static final long NS_PER_SECOND = 1_000_000_000L;
+  private static final long POLL_INTERVAL_NS = 5_000_000;
+  private static final int MAX_COUNT = 50_000;
+
+  /// Up to this count, the JDK's signer finishes before the native one has loaded.
+  private static final int MAX_JDK_SIGNATURES = 20;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--identity",
+      paramLabel = "KEYPAIR",
+      description = "Keypair file of the sender and fee payer (default: the Solana CLI's keypair)")
+  private @Nullable Path identity;
+
+  @Option(
+      names = "--to",
+      paramLabel = "PUBKEY",
+      required = true,
+      description = "Recipient's address")
+  private String to = "";
+
+  @Option(
+      names = "--lamports",
+      paramLabel = "N",
+      required = true,
+      description = "Amount of each transfer in lamports")
+  private long lamports;
+
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Number of transfers, 1 to 50000 (default ${DEFAULT-VALUE})")
+  private int count;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "TPS",
+      defaultValue = "500",
+      description = "Transfers per second (default ${DEFAULT-VALUE})")
+  private int rate;
+
+  @Option(
+      names = "--json",
+      description = "Print one JSON line per transaction, with its delivery history")
+  private boolean json;
+
+  @Mixin private final LandingOptions cluster = new LandingOptions();
+  @Mixin private final MasqueOptions masque = new MasqueOptions();
+
+  @Override
+  public Integer call() throws UserException {
+    if (count < 1 || count > MAX_COUNT || rate < 1 || lamports < 0) {
+      throw new UserException(
+          "--count must be 1 to " + MAX_COUNT + ", --rate at least 1, and --lamports at least 0");
+    }
+    SolanaConfig config = SolanaConfig.ofUser();
+    PrintWriter messages = spec.commandLine().getErr();
+    Keypair payer = payer(config, messages);
+    cluster.applyDefaults(config, messages);
+    Pubkey receiver;
+    try {
+      receiver = Pubkey.fromBase58(to);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--to: " + e.getMessage(), e);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    HistoryListener steps =
+        count == 1 && !json
+            ? (signature, step, detail) -> {
+              out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
+              out.flush();
+            }
+            : HistoryListener.NONE;
+    try (RpcClient client = cluster.rpc();
+        MasqueOptions.Outward outward = masque.open(messages)) {
+      ClusterRpc rpc = new ClusterRpc(client);
+      try (Landing landing =
+          cluster.landing(
+              rpc, cluster.link(messages), outward.way(), payer, steps, messages::println)) {
+        List<Signature> signatures = send(landing, rpc, payer, receiver);
+        return report(landing, signatures, out);
+      }
+    }
+  }
+
+  private Keypair payer(SolanaConfig config, PrintWriter messages) throws UserException {
+    if (identity != null) {
+      return TransactionFiles.keypair("--identity", identity);
+    }
+    Path file =
+        config
+            .key()
+            .orElseThrow(
+                () ->
+                    new UserException(
+                        "no fee payer: the Solana CLI has no default keypair; set --identity KEYPAIR"));
+    messages.println("fee payer: the Solana CLI's keypair " + file);
+    return TransactionFiles.keypair("Solana CLI keypair", file);
+  }
+
+  private List<Signature> send(Landing landing, ClusterRpc rpc, Keypair payer, Pubkey receiver)
+      throws UserException {
+    TransactionSigner signer =
+        TransactionSigner.of(
+            count <= MAX_JDK_SIGNATURES ? Ed25519Signer.ofJdk(payer) : new Ed25519Signer(payer));
+    Blockhashes blockhashes = new Blockhashes(rpc);
+    SecureRandom random = new SecureRandom();
+    List<Signature> signatures = new ArrayList<>();
+    long startNs = System.nanoTime();
+    for (int i = 0; i < count; i++) {
+      long dueNs = startNs + i * NS_PER_SECOND / rate;
+      while (System.nanoTime() - dueNs < 0) {
+        LockSupport.parkNanos(dueNs - System.nanoTime());
+      }
+      Blockhashes.Current current = blockhashes.current();
+      Transaction transfer = transfer(signer, receiver, reference(random), current.blockhash());
+      if (i == 0) {
+        cluster.preflight(rpc, transfer.toByteArray()); // the other transfers are equivalent
+      }
+      Signature signature = transfer.signatures().getFirst();
+      signatures.add(signature);
+      landing.submit(signature, transfer.toByteArray(), current.lastValidSlot());
+    }
+    return signatures;
+  }
+
+  private static Pubkey reference(SecureRandom random) {
+    byte[] bytes = new byte[Pubkey.LENGTH];
+    random.nextBytes(bytes);
+    return Pubkey.of(bytes);
+  }
+
+  private Transaction transfer(
+      TransactionSigner from, Pubkey to, Pubkey reference, Hash blockhash) {
+    return Transaction.sign(
+        new MessageBuilder(from.pubkey())
+            .add(SystemProgram.transfer(from.pubkey(), to, lamports, reference))
+            .buildLegacy(blockhash),
+        List.of(from));
+  }
+
+  private int report(Landing landing, List<Signature> signatures, PrintWriter out)
+      throws UserException {
+    while (landing.open() > 0) {
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
+    }
+    LandingReport report = new LandingReport(landing, signatures, cluster.rules());
+    if (json) {
+      report.json(out);
+    } else {
+      if (count == 1) {
+        out.println("signature  " + signatures.getFirst());
+      }
+      report.text(out);
+    }
+    return report.isSuccess() ? 0 : 1;
+  }
+
+  /// Caches the latest blockhash for five seconds.
+  static final class Blockhashes {
+    private static final long REFRESH_NS = 5 * NS_PER_SECOND;
+
+    /// A blockhash expires by block height, so skipped slots extend its life in slots.
+    private static final double SLOTS_PER_BLOCK = 1.1;
+
+    private final ClusterRpc rpc;
+    private long fetchedNs;
+    private Optional<Current> known = Optional.empty();
+
+    /// @param lastValidSlot the estimated slot after which the blockhash has expired
+    record Current(Hash blockhash, long lastValidSlot) {}
+
+    Blockhashes(ClusterRpc rpc) {
+      this.rpc = rpc;
+    }
+
+    Current current() throws UserException {
+      if (known.isPresent() && System.nanoTime() - fetchedNs < REFRESH_NS) {
+        return known.get();
+      }
+      try {
+        LatestBlockhash latest = rpc.latestBlockhash();
+        long blocks = Math.max(0, latest.lastValidBlockHeight() - rpc.blockHeight());
+        known =
+            Optional.of(
+                new Current(latest.blockhash(), rpc.slot() + (long) (blocks * SLOTS_PER_BLOCK)));
+        fetchedNs = System.nanoTime();
+      } catch (RpcException e) {
+        if (known.isEmpty()) {
+          throw new UserException(String.valueOf(e.getMessage()), e);
+        }
+      }
+      return known.orElseThrow();
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    if (identity != null) {
+      var _ = TransactionFiles.keypair("--identity", identity);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package org.vexor.node.cli.send;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.serve.rpc.TransactionErrorText;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcException;
+
+/// Runs the preflight simulation, which reports errors such as an unfunded fee payer that would
+/// otherwise appear as a timeout.
+final class Trial {
+  /// Errors that do not prevent sending. A lagging node may not know a new blockhash yet.
+  private static final Set<String> IGNORED_ERRORS = Set.of("BlockhashNotFound", "AlreadyProcessed");
+
+  private Trial() {}
+
+  /// Simulates a transaction. If the RPC call fails, the simulation is skipped.
+  ///
+  /// @throws UserException with the reason if the transaction would fail
+  static void require(ClusterRpc rpc, byte[] transaction) throws UserException {
+    Optional<JsonNode> failure;
+    try {
+      failure = rpc.simulateTransaction(transaction);
+    } catch (RpcException e) {
+      return;
+    }
+    if (failure.isPresent() && !IGNORED_ERRORS.contains(failure.get().path("err").asText())) {
+      // Keep the programs' own log messages, and drop the invocation trace.
+      String logs =
+          failure
+              .get()
+              .path("logs")
+              .valueStream()
+              .map(JsonNode::asText)
+              .filter(line -> !line.startsWith("Program ") || line.startsWith("Program log"))
+              .collect(Collectors.joining("; "));
+      throw new UserException(
+          "not sent, because the preflight simulation failed: "
+              + TransactionErrorText.of(failure.get().path("err"))
+              + (logs.isEmpty() ? "" : " (" + logs + ")")
+              + "; use --skip-preflight to send it anyway");
+    }
+  }
+}

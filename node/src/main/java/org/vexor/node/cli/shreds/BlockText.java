@@ -1,0 +1,117 @@
+package org.vexor.node.cli.shreds;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.BlockComponent.Footer;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.BlockSummary.Content;
+import org.vexor.turbine.block.SetSummary;
+
+/// Formats decoded blocks for the terminal.
+public final class BlockText {
+  private static final int ROOT_CHARACTERS = 8;
+
+  private BlockText() {}
+
+  /// Prints blocks, as text or as a JSON array.
+  public static void print(PrintWriter out, List<DecodedBlock> blocks, boolean json) {
+    if (json) {
+      ArrayNode array = JsonNodeFactory.instance.arrayNode();
+      blocks.forEach(block -> array.add(block.toJson()));
+      out.println(array.toPrettyString());
+    } else {
+      blocks.forEach(block -> print(out, block));
+    }
+    out.flush();
+  }
+
+  /// Prints one block as text.
+  public static void print(PrintWriter out, DecodedBlock reported) {
+    BlockSummary block = reported.block();
+    Content content = block.content();
+    out.printf(
+        "slot %d  %s  parent %s  shred version %d%n",
+        block.slot(),
+        block.complete()
+            ? "complete"
+            : block.lastInSlot() ? "incomplete" : "incomplete, last shred missing",
+        block.parentSlot().isPresent() ? block.parentSlot().getAsLong() : "unknown",
+        block.shredVersion());
+    block.blockId().ifPresent(id -> out.printf("  block id      %s%n", id));
+    block.parentBlockId().ifPresent(id -> out.printf("  parent id     %s%n", id));
+    out.printf(
+        "  shreds        %d received, %d recovered, %d duplicates, rejected: %s%n",
+        block.shreds(),
+        block.recovered(),
+        block.duplicates(),
+        DecodedBlock.list(reported.rejected()));
+    for (SetSummary set : block.fecSets()) {
+      out.printf(
+          "  FEC set %-5d %d data, %d code  root %s  after %s%s%s%n",
+          set.fecSetIndex(),
+          set.data(),
+          set.code(),
+          brief(Optional.of(set.merkleRoot())),
+          brief(set.chainedRoot()),
+          set.resigned() ? "  resigned" : "",
+          set.discarded() ? "  discarded: the recovered shreds have a different Merkle root" : "");
+    }
+    out.printf(
+        "  entries       %d in %d batches, %d ticks, %d hashes, proof of history %s%n",
+        content.entries(),
+        block.batches().size(),
+        content.ticks(),
+        content.sumNumHashes(),
+        DecodedBlock.name(content.poh()));
+    out.printf(
+        "  transactions  %d%s%n",
+        content.transactions(),
+        content.transactionSignaturesValid().isPresent()
+            ? ", %d with valid signatures"
+                .formatted(content.transactionSignaturesValid().getAsInt())
+            : "");
+    int discardedTransactions = content.transactions() - content.liveTransactions();
+    if (content.liveEntries() < content.entries()) {
+      out.printf(
+          "  discarded     %d entries, %d transactions: the leader then switched to another parent%n",
+          content.entries() - content.liveEntries(), discardedTransactions);
+    }
+    content.lastEntryHash().ifPresent(hash -> out.printf("  last entry    %s%n", hash));
+    for (BlockComponent component : content.components()) {
+      if (component instanceof Footer footer) {
+        print(out, footer);
+      }
+    }
+  }
+
+  private static void print(PrintWriter out, Footer footer) {
+    long timeNs = footer.producerTimeNs();
+    out.printf(
+        "  produced by   %s at %s%n",
+        printable(footer.agent()),
+        Instant.ofEpochSecond(timeNs / 1_000_000_000, timeNs % 1_000_000_000));
+    footer
+        .finality()
+        .ifPresent(
+            certificate ->
+                out.printf(
+                    "  finalizes     slot %d, block %s, %s; not verified%n",
+                    certificate.slot(),
+                    certificate.blockId(),
+                    certificate.isFast() ? "in one round" : "in two rounds"));
+  }
+
+  /// Replaces control characters in untrusted text.
+  private static String printable(String text) {
+    return text.replaceAll("\\p{C}", "?");
+  }
+
+  private static String brief(Optional<?> root) {
+    return root.map(value -> value.toString().substring(0, ROOT_CHARACTERS)).orElse("nothing");
+  }
+}

@@ -1,0 +1,90 @@
+package org.vexor.node.cli.shreds;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.process.Progress;
+import org.vexor.turbine.capture.Capture;
+import org.vexor.turbine.capture.CaptureReader;
+import org.vexor.turbine.capture.DatagramSink;
+
+/// Reads capture files for commands, with errors that name the file.
+public final class CaptureFiles {
+  /// The heap overhead of one array in a list.
+  private static final int OBJECT_BYTES = 24;
+
+  private CaptureFiles() {}
+
+  /// Streams the datagrams of a file to a sink.
+  ///
+  /// @throws UserException if the file is unreadable or its format unknown
+  public static Capture.Recognised read(Path file, DatagramSink datagrams) throws UserException {
+    if (Files.isDirectory(file)) {
+      throw new UserException(file + ": is a directory; specify the capture files in it");
+    }
+    try (var progress = Progress.of("datagrams read", 0)) {
+      DatagramSink counted =
+          datagram -> {
+            datagrams.datagram(datagram);
+            progress.add(1);
+          };
+      return switch (CaptureReader.read(file, counted)) {
+        case Capture.Recognised capture -> capture;
+        case Capture.NotRecognised nothing ->
+            throw new UserException(file + ": not a shred capture: " + nothing.message());
+      };
+    } catch (NoSuchFileException e) {
+      throw new UserException(file + ": no such file", e);
+    } catch (AccessDeniedException e) {
+      throw new UserException(file + ": permission denied", e);
+    } catch (IOException e) {
+      throw new UserException(file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// Loads all datagrams of a file.
+  ///
+  /// @throws UserException also if they need more than half of the heap
+  static List<byte[]> readAll(Path file, PrintWriter warnings) throws UserException {
+    List<byte[]> datagrams = new ArrayList<>();
+    long maxBytes = Runtime.getRuntime().maxMemory() / 2;
+    long[] bytes = {0};
+    Capture.Recognised read =
+        read(
+            file,
+            datagram -> {
+              bytes[0] += datagram.length + OBJECT_BYTES;
+              if (bytes[0] <= maxBytes) {
+                datagrams.add(datagram);
+              }
+            });
+    if (bytes[0] > maxBytes) {
+      throw new UserException(
+          "%s: too large: its datagrams need %d MiB of memory, and the limit is %d MiB; split the file"
+              .formatted(file, bytes[0] >> 20, maxBytes >> 20));
+    }
+    warnIfTruncated(file, read, warnings);
+    return datagrams;
+  }
+
+  /// Warns about a truncated file or truncated frames.
+  public static void warnIfTruncated(Path file, Capture.Recognised read, PrintWriter warnings) {
+    read.endsShort()
+        .ifPresent(
+            how ->
+                warnings.printf(
+                    "vexor: %s: truncated; using the complete records: %s%n", file, how));
+    if (read.framesCut() > 0) {
+      warnings.printf(
+          "vexor: %s: skipped %d datagrams truncated by the snapshot length; capture with: tcpdump -s 0%n",
+          file, read.framesCut());
+    }
+    warnings.flush();
+  }
+}

@@ -1,0 +1,125 @@
+package org.vexor.node.cli.shreds;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Ed25519Verifier;
+import org.vexor.turbine.block.BlockChecks;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor shreds decode`: reassembles and verifies the blocks in a capture.
+@Command(
+    name = "decode",
+    description = {
+      "Reassemble and verify the blocks in a shred capture.",
+      "Example: vexor shreds decode shreds.pcap --json",
+      "Verifies Merkle roots, FEC recovery, proof of history and transaction signatures; with --leader, shred signatures too.",
+      "The format is detected from the content: pcap, pcapng, ar, shreds with a length prefix of 2, 4 or 8 bytes, JSON byte arrays, or a single shred; optionally compressed with gzip or xz."
+    },
+    mixinStandardHelpOptions = true)
+public final class DecodeCommand implements Callable<Integer> {
+  /// Sixteen ticks at the highest hash rate. No valid entry has more, and the limit keeps
+  /// verification time proportional to the file size.
+  private static final long MAX_HASHES_PER_ENTRY = 1_000_000;
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "FILE",
+      description = "Capture files; each is decoded separately")
+  private List<Path> files;
+
+  @Option(names = "--json", description = "Print a JSON array with one object per slot")
+  private boolean json;
+
+  @Option(
+      names = "--leader",
+      paramLabel = "PUBKEY",
+      description = "Reject shreds that are not signed by this leader")
+  private Optional<String> leader;
+
+  @Override
+  public Integer call() {
+    Optional<Pubkey> key = leader.map(this::parseLeader);
+    PrintWriter err = spec.commandLine().getErr();
+    var blocks = new ArrayList<DecodedBlock>();
+    boolean anythingUnread = false;
+    for (Path file : files) {
+      try {
+        Decoded decoded = decode(file, key, err);
+        report(file, decoded, err);
+        anythingUnread |= decoded.blocks().isEmpty();
+        blocks.addAll(decoded.blocks());
+      } catch (UserException e) {
+        err.println("vexor: " + e.getMessage());
+        anythingUnread = true;
+      }
+    }
+    BlockText.print(spec.commandLine().getOut(), blocks, json);
+    err.flush();
+    return anythingUnread ? 2 : 0;
+  }
+
+  private Pubkey parseLeader(String text) {
+    try {
+      return Pubkey.fromBase58(text);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          spec.commandLine(), "--leader " + text + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static Decoded decode(Path file, Optional<Pubkey> leader, PrintWriter err)
+      throws UserException {
+    var ed25519 = new Ed25519Verifier();
+    LeaderCheck.Verifier rootVerifier =
+        (key, root, signature) -> ed25519.verify(root.bytes(), signature, key);
+    var decoder =
+        new CaptureDecoder(checks(), leader.map(key -> new LeaderCheck(key, rootVerifier)));
+    CaptureFiles.warnIfTruncated(file, CaptureFiles.read(file, decoder::add), err);
+    return decoder.finish();
+  }
+
+  /// Enables all block checks.
+  public static BlockChecks checks() {
+    return new BlockChecks(true, MAX_HASHES_PER_ENTRY, Optional.empty())
+        .withSignatures(new Ed25519Verifier());
+  }
+
+  private static void report(Path file, Decoded decoded, PrintWriter err) {
+    String reasons =
+        Stream.of(
+                decoded.refused().entrySet().stream()
+                    .map(e -> e.getKey().name().toLowerCase(Locale.ROOT) + " " + e.getValue())
+                    .sorted(),
+                decoded.legacy() == 0
+                    ? Stream.<String>empty()
+                    : Stream.of("legacy (no Merkle root) " + decoded.legacy()),
+                decoded.withoutBlock().entrySet().stream()
+                    .sorted(Map.Entry.comparingByKey())
+                    .map(e -> e.getKey() + " " + e.getValue()))
+            .flatMap(reason -> reason)
+            .collect(Collectors.joining(", "));
+    if (!reasons.isEmpty()) {
+      err.printf(
+          "vexor: %s: read %d datagrams; rejected: %s%n", file, decoded.datagrams(), reasons);
+    } else if (decoded.datagrams() == 0) {
+      err.printf("vexor: %s: contains no datagrams%n", file);
+    }
+  }
+}

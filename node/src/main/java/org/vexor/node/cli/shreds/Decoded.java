@@ -1,0 +1,25 @@
+package org.vexor.node.cli.shreds;
+
+import java.util.List;
+import java.util.Map;
+import org.vexor.turbine.shred.ShredRefusal;
+
+/// The result of decoding a capture.
+///
+/// @param blocks one for each slot with an accepted shred, in slot order
+/// @param datagrams the number of datagrams
+/// @param refused the counts of invalid shreds, by reason
+/// @param legacy the number of legacy shreds, which have no Merkle root
+/// @param withoutBlock the counts of dropped shreds whose slot has no block, by reason
+public record Decoded(
+    List<DecodedBlock> blocks,
+    int datagrams,
+    Map<ShredRefusal, Integer> refused,
+    int legacy,
+    Map<String, Integer> withoutBlock) {
+  public Decoded {
+    blocks = List.copyOf(blocks);
+    refused = Map.copyOf(refused);
+    withoutBlock = Map.copyOf(withoutBlock);
+  }
+}

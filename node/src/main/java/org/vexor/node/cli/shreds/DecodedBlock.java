@@ -1,0 +1,55 @@
+package org.vexor.node.cli.shreds;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.vexor.serve.json.BlockJson;
+import org.vexor.solana.Pubkey;
+import org.vexor.turbine.block.BlockSummary;
+
+/// A block with the result of its signature checks.
+///
+/// @param leader the key that signatures were checked against; empty if they were not
+/// @param badSignatures the number of shreds dropped for an invalid signature
+public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badSignatures) {
+  static final String BAD_SIGNATURE = "bad_signature";
+
+  /// The JSON of `vexor run --events`, plus the count of invalid signatures.
+  public ObjectNode toJson() {
+    ObjectNode json = BlockJson.of(block, leader);
+    if (badSignatures > 0) {
+      json.withObject("rejected").put(BAD_SIGNATURE, badSignatures);
+    }
+    return json;
+  }
+
+  /// The counts of dropped shreds, by reason.
+  SortedMap<String, Integer> rejected() {
+    var rejected = new TreeMap<String, Integer>();
+    block.rejected().forEach((fate, count) -> rejected.put(name(fate), count));
+    if (badSignatures > 0) {
+      rejected.put(BAD_SIGNATURE, badSignatures);
+    }
+    return rejected;
+  }
+
+  /// An enum constant in lower case, as in reports.
+  static String name(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  /// `reason count, reason count`, or `none`.
+  static String list(Map<String, Integer> counts) {
+    if (counts.isEmpty()) {
+      return "none";
+    }
+    var text = new StringBuilder();
+    counts.forEach(
+        (reason, count) ->
+            text.append(text.isEmpty() ? "" : ", ").append(reason).append(' ').append(count));
+    return text.toString();
+  }
+}

@@ -1,0 +1,84 @@
+package org.vexor.node.cli.shreds;
+
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+
+/// Sends datagrams at a constant rate. Runs on the thread that owns the engine.
+public final class PacedSender {
+  /// The pacing interval, short enough that a burst fits any receive buffer.
+  private static final long WAIT_NS = 200_000;
+
+  /// The timeout for a port that accepts nothing. The kernel normally takes microseconds.
+  private static final long STALL_TIMEOUT_NS = 5_000_000_000L;
+
+  private static final double NS_PER_SECOND = 1e9;
+
+  private final PacketEngine engine;
+  private final PacketPort port;
+  private final LongSupplier clockNs;
+  private final LongConsumer waitNs;
+
+  /// @param clockNs a monotonic clock
+  /// @param waitNs sleeps for about that many nanoseconds
+  public PacedSender(
+      PacketEngine engine, PacketPort port, LongSupplier clockNs, LongConsumer waitNs) {
+    this.engine = engine;
+    this.port = port;
+    this.clockNs = clockNs;
+    this.waitNs = waitNs;
+  }
+
+  /// Sends all datagrams, and waits until the port's queue is empty. The port counts oversized ones
+  /// as dropped.
+  ///
+  /// @param perSecond the rate; 0 is unlimited
+  /// @return the number passed to the port, which is lower if it stalled for five seconds
+  public int send(List<byte[]> datagrams, Endpoint to, int perSecond) {
+    long start = clockNs.getAsLong();
+    long lastProgress = start;
+    int next = 0;
+    while (next < datagrams.size() || port.queued() > 0) {
+      long now = clockNs.getAsLong();
+      int due = due(now - start, perSecond, datagrams.size());
+      int before = next;
+      while (next < due && offer(datagrams.get(next), to)) {
+        next++;
+      }
+      int moved = engine.doWork();
+      if (moved > 0 || next > before) {
+        lastProgress = now;
+      } else if ((next < due || port.queued() > 0) && now - lastProgress > STALL_TIMEOUT_NS) {
+        return next;
+      }
+      if (next == before) {
+        waitNs.accept(WAIT_NS);
+      }
+    }
+    return next;
+  }
+
+  private static int due(long elapsedNs, int perSecond, int all) {
+    if (perSecond == 0) {
+      return all;
+    }
+    return (int) Math.min(all, 1 + elapsedNs / NS_PER_SECOND * perSecond);
+  }
+
+  private boolean offer(byte[] datagram, Endpoint to) {
+    long at = port.reserve(datagram.length);
+    if (at == PacketPort.TOO_LARGE) {
+      return true;
+    }
+    if (at < 0) {
+      return false;
+    }
+    MemorySegment.copy(MemorySegment.ofArray(datagram), 0, port.sendSegment(), at, datagram.length);
+    port.commit(datagram.length, to.high(), to.low(), to.port());
+    return true;
+  }
+}

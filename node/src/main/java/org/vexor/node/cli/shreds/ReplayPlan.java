@@ -1,0 +1,36 @@
+package org.vexor.node.cli.shreds;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+
+/// The datagrams to send, in order.
+///
+/// @param datagrams the arrays are shared, and must not be modified
+/// @param lost the number removed by injected packet loss
+public record ReplayPlan(List<byte[]> datagrams, int lost) {
+  public ReplayPlan {
+    datagrams = List.copyOf(datagrams);
+  }
+
+  /// Applies loss and reordering to a capture. Equal arguments give equal plans.
+  ///
+  /// @param loss the probability, from 0 to 1, that a datagram is removed
+  public static ReplayPlan draw(List<byte[]> all, double loss, boolean shuffle, long seed) {
+    if (!(loss >= 0 && loss <= 1)) {
+      throw new IllegalArgumentException("loss " + loss + " is not between 0 and 1");
+    }
+    var random = new Random(seed);
+    var kept = new ArrayList<byte[]>(all.size());
+    for (byte[] datagram : all) {
+      if (random.nextDouble() >= loss) {
+        kept.add(datagram);
+      }
+    }
+    if (shuffle) {
+      Collections.shuffle(kept, random);
+    }
+    return new ReplayPlan(kept, all.size() - kept.size());
+  }
+}

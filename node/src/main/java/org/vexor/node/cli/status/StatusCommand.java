@@ -1,0 +1,68 @@
+package org.vexor.node.cli.status;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.status.StatusClient;
+import org.vexor.node.status.StatusException;
+import org.vexor.node.status.StatusTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `vexor status`: queries the status socket of a running process.
+@Command(
+    name = "status",
+    description = {
+      "Show the state of each component of a running node, proxy or tunnel.",
+      "Example: vexor status",
+      "Example: vexor status --check --socket /run/vexor/status.sock",
+      "Run it as the same user as that process, or as root."
+    },
+    exitCodeList = {
+      "1:With --check, a component is degraded, or off although it is needed",
+      "2:The process does not respond"
+    },
+    mixinStandardHelpOptions = true)
+public final class StatusCommand implements Callable<Integer> {
+  @Option(names = "--json", description = "Print the full status as one JSON object")
+  private boolean json;
+
+  @Option(
+      names = {"--socket", "--status-socket"},
+      paramLabel = "PATH",
+      description = "Status socket of the process (default: that of this user's only running node)")
+  private @Nullable Path socket;
+
+  @Option(
+      names = "--check",
+      description = "Exit with status 1 if a component is degraded, or off although it is needed")
+  private boolean check;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws UserException {
+    PrintWriter out = spec.commandLine().getOut();
+    try {
+      JsonNode status = StatusClient.ask(socket == null ? StatusClient.find() : socket);
+      out.print(json ? status.toString() + System.lineSeparator() : StatusTable.of(status));
+      out.flush();
+      boolean isUnhealthy =
+          status
+              .path("components")
+              .valueStream()
+              .anyMatch(
+                  row ->
+                      !row.path("healthy")
+                          .asBoolean(!row.path("state").asText().equals("degraded")));
+      return check && isUnhealthy ? 1 : 0;
+    } catch (StatusException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+}

@@ -1,0 +1,241 @@
+package org.vexor.node.cli.stream;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.InputFile;
+import org.vexor.node.cli.common.ReportOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeDeshredRequest;
+import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
+import org.vexor.proto.SubscribeRequestFilterSlots;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.proto.SubscribeUpdateDeshredTransactionInfo;
+import org.vexor.proto.SubscribeUpdateSlot;
+import org.vexor.quic.tls.PeerTrust;
+import org.vexor.serve.stream.grpc.GrpcClient;
+import org.vexor.solana.Base58;
+import org.vexor.solana.Pubkey;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/// `vexor stream`: prints pre-execution transactions.
+@Command(
+    name = "stream",
+    description = {
+      "Print transactions from a node's gRPC stream as their shreds arrive.",
+      "Example: vexor stream http://127.0.0.1:9010 --account PUBKEY --json",
+      "Works with 'vexor run --grpc' and any server with Yellowstone's SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
+    },
+    mixinStandardHelpOptions = true)
+public final class StreamCommand implements Callable<Integer>, Validated {
+  private static final int HTTPS_PORT = 443;
+
+  @Parameters(
+      paramLabel = "URL",
+      description = "gRPC endpoint: http://HOST:PORT or https://HOST[:PORT]")
+  private String url = "";
+
+  @Option(
+      names = "--account",
+      paramLabel = "PUBKEY",
+      split = ",",
+      description = "Only transactions that use one of these accounts (default: all)")
+  private List<String> accounts = List.of();
+
+  @Option(names = "--votes", description = "Include vote transactions")
+  private boolean votes;
+
+  @Option(names = "--json", description = "Print one JSON object per line")
+  private boolean json;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "File with the token to send as x-token (default: none)")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "PEM file with the CA certificates to trust (default: the system's)")
+  private @Nullable Path ca;
+
+  @Spec private CommandSpec spec;
+
+  StreamCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    SubscribeDeshredRequest request = request();
+    try (GrpcClient client = connect()) {
+      Status end =
+          client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request, this::print).join();
+      if (spec.commandLine().getOut().checkError()) {
+        return 0;
+      }
+      throw new UserException(url + ": " + GrpcClient.describe(end));
+    }
+  }
+
+  private GrpcClient connect() throws UserException {
+    InetSocketAddress server = server();
+    Optional<String> token = token();
+    if (!url.startsWith("https:")) {
+      if (ca != null) {
+        throw new UserException("--ca requires an https:// URL");
+      }
+      return new GrpcClient(server, InsecureChannelCredentials.create(), token);
+    }
+    return new GrpcClient(server, tls(), token);
+  }
+
+  private ChannelCredentials tls() throws UserException {
+    var tls = TlsChannelCredentials.newBuilder();
+    if (ca == null) {
+      return tls.build();
+    }
+    try {
+      KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
+      anchors.load(null, null);
+      for (X509Certificate each : ((PeerTrust.Authorities) PeerTrust.authorities(ca)).roots()) {
+        anchors.setCertificateEntry("ca" + anchors.size(), each);
+      }
+      var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      factory.init(anchors);
+      return tls.trustManager(factory.getTrustManagers()).build();
+    } catch (IOException
+        | GeneralSecurityException
+        | IllegalArgumentException
+        | UncheckedIOException e) {
+      throw new UserException("--ca: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    var _ = token();
+    var _ = tls();
+  }
+
+  private InetSocketAddress server() throws UserException {
+    String invalid =
+        "'" + url + "' is not a valid URL: use http://HOST:PORT or https://HOST[:PORT]";
+    try {
+      URI uri = URI.create(url);
+      boolean isTls = "https".equals(uri.getScheme());
+      if (!isTls && !"http".equals(uri.getScheme())) {
+        throw new UserException(invalid);
+      }
+      return InetSocketAddress.createUnresolved(
+          uri.getHost(), isTls && uri.getPort() < 0 ? HTTPS_PORT : uri.getPort());
+    } catch (IllegalArgumentException e) {
+      throw new UserException(invalid, e);
+    }
+  }
+
+  private Optional<String> token() throws UserException {
+    Optional<String> token = ReportOptions.secret("--token-file", tokenFile);
+    if (token.isPresent() && !token.get().matches("[!-~]+")) {
+      throw new UserException(
+          "--token-file " + tokenFile + ": expected one token and nothing else");
+    }
+    return token;
+  }
+
+  private SubscribeDeshredRequest request() throws UserException {
+    var filter = SubscribeRequestFilterDeshredTransactions.newBuilder();
+    try {
+      accounts.forEach(account -> filter.addAccountInclude(Pubkey.fromBase58(account).toString()));
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--account: " + e.getMessage(), e);
+    }
+    return SubscribeDeshredRequest.newBuilder()
+        .putDeshredTransactions("vexor", (votes ? filter : filter.setVote(false)).build())
+        .putSlots(
+            "vexor", SubscribeRequestFilterSlots.newBuilder().setInterslotUpdates(true).build())
+        .build();
+  }
+
+  private void print(SubscribeUpdateDeshred update) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (update.hasDeshredTransaction()) {
+      out.println(
+          line(
+              update.getDeshredTransaction().getSlot(),
+              update.getDeshredTransaction().getTransaction()));
+    } else if (update.hasSlot()
+        && update.getSlot().getStatus() != SlotStatus.SLOT_FIRST_SHRED_RECEIVED) {
+      out.println(line(update.getSlot()));
+    }
+    if (out.checkError()) {
+      throw Status.CANCELLED.withDescription("standard output is closed").asRuntimeException();
+    }
+  }
+
+  private String line(long slot, SubscribeUpdateDeshredTransactionInfo info) {
+    String signature = Base58.encode(info.getSignature().toByteArray());
+    int first = info.getCompletedDataSetStartingShredIndex();
+    int last = info.getCompletedDataSetEndingShredIndexExclusive() - 1;
+    if (!json) {
+      return "slot %d shreds %d to %d: %s%s"
+          .formatted(slot, first, last, signature, info.getIsVote() ? " (vote)" : "");
+    }
+    ObjectNode line =
+        event("transaction", slot).put("signature", signature).put("vote", info.getIsVote());
+    ArrayNode keys = line.put("first_shred", first).put("last_shred", last).putArray("accounts");
+    info.getTransaction()
+        .getMessage()
+        .getAccountKeysList()
+        .forEach(key -> keys.add(Base58.encode(key.toByteArray())));
+    return line.toString();
+  }
+
+  private String line(SubscribeUpdateSlot update) {
+    long slot = update.getSlot();
+    if (update.getStatus() == SlotStatus.SLOT_DEAD) {
+      return json
+          ? event("taken_back", slot).put("why", update.getDeadError()).toString()
+          : "slot " + slot + " dead: " + update.getDeadError();
+    }
+    String status =
+        switch (update.getStatus()) {
+          case SLOT_COMPLETED -> "complete";
+          case SLOT_FINALIZED -> "final";
+          default -> (json ? "" : "status ") + update.getStatusValue();
+        };
+    return json
+        ? event("slot", slot).put("status", status).toString()
+        : "slot " + slot + " " + status;
+  }
+
+  private static ObjectNode event(String name, long slot) {
+    return JsonNodeFactory.instance.objectNode().put("event", name).put("slot", slot);
+  }
+}

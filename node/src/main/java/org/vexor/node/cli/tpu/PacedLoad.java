@@ -1,0 +1,89 @@
+package org.vexor.node.cli.tpu;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.TpuTarget;
+import org.vexor.tpu.send.TransactionSender;
+
+/// Submits transfers to a sender at a constant rate. Not thread-safe.
+public final class PacedLoad {
+  /// The number of transfers signed in advance. Further ones are signed while sending, at about 20
+  /// µs each.
+  private static final int SIGNED_AHEAD = 200_000;
+
+  /// The limit on pending transactions when no rate is given.
+  private static final int MAX_PENDING = 8_192;
+
+  private static final long PAUSE_NS = 100_000;
+  private static final double NS_PER_SECOND = 1e9;
+
+  private final TransferLoad transfers;
+  private final List<TpuTarget> targets;
+  private final int count;
+  private final int rate;
+  private final Queue<SendRequest> signed = new ArrayDeque<>();
+  private final int transactionBytes;
+
+  /// Signs the first transfers.
+  ///
+  /// @param rate transactions per second; 0 sends as fast as they are acknowledged
+  public PacedLoad(TransferLoad transfers, List<TpuTarget> targets, int count, int rate) {
+    this.transfers = transfers;
+    this.targets = List.copyOf(targets);
+    this.count = count;
+    this.rate = rate;
+    while (signed.size() < Math.min(count, SIGNED_AHEAD)) {
+      signed.add(request());
+    }
+    this.transactionBytes = signed.element().transaction().length;
+  }
+
+  private SendRequest request() {
+    Transaction transfer = transfers.next();
+    return SendRequest.of(
+            transfer.signatures().getFirst(), transfer.toByteArray(), SendRequest.NO_LIMIT)
+        .withTargets(targets);
+  }
+
+  public int transactionBytes() {
+    return transactionBytes;
+  }
+
+  /// Submits all transfers, and then waits for their outcomes.
+  ///
+  /// @return the seconds from the first to the last submission
+  public double send(TransactionSender sender, long timeoutSeconds) {
+    long startNs = System.nanoTime();
+    for (int sent = 0; sent < count; sent++) {
+      SendRequest next = signed.isEmpty() ? request() : signed.remove();
+      await(sender, startNs, sent);
+      var _ = sender.submit(next);
+    }
+    double seconds = (System.nanoTime() - startNs) / NS_PER_SECOND;
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+    while (sender.pending() > 0 && System.nanoTime() < deadlineNs) {
+      LockSupport.parkNanos(PAUSE_NS);
+    }
+    return Math.max(seconds, 1 / NS_PER_SECOND);
+  }
+
+  private void await(TransactionSender sender, long startNs, int sent) {
+    if (rate == 0) {
+      while (sender.pending() >= MAX_PENDING) {
+        LockSupport.parkNanos(PAUSE_NS);
+      }
+      return;
+    }
+    long dueNs = startNs + (long) (sent * (NS_PER_SECOND / rate));
+    long leftNs = dueNs - System.nanoTime();
+    while (leftNs > 0) {
+      LockSupport.parkNanos(leftNs);
+      leftNs = dueNs - System.nanoTime();
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package org.vexor.node.cli.tpu;
+
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+import org.vexor.solana.Signature;
+import org.vexor.tpu.send.SendListener;
+import org.vexor.tpu.send.TpuTarget;
+
+/// Records the queueing time and the acknowledgement time of transactions. Thread-safe.
+public final class SendMeter implements SendListener {
+  private static final int DIGITS = 3;
+
+  /// Longer than any attempt.
+  private static final long MAX_NS = TimeUnit.MINUTES.toNanos(5);
+
+  private final Histogram waited = new ConcurrentHistogram(MAX_NS, DIGITS);
+  private final Histogram acknowledged = new ConcurrentHistogram(MAX_NS, DIGITS);
+
+  private static void record(Histogram histogram, long ns) {
+    histogram.recordValue(Math.clamp(ns, 0, MAX_NS));
+  }
+
+  @Override
+  public void sent(Signature signature, TpuTarget target, long waitedNs) {
+    record(waited, waitedNs);
+  }
+
+  @Override
+  public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
+    record(acknowledged, tookNs);
+  }
+
+  /// Returns the times from submission until QUIC accepted the transaction, in nanoseconds.
+  public Histogram waited() {
+    return waited;
+  }
+
+  /// Returns the times from then until the acknowledgement, in nanoseconds.
+  public Histogram acknowledged() {
+    return acknowledged;
+  }
+}

@@ -1,0 +1,86 @@
+package org.vexor.node.cli.tpu;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Locale;
+import java.util.Optional;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.Pubkey;
+import org.vexor.tpu.server.ServerEvent;
+import org.vexor.tpu.server.TpuServer;
+
+/// The output of `vexor tpu serve`: at start, each second, and at exit. Not thread-safe.
+public final class ServeReport {
+  private final TpuServer server;
+  private final Pubkey identity;
+  private long seconds;
+  private long previousTotal;
+
+  public ServeReport(TpuServer server, Pubkey identity) {
+    this.server = server;
+    this.identity = identity;
+  }
+
+  private long count(ServerEvent event) {
+    return server.counters().count(event);
+  }
+
+  private static String label(ServerEvent event) {
+    return event.name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns the start-up line.
+  public String start() {
+    return "transaction port on " + Endpoint.of(server.localAddress()) + ", identity " + identity;
+  }
+
+  /// Returns the start-up line as JSON.
+  public ObjectNode startJson() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("event", "listening")
+        .put("address", Endpoint.of(server.localAddress()).toString())
+        .put("identity", identity.toString());
+  }
+
+  /// Returns the report for the last second. As text, a second without transactions has none.
+  public Optional<Object> second(boolean json) {
+    seconds++;
+    long total = count(ServerEvent.RECEIVED);
+    long now = total - previousTotal;
+    previousTotal = total;
+    if (json) {
+      return Optional.of(
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("second", seconds)
+              .put("transactions", now)
+              .put("total_transactions", total)
+              .put("open_connections", server.connections()));
+    }
+    return now == 0
+        ? Optional.empty()
+        : Optional.of(now + " transactions, " + server.connections() + " connections");
+  }
+
+  /// Returns the final counters as one line.
+  public String end() {
+    var line = new StringBuilder();
+    for (ServerEvent event : ServerEvent.values()) {
+      line.append(line.isEmpty() ? "" : ", ").append(label(event)).append(' ').append(count(event));
+    }
+    return line.append(", bytes ").append(server.counters().bytes()).toString();
+  }
+
+  /// Returns the final counters as JSON.
+  public ObjectNode endJson() {
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("event", "final");
+    json.put("transactions", count(ServerEvent.RECEIVED));
+    json.put("bytes", server.counters().bytes());
+    json.put("handshakes", server.endpoint().counters().established());
+    for (ServerEvent event : ServerEvent.values()) {
+      json.put(label(event), count(event));
+    }
+    return json;
+  }
+}

@@ -1,0 +1,225 @@
+package org.vexor.node.cli.tpu;
+
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.IdentityOption;
+import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PortException;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Selection;
+import org.vexor.quic.PortLoops;
+import org.vexor.quic.cache.CacheEvent;
+import org.vexor.quic.cache.Target;
+import org.vexor.runtime.route.LeaderRoutes;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.send.LeaderSource;
+import org.vexor.tpu.send.QuicSender;
+import org.vexor.tpu.send.SenderCounters;
+import org.vexor.tpu.send.SenderOptions;
+import org.vexor.tpu.send.TpuTarget;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `vexor tpu send`: load-tests TPU ports with signed transactions.
+@Command(
+    name = "send",
+    description = {
+      "Load-test TPU ports with signed transfers over QUIC.",
+      "Example: vexor tpu send --to 127.0.0.1:8009 --count 1000 --rate 200"
+    },
+    exitCodeList = {"1:A transaction was not acknowledged"},
+    mixinStandardHelpOptions = true)
+final class TpuSendCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--to",
+      required = true,
+      split = ",",
+      paramLabel = "[KEY@]HOST:PORT",
+      description =
+          "TPU QUIC addresses, each of which receives every transaction; KEY@ verifies the server's identity")
+  private List<String> to = List.of();
+
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Number of transactions to send (default ${DEFAULT-VALUE})")
+  private int count;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "TPS",
+      defaultValue = "1000",
+      description =
+          "Transactions per second; 0 sends as fast as they are acknowledged (default ${DEFAULT-VALUE})")
+  private int rate;
+
+  @Option(
+      names = "--size",
+      paramLabel = "BYTES",
+      defaultValue = "0",
+      description = "Transaction size in bytes, up to 4096 (default: the size of a plain transfer)")
+  private int size;
+
+  @Option(
+      names = "--blockhash",
+      paramLabel = "HASH",
+      description =
+          "Recent blockhash of the transactions (default: none, so that no cluster executes them)")
+  private String blockhash = Hash.ZERO.toString();
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      defaultValue = "10",
+      description =
+          "Seconds to wait for acknowledgements after the last transaction (default ${DEFAULT-VALUE})")
+  private int waitSeconds;
+
+  @Option(
+      names = "--busy-poll",
+      description = "Poll for work instead of sleeping: lower latency, at the cost of one core")
+  private boolean busyPoll;
+
+  @Option(names = "--json", description = "Print one JSON object")
+  private boolean json;
+
+  @Mixin private final IdentityOption identity = new IdentityOption();
+  @Mixin private final BackendOptions backend = new BackendOptions();
+  @Mixin private final MasqueOptions masque = new MasqueOptions();
+
+  /// The reason for each target without a connection.
+  private final Map<String, String> unreached = new ConcurrentSkipListMap<>();
+
+  TpuSendCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    if (count < 1 || rate < 0 || waitSeconds < 0) {
+      throw new ParameterException(
+          spec.commandLine(), "--count must be at least 1; --rate and --wait must not be negative");
+    }
+    List<TpuTarget> targets = targets();
+    Keypair keypair = identity.keypair();
+    PacedLoad load = load(keypair, targets);
+    InetSocketAddress local =
+        Endpoint.of(targets.getFirst().address()).anyLocal().toSocketAddress();
+    Selection selection = backend.selection(Endpoint.of(local), EngineOptions.DEFAULT);
+    var meter = new SendMeter();
+    Sent sent = send(load, targets, keypair, local, selection, meter);
+    var report =
+        new LoadReport(
+            sent.counters(), meter, load.transactionBytes(), targets.size(), sent.seconds());
+    if (json) {
+      spec.commandLine().getOut().println(report.json());
+    } else {
+      report.print(spec.commandLine().getOut());
+    }
+    spec.commandLine().getOut().flush();
+    PrintWriter messages = spec.commandLine().getErr();
+    unreached.forEach((port, why) -> messages.println("no connection to " + port + ": " + why));
+    messages.flush();
+    return sent.counters().acknowledged() >= (long) count * targets.size() ? 0 : 1;
+  }
+
+  /// Records the connection failure of a target, or clears it. Called with the connection cache's
+  /// lock held.
+  private void onConnectionEvent(CacheEvent event, Target target, String detail) {
+    String port = Endpoint.of(target.remote()).toString();
+    if (event == CacheEvent.CONNECT_FAILED) {
+      unreached.put(
+          port,
+          detail.contains("TIMEOUT")
+              ? "no response; check the address and that UDP is allowed"
+              : detail);
+    } else if (event == CacheEvent.CONNECTED) {
+      unreached.remove(port);
+    }
+  }
+
+  private record Sent(SenderCounters counters, double seconds) {}
+
+  /// Sends the load. The returned counters are final, because the sender is closed by then.
+  private Sent send(
+      PacedLoad load,
+      List<TpuTarget> targets,
+      Keypair keypair,
+      InetSocketAddress local,
+      Selection selection,
+      SendMeter meter)
+      throws UserException {
+    try (MasqueOptions.Outward outward = masque.open(spec.commandLine().getErr());
+        PortLoops loops =
+            busyPoll
+                ? PortLoops.startBusyPolling("tpu-send", 1, () -> PacketEngines.open(selection))
+                : PortLoops.start("tpu-send", 1, () -> PacketEngines.open(selection));
+        LeaderRoutes routes = outward.way().leaders(loops, local, 1, keypair);
+        QuicSender sender =
+            QuicSender.start(
+                routes.paths(),
+                options(),
+                LeaderSource.NONE,
+                meter,
+                routes.paths().timer(),
+                new SplittableRandom(),
+                this::onConnectionEvent)) {
+      sender.warm(targets);
+      return new Sent(sender.counters(), load.send(sender, waitSeconds));
+    } catch (PortException | IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private PacedLoad load(Keypair keypair, List<TpuTarget> targets) throws UserException {
+    try {
+      var transfers = new TransferLoad(keypair, Hash.fromBase58(blockhash), size);
+      return new PacedLoad(transfers, targets, count, rate);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--size or --blockhash: " + e.getMessage(), e);
+    }
+  }
+
+  /// Disables resending, so that losses appear in the report.
+  private SenderOptions options() {
+    return SenderOptions.DEFAULT
+        .withResendEvery(Duration.ZERO)
+        .withPending(count)
+        .withWaiting(Math.max(SenderOptions.DEFAULT.waiting(), rate))
+        .withUnreachableTimeout(Duration.ofSeconds(Math.max(1, waitSeconds)))
+        .withAnyCertificate(target -> target.identity().equals(Pubkey.ZERO));
+  }
+
+  private List<TpuTarget> targets() throws UserException {
+    var targets = new ArrayList<TpuTarget>();
+    for (String text : to) {
+      int at = text.indexOf('@');
+      try {
+        Pubkey key = at < 0 ? Pubkey.ZERO : Pubkey.fromBase58(text.substring(0, at));
+        Endpoint endpoint = Endpoint.parse(text.substring(at + 1));
+        targets.add(new TpuTarget(key, endpoint.toSocketAddress()));
+      } catch (IllegalArgumentException e) {
+        throw new UserException("--to " + text + ": " + e.getMessage(), e);
+      }
+    }
+    return targets;
+  }
+}

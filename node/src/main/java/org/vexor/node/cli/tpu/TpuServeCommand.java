@@ -1,0 +1,205 @@
+package org.vexor.node.cli.tpu;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.IdentityOption;
+import org.vexor.node.cli.common.StakesFile;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.node.process.StopSignal;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PortException;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Selection;
+import org.vexor.packet.select.Wanted;
+import org.vexor.quic.PortLoops;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.server.ServerLimits;
+import org.vexor.tpu.server.Stakes;
+import org.vexor.tpu.server.TpuServer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `vexor tpu serve`: a TPU server that counts and discards transactions.
+@Command(
+    name = "serve",
+    description = {
+      "Run a TPU QUIC server with Agave's stake-weighted QoS.",
+      "Example: vexor tpu serve --listen 127.0.0.1:8009",
+      "Counts and discards transactions, and prints a line per second while there is traffic. Runs until Ctrl-C or SIGTERM, or for --seconds."
+    },
+    mixinStandardHelpOptions = true)
+final class TpuServeCommand implements Callable<Integer>, Validated {
+  private static final long POLL_INTERVAL_NS = 20_000_000;
+
+  /// The size limit of version 1 transactions (Agave, tpu_config.rs).
+  private static final int TRANSACTION_BYTES = 4_096;
+
+  private static final int MAX_CORES = 256;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = {"--listen", "--bind"},
+      required = true,
+      paramLabel = "ADDR:PORT",
+      description = "UDP listen address; port 0 selects a free port")
+  private String bind = "";
+
+  @Option(
+      names = "--stakes",
+      paramLabel = "FILE",
+      description =
+          "Stake distribution, in any format of 'vexor run --stakes'; unstaked clients are limited to 200 transactions per second")
+  private @Nullable Path stakesFile;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Exit after this many seconds (default: run until stopped)")
+  private int seconds;
+
+  @Option(
+      names = "--connections-per-minute",
+      paramLabel = "N",
+      defaultValue = "8",
+      description =
+          "Rate limit for new connections per IP address and minute (default ${DEFAULT-VALUE}, as in Agave)")
+  private int perMinute;
+
+  @Option(
+      names = "--connections-per-peer",
+      paramLabel = "N",
+      defaultValue = "0",
+      description =
+          "Maximum concurrent connections per peer (default: 16 per staked identity, 8 per unstaked address)")
+  private int perPeer;
+
+  @Option(
+      names = "--cores",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Event loops that share the port with SO_REUSEPORT; each connection stays on one (default ${DEFAULT-VALUE})")
+  private int cores;
+
+  @Option(
+      names = "--v1",
+      description = "Deprecated and ignored: version 1 transactions are always accepted")
+  @SuppressWarnings("UnusedVariable") // accepted for compatibility
+  private boolean versionOne;
+
+  @Option(names = "--json", description = "Print one JSON object per line")
+  private boolean json;
+
+  @Mixin private final IdentityOption identity = new IdentityOption();
+  @Mixin private final BackendOptions backend = new BackendOptions();
+
+  TpuServeCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    Endpoint local = bind();
+    Keypair keypair = identity.keypair();
+    Stakes stakes = stakes();
+    Selection selection = selection(local);
+    try (PortLoops loops =
+            PortLoops.start("tpu-serve", cores, () -> PacketEngines.open(selection));
+        TpuServer server =
+            TpuServer.start(
+                loops,
+                local.toSocketAddress(),
+                cores,
+                keypair,
+                limits(),
+                stakes,
+                (_, _) -> {
+                  // Counted by the server.
+                })) {
+      serve(server, keypair);
+    } catch (PortException | IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    return 0;
+  }
+
+  private Selection selection(Endpoint local) throws UserException {
+    if (cores < 1 || cores > MAX_CORES) {
+      throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
+    }
+    Selection selection = backend.selection(local, EngineOptions.DEFAULT);
+    if (cores > 1 && selection.wanted() == Wanted.AF_XDP) {
+      throw new UserException(
+          "--cores " + cores + ": AF_XDP serves QUIC on one core; use --backend io_uring or udp");
+    }
+    return cores > 1 && selection.wanted() == Wanted.AUTO
+        ? selection.withWanted(Wanted.UDP)
+        : selection;
+  }
+
+  private Endpoint bind() throws UserException {
+    try {
+      return Endpoint.parse(bind);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--listen: " + e.getMessage(), e);
+    }
+  }
+
+  private Stakes stakes() throws UserException {
+    try {
+      return stakesFile == null ? Stakes.NONE : StakesFile.read(stakesFile);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserException("--stakes " + stakesFile + ": " + e.getMessage(), e);
+    }
+  }
+
+  private ServerLimits limits() throws UserException {
+    if (perMinute < 1 || perPeer < 0 || seconds < 0) {
+      throw new UserException(
+          "--connections-per-minute must be at least 1; --connections-per-peer and --seconds must not be negative");
+    }
+    ServerLimits limits =
+        ServerLimits.DEFAULT
+            .withTransactionBytes(TRANSACTION_BYTES)
+            .withNewConnections(perMinute, ServerLimits.DEFAULT.newPerSecond());
+    return perPeer == 0 ? limits : limits.withConnectionsOfOne(perPeer, perPeer);
+  }
+
+  private void serve(TpuServer server, Keypair keypair) {
+    PrintWriter out = spec.commandLine().getOut();
+    StopSignal stop = StopSignal.install(() -> {});
+    var report = new ServeReport(server, keypair.publicKey());
+    out.println(json ? report.startJson() : report.start());
+    out.flush();
+    long beganNs = System.nanoTime();
+    long endNs = beganNs + TimeUnit.SECONDS.toNanos(seconds);
+    long nextNs = beganNs + TimeUnit.SECONDS.toNanos(1);
+    while (!stop.isRequested() && (seconds == 0 || System.nanoTime() < endNs)) {
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
+      if (System.nanoTime() >= nextNs) {
+        nextNs += TimeUnit.SECONDS.toNanos(1);
+        report.second(json).ifPresent(out::println);
+        out.flush();
+      }
+    }
+    out.println(json ? report.endJson() : report.end());
+    out.flush();
+    stop.finished();
+  }
+
+  @Override
+  public void validate() throws UserException {
+    var _ = stakes();
+  }
+}

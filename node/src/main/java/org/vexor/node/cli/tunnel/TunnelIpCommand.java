@@ -1,0 +1,110 @@
+package org.vexor.node.cli.tunnel;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.vexor.gateway.ip.RouteOptions;
+import org.vexor.gateway.tunnel.IpMode;
+import org.vexor.masque.ip.IpScope;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.masque.uri.UriTemplate;
+import org.vexor.node.cli.common.UserException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `vexor tunnel ip`: a VPN interface over CONNECT-IP.
+@Command(
+    name = "ip",
+    description = {
+      "Create a VPN interface through a proxy (CONNECT-IP).",
+      "Example: vexor tunnel ip --proxy proxy.example:443 --auth credentials",
+      "The LAN and inbound connections such as SSH stay direct. Needs CAP_NET_ADMIN; the interface and its routes are removed on exit."
+    },
+    mixinStandardHelpOptions = true)
+final class TunnelIpCommand implements Callable<Integer> {
+  @Option(
+      names = "--tun",
+      paramLabel = "NAME",
+      defaultValue = "vexor%d",
+      description = "Name of the TUN interface (default: the first free vexorN)")
+  private String name = "";
+
+  @Option(
+      names = "--target",
+      paramLabel = "HOST|CIDR",
+      defaultValue = "*",
+      description = "Request a tunnel to this host or network only (default: all)")
+  private String target = "";
+
+  @Option(
+      names = "--ipproto",
+      paramLabel = "N",
+      defaultValue = "*",
+      description =
+          "Request a tunnel for one IP protocol number, such as 17 for UDP (default: all)")
+  private String protocol = "";
+
+  @Option(
+      names = "--route",
+      paramLabel = "CIDR",
+      description =
+          "Route only this part of the proxy's routes into the tunnel; repeatable (default: "
+              + "all)")
+  private List<String> routes = List.of();
+
+  @Option(
+      names = "--dns",
+      paramLabel = "ADDR",
+      description =
+          "Name server to query through the tunnel, set with systemd-resolved; repeatable")
+  private List<String> dns = List.of();
+
+  @Option(
+      names = "--mtu",
+      paramLabel = "N",
+      defaultValue = "1500",
+      description =
+          "Maximum MTU in bytes, at least 1280 (default: the tunnel's path MTU, up to 1500)")
+  private int mtu;
+
+  @Option(
+      names = "--ip-path",
+      paramLabel = "TEMPLATE",
+      defaultValue = UriTemplate.DEFAULT_IP_PATH,
+      description =
+          "URI template path of the proxy's CONNECT-IP service (default: ${DEFAULT-VALUE})")
+  private String path = "";
+
+  @Mixin private TunnelSession session = new TunnelSession();
+
+  TunnelIpCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    UriTemplate template;
+    IpScope scope;
+    List<Network> only;
+    try {
+      template = UriTemplate.parseIp("https://proxy" + path);
+      scope =
+          IpScope.of(Map.of("target", target, "ipproto", protocol))
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          "invalid --target %s or --ipproto %s: expected a host or CIDR, and 1 to 255"
+                              .formatted(target, protocol)));
+      only = routes.stream().map(Network::parse).toList();
+      dns.forEach(InetAddress::ofLiteral);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    if (mtu < 1_280) {
+      throw new UserException("--mtu " + mtu + ": must be at least 1280, the minimum of IPv6");
+    }
+    var options = new RouteOptions(only, dns.stream().map(InetAddress::ofLiteral).toList(), mtu);
+    return session.runMarked(
+        (proxy, events) -> new IpMode(proxy, events, name, template, scope, options));
+  }
+}

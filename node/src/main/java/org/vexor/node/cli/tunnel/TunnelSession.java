@@ -1,0 +1,162 @@
+package org.vexor.node.cli.tunnel;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.vexor.gateway.ip.BypassResolver;
+import org.vexor.gateway.tunnel.TunnelEvents;
+import org.vexor.gateway.tunnel.TunnelMode;
+import org.vexor.gateway.tunnel.TunnelRunner;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.ClientOptions;
+import org.vexor.masque.link.MarkedSockets;
+import org.vexor.node.cli.common.LogOptions;
+import org.vexor.node.cli.common.MetricsOption;
+import org.vexor.node.cli.common.ProxyAccessOptions;
+import org.vexor.node.cli.common.StatusOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.node.process.StopSignal;
+import org.vexor.packet.PortException;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.metrics.ProxyMetrics;
+import org.vexor.serve.page.TrafficJson;
+import org.vexor.serve.page.Watched;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// The options, output and signal handling that the `vexor tunnel` commands share.
+final class TunnelSession {
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Mixin private ProxyAccessOptions accessOptions = new ProxyAccessOptions();
+
+  @Mixin private StatusOptions statusOptions = new StatusOptions();
+
+  @Mixin private MetricsOption metricsOption = new MetricsOption();
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Exit after this many seconds (default: run until stopped)")
+  private int seconds;
+
+  @Option(names = "--json", description = "Print events as JSON lines")
+  private boolean json;
+
+  /// Runs a tunnel until it is stopped.
+  ///
+  /// @throws UserException if the configuration is invalid, or a port cannot be bound
+  int run(TunnelMode.Factory mode) throws UserException {
+    return run(mode, ProxyClient::start);
+  }
+
+  /// Like [#run(TunnelMode.Factory)], for a mode that captures the host's traffic. Connections to
+  /// the proxy carry a firewall mark, so that they bypass the tunnel.
+  int runMarked(TunnelMode.Factory mode) throws UserException {
+    try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
+      return run(mode, options -> ProxyClient.start(options, sockets, new BypassResolver(sockets)));
+    } catch (IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private int run(TunnelMode.Factory mode, Function<ClientOptions, ProxyClient> start)
+      throws UserException {
+    // The JVM must not exit before the tunnel has closed, which restores the host's network
+    // settings.
+    StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);
+    try (ProxyClient proxy = start.apply(accessOptions.access().options());
+        var tunnel =
+            new TunnelRunner(
+                proxy, new TunnelEvents(accessOptions.access().toString(), this::print), mode)) {
+      serve(proxy, tunnel, stop);
+    } catch (ConfigException | PortException | IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    } finally {
+      stop.finished();
+    }
+    return 0;
+  }
+
+  private void serve(ProxyClient proxy, TunnelRunner tunnel, StopSignal stop) throws UserException {
+    PrintWriter messages = command.commandLine().getErr();
+    Components components = tunnel.components();
+    try (var _ = statusOptions.serve(components, proxy::engine, messages);
+        var _ =
+            metricsOption.serve(
+                watched(components, tunnel::figures),
+                messages,
+                components,
+                Map.of(
+                    "masque-packets", proxy.transport().loops(), "masque-tcp", proxy.tcpLoops()))) {
+      long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+      tunnel.run(() -> stop.isRequested() || (seconds != 0 && System.nanoTime() - endNs >= 0));
+      printSummary(tunnel.figures());
+    }
+  }
+
+  private static Watched watched(Components components, Supplier<Map<String, Number>> metrics)
+      throws UserException {
+    return new Watched(
+        MetricsOption.feed("tunnel", components)
+            .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
+        new ProxyMetrics("tunnel", metrics),
+        () -> components.worse(State.DEGRADED));
+  }
+
+  private synchronized void print(TunnelEvents.Event event) {
+    if (json) {
+      ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", event.name());
+      event.fields().forEach(node::put);
+      printLine(node);
+    }
+    if (!json && event.name().equals(TunnelEvents.TOO_LARGE)) {
+      log(event.level(), event.text());
+    } else {
+      printText(event.level(), event.text());
+    }
+  }
+
+  private void printText(Level level, String line) {
+    if (LogOptions.hasDestination(command)) {
+      log(level, line);
+    } else if (!json) {
+      printLine(line);
+    }
+  }
+
+  private void log(Level level, String line) {
+    ProcessLog.of(command.commandLine().getErr()).named("tunnel").log(level, line);
+  }
+
+  private void printLine(Object line) {
+    PrintWriter out = command.commandLine().getOut();
+    out.println(line);
+    out.flush();
+  }
+
+  private synchronized void printSummary(Map<String, Number> metrics) {
+    if (json) {
+      ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", "summary");
+      metrics.forEach((name, value) -> node.put(name, value.longValue()));
+      printLine(node);
+    } else {
+      metrics.forEach((name, value) -> printText(Level.INFO, "  %-28s %s".formatted(name, value)));
+    }
+  }
+}

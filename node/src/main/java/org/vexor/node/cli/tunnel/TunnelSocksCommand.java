@@ -1,0 +1,98 @@
+package org.vexor.node.cli.tunnel;
+
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.masque.CredentialText;
+import org.vexor.gateway.tunnel.SocksMode;
+import org.vexor.masque.client.Credentials;
+import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.front.SocksLogin;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ConfigException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `vexor tunnel socks`: a local SOCKS5 and HTTP proxy over MASQUE.
+@Command(
+    name = "socks",
+    description = {
+      "Run a local SOCKS5 and HTTP proxy that tunnels TCP and UDP.",
+      "Example: vexor tunnel socks --proxy proxy.example:443 --auth credentials",
+      "The MASQUE proxy resolves host names."
+    },
+    mixinStandardHelpOptions = true)
+final class TunnelSocksCommand implements Callable<Integer>, Validated {
+  @Option(
+      names = "--listen",
+      paramLabel = "ADDR:PORT",
+      defaultValue = "127.0.0.1:1080",
+      description =
+          "SOCKS5 listen address; needs --socks-auth unless it is loopback (default: "
+              + "${DEFAULT-VALUE})")
+  private String listen = "";
+
+  @Option(
+      names = "--socks-auth",
+      paramLabel = "FILE|NAME:PASSWORD",
+      description =
+          "Credentials required from SOCKS clients: a file with 'basic NAME PASSWORD', or "
+              + "NAME:PASSWORD (default: none)")
+  private @Nullable String socksAuth;
+
+  @Option(
+      names = "--tunnels",
+      paramLabel = "N",
+      defaultValue = "1024",
+      description =
+          "Maximum number of connections, and of UDP flows per client (default: ${DEFAULT-VALUE})")
+  private int tunnels;
+
+  @Mixin private TunnelSession session = new TunnelSession();
+
+  TunnelSocksCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    if (tunnels < 1) {
+      throw new UserException("--tunnels " + tunnels + ": must be at least 1");
+    }
+    Endpoint address;
+    Optional<SocksLogin> login;
+    try {
+      address = Endpoint.parse(listen);
+      login = login();
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--listen: " + e.getMessage(), e);
+    } catch (ConfigException e) {
+      throw new UserException("--socks-auth: " + e.getMessage(), e);
+    }
+    if (login.isEmpty() && !address.address().isLoopbackAddress()) {
+      throw new UserException(
+          "--listen "
+              + address
+              + " is not a loopback address, so authentication is required: set --socks-auth");
+    }
+    var limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
+    return session.run((proxy, events) -> new SocksMode(proxy, events, address, limits, login));
+  }
+
+  private Optional<SocksLogin> login() throws ConfigException {
+    if (socksAuth == null) {
+      return Optional.empty();
+    }
+    return switch (CredentialText.parse(socksAuth)) {
+      case Credentials.Basic basic -> Optional.of(new SocksLogin(basic.user(), basic.password()));
+      case Credentials.Bearer _, Credentials.None _ ->
+          throw new ConfigException("SOCKS5 supports only a user name and password");
+    };
+  }
+
+  @Override
+  public void validate() throws ConfigException {
+    var _ = login();
+  }
+}

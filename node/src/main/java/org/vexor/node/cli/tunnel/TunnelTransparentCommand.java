@@ -1,0 +1,71 @@
+package org.vexor.node.cli.tunnel;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.vexor.gateway.transparent.RedirectRules;
+import org.vexor.gateway.tunnel.TransparentMode;
+import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.node.cli.common.UserException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `vexor tunnel transparent`: a transparent proxy (TPROXY) over MASQUE.
+@Command(
+    name = "transparent",
+    description = {
+      "Tunnel the TCP and UDP traffic of this host and its containers (TPROXY).",
+      "Example: vexor tunnel transparent --proxy proxy.example:443 --auth credentials",
+      "The LAN, the host's name servers, and inbound and open connections stay direct. Needs root and nft; the rules are removed on exit."
+    },
+    mixinStandardHelpOptions = true)
+final class TunnelTransparentCommand implements Callable<Integer> {
+  @Option(
+      names = "--route",
+      paramLabel = "CIDR",
+      description =
+          "Capture only this destination; repeatable (default: all that takes the default "
+              + "route)")
+  private List<String> routes = List.of();
+
+  @Option(
+      names = "--except",
+      paramLabel = "CIDR",
+      description = "Do not capture this destination; repeatable")
+  private List<String> exceptions = List.of();
+
+  @Option(
+      names = "--tunnels",
+      paramLabel = "N",
+      defaultValue = "4096",
+      description =
+          "Maximum number of TCP connections, and of UDP flows (default: ${DEFAULT-VALUE})")
+  private int tunnels;
+
+  @Option(
+      names = "--no-containers",
+      description = "Do not capture traffic that this host forwards from bridges")
+  private boolean noContainers;
+
+  @Mixin private TunnelSession session = new TunnelSession();
+
+  TunnelTransparentCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    List<Network> only;
+    List<Network> except;
+    FrontLimits limits;
+    try {
+      only = routes.stream().map(Network::parse).toList();
+      except = exceptions.stream().map(Network::parse).toList();
+      limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
+    } catch (IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    var selection = new RedirectRules(only, except);
+    return session.runMarked(
+        (proxy, events) -> new TransparentMode(proxy, events, limits, selection, !noContainers));
+  }
+}

@@ -1,0 +1,74 @@
+package org.vexor.node.cli.tunnel;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.vexor.gateway.tunnel.UdpMode;
+import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.uri.UdpTarget;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.packet.Endpoint;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `vexor tunnel udp`: forwards local UDP ports over CONNECT-UDP.
+@Command(
+    name = "udp",
+    description = {
+      "Forward local UDP ports through a proxy (CONNECT-UDP).",
+      "Example: vexor tunnel udp --proxy proxy.example:443 --auth credentials --target 192.0.2.7:53 --listen 127.0.0.1:5353",
+      "Repeat --target and --listen for more ports. Each local sender gets its own tunnel, which reconnects automatically."
+    },
+    mixinStandardHelpOptions = true)
+final class TunnelUdpCommand implements Callable<Integer> {
+  /// A listen address and its target.
+  static final class Pair {
+    @Option(
+        names = "--target",
+        paramLabel = "HOST:PORT",
+        required = true,
+        description = "Destination of the forwarded datagrams; the proxy resolves its name")
+    private String target = "";
+
+    @Option(
+        names = "--listen",
+        paramLabel = "ADDR:PORT",
+        required = true,
+        description = "Local UDP address that is forwarded to --target")
+    private String listen = "";
+  }
+
+  @ArgGroup(exclusive = false, multiplicity = "1..*")
+  private List<Pair> pairs = new ArrayList<>();
+
+  @Option(
+      names = "--tunnels",
+      paramLabel = "N",
+      defaultValue = "1024",
+      description =
+          "Maximum number of local senders per port; beyond it the least recently used is evicted (default: ${DEFAULT-VALUE})")
+  private int tunnels;
+
+  @Mixin private TunnelSession session = new TunnelSession();
+
+  TunnelUdpCommand() {}
+
+  @Override
+  public Integer call() throws UserException {
+    if (tunnels < 1) {
+      throw new UserException("--tunnels " + tunnels + ": must be at least 1");
+    }
+    var ports = new ArrayList<UdpMode.Port>();
+    for (Pair pair : pairs) {
+      try {
+        ports.add(new UdpMode.Port(UdpTarget.of(pair.target), Endpoint.parse(pair.listen)));
+      } catch (IllegalArgumentException e) {
+        throw new UserException(String.valueOf(e.getMessage()), e);
+      }
+    }
+    FrontLimits limits = FrontLimits.DEFAULT.withTunnels(tunnels);
+    return session.run((proxy, events) -> new UdpMode(proxy, events, ports, limits));
+  }
+}

@@ -1,0 +1,125 @@
+package org.vexor.node.cli.vote;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalLong;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.send.LandingOptions;
+import org.vexor.packet.PortException;
+import org.vexor.runtime.cluster.AlpenglowGenesis;
+import org.vexor.serve.landing.ClusterLink;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.bls.BlsLibrary;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.RankMapRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.turbine.verify.SlotLeaders;
+import org.vexor.votor.transport.VotorClose;
+import org.vexor.votor.voter.VoteHistory;
+
+/// The Alpenglow mode of `vexor vote send`.
+final class AlpenglowVote {
+  private final LandingOptions cluster;
+  private final PrintWriter out;
+  private final PrintWriter messages;
+
+  AlpenglowVote(LandingOptions cluster, PrintWriter out, PrintWriter messages) {
+    this.cluster = cluster;
+    this.out = out;
+    this.messages = messages;
+  }
+
+  /// Refuses a Tower vote on an Alpenglow cluster, where it would fail and still cost a fee.
+  static void refuseTower(RpcClient rpc) throws UserException, RpcException {
+    OptionalLong genesis = AlpenglowGenesis.slot(rpc);
+    if (genesis.isPresent()) {
+      throw new UserException(
+          "the cluster has run Alpenglow since slot "
+              + genesis.getAsLong()
+              + ", so a vote transaction would fail and still cost a fee; use --notarize SLOT:BLOCK_ID, --finalize SLOT or --skip SLOT instead of --like");
+    }
+  }
+
+  /// Sends a vote to the validator set.
+  ///
+  /// @return the exit code
+  int send(
+      Vote vote,
+      Keypair identity,
+      Keypair voter,
+      Pubkey account,
+      Path historyDirectory,
+      Duration timeout)
+      throws UserException {
+    if (!cluster.hasEntrypoints()) {
+      throw new UserException(
+          "Alpenglow votes require --entrypoint HOST:PORT, to find the validators through gossip");
+    }
+    if (BlsLibrary.fault().isPresent()) {
+      throw new UserException(
+          "cannot sign votes: the BLS library did not load: " + BlsLibrary.fault().get());
+    }
+    try (RpcClient rpc = cluster.rpc();
+        VoteHistory history = VoteHistory.open(historyDirectory, account);
+        ClusterLink link = cluster.link(Keypair.generate(), messages).orElseThrow()) {
+      if (AlpenglowGenesis.slot(rpc).isEmpty()) {
+        throw new UserException(
+            "the cluster runs Tower consensus: use --like to copy a vote transaction");
+      }
+      RankMap ranks =
+          new RankMapRpc(rpc)
+              .rankMap(vote.slot())
+              .orElseThrow(
+                  () ->
+                      new UserException(
+                          rpc.name() + " has no validator set for slot " + vote.slot()));
+      if (history.votes().isEmpty() && history.root() < 0) {
+        warnOfNewHistory(historyDirectory, messages);
+      }
+      link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
+      var cast = new VoteCast(identity, voter, history, link.shredVersion(), ranks);
+      return report(vote, cast.send(vote, () -> link.sockets(SocketKey.ALPENGLOW), timeout));
+    } catch (IOException | PortException | IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  static void warnOfNewHistory(Path historyDirectory, PrintWriter messages) {
+    messages.println(
+        "warning: the vote history in %s (--guard) is empty; it cannot prevent a conflict with votes that a validator has sent for this vote account"
+            .formatted(historyDirectory));
+    messages.flush();
+  }
+
+  private int report(Vote vote, VoteCast.Outcome outcome) {
+    switch (outcome) {
+      case VoteCast.Outcome.Refused refused -> out.println("not sent: " + refused.why());
+      case VoteCast.Outcome.Sent sent -> {
+        out.println(
+            "%s: sent to %d of %d validators, with %.0f %% of stake"
+                .formatted(vote, sent.reached(), sent.peers(), sent.stakePercent()));
+        if (sent.discovered() < sent.peers()) {
+          out.println(
+              "  " + (sent.peers() - sent.discovered()) + " validators not found in gossip");
+        }
+        sent.closed()
+            .forEach(
+                (why, count) ->
+                    out.println("  connection closed by " + count + " validators: " + why));
+        if (sent.closed().containsKey(VotorClose.BANNED)) {
+          out.println(
+              "  a validator bans an identity for an invalid vote, or one that conflicts with a vote"
+                  + " that the identity sent earlier, for example from Agave; do not repeat it");
+        }
+      }
+    }
+    out.flush();
+    return outcome instanceof VoteCast.Outcome.Sent sent && sent.reached() > 0 ? 0 : 1;
+  }
+}

@@ -1,0 +1,236 @@
+package org.vexor.node.cli.vote;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.quic.PortLoops;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.bls.BlsSecretKey;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.votor.message.VotorDatagrams;
+import org.vexor.votor.transport.VotorClose;
+import org.vexor.votor.transport.VotorDialler;
+import org.vexor.votor.voter.Admission;
+import org.vexor.votor.voter.VoteHistory;
+
+/// Sends one Alpenglow vote to the validator set, after recording it in the vote history. Each
+/// validator gets it as soon as gossip has found it and it is connected.
+public final class VoteCast {
+  private static final long TICK_NS = 150_000_000;
+
+  /// A datagram may be lost, and a repeated vote is harmless.
+  private static final int COPIES = 3;
+
+  /// A validator that rejects a vote closes the connection within this time.
+  private static final long REJECTION_WAIT_NS = 1_000_000_000L;
+
+  /// The share of stake that a notarization or skip certificate needs. The sender's own stake
+  /// counts.
+  private static final int QUORUM_PERCENT = 60;
+
+  /// How long the remaining validators are awaited once the quorum has the vote.
+  private static final long STRAGGLER_WAIT_NS = 3_000_000_000L;
+
+  private final Keypair identity;
+  private final BlsSecretKey key;
+  private final VoteHistory history;
+  private final int shredVersion;
+  private final RankMap ranks;
+
+  /// The result of sending.
+  public sealed interface Outcome {
+    /// Nothing was sent.
+    record Refused(String why) implements Outcome {}
+
+    /// The vote was recorded and sent.
+    ///
+    /// @param reached the validators that kept their connection after receiving it
+    /// @param peers the other validators of the epoch
+    /// @param discovered those of them that gossip found
+    /// @param stakePercent of the reached validators
+    /// @param closed the number of validators that closed the connection, by reason
+    record Sent(
+        int reached,
+        int peers,
+        int discovered,
+        double stakePercent,
+        Map<VotorClose, Integer> closed)
+        implements Outcome {}
+  }
+
+  /// The copies sent on a peer's current connection.
+  private record Progress(int copies, long lastSentNs) {}
+
+  /// @param voter the vote account's authorized voter
+  /// @param history of the vote account; remains the caller's to close
+  /// @param ranks the validator set of the vote's epoch
+  public VoteCast(
+      Keypair identity, Keypair voter, VoteHistory history, int shredVersion, RankMap ranks) {
+    this.identity = identity;
+    this.key = BlsSecretKey.derive(voter);
+    this.history = history;
+    this.shredVersion = shredVersion;
+    this.ranks = ranks;
+  }
+
+  /// Sends until every validator has the vote or has banned the sender, until shortly after a
+  /// quorum has it, or until the timeout.
+  ///
+  /// @param addresses the votor addresses that gossip knows at each moment
+  /// @throws IOException if the history cannot be written; nothing was sent
+  public Outcome send(
+      Vote vote, Supplier<Map<Pubkey, InetSocketAddress>> addresses, Duration timeout)
+      throws IOException {
+    OptionalInt rank = ranks.rankOf(identity.publicKey());
+    if (rank.isEmpty()) {
+      return new Outcome.Refused(identity.publicKey() + " is not in this epoch's validator set");
+    }
+    if (!ranks.validators().get(rank.getAsInt()).key().equals(key.publicKey())) {
+      return new Outcome.Refused(
+          "the BLS key registered for "
+              + identity.publicKey()
+              + " differs from the one derived from the authorized voter; check --authorized-voter");
+    }
+    PortLoops loops =
+        PortLoops.start("votor-quic", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+    try (VotorDialler dialler =
+        VotorDialler.bind(loops, bindAddress(peers(addresses.get())), identity, _ -> {})) {
+      return send(vote, dialler, () -> peers(addresses.get()), timeout);
+    } finally {
+      loops.close();
+    }
+  }
+
+  private Outcome send(
+      Vote vote,
+      VotorDialler dialler,
+      Supplier<Map<Pubkey, InetSocketAddress>> addresses,
+      Duration timeout)
+      throws IOException {
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
+    Map<Pubkey, InetSocketAddress> peers = addresses.get();
+    // A validator that rejects the sender closes its connection right after the handshake.
+    while (dialler.reachable() == 0 && !isSettled(dialler, peers.keySet(), 0)) {
+      if (System.nanoTime() - deadlineNs > 0) {
+        break;
+      }
+      dialler.peers(peers);
+      LockSupport.parkNanos(TICK_NS / 10);
+      peers = addresses.get();
+    }
+    if (dialler.reachable() == 0) {
+      return new Outcome.Refused(
+          unreachable(peers, closes(dialler, peers.keySet()), timeout)
+              + "; the vote was not recorded");
+    }
+    Admission admission = history.admit(vote);
+    if (admission != Admission.ADMITTED && admission != Admission.REPEATED) {
+      return new Outcome.Refused(
+          "double-vote protection (" + admission + "): the vote conflicts with an earlier one");
+    }
+    byte[] datagram =
+        VotorDatagrams.write(vote, key.sign(vote.payload(shredVersion)), shredVersion);
+    Map<Pubkey, Progress> progress = new HashMap<>();
+    // A validator that connected at the last moment still gets its copies.
+    long endNs = deadlineNs + (COPIES + 1) * TICK_NS + REJECTION_WAIT_NS;
+    while (true) {
+      long nowNs = System.nanoTime();
+      peers = addresses.get();
+      dialler.peers(peers);
+      progress.keySet().removeIf(peer -> !dialler.isReachable(peer));
+      Set<Pubkey> reached = new HashSet<>();
+      for (Pubkey peer : peers.keySet()) {
+        Progress sent = progress.getOrDefault(peer, new Progress(0, nowNs));
+        if (sent.copies() < COPIES && dialler.isReachable(peer)) {
+          dialler.send(peer, datagram);
+          progress.put(peer, new Progress(sent.copies() + 1, nowNs));
+        } else if (sent.copies() == COPIES && nowNs - sent.lastSentNs() >= REJECTION_WAIT_NS) {
+          reached.add(peer);
+        }
+      }
+      double percent = stakePercent(reached);
+      if (percent + stakePercent(Set.of(identity.publicKey())) >= QUORUM_PERCENT
+          && !reached.isEmpty()
+          && endNs - nowNs > STRAGGLER_WAIT_NS) {
+        endNs = nowNs + STRAGGLER_WAIT_NS;
+      }
+      Set<Pubkey> others = new HashSet<>(peers.keySet());
+      others.removeAll(reached);
+      if (nowNs - endNs >= 0 || isSettled(dialler, others, reached.size())) {
+        return new Outcome.Sent(
+            reached.size(), otherValidators(), peers.size(), percent, closes(dialler, others));
+      }
+      LockSupport.parkNanos(TICK_NS);
+    }
+  }
+
+  /// Whether every validator has either been reached or has banned the sender.
+  private boolean isSettled(VotorDialler dialler, Set<Pubkey> peers, int reached) {
+    return reached + closes(dialler, peers).getOrDefault(VotorClose.BANNED, 0) >= otherValidators();
+  }
+
+  private int otherValidators() {
+    return ranks.validators().size() - 1;
+  }
+
+  private static Map<VotorClose, Integer> closes(VotorDialler dialler, Set<Pubkey> peers) {
+    Map<VotorClose, Integer> closes = new TreeMap<>();
+    peers.forEach(
+        peer -> dialler.lastClose(peer).ifPresent(why -> closes.merge(why, 1, Integer::sum)));
+    return closes;
+  }
+
+  private String unreachable(
+      Map<Pubkey, InetSocketAddress> peers, Map<VotorClose, Integer> closes, Duration timeout) {
+    if (peers.isEmpty()) {
+      return "gossip found none of the %d other validators within %d s; check --entrypoint, or raise --timeout"
+          .formatted(otherValidators(), timeout.toSeconds());
+    }
+    return "gossip found %d of the %d other validators, but none accepted a QUIC connection: %s"
+        .formatted(
+            peers.size(),
+            otherValidators(),
+            closes.isEmpty()
+                ? "no response within " + timeout.toSeconds() + " s; check that outbound UDP passes"
+                : "closed with " + closes.keySet());
+  }
+
+  private double stakePercent(Set<Pubkey> validators) {
+    long stake =
+        validators.stream()
+            .mapToLong(each -> ranks.validators().get(ranks.rankOf(each).orElseThrow()).stake())
+            .sum();
+    return 100.0 * stake / ranks.totalStake();
+  }
+
+  /// Loopback for a cluster on this host.
+  private static InetSocketAddress bindAddress(Map<Pubkey, InetSocketAddress> peers) {
+    boolean isLocal =
+        !peers.isEmpty()
+            && peers.values().stream().allMatch(each -> each.getAddress().isLoopbackAddress());
+    return isLocal
+        ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
+        : new InetSocketAddress("0.0.0.0", 0);
+  }
+
+  private Map<Pubkey, InetSocketAddress> peers(Map<Pubkey, InetSocketAddress> known) {
+    Map<Pubkey, InetSocketAddress> peers = new HashMap<>(known);
+    peers
+        .keySet()
+        .removeIf(node -> node.equals(identity.publicKey()) || ranks.rankOf(node).isEmpty());
+    return peers;
+  }
+}

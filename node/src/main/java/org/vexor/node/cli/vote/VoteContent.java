@@ -1,0 +1,77 @@
+package org.vexor.node.cli.vote;
+
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.send.TransactionFiles;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.certificate.VoteKind;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.solana.vote.VoteReading;
+import org.vexor.solana.vote.VoteTransactions;
+import picocli.CommandLine.Option;
+
+/// The mutually exclusive options that specify a vote.
+final class VoteContent {
+  @Option(
+      names = "--like",
+      paramLabel = "FILE|BASE64",
+      description = "Tower: vote transaction, of any vote account, whose TowerSync is copied")
+  private @Nullable String like;
+
+  @Option(
+      names = "--notarize",
+      paramLabel = "SLOT:BLOCK_ID",
+      description = "Alpenglow: vote to notarize this block; 'vexor run' prints block IDs")
+  private @Nullable String notarize;
+
+  @Option(
+      names = "--finalize",
+      paramLabel = "SLOT",
+      description = "Alpenglow: vote to finalize the notarized block of this slot")
+  private @Nullable Long finalize;
+
+  @Option(names = "--skip", paramLabel = "SLOT", description = "Alpenglow: vote to skip this slot")
+  private @Nullable Long skip;
+
+  /// The Alpenglow vote; empty if a Tower vote is to be copied.
+  Optional<Vote> alpenglowVote() throws UserException {
+    if (finalize != null) {
+      return Optional.of(Vote.of(VoteKind.FINALIZE, slot("--finalize", finalize)));
+    }
+    if (skip != null) {
+      return Optional.of(Vote.of(VoteKind.SKIP, slot("--skip", skip)));
+    }
+    return notarize == null ? Optional.empty() : Optional.of(parseNotarize(notarize));
+  }
+
+  private static long slot(String option, long slot) throws UserException {
+    if (slot < 0) {
+      throw new UserException(option + " " + slot + " is not a valid slot");
+    }
+    return slot;
+  }
+
+  private static Vote parseNotarize(String text) throws UserException {
+    int colon = text.indexOf(':');
+    try {
+      long slot = Long.parseLong(text.substring(0, Math.max(0, colon)));
+      return Vote.of(
+          VoteKind.NOTARIZE, slot("--notarize", slot), Hash.fromBase58(text.substring(colon + 1)));
+    } catch (IllegalArgumentException e) {
+      throw new UserException(
+          "--notarize \"" + text + "\" is not SLOT:BLOCK_ID, as in 460000001:9h8mZL...", e);
+    }
+  }
+
+  /// Reads the Tower vote that `--like` specifies.
+  VoteReading.Vote like() throws UserException {
+    TransactionView view = TransactionFiles.transaction(like == null ? "" : like);
+    if (VoteTransactions.read(view) instanceof VoteReading.Vote vote) {
+      return vote;
+    }
+    throw new UserException(
+        "--like is not a valid vote transaction: " + VoteTransactions.read(view));
+  }
+}

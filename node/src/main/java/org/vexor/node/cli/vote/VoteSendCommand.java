@@ -1,0 +1,272 @@
+package org.vexor.node.cli.vote;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cli.common.MasqueOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.node.cli.send.LandingOptions;
+import org.vexor.node.cli.send.TransactionFiles;
+import org.vexor.packet.PortException;
+import org.vexor.runtime.route.VotePorts;
+import org.vexor.serve.landing.ClusterLink;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.solana.vote.VoteReading;
+import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.VoteQuic;
+import org.vexor.tpu.vote.VoteDelivery;
+import org.vexor.tpu.vote.VoteGuard;
+import org.vexor.tpu.vote.VoteOutcome;
+import org.vexor.tpu.vote.VoteSender;
+import org.vexor.tpu.vote.VoteWays;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `vexor vote send`: sends one Alpenglow vote, or a copy of a Tower vote.
+@Command(
+    name = "send",
+    description = {
+      "Send one vote, with double-vote protection.",
+      "Example: vexor vote send --rpc localhost --entrypoint 127.0.0.1:8001 --identity identity.json --vote-account PUBKEY --guard votes --skip 1200",
+      "Vexor does not replay blocks, so you specify the vote. On Alpenglow, use --notarize, --finalize or --skip; the vote is sent to the whole validator set.",
+      "On Tower, use --like; the vote is sent to the next leaders over UDP, and the command waits until it lands.",
+      "Leaders include votes only from accounts that are staked in this epoch and were staked at the start of the previous one.",
+      "The vote history in --guard rejects a second vote for a slot and a vote for a lower slot."
+    },
+    exitCodeList = {"1:The vote was rejected or did not land"},
+    mixinStandardHelpOptions = true)
+final class VoteSendCommand implements Callable<Integer>, Validated {
+  private static final long POLL_INTERVAL_NS = 200_000_000;
+  private static final long LANDING_TIMEOUT_NS = 60_000_000_000L;
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--identity",
+      paramLabel = "KEYPAIR",
+      required = true,
+      description = "Keypair file of the validator identity, which pays the fee")
+  private Path identity = Path.of("");
+
+  @Option(
+      names = "--authorized-voter",
+      paramLabel = "KEYPAIR",
+      description = "Keypair file of the authorized voter (default: --identity)")
+  private @Nullable Path authorizedVoter;
+
+  @Option(
+      names = "--vote-account",
+      paramLabel = "PUBKEY",
+      required = true,
+      description = "Address of the vote account")
+  private String voteAccount = "";
+
+  @ArgGroup(exclusive = true, multiplicity = "1")
+  private VoteContent content = new VoteContent();
+
+  @Option(
+      names = "--guard",
+      paramLabel = "DIR",
+      required = true,
+      description = "Directory for the vote history, which prevents double votes")
+  private Path guardDirectory = Path.of("");
+
+  @Option(
+      names = "--no-vote-udp",
+      description = "Do not send the vote over UDP; requires --vote-quic or --vote-gossip")
+  private boolean noUdp;
+
+  @Option(
+      names = "--vote-quic",
+      description =
+          "Also send the vote to the leaders' QUIC vote ports; requires --entrypoint and a staked identity")
+  private boolean quic;
+
+  @Option(
+      names = "--vote-gossip",
+      description =
+          "Also push the vote to gossip; requires --entrypoint, and the identity must not be running elsewhere")
+  private boolean gossip;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description =
+          "Alpenglow: how long to wait for validators to be found and connected (default ${DEFAULT-VALUE})")
+  private int timeoutSeconds = 30;
+
+  @Mixin private final LandingOptions cluster = new LandingOptions();
+  @Mixin private final MasqueOptions masque = new MasqueOptions();
+
+  @Override
+  public Integer call() throws UserException {
+    Keypair payer = TransactionFiles.keypair("--identity", identity);
+    Keypair voter =
+        authorizedVoter == null
+            ? payer
+            : TransactionFiles.keypair("--authorized-voter", authorizedVoter);
+    Pubkey account;
+    try {
+      account = Pubkey.fromBase58(voteAccount);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--vote-account: " + e.getMessage(), e);
+    }
+    if (timeoutSeconds < 1) {
+      throw new UserException("--timeout " + timeoutSeconds + ": must be at least 1 second");
+    }
+    PrintWriter messages = spec.commandLine().getErr();
+    Optional<Vote> alpenglowVote = content.alpenglowVote();
+    if (alpenglowVote.isPresent()) {
+      masque.requireNoBypass();
+      masque.warn(messages);
+      if (masque.enabledConfig().isPresent()) {
+        messages.println("warning: the MASQUE settings have no effect on Alpenglow votes");
+      }
+      return new AlpenglowVote(cluster, spec.commandLine().getOut(), messages)
+          .send(
+              alpenglowVote.get(),
+              payer,
+              voter,
+              account,
+              guardDirectory,
+              Duration.ofSeconds(timeoutSeconds));
+    }
+    VoteReading.Vote towerVote = content.like();
+    if ((quic || gossip) && !cluster.hasEntrypoints()) {
+      throw new UserException("--vote-quic and --vote-gossip need --entrypoint HOST:PORT");
+    }
+    if (noUdp && !quic && !gossip) {
+      throw new UserException(
+          "--no-vote-udp needs another transport: --vote-quic or --vote-gossip");
+    }
+    try (RpcClient client = cluster.rpc();
+        MasqueOptions.Outward outward = masque.open(messages);
+        VoteGuard guard = VoteGuard.open(guardDirectory, account)) {
+      AlpenglowVote.refuseTower(client);
+      if (guard.last().isEmpty()) {
+        AlpenglowVote.warnOfNewHistory(guardDirectory, messages);
+      }
+      ClusterRpc rpc = new ClusterRpc(client);
+      Optional<ClusterLink> link = cluster.link(gossip ? payer : Keypair.generate(), messages);
+      try (Landing landing =
+              cluster.landing(
+                  rpc, link, outward.way(), payer, HistoryListener.NONE, messages::println);
+          @Nullable VoteQuic streams = quic ? landing.votes(messages::println) : null;
+          VotePorts ports = new VotePorts(outward.way(), cluster.local())) {
+        VoteSender sender =
+            new VoteSender(
+                new VoteSender.Voter(
+                    TransactionSigner.of(payer), TransactionSigner.of(voter), account),
+                guard,
+                nowNs -> landing.plan(),
+                new VoteWays(
+                    noUdp ? Optional.empty() : Optional.of(ports),
+                    Optional.ofNullable(streams),
+                    gossip ? link.map(ClusterLink::votes) : Optional.empty()));
+        VoteOutcome outcome =
+            sender.send(towerVote.vote(), rpc.latestBlockhash().blockhash(), System.nanoTime());
+        return report(outcome, rpc, account);
+      }
+    } catch (IOException | PortException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private int report(VoteOutcome outcome, ClusterRpc rpc, Pubkey account) throws RpcException {
+    PrintWriter out = spec.commandLine().getOut();
+    return switch (outcome) {
+      case VoteOutcome.Refused refused -> {
+        out.println(
+            "refused: "
+                + refused.why()
+                + refused.last().map(last -> ", the last vote was for " + last.slot()).orElse(""));
+        out.flush();
+        yield 1;
+      }
+      case VoteOutcome.NobodyKnown noLeader -> {
+        out.println("not sent, and not recorded: " + noLeader.troubles());
+        out.flush();
+        yield 1;
+      }
+      case VoteOutcome.Sent sent -> {
+        out.println("vote for slot " + sent.slot() + ", signature " + sent.signature());
+        for (VoteDelivery delivery : sent.deliveries()) {
+          out.println(
+              "  "
+                  + (delivery.taken() ? "sent to " : "send queue full for ")
+                  + delivery.leader()
+                  + " at "
+                  + delivery.address().getHostString()
+                  + ":"
+                  + delivery.address().getPort()
+                  + " over "
+                  + delivery.way()
+                  + " for slot "
+                  + delivery.slot());
+        }
+        if (gossip) {
+          out.println(sent.gossiped() ? "  pushed to gossip" : "  could not be pushed to gossip");
+        }
+        out.flush();
+        boolean hasLanded = landed(sent, rpc, out);
+        if (!hasLanded && rpc.voteAccountStake(account).orElse(0) == 0) {
+          out.println(
+              "  the vote account has no stake in this epoch, so leaders silently drop its votes");
+          out.flush();
+        }
+        yield hasLanded ? 0 : 1;
+      }
+    };
+  }
+
+  private static boolean landed(VoteOutcome.Sent sent, ClusterRpc rpc, PrintWriter out)
+      throws RpcException {
+    long startNs = System.nanoTime();
+    while (System.nanoTime() - startNs < LANDING_TIMEOUT_NS) {
+      Optional<SignatureStatus> status =
+          rpc.signatureStatuses(List.of(sent.signature())).getFirst();
+      if (status.isPresent()) {
+        out.println(
+            "landed in slot "
+                + status.get().slot()
+                + status.get().error().map(error -> ", but failed: " + error).orElse(""));
+        out.flush();
+        return status.get().error().isEmpty();
+      }
+      LockSupport.parkNanos(POLL_INTERVAL_NS);
+    }
+    out.println("timed out waiting for the vote to land");
+    out.flush();
+    return false;
+  }
+
+  @Override
+  public void validate() throws UserException {
+    if (!identity.toString().isEmpty()) {
+      var _ = TransactionFiles.keypair("--identity", identity);
+    }
+    if (authorizedVoter != null) {
+      var _ = TransactionFiles.keypair("--authorized-voter", authorizedVoter);
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package org.vexor.node.process;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.vexor.base.text.Printable;
+import org.vexor.linux.process.NotifySocket;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.metrics.ComponentMetrics;
+import org.vexor.serve.page.PartsJson;
+import org.vexor.serve.page.Watched;
+
+/// Logs lasting changes of component state, and feeds systemd's watchdog while no thread is
+/// stalled. A node that is merely not ready keeps feeding it, since a restart would not help. Not
+/// thread-safe.
+public final class HealthMonitor {
+  private static final int CHECK_SECONDS = 5;
+
+  /// Consecutive failed checks before a warning, since components are briefly degraded at every
+  /// start.
+  private static final int CHECKS_UNTIL_WARNING = 4;
+
+  private final Watched program;
+  private final Supervisor supervisor;
+  private final NodeLog log;
+  private final Consumer<String> systemd;
+  private final Map<String, Integer> failedChecks = new HashMap<>();
+  private final long notifySeconds;
+  private long seconds;
+
+  /// @param watchdog the unit's `WatchdogSec`; zero without one
+  HealthMonitor(
+      Watched program,
+      Supervisor supervisor,
+      NodeLog log,
+      Consumer<String> systemd,
+      Duration watchdog) {
+    // Half of the timeout, as sd_watchdog_enabled(3) recommends.
+    notifySeconds =
+        watchdog.isZero() ? CHECK_SECONDS : Math.clamp(watchdog.toSeconds() / 2, 1, CHECK_SECONDS);
+    if (watchdog.isPositive() && watchdog.toSeconds() < 2) {
+      log.warn(
+          "systemd's watchdog is notified at most once a second; set WatchdogSec= to 2 or more");
+    }
+    this.program = program;
+    this.supervisor = supervisor;
+    this.log = log;
+    this.systemd = systemd;
+  }
+
+  /// Monitors a program once the supervisor has started.
+  public static void attach(Watched program, Supervisor supervisor, NodeLog log) {
+    Optional<NotifySocket> socket =
+        Optional.ofNullable(System.getenv("NOTIFY_SOCKET"))
+            .filter(path -> !path.isEmpty())
+            .map(NotifySocket::new);
+    String micros = System.getenv().getOrDefault("WATCHDOG_USEC", "");
+    Duration watchdog =
+        Duration.of(micros.matches("[0-9]{1,18}") ? Long.parseLong(micros) : 0, ChronoUnit.MICROS);
+    supervisor.everySecond(
+        new HealthMonitor(
+                program, supervisor, log, state -> socket.ifPresent(to -> to.send(state)), watchdog)
+            ::tick);
+  }
+
+  void tick() {
+    long second = seconds++;
+    if (second % CHECK_SECONDS == 0) {
+      program.feed().components().status().forEach(this::check);
+    }
+    if (second % notifySeconds == 0) {
+      notifySystemd();
+    }
+  }
+
+  private void notifySystemd() {
+    List<ComponentStatus> rows = supervisor.status();
+    boolean isStalled =
+        supervisor.obstacle().isPresent()
+            || rows.stream()
+                .anyMatch(
+                    row ->
+                        row.component().equals("threads")
+                            && row.figures().getOrDefault("stalled", 0).longValue() > 0);
+    String status =
+        program.obstacle().get().map(why -> "not ready: " + Printable.line(why)).orElse("ready");
+    systemd.accept((isStalled ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
+  }
+
+  private void check(ComponentStatus row) {
+    String name = row.component();
+    NodeLog component = log.named(ComponentMetrics.kind(row));
+    component.log(System.Logger.Level.DEBUG, name + " " + row.state().word() + " " + row.figures());
+    if (PartsJson.isUnhealthy(row)) {
+      if (failedChecks.merge(name, 1, Integer::sum) == CHECKS_UNTIL_WARNING) {
+        component.warn(
+            "%s is %s: %s%s"
+                .formatted(
+                    name,
+                    row.state().word(),
+                    row.why(),
+                    row.action().isEmpty() ? "" : "; to fix: " + row.action()));
+      }
+    } else if (Objects.requireNonNullElse(failedChecks.remove(name), 0) >= CHECKS_UNTIL_WARNING) {
+      component.info(name + " has recovered");
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package org.vexor.node.process;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// The progress of a long command, on one line of standard error. It appears after a second, and
+/// only on a terminal. Not thread-safe.
+public final class Progress implements AutoCloseable {
+  private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final String ERASE_LINE = "\r\033[K";
+
+  private final String unit;
+  private final long total;
+  private final PrintStream terminal;
+  private final LongSupplier clockNs;
+  private final long startNs;
+  private long shownNs;
+  private long count;
+
+  Progress(String unit, long total, PrintStream terminal, LongSupplier clockNs) {
+    this.unit = unit;
+    this.total = total;
+    this.terminal = terminal;
+    this.clockNs = clockNs;
+    startNs = clockNs.getAsLong();
+    shownNs = startNs;
+  }
+
+  /// Starts counting.
+  ///
+  /// @param unit what is counted, such as `slots exported`
+  /// @param total 0 if it is unknown
+  public static Progress of(String unit, long total) {
+    return new Progress(
+        unit,
+        total,
+        isTerminal() ? System.err : new PrintStream(OutputStream.nullOutputStream()),
+        System::nanoTime);
+  }
+
+  /// Whether standard error is a terminal.
+  public static boolean isTerminal() {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/self/fd/2"))
+          .toString()
+          .matches("/dev/(pts/|tty).*");
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Counts completed items.
+  public void add(long items) {
+    count += items;
+    long nowNs = clockNs.getAsLong();
+    if (nowNs - shownNs >= PERIOD_NS) {
+      shownNs = nowNs;
+      terminal.printf(
+          "%s%,d %s%s, %d s",
+          ERASE_LINE,
+          count,
+          unit,
+          total > 0 ? " (%d %%)".formatted(count * 100 / total) : "",
+          TimeUnit.NANOSECONDS.toSeconds(nowNs - startNs));
+      terminal.flush();
+    }
+  }
+
+  /// Erases the line.
+  @Override
+  public void close() {
+    if (shownNs != startNs) {
+      terminal.print(ERASE_LINE);
+      terminal.flush();
+    }
+  }
+}

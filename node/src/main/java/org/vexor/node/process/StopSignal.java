@@ -1,0 +1,97 @@
+package org.vexor.node.process;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.node.log.LineOutput;
+
+/// Turns SIGINT and SIGTERM into a stop request, and delays the JVM's exit until the command has
+/// finished. After SIGTERM the exit status is the command's own, normally 0, as service managers
+/// expect. After SIGINT it is 130.
+public final class StopSignal {
+  /// Short enough that SIGTERM ends the process in under a second.
+  private static final long DEFAULT_TIMEOUT_MS = 800;
+
+  /// The exit status of a process killed by SIGTERM.
+  private static final int TERMINATED = 143;
+
+  private final CountDownLatch finished = new CountDownLatch(1);
+  private final long timeoutMs;
+  private final AtomicLong deadlineNs = new AtomicLong();
+  private volatile boolean requested;
+
+  private StopSignal(long timeoutMs) {
+    this.timeoutMs = timeoutMs;
+  }
+
+  /// Installs the handlers with the default timeout.
+  ///
+  /// @param wakeup called once on a signal, on another thread
+  public static StopSignal install(Runnable wakeup) {
+    return install(wakeup, Duration.ZERO);
+  }
+
+  /// Installs the handlers.
+  ///
+  /// @param wakeup called once on a signal, on another thread
+  /// @param extraTime added to the shutdown timeout
+  public static StopSignal install(Runnable wakeup, Duration extraTime) {
+    var signal = new StopSignal(DEFAULT_TIMEOUT_MS + extraTime.toMillis());
+    Runtime.getRuntime()
+        .addShutdownHook(
+            Thread.ofPlatform()
+                .name("stop-signal")
+                .unstarted(
+                    () -> {
+                      boolean _ = signal.stop(wakeup);
+                      LineOutput.flushAll();
+                    }));
+    SystemSignal.on(
+        "TERM",
+        () -> {
+          if (signal.finished.getCount() == 0 || !signal.stop(wakeup)) {
+            System.exit(TERMINATED);
+          }
+        });
+    return signal;
+  }
+
+  /// Requests the stop, and returns whether the command finished within the timeout of the first
+  /// signal.
+  private boolean stop(Runnable wakeup) {
+    request();
+    long now = System.nanoTime();
+    if (deadlineNs.compareAndSet(0, now + TimeUnit.MILLISECONDS.toNanos(timeoutMs))) {
+      wakeup.run();
+    }
+    return awaitFinished(deadlineNs.get() - now);
+  }
+
+  /// Requests a stop.
+  public void request() {
+    requested = true;
+  }
+
+  /// Whether a stop was requested.
+  public boolean isRequested() {
+    return requested;
+  }
+
+  /// Marks the command as finished, which lets the JVM exit.
+  public void finished() {
+    finished.countDown();
+  }
+
+  private boolean awaitFinished(long timeoutNs) {
+    try {
+      if (finished.await(timeoutNs, TimeUnit.NANOSECONDS)) {
+        return true;
+      }
+      System.err.println("vexor: shutdown timed out");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+}

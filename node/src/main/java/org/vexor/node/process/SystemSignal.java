@@ -1,0 +1,39 @@
+package org.vexor.node.process;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+
+/// Installs signal handlers. `sun.misc.Signal` is not a supported API, so it is called by
+/// reflection.
+public final class SystemSignal {
+  private static final System.Logger LOG = System.getLogger(SystemSignal.class.getName());
+
+  private SystemSignal() {}
+
+  /// Calls `action` on a JVM thread for each signal. If the JVM cannot catch it, this logs a
+  /// warning and the default action remains.
+  ///
+  /// @param name without `SIG`, such as `HUP`
+  public static void on(String name, Runnable action) {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      Object proxy =
+          Proxy.newProxyInstance(
+              handler.getClassLoader(),
+              new Class<?>[] {handler},
+              (self, method, arguments) -> {
+                if (method.getName().equals("handle")) {
+                  action.run();
+                }
+                return null;
+              });
+      Object which = signal.getConstructor(String.class).newInstance(name);
+      Object _ = signal.getMethod("handle", signal, handler).invoke(null, which, proxy);
+    } catch (ReflectiveOperationException | IllegalArgumentException e) {
+      Throwable cause = e instanceof InvocationTargetException inner ? inner.getCause() : e;
+      LOG.log(
+          System.Logger.Level.WARNING, "SIG" + name + " cannot be caught on this JVM: " + cause);
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package org.vexor.node.process;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyStore;
+import java.security.KeyStoreSpi;
+import java.security.Provider;
+import java.security.Security;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.Collections;
+import java.util.Date;
+import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Adds the operating system's CA bundle, or `SSL_CERT_FILE`, to the JVM's default trust store. The
+/// bundled runtime would otherwise know only the CAs that it was built with.
+public final class SystemTrust extends Provider {
+  private static final String TYPE = "VexorSystemTrust";
+  private static final List<String> BUNDLES =
+      List.of(
+          "/etc/ssl/certs/ca-certificates.crt",
+          "/etc/pki/tls/certs/ca-bundle.crt",
+          "/etc/ssl/ca-bundle.pem",
+          "/etc/ssl/cert.pem");
+
+  private SystemTrust() {
+    super(TYPE, "1", "CAs of the JDK and the operating system");
+    put("KeyStore." + TYPE, Store.class.getName());
+  }
+
+  /// Reads nothing until TLS is used, and respects `javax.net.ssl.trustStore`.
+  public static void install() {
+    if (System.getProperty("javax.net.ssl.trustStore") != null
+        || System.getProperty("javax.net.ssl.trustStoreType") != null) {
+      return;
+    }
+    Security.addProvider(new SystemTrust());
+    System.setProperty("javax.net.ssl.trustStoreType", TYPE);
+  }
+
+  /// A read-only key store of trusted certificates.
+  public static final class Store extends KeyStoreSpi {
+    private final Map<String, Certificate> roots = new HashMap<>();
+
+    /// @param cacerts the JDK's own trust store
+    @Override
+    public void engineLoad(@Nullable InputStream cacerts, char @Nullable [] password)
+        throws IOException {
+      try {
+        KeyStore jdk = KeyStore.getInstance(KeyStore.getDefaultType());
+        jdk.load(cacerts, password);
+        for (String alias : Collections.list(jdk.aliases())) {
+          if (jdk.isCertificateEntry(alias)) {
+            roots.put(alias, jdk.getCertificate(alias));
+          }
+        }
+      } catch (GeneralSecurityException e) {
+        throw new IOException("cannot read the JDK's trust store", e);
+      }
+      Optional.ofNullable(System.getenv("SSL_CERT_FILE"))
+          .filter(name -> !name.isEmpty())
+          .map(Path::of)
+          .or(() -> BUNDLES.stream().map(Path::of).filter(Files::isReadable).findFirst())
+          .ifPresent(this::add);
+    }
+
+    private void add(Path bundle) {
+      try (InputStream in = new BufferedInputStream(Files.newInputStream(bundle))) {
+        CertificateFactory.getInstance("X.509")
+            .generateCertificates(in)
+            .forEach(root -> roots.put("system-" + roots.size(), root));
+      } catch (IOException | GeneralSecurityException e) {
+        System.getLogger(SystemTrust.class.getName())
+            .log(
+                System.Logger.Level.WARNING,
+                "cannot read the CA bundle " + bundle + ": " + e + "; check SSL_CERT_FILE");
+      }
+    }
+
+    @Override
+    public @Nullable Certificate engineGetCertificate(String alias) {
+      return roots.get(alias);
+    }
+
+    @Override
+    public Enumeration<String> engineAliases() {
+      return Collections.enumeration(roots.keySet());
+    }
+
+    @Override
+    public boolean engineContainsAlias(String alias) {
+      return roots.containsKey(alias);
+    }
+
+    @Override
+    public boolean engineIsCertificateEntry(String alias) {
+      return roots.containsKey(alias);
+    }
+
+    @Override
+    public int engineSize() {
+      return roots.size();
+    }
+
+    @Override
+    public @Nullable String engineGetCertificateAlias(Certificate certificate) {
+      return roots.keySet().stream()
+          .filter(alias -> certificate.equals(roots.get(alias)))
+          .findFirst()
+          .orElse(null);
+    }
+
+    @Override
+    public boolean engineIsKeyEntry(String alias) {
+      return false;
+    }
+
+    @Override
+    public @Nullable Key engineGetKey(String alias, char[] password) {
+      return null;
+    }
+
+    @Override
+    public Certificate @Nullable [] engineGetCertificateChain(String alias) {
+      return null;
+    }
+
+    @Override
+    public @Nullable Date engineGetCreationDate(String alias) {
+      return null;
+    }
+
+    @Override
+    public void engineSetKeyEntry(String alias, Key key, char[] password, Certificate[] chain) {
+      throw new UnsupportedOperationException("read-only");
+    }
+
+    @Override
+    public void engineSetKeyEntry(String alias, byte[] key, Certificate[] chain) {
+      throw new UnsupportedOperationException("read-only");
+    }
+
+    @Override
+    public void engineSetCertificateEntry(String alias, Certificate certificate) {
+      throw new UnsupportedOperationException("read-only");
+    }
+
+    @Override
+    public void engineDeleteEntry(String alias) {
+      throw new UnsupportedOperationException("read-only");
+    }
+
+    @Override
+    public void engineStore(OutputStream out, char[] password) {
+      throw new UnsupportedOperationException("read-only");
+    }
+  }
+}

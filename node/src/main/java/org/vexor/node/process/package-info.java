@@ -1,0 +1,8 @@
+/// The process around a running command: signals ([StopSignal], [HangupSignal]), systemd's watchdog
+/// ([HealthMonitor]), progress lines and the trust store. Start with [StopSignal].
+///
+/// Signal actions and shutdown hooks run on threads of the JVM, concurrently with the command.
+@NullMarked
+package org.vexor.node.process;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,76 @@
+package org.vexor.node.cli.aggregate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+import org.vexor.quic.tls.LocalAuthority;
+
+/// A node and an aggregator as services: TLS with a private CA, log rotation and `status --check`.
+final class AggregateCommandTest {
+  @TempDir private Path directory;
+
+  private String file(String name) {
+    return directory.resolve(name).toString();
+  }
+
+  private boolean contains(String name, String text) {
+    try {
+      return Files.readString(directory.resolve(name)).contains(text);
+    } catch (IOException _) {
+      return false; // not created yet
+    }
+  }
+
+  @Test
+  void aNodeReportsOverTlsAndSurvivesLogRotation() throws Exception {
+    LocalAuthority.create(
+            List.of(), List.of(InetAddress.getLoopbackAddress()), Instant.now(), new SecureRandom())
+        .save(directory);
+    try (var aggregator =
+        VexorProcess.start(
+            "aggregate", "--listen", "0", "--cert", file("cert.pem"), "--key", file("key.pem"))) {
+      aggregator.await(() -> aggregator.out().size() == 3);
+      String url = aggregator.out().getLast().replaceFirst(".* ", "");
+      assertTrue(url.startsWith("https://"), url);
+      try (var node =
+          VexorProcess.startWith(
+              Map.of("SSL_CERT_FILE", file("ca.pem")),
+              "run",
+              "--expected-shred-version=1",
+              "--tvu-bind=127.0.0.1:0",
+              "--backend=udp",
+              "--report-as=a",
+              "--report-to=" + url,
+              "--log=" + file("log"),
+              "--log-level=tvu=debug",
+              "--events=/dev/full",
+              "--status-socket=" + file("socket"))) {
+        aggregator.awaitErr("node a connected"::equals);
+        node.await(
+            () ->
+                contains("log", "warning output events: cannot write")
+                    && contains("log", "debug   tvu: "));
+        assertEquals(1, CliRun.of("status", "--check", "--socket", file("socket")).exitCode());
+        Files.delete(directory.resolve("log"));
+        assertEquals(
+            0, new ProcessBuilder("sh", "-c", "kill -USR1 " + node.pid()).start().waitFor());
+        node.await(() -> contains("log", ""));
+        assertEquals(0, node.terminate());
+        assertTrue(contains("log", "lines were not written before exit"));
+      }
+      aggregator.awaitErr("warning: node a stopped reporting"::equals);
+    }
+  }
+}

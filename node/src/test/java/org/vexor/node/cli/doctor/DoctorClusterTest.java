@@ -1,0 +1,104 @@
+package org.vexor.node.cli.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.localnet.Consensus;
+import org.vexor.localnet.LocalnetRules;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+import org.vexor.node.cli.localnet.RunningLocalnet;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.rpc.StubRpc;
+
+/// `vexor doctor` against clusters on loopback.
+final class DoctorClusterTest {
+  private static CliRun doctor(Object entrypoint, Object rpc, int seconds) {
+    return CliRun.of(
+        "doctor",
+        "--json",
+        "--entrypoint=" + entrypoint,
+        "--rpc=" + rpc + "/?api-key=hunter2",
+        "--tvu-bind=127.0.0.1:0",
+        "--cluster-timeout=" + seconds);
+  }
+
+  private static void assertState(CliRun run, String state, String... checks) throws IOException {
+    List<String> found =
+        new ObjectMapper()
+            .readTree(run.out())
+            .path("checks")
+            .valueStream()
+            .filter(check -> check.path("state").asText().equals(state))
+            .map(check -> check.path("check").asText())
+            .toList();
+    assertTrue(found.containsAll(List.of(checks)), run.out() + run.err());
+    assertFalse((run.out() + run.err()).contains("hunter2"));
+  }
+
+  @Test
+  void aHealthyClusterPasses(@TempDir Path ledger) throws Exception {
+    try (var cluster =
+            new RunningLocalnet(LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW));
+        var _ =
+            IpEchoServer.start(
+                cluster.localnet().entrypoint(), cluster.localnet().cluster().shredVersion());
+        var repairPeer =
+            VexorProcess.start(
+                "run",
+                "--backend=udp",
+                "--tvu-bind=127.0.0.1:0",
+                "--ledger=" + ledger,
+                "--entrypoint=" + cluster.localnet().entrypoint(),
+                "--rpc=" + cluster.url())) {
+      repairPeer.awaitErr(line -> line.matches("gossip: [1-9] peers"));
+      CliRun run = doctor(cluster.localnet().entrypoint(), cluster.url(), 60);
+      assertState(
+          run,
+          "ok",
+          "entrypoint",
+          "gossip_port",
+          "tvu_port",
+          "rpc",
+          "leader_schedule",
+          "validator_set",
+          "gossip",
+          "shreds",
+          "repair",
+          "certificate");
+      assertEquals(0, run.exitCode());
+    }
+  }
+
+  @Test
+  void aClusterThatSendsNoUdpFailsTheLiveChecks() throws IOException {
+    try (var rpc = new StubRpc(Keypair.generate().publicKey().toString());
+        var echo = IpEchoServer.start(Endpoint.loopback(0), 7)) {
+      CliRun run = doctor(echo.localEndpoint(), rpc.url(), 1);
+      assertState(run, "ok", "entrypoint", "clock", "validator_set");
+      assertState(run, "problem", "gossip", "shreds", "repair", "certificate");
+      assertEquals(1, run.exitCode());
+    }
+  }
+
+  @Test
+  void checksThatCannotBeMadeAreNotReportedAsPassed() throws IOException {
+    try (var closed = new Socket()) {
+      closed.bind(Endpoint.loopback(0).toSocketAddress());
+      Endpoint closedPort = Endpoint.loopback(closed.getLocalPort());
+      CliRun run = doctor(closedPort, "http://" + closedPort, 1);
+      assertState(run, "problem", "entrypoint", "rpc");
+      assertState(run, "unknown", "tvu_port", "clock", "shreds", "certificate");
+    }
+  }
+}

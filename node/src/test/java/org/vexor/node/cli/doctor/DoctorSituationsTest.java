@@ -1,0 +1,113 @@
+package org.vexor.node.cli.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.vexor.node.Main;
+import org.vexor.testkit.net.RequiresRoot;
+
+/// `vexor doctor --json` in processes with missing capabilities or a seccomp filter.
+@RequiresRoot
+final class DoctorSituationsTest {
+  /// @param wrappers commands that restrict the process that they start
+  private static JsonNode doctor(List<String> wrappers, String main, String... mainArguments)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(wrappers);
+    command.addAll(
+        List.of(
+            System.getProperty("java.home") + "/bin/java",
+            "-XX:TieredStopAtLevel=1",
+            "--enable-native-access=ALL-UNNAMED",
+            "-Dvexor.script=vexor",
+            "-cp",
+            System.getProperty("java.class.path", ""),
+            main));
+    command.addAll(Arrays.asList(mainArguments));
+    command.addAll(List.of("doctor", "--json", "--interface", "lo"));
+    Process process =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    int exitCode = process.waitFor();
+    assertTrue(exitCode == 0 || exitCode == 1, "exit code " + exitCode + ": " + out);
+    return new ObjectMapper().readTree(out);
+  }
+
+  private static String state(JsonNode diagnosis, String topic) {
+    return DoctorCommandTest.find(diagnosis, topic).orElseThrow().path("state").asText();
+  }
+
+  private static String fact(JsonNode diagnosis, String topic) {
+    return DoctorCommandTest.find(diagnosis, topic).orElseThrow().path("fact").asText();
+  }
+
+  private static JsonNode attempt(JsonNode diagnosis) {
+    return diagnosis.path("attempts").path(0);
+  }
+
+  @Test
+  void eachMissingCapabilityIsReportedAndDisablesAfXdp() throws Exception {
+    for (String name : List.of("net_raw", "ipc_lock")) {
+      JsonNode diagnosis =
+          doctor(
+              List.of("prlimit", "--memlock=65536", "setpriv", "--bounding-set=-" + name),
+              Main.class.getName());
+      boolean memory = name.equals("ipc_lock");
+      assertEquals(memory ? "ok" : "problem", state(diagnosis, "capabilities"));
+      assertEquals(memory ? "problem" : "ok", state(diagnosis, "memlock"));
+      assertEquals("AF_XDP", attempt(diagnosis).path("backend").asText());
+      assertFalse(attempt(diagnosis).path("open").asBoolean(), diagnosis::toString);
+      String outcome = attempt(diagnosis).path("outcome").asText();
+      assertTrue(outcome.contains(memory ? "CAP_IPC_LOCK" : "lacks CAP_NET_RAW"), outcome);
+      assertFalse(attempt(diagnosis).path("remedy").asText().isEmpty());
+    }
+  }
+
+  @Test
+  void aProcessWithoutAnyCapabilityGetsACommandToPaste() throws Exception {
+    // Root without capabilities, which can still read the test's class path.
+    JsonNode diagnosis =
+        doctor(List.of("setpriv", "--securebits=+noroot", "--inh-caps=-all"), Main.class.getName());
+    JsonNode finding = DoctorCommandTest.find(diagnosis, "capabilities").orElseThrow();
+    assertEquals(
+        "AF_XDP cannot be used: missing CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF",
+        finding.path("meaning").asText());
+    JsonNode remedy = finding.path("remedies").path(0);
+    assertEquals("command", remedy.path("kind").asText());
+    assertTrue(remedy.path("paste").asText().contains("setcap "), remedy::toString);
+    assertTrue(remedy.path("undo").asText().contains("rm -f "), remedy::toString);
+    assertTrue(remedy.path("paste").asText().contains("-m 0500"), remedy::toString);
+    assertFalse(remedy.path("paste").asText().contains("java"), remedy::toString);
+  }
+
+  @Test
+  void aSeccompErrnoIsDistinguishedFromAMissingCapability() throws Exception {
+    JsonNode diagnosis = doctor(List.of(), RefusedCalls.class.getName(), "BPF=1,IO_URING_SETUP=38");
+    assertEquals("ok", state(diagnosis, "capabilities"));
+    assertEquals("problem", state(diagnosis, "seccomp"));
+    String fact = fact(diagnosis, "seccomp");
+    assertTrue(fact.contains("bpf() failed: EPERM although"), fact);
+    assertTrue(fact.contains("io_uring_setup() failed: ENOSYS"), fact);
+    assertEquals("problem", state(diagnosis, "bpf_program"));
+    assertEquals("problem", state(diagnosis, "io_uring"));
+    assertEquals("UDP", diagnosis.path("backend").asText());
+  }
+
+  @Test
+  void aFatalSeccompFilterIsDetectedInAChildProcess() throws Exception {
+    JsonNode diagnosis =
+        doctor(List.of(), RefusedCalls.class.getName(), "BPF=kill,IO_URING_ENTER=kill");
+    String fact = fact(diagnosis, "seccomp");
+    assertTrue(fact.contains("kills the process for bpf() (SIGSYS)"), fact);
+    assertTrue(fact.contains("kills the process for io_uring_enter() (SIGSYS)"), fact);
+    assertEquals("UDP", diagnosis.path("backend").asText());
+  }
+}

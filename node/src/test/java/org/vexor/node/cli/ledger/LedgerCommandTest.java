@@ -1,0 +1,112 @@
+package org.vexor.node.cli.ledger;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+import org.vexor.testkit.Fixtures;
+import org.vexor.testkit.net.RequiresRoot;
+
+final class LedgerCommandTest {
+  @TempDir private Path directory;
+
+  private static CliRun succeed(String... arguments) {
+    CliRun run = CliRun.of(arguments);
+    assertEquals(0, run.exitCode(), run.err());
+    return run;
+  }
+
+  @Test
+  void importsInspectsVerifiesAndExports() {
+    String capture = Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz").toString();
+    String ledger = directory.resolve("ledger").toString();
+    String out = succeed("ledger", "import", ledger, capture).out();
+    assertEquals("1,088 shreds added, 0 duplicates, 0 invalid datagrams\n", out);
+    out = succeed("ledger", "import", ledger, capture).out();
+    assertEquals("0 shreds added, 1,088 duplicates, 0 invalid datagrams\n", out);
+    out = succeed("ledger", "info", ledger).out();
+    assertTrue(out.startsWith("3 slots from 157 to 159, 1,088 shreds in 1 file"), out);
+    assertEquals(
+        "1,088 shreds intact, 0 bytes damaged\n", succeed("ledger", "verify", ledger).out());
+
+    for (String name : new String[] {"all.pcap", "all.bin.gz"}) {
+      String file = directory.resolve(name).toString();
+      succeed("ledger", "export", ledger, file);
+      assertEquals(
+          succeed("shreds", "decode", capture).out(),
+          succeed("shreds", "decode", file).out(),
+          name);
+      assertEquals(2, CliRun.of("ledger", "export", ledger, file).exitCode(), "is there already");
+    }
+    assertEquals(
+        succeed("shreds", "decode", "--json", capture).out(),
+        succeed("ledger", "slot", "--json", ledger, "157-159").out());
+  }
+
+  @Test
+  void reportsALedgerPathThatIsNotADirectory() throws IOException {
+    Path file = Files.createFile(directory.resolve("file"));
+    CliRun run =
+        CliRun.of("run", "--shred-version=5", "--tvu-bind=127.0.0.1:0", "--ledger=" + file);
+    assertEquals("vexor: --ledger " + file + ": not a directory\n", run.err());
+    assertEquals(2, run.exitCode());
+  }
+
+  @Test
+  @RequiresRoot
+  void reportsAReadOnlyFileSystem() throws Exception {
+    List<String> onReadOnlyDisk =
+        List.of(
+            "unshare",
+            "--mount",
+            "sh",
+            "-c",
+            "mount -t tmpfs -o ro none \"$0\" && exec \"$@\"",
+            directory.toString());
+    try (VexorProcess node =
+        VexorProcess.startBehind(
+            onReadOnlyDisk,
+            "run",
+            "--shred-version=5",
+            "--tvu-bind=127.0.0.1:0",
+            "--ledger=" + directory)) {
+      assertEquals(2, node.awaitEnd());
+      assertEquals(
+          "vexor: --ledger "
+              + directory
+              + ": Read-only file system; under systemd, add the directory to ReadWritePaths= with 'systemctl edit'",
+          node.err().getLast());
+    }
+  }
+
+  @Test
+  void reportsMissingAndCorruptData() throws IOException {
+    String ledger = directory.resolve("ledger").toString();
+    assertEquals(
+        "vexor: " + ledger + ": no such directory\n", CliRun.of("ledger", "info", ledger).err());
+    String capture = Fixtures.solana("alpenglow/tower.shreds.gz").toString();
+    succeed("ledger", "import", ledger, capture);
+    assertEquals(2, CliRun.of("ledger", "slot", ledger, "5").exitCode());
+    assertEquals(2, CliRun.of("ledger", "slot", ledger, "9-5").exitCode());
+    Path file;
+    try (var files = Files.newDirectoryStream(Path.of(ledger), "*.shreds")) {
+      file = files.iterator().next();
+    }
+    try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
+      damaged.seek(5_000);
+      damaged.write(1);
+      damaged.write(2);
+    }
+    CliRun run = CliRun.of("ledger", "verify", ledger);
+    assertEquals(2, run.exitCode());
+    assertEquals("vexor: " + file + ": 1219 bytes are corrupt\n", run.err());
+  }
+}

@@ -1,0 +1,130 @@
+package org.vexor.node.cli.localnet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.vexor.localnet.Cluster;
+import org.vexor.localnet.Consensus;
+import org.vexor.localnet.LocalnetRules;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.RankMapJson;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+
+/// The RPC methods that SDKs and `vexor run --rpc` call on a localnet.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class LocalnetRpcTest {
+  private static final long SOL = 1_000_000_000;
+
+  private final RunningLocalnet cluster =
+      new RunningLocalnet(
+          LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW).withAccounts().withTree());
+  private final RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10));
+  private final ClusterRpc rpc = new ClusterRpc(client);
+
+  @AfterAll
+  void end() {
+    client.close();
+    cluster.close();
+  }
+
+  @Test
+  void servesTheStakeDistribution() throws RpcException {
+    Map<Pubkey, Long> stakes = new HashMap<>();
+    cluster
+        .localnet()
+        .cluster()
+        .members()
+        .forEach(member -> stakes.put(member.identity().publicKey(), member.lamports()));
+    assertEquals(stakes, rpc.stakes());
+    var second = cluster.localnet().cluster().members().get(1);
+    assertEquals(second.lamports(), rpc.voteAccountStake(second.voteAccount()).orElseThrow());
+  }
+
+  @Test
+  void servesTheValidatorSetAndTheGenesisCertificate() throws RpcException {
+    JsonNode answer = client.call("getRankMap", 1);
+    assertTrue(answer.at("/context/slot").isIntegralNumber(), answer.toString());
+    RankMap ranks = RankMapJson.parse(answer.path("value"));
+    assertEquals(3, ranks.validators().size());
+    assertEquals(answer.path("value"), client.call("getVatActiveSetRankMap", 1).path("value"));
+    assertEquals(
+        cluster.localnet().cluster().members().stream().mapToLong(Cluster.Member::lamports).sum(),
+        ranks.totalStake());
+    assertTrue(client.call("getRankMap", 1_000_000).path("value").isNull(), "of another epoch");
+    JsonNode genesis = client.call("getAgGenesisCert");
+    assertEquals(0, genesis.at("/block/slot").asLong(-1));
+    assertEquals(32, genesis.at("/block/blockId").size());
+    assertEquals(192, genesis.at("/signature/signature").size());
+  }
+
+  @Test
+  void airdroppedLamportsCanBeSpent() throws RpcException {
+    cluster.awaitBlock();
+    TransactionSigner payer = TransactionSigner.of(Keypair.generate());
+    Pubkey payee = Keypair.generate().publicKey();
+    assertTrue(client.call("getAccountInfo", payer.pubkey().toString()).path("value").isNull());
+    RpcException empty = assertThrows(RpcException.class, () -> send(payer, payee, SOL));
+    assertTrue(
+        empty.toString().contains("Attempt to debit an account but found no record"),
+        empty.toString());
+
+    JsonNode airdrop = client.call("requestAirdrop", payer.pubkey().toString(), 2 * SOL);
+    cluster.awaitBlockWith(Signature.fromBase58(airdrop.asText()));
+    assertEquals(2 * SOL, processed(payer.pubkey()));
+    cluster.awaitBlockWith(send(payer, payee, SOL));
+    assertEquals(SOL, processed(payee));
+    assertEquals(SOL - 5_000, processed(payer.pubkey()));
+    RpcException insufficientFunds =
+        assertThrows(RpcException.class, () -> send(payer, payee, SOL));
+    assertTrue(
+        insufficientFunds.toString().contains("custom program error: 0x1"),
+        insufficientFunds.toString());
+    JsonNode account =
+        client
+            .call(
+                "getAccountInfo",
+                payee.toString(),
+                Map.of("encoding", "base64", "commitment", "processed"))
+            .path("value");
+    assertEquals("11111111111111111111111111111111", account.path("owner").asText());
+    assertEquals(SOL, account.path("lamports").asLong());
+  }
+
+  private long processed(Pubkey key) throws RpcException {
+    return client
+        .call("getBalance", key.toString(), Map.of("commitment", "processed"))
+        .path("value")
+        .asLong();
+  }
+
+  private Signature send(TransactionSigner from, Pubkey to, long lamports) throws RpcException {
+    Transaction transaction =
+        Transaction.sign(
+            new MessageBuilder(from.pubkey())
+                .add(SystemProgram.transfer(from.pubkey(), to, lamports))
+                .buildLegacy(rpc.latestBlockhash("processed").blockhash()),
+            List.of(from));
+    String text = Base64.getEncoder().encodeToString(transaction.toByteArray());
+    return Signature.fromBase58(
+        client.call("sendTransaction", text, Map.of("encoding", "base64")).asText());
+  }
+}

@@ -1,0 +1,120 @@
+package org.vexor.node.cli.localnet;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.vexor.localnet.EngineFactory;
+import org.vexor.localnet.Localnet;
+import org.vexor.localnet.LocalnetListener;
+import org.vexor.localnet.LocalnetOptions;
+import org.vexor.localnet.LocalnetRules;
+import org.vexor.localnet.SlotReport;
+import org.vexor.serve.rpc.RpcServer;
+import org.vexor.solana.Signature;
+
+/// A localnet, by default of three nodes, with QUIC TPU ports and JSON-RPC and WebSocket on one
+/// port. Runs until it is closed.
+public final class RunningLocalnet implements AutoCloseable {
+  private static final long TIMEOUT_NS = 20_000_000_000L;
+
+  private static final LocalnetListener SILENT =
+      new LocalnetListener() {
+        @Override
+        public void discovered(long tookNs) {}
+
+        @Override
+        public void slot(SlotReport report) {}
+
+        @Override
+        public void skipped(long slot, int leader, long lateNs) {}
+      };
+
+  private final Localnet localnet;
+  private final Thread running;
+  private final RpcServer server;
+
+  /// Starts three nodes with the default rules, which keep no accounts.
+  public RunningLocalnet() {
+    this(LocalnetRules.DEFAULT);
+  }
+
+  /// Starts three nodes.
+  public RunningLocalnet(LocalnetRules rules) {
+    this(LocalnetOptions.DEFAULT.withNodes(3).withRules(rules));
+  }
+
+  /// Starts a localnet that generates no transactions itself.
+  public RunningLocalnet(LocalnetOptions options) {
+    localnet =
+        new Localnet(
+            options.withTransactionsPerSecond(0).withQuic(),
+            EngineFactory.best(),
+            System::nanoTime,
+            System::currentTimeMillis,
+            SILENT);
+    running = Thread.ofPlatform().daemon().unstarted(localnet::run);
+    running.start();
+    server = serve();
+  }
+
+  /// Starts another RPC server, which the caller must close.
+  public RpcServer serve() {
+    try {
+      return RpcServer.start(
+          new LocalnetRpc(localnet),
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+          "0");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public Localnet localnet() {
+    return localnet;
+  }
+
+  /// Waits for the first block.
+  public void awaitBlock() {
+    await("a block", () -> localnet.view().blocks().latest().slot() > 0);
+  }
+
+  /// Waits until a block contains the transaction.
+  public void awaitBlockWith(Signature signature) {
+    await("a block with it", () -> localnet.view().slotOf(signature).isPresent());
+  }
+
+  private static void await(String what, BooleanSupplier condition) {
+    long startNs = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - startNs > TIMEOUT_NS) {
+        throw new IllegalStateException("not in 20 s: " + what);
+      }
+      LockSupport.parkNanos(5_000_000);
+    }
+  }
+
+  /// The JSON-RPC URL.
+  public URI url() {
+    return URI.create("http://127.0.0.1:" + server.address().getPort());
+  }
+
+  /// The WebSocket URL.
+  public URI webSocket() {
+    return URI.create("ws://127.0.0.1:" + server.address().getPort());
+  }
+
+  @Override
+  public void close() {
+    server.close();
+    localnet.stop();
+    try {
+      running.join(TIMEOUT_NS / 1_000_000);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

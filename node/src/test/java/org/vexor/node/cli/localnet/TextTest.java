@@ -1,0 +1,41 @@
+package org.vexor.node.cli.localnet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.localnet.LocalnetSummary;
+import org.vexor.localnet.ShredAccount;
+
+final class TextTest {
+  private static String verdict(long blocks, long skipped) {
+    var shreds = new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of());
+    return Text.summary(
+            new LocalnetSummary(
+                2,
+                blocks,
+                skipped,
+                blocks,
+                List.of(),
+                0,
+                0,
+                0,
+                List.of(0L, 0L),
+                0,
+                0,
+                shreds,
+                Optional.empty()),
+            16)
+        .getLast();
+  }
+
+  @Test
+  void theVerdictStatesSkippedSlots() {
+    assertEquals("16 blocks complete, no slots skipped, shred counters reconcile", verdict(16, 0));
+    assertEquals(
+        "6 blocks complete, 10 of 16 slots skipped, shred counters reconcile", verdict(6, 10));
+    assertEquals("FAILED: no block was produced; 4 of 4 slots skipped", verdict(0, 4));
+  }
+}

@@ -1,0 +1,67 @@
+package org.vexor.node.cli.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.cli.CliRun;
+
+final class ProxyCommandTest {
+  @TempDir private Path directory;
+
+  @Test
+  void printsItsTemplateAndCaAndExits() {
+    Path pki = directory.resolve("own");
+    CliRun run =
+        CliRun.of(
+            "proxy",
+            "--listen",
+            "127.0.0.1:0",
+            "--self-signed",
+            pki.toString(),
+            "--seconds",
+            "1",
+            "--status-socket",
+            "none");
+    assertEquals(0, run.exitCode(), run.err());
+    assertTrue(
+        run.out().contains("/.well-known/masque/udp/{target_host}/{target_port}/"), run.out());
+    assertTrue(run.out().contains(pki.resolve("ca.pem").toString()), run.out());
+    assertTrue(run.out().contains("tunnels_udp"), run.out());
+    assertTrue(Files.exists(pki.resolve("key.pem")));
+  }
+
+  @Test
+  void invalidArgumentsGiveOneErrorLine() throws Exception {
+    Path config = Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nlissten = \"x\"\n");
+    Path auth = Files.writeString(directory.resolve("auth"), "basic bob\n");
+    Path emptyAuth = Files.writeString(directory.resolve("nobody"), "# none\n");
+    String pki = directory.resolve("own").toString();
+    String loopback = "127.0.0.1:0";
+    String[][] wrong = {
+      {},
+      {"--listen", "nowhere", "--self-signed", pki},
+      {"--listen", loopback},
+      {"--listen", "0.0.0.0:0", "--self-signed", pki},
+      {"--listen", loopback, "--self-signed", pki, "--allow", "10.0.0.1/8"},
+      {"--listen", loopback, "--self-signed", pki, "--auth", auth.toString()},
+      {"--listen", loopback, "--self-signed", pki, "--auth", emptyAuth.toString()},
+      {"--listen", loopback, "--cert", "/absent.pem", "--key", "/absent.pem"},
+      {"--listen", loopback, "--self-signed", pki, "--cores", "0"},
+      {"--config", config.toString()},
+      {"--config", directory.resolve("absent.toml").toString()},
+    };
+    for (String[] arguments : wrong) {
+      var command = new ArrayList<>(List.of("proxy", "--seconds", "1"));
+      command.addAll(List.of(arguments));
+      CliRun run = CliRun.of(command.toArray(String[]::new));
+      assertEquals(2, run.exitCode(), command + ": " + run.err());
+      assertEquals(1, run.errLines().size(), run.err());
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package org.vexor.node.cli.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.vexor.runtime.finality.FinalBlock;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.store.ChainEntry;
+
+final class FinalityEventsTest {
+  private static final BlockRef BLOCK = new BlockRef(11, Hash.ZERO);
+
+  private static List<String> lines(boolean json) {
+    var text = new StringWriter();
+    var events = new FinalityEvents(new PrintWriter(text), json);
+    events.finalized(
+        new FinalBlock(
+            BLOCK, 10, FinalBlock.How.FAST, 900, 1_000, OptionalLong.empty(), OptionalLong.of(12)));
+    events.gap(new ChainEntry.Gap(12, 20, ChainEntry.Reason.UNAVAILABLE));
+    events.unverified(
+        new FinalBlock(
+            BLOCK, -1, FinalBlock.How.NAMED, 0, 0, OptionalLong.empty(), OptionalLong.empty()));
+    return text.toString().replace('"', '\'').replace(Hash.ZERO.toString(), "ID").lines().toList();
+  }
+
+  @Test
+  void json() {
+    assertEquals(
+        List.of(
+            "{'event':'finalized','slot':11,'block_id':'ID','finality':'fast','verified':true,'stake':900,'total_stake':1000,'by_slot':12,'parent_slot':10}",
+            "{'event':'gap','first_slot':12,'last_slot':20,'reason':'unavailable'}",
+            "{'event':'finalized','slot':11,'block_id':'ID','finality':'named','verified':false}"),
+        lines(true));
+  }
+
+  @Test
+  void text() {
+    assertEquals(
+        List.of(
+            "gap in slots 12 to 20: no peer served the missing blocks in time",
+            "slot 11 final: certificate not verified"),
+        lines(false).subList(1, 3));
+  }
+}

@@ -1,0 +1,174 @@
+package org.vexor.node.cli.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.GeneratedCapture;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+
+final class RunCommandTest {
+  @TempDir private Path temporary;
+
+  /// End to end: start, shreds from a second command, status, shutdown.
+  @Test
+  void receivesBlocksReportsStatusAndReconcilesCounters() throws Exception {
+    Path directory =
+        Files.createDirectory(
+            temporary.resolve("private"),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    String socket = directory.resolve("status.sock").toString();
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
+    try (VexorProcess node =
+        VexorProcess.start(
+            "run",
+            "--shred-version",
+            Integer.toString(GeneratedCapture.VERSION),
+            "--leader",
+            capture.leader(),
+            "--tvu-bind",
+            "127.0.0.1:0",
+            "--backend",
+            "udp",
+            "--threads",
+            "dedicated",
+            "--metrics",
+            "0",
+            "--status-socket",
+            socket)) {
+      String port = node.awaitErr(line -> line.startsWith("  port ")).strip().split(" +", -1)[1];
+      CliRun replay =
+          CliRun.of("shreds", "replay", capture.file().toString(), "--to", port, "--rate", "20000");
+      assertEquals(0, replay.exitCode(), replay.err());
+      node.await(() -> node.out().size() == 5);
+      JsonNode status = status(socket);
+      CliRun text = CliRun.of("status", "--socket", socket);
+      assertTrue(text.out().contains("not tried, udp was requested"), text.out());
+      String metrics = fetch(node.awaitErr(line -> line.startsWith("  metrics ")));
+      assertTrue(metrics.contains("\nvexor_tvu_blocks_complete_total 5\n"), metrics);
+      assertEquals(0, node.terminate());
+
+      assertEquals("TVU started with UDP", node.err().getFirst());
+      assertTrue(
+          node.err().contains("  not AF_XDP    not tried, udp was requested"), message(node));
+      assertTrue(node.out().stream().allMatch(line -> line.contains(" complete: ")), message(node));
+      assertEquals(
+          List.of(
+              "AF_XDP off",
+              "io_uring off",
+              "UDP ready",
+              "TVU ready",
+              "Consensus ready",
+              "threads ready",
+              "output log ready",
+              "output stdout ready"),
+          status.path("components").valueStream().map(RunCommandTest::state).toList());
+      assertEquals(
+          capture.shreds(), status.path("engine").path("totals").path("received_packets").asLong());
+      String summary = node.awaitErr(line -> line.startsWith("datagrams "));
+      assertTrue(summary.startsWith("datagrams " + capture.shreds() + " = kept "), summary);
+      assertTrue(summary.endsWith("+ dropped 0"), summary);
+      assertTrue(Files.notExists(Path.of(socket)));
+    }
+  }
+
+  private static JsonNode status(String socket) throws Exception {
+    CliRun run = CliRun.of("status", "--json", "--socket", socket);
+    assertEquals(0, run.exitCode(), run.err());
+    return new ObjectMapper().readTree(run.out());
+  }
+
+  private static String fetch(String line) throws Exception {
+    URI uri = URI.create(line.strip().split(" +", -1)[1]);
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      return client
+          .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+          .body();
+    }
+  }
+
+  private static String state(JsonNode component) {
+    return component.path("component").asText() + " " + component.path("state").asText();
+  }
+
+  private static String message(VexorProcess node) {
+    return node.out() + "\n" + node.err();
+  }
+
+  @Test
+  void invalidArgumentsGiveOneErrorLine() {
+    String[][] wrong = {
+      {"--backend", "af_xdp", "--tvu-bind", "127.0.0.1:0"},
+      {"--backend", "af_xdp", "--interface", "no-such-interface"},
+      {"--backend", "quantum"},
+      {"--xdp-mode", "fast"},
+      {"--queues", "x"},
+      {"--threads", "many"},
+      {"--idle", "never"},
+      {"--tvu-bind", "9004"},
+      {"--leader", "x"},
+    };
+    for (String[] options : wrong) {
+      var arguments = new String[options.length + 3];
+      arguments[0] = "run";
+      arguments[1] = "--shred-version";
+      arguments[2] = "1";
+      System.arraycopy(options, 0, arguments, 3, options.length);
+      CliRun run = CliRun.of(arguments);
+      assertEquals(2, run.exitCode(), run.err());
+      assertEquals(1, run.errLines().size(), run.err());
+      assertEquals("", run.out());
+    }
+  }
+
+  @Test
+  void honoursQuietAndLogFormat() throws Exception {
+    Path directory =
+        Files.createDirectory(
+            temporary.resolve("quiet"),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Path socket = directory.resolve("status.sock");
+    String[] node = {
+      "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0", "--backend", "udp"
+    };
+    try (VexorProcess quiet =
+            VexorProcess.start(with(node, "--quiet", "--status-socket", socket.toString()));
+        VexorProcess json = VexorProcess.start(with(node, "--log-format", "json"))) {
+      JsonNode first = new ObjectMapper().readTree(json.awaitErr(line -> line.contains("TVU")));
+      assertEquals("TVU started with UDP", first.path("message").asText());
+      assertEquals("info", first.path("level").asText());
+      quiet.await(() -> Files.exists(socket));
+      assertEquals(0, quiet.terminate());
+      assertEquals(
+          List.of("warning: leader signatures are NOT checked"),
+          quiet.err().stream().map(line -> line.replaceFirst(": set .*", "")).toList());
+    }
+    CliRun wrong = CliRun.of(with(node, "--quiet", "--threads", "many"));
+    assertEquals(1, wrong.errLines().size(), wrong.err());
+  }
+
+  private static String[] with(String[] arguments, String... more) {
+    return Stream.of(arguments, more).flatMap(Stream::of).toArray(String[]::new);
+  }
+
+  @Test
+  void statusWithoutANodeGivesOneErrorLine() {
+    CliRun run = CliRun.of("status", "--socket", temporary.resolve("none.sock").toString());
+    assertEquals(2, run.exitCode());
+    assertEquals(1, run.errLines().size(), run.err());
+    assertTrue(run.err().contains("cannot connect to the status socket"), run.err());
+  }
+}

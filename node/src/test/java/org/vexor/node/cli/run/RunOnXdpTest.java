@@ -1,0 +1,196 @@
+package org.vexor.node.cli.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.node.GeneratedCapture;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+/// `vexor run` on AF_XDP in one host, `vexor shreds replay` in another.
+@RequiresRoot
+final class RunOnXdpTest {
+  private static final int SLOTS = 40;
+
+  @TempDir private Path temporary;
+
+  @Test
+  void completesBlocksAndReportsAfXdp() throws Exception {
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
+    try (VirtualHosts hosts = VirtualHosts.create("vxrun");
+        VexorProcess node = node(hosts, capture)) {
+      node.awaitErr(line -> line.startsWith("  driver "));
+      assertEquals("TVU started with AF_XDP acceleration", node.err().getFirst());
+      assertTrue(node.err().contains("  interface     v0, queue 0"), node.err().toString());
+      replay(hosts, capture, "20000");
+      node.await(() -> node.out().size() == SLOTS);
+      JsonNode status = status();
+      assertEquals("ready", component(status, "AF_XDP").path("state").asText());
+      assertEquals("ready", component(status, "TVU").path("state").asText());
+      JsonNode engine = status.path("engine");
+      assertEquals("AF_XDP", engine.path("backend").asText());
+      assertEquals("v0", engine.path("device").path("interface").asText());
+      assertEquals(capture.shreds(), engine.path("totals").path("received_packets").asLong());
+      node.terminate();
+      String summary = node.awaitErr(line -> line.startsWith("datagrams "));
+      assertTrue(summary.startsWith("datagrams " + capture.shreds() + " = "), summary);
+      assertTrue(summary.endsWith("+ dropped 0"), summary);
+      node.awaitErr(("blocks complete " + SLOTS + ", slots abandoned 0")::equals);
+    }
+  }
+
+  /// Sends at full speed to a JVM that has just started. Every lost datagram must be counted.
+  @Test
+  void everyDatagramSentAtFullSpeedIsAccountedFor() throws Exception {
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 2 * SLOTS);
+    try (VirtualHosts hosts = VirtualHosts.create("vxrun");
+        VexorProcess node = node(hosts, capture)) {
+      node.awaitErr(line -> line.startsWith("  driver "));
+      replay(hosts, capture, "0");
+      node.await(() -> offered() == capture.shreds());
+      node.terminate();
+      long reached = first("datagrams (\\d+) = .*", node).orElseThrow();
+      long lost = first("lost before that: (\\d+) .*", node).orElse(0);
+      assertEquals(capture.shreds(), reached + lost, node.err().toString());
+    }
+  }
+
+  /// The node's count of received plus dropped datagrams.
+  private long offered() {
+    try {
+      JsonNode engine = status().path("engine");
+      long lost = engine.path("drops").valueStream().mapToLong(JsonNode::asLong).sum();
+      return engine.path("totals").path("received_packets").asLong() + lost;
+    } catch (Exception e) {
+      throw new AssertionError("no status", e);
+    }
+  }
+
+  private static OptionalLong first(String pattern, VexorProcess node) {
+    return node.err().stream()
+        .map(Pattern.compile(pattern)::matcher)
+        .filter(Matcher::matches)
+        .mapToLong(matcher -> Long.parseLong(matcher.group(1)))
+        .findFirst();
+  }
+
+  @Test
+  void reportsTheLossAndRecoveryOfTheInterface() throws Exception {
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), SLOTS);
+    try (VirtualHosts hosts = VirtualHosts.create("vxrun");
+        VexorProcess node = node(hosts, capture)) {
+      node.awaitErr(line -> line.startsWith("  driver "));
+      hosts.right().ip("link", "set", "v0", "down");
+      String lost = node.awaitErr(line -> line.startsWith("TVU now on "));
+      assertTrue(lost.contains("not AF_XDP, interface v0 is down"), lost);
+      JsonNode status = status();
+      assertEquals("off", component(status, "AF_XDP").path("state").asText());
+      assertEquals("interface v0 is down", component(status, "AF_XDP").path("why").asText());
+      assertEquals("degraded", component(status, "TVU").path("state").asText());
+      hosts.right().ip("link", "set", "v0", "up");
+      node.awaitErr(line -> line.startsWith("TVU now on AF_XDP"));
+      assertEquals("ready", component(status(), "TVU").path("state").asText());
+      replay(hosts, capture, "20000");
+      node.await(() -> node.out().size() == SLOTS);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"af_xdp", "udp"})
+  void parallelThreadsCompleteBlocksAndForwardThroughTheActiveBackend(String backend)
+      throws Exception {
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 4);
+    try (var hosts = VirtualHosts.create("vxrun", VirtualHosts.Options.standard().withQueues(2))) {
+      hosts.right().ip("neigh", "add", "10.77.0.9", "lladdr", "02:00:00:00:00:09", "dev", "v0");
+      try (var node =
+          VexorProcess.startBehind(
+              List.of("ip", "netns", "exec", hosts.right().namespace()),
+              "run",
+              "--shred-version=" + GeneratedCapture.VERSION,
+              "--leader=" + capture.leader(),
+              "--backend=" + backend,
+              "--receive-threads=2",
+              "--verify-threads=2",
+              "--forward=10.77.0.9:9",
+              "--status-socket=none")) {
+        node.awaitErr(line -> line.startsWith("  driver "));
+        replay(hosts, capture, "2000");
+        node.await(() -> node.out().size() == 4);
+        node.await(
+            () ->
+                Long.parseLong(
+                        hosts.right().run("cat", "/sys/class/net/v0/statistics/tx_packets").strip())
+                    >= capture.shreds() / 2);
+        boolean kernelSentOnlyProbes =
+            Pattern.compile("(?m)^Udp: \\d+ \\d+ \\d+ \\d ")
+                .matcher(hosts.right().run("cat", "/proc/net/snmp"))
+                .find();
+        assertEquals(backend.equals("af_xdp"), kernelSentOnlyProbes);
+      }
+    }
+  }
+
+  private VexorProcess node(VirtualHosts hosts, GeneratedCapture capture) throws Exception {
+    Files.createDirectory(
+        socket().getParent(),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    return VexorProcess.startBehind(
+        List.of("ip", "netns", "exec", hosts.right().namespace()),
+        "run",
+        "--shred-version",
+        Integer.toString(GeneratedCapture.VERSION),
+        "--leader",
+        capture.leader(),
+        "--tvu-bind",
+        hosts.right().ipv4() + ":9004",
+        "--threads",
+        "dedicated",
+        "--status-socket",
+        socket().toString());
+  }
+
+  private Path socket() {
+    return temporary.resolve("private").resolve("status.sock");
+  }
+
+  /// Replays the capture from the other host, on this thread.
+  private static void replay(VirtualHosts hosts, GeneratedCapture capture, String rate) {
+    try (var _ = NetworkNamespace.enter(hosts.left().path())) {
+      String to = hosts.right().ipv4() + ":9004";
+      String file = capture.file().toString();
+      CliRun run = CliRun.of("shreds", "replay", file, "--to", to, "--rate", rate);
+      assertEquals(0, run.exitCode(), run.err());
+    }
+  }
+
+  private JsonNode status() throws Exception {
+    CliRun run = CliRun.of("status", "--json", "--socket", socket().toString());
+    assertEquals(0, run.exitCode(), run.err());
+    return new ObjectMapper().readTree(run.out());
+  }
+
+  private static JsonNode component(JsonNode status, String name) {
+    return status
+        .path("components")
+        .valueStream()
+        .filter(row -> row.path("component").asText().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,124 @@
+package org.vexor.node.cli.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.node.GeneratedCapture;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.tvu.IdleMode;
+import picocli.CommandLine;
+
+/// `vexor run --source`.
+final class RunSourcesTest {
+  @TempDir private Path temporary;
+
+  @Test
+  void receivesFromEverySourceAndReportsWhichWasFirst() throws Exception {
+    Path directory =
+        Files.createDirectory(
+            temporary.resolve("private"),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    String socket = directory.resolve("status.sock").toString();
+    GeneratedCapture capture = GeneratedCapture.write(temporary.resolve("made.bin"), 5);
+    try (VexorProcess node =
+        VexorProcess.start(
+            "run",
+            "--shred-version=" + GeneratedCapture.VERSION,
+            "--leader=" + capture.leader(),
+            "--tvu-bind=127.0.0.1:0",
+            "--backend=udp",
+            "--source=file:" + capture.file(),
+            "--source=private+udp://127.0.0.1:0",
+            "--status-socket=" + socket)) {
+      node.await(() -> node.out().size() == 5);
+      JsonNode udp = row(socket, "source private+udp://127.0.0.1:0");
+      String port = udp.path("why").asText().replace("at ", "");
+      CliRun replay =
+          CliRun.of("shreds", "replay", capture.file().toString(), "--to", port, "--rate", "5000");
+      assertEquals(0, replay.exitCode(), replay.err());
+      node.await(
+          () ->
+              row(socket, udp.path("component").asText()).path("figures").path("shreds").asLong()
+                  == capture.shreds());
+      JsonNode file = row(socket, "source file:" + capture.file()).path("figures");
+      assertEquals(capture.shreds(), file.path("first").asLong());
+      assertTrue(file.path("ahead_median_us").asDouble() > 0, file.toString());
+      assertEquals(0, node.terminate());
+      String summary =
+          node.awaitErr(line -> line.startsWith("source file:"))
+              .replaceAll("lead .* ms", "lead T ms");
+      assertEquals(
+          "source file:%s: %d shreds, first %d times, median lead T ms"
+              .formatted(capture.file(), capture.shreds(), capture.shreds()),
+          summary.replace(",0", "0"));
+    }
+  }
+
+  private static JsonNode row(String socket, String name) {
+    CliRun run = CliRun.of("status", "--json", "--socket", socket);
+    assertEquals(0, run.exitCode(), run.err());
+    try {
+      for (JsonNode row : new ObjectMapper().readTree(run.out()).path("components")) {
+        if (row.path("component").asText().equals(name)) {
+          return row;
+        }
+      }
+    } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
+      throw new AssertionError(run.out(), e);
+    }
+    throw new AssertionError("no row " + name + " in " + run.out());
+  }
+
+  @Test
+  void aPrivateSourceCannotBeCombinedWithServingRepair(@TempDir Path ledger) throws Exception {
+    try (var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 7)) {
+      NodeConfig.Builder config =
+          NodeConfig.builder()
+              .entrypoint(entrypoint.localEndpoint().toString())
+              .tvuBind("127.0.0.1:0")
+              .ledger(ledger)
+              .warmUp(Optional.empty());
+      CommandLine.populateCommand(new SourceOptions(), "--source", "private+udp://127.0.0.1:7733")
+          .configure(config, IdleMode.SLEEP, Optional.empty(), Optional.empty());
+      NodeConfig serving = config.build();
+      var refused = assertThrows(ConfigException.class, () -> VexorNode.start(serving));
+      assertTrue(String.valueOf(refused.getMessage()).endsWith("add --no-serve-repair"));
+      assertFalse(config.serveRepair(false).build().servesRepair());
+    }
+  }
+
+  @Test
+  void anInvalidSourceGivesOneErrorLine() {
+    String[] wrong = {
+      "9004",
+      "udp:127.0.0.1:9",
+      "udp://127.0.0.1",
+      "file:",
+      "file:" + temporary + "/none",
+      "tcp://a:1"
+    };
+    for (String url : wrong) {
+      CliRun run =
+          CliRun.of("run", "--shred-version=1", "--tvu-bind=127.0.0.1:0", "--source=" + url);
+      assertEquals(2, run.exitCode(), run.err());
+      assertEquals(1, run.errLines().size(), run.err());
+      assertTrue(run.err().contains("--source"), run.err());
+    }
+  }
+}

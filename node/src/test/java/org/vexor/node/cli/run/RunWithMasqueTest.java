@@ -1,0 +1,194 @@
+package org.vexor.node.cli.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gateway.proxy.LocalProxy;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.masque.proxy.MasqueProxy;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.cli.CliRun;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.crypto.KeypairFile;
+
+@EnabledOnOs(OS.LINUX)
+final class RunWithMasqueTest {
+  @TempDir private Path directory;
+
+  private static VexorProcess run(String... more) throws IOException {
+    var arguments =
+        new ArrayList<>(
+            List.of(
+                "run",
+                "--shred-version",
+                "1",
+                "--tvu-bind",
+                "127.0.0.1:0",
+                "--backend",
+                "udp",
+                "--status-socket",
+                "none"));
+    arguments.addAll(List.of(more));
+    return VexorProcess.start(arguments.toArray(String[]::new));
+  }
+
+  private static List<String> threads(VexorProcess process) throws IOException {
+    var names = new ArrayList<String>();
+    Path tasks = Path.of("/proc", Long.toString(process.pid()), "task");
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(tasks)) {
+      for (Path task : all) {
+        names.add(Files.readString(task.resolve("comm")).strip());
+      }
+    }
+    return names;
+  }
+
+  private static long sockets(VexorProcess process) throws IOException {
+    long count = 0;
+    Path open = Path.of("/proc", Long.toString(process.pid()), "fd");
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(open)) {
+      for (Path each : all) {
+        count += Files.readSymbolicLink(each).toString().startsWith("socket:") ? 1 : 0;
+      }
+    }
+    return count;
+  }
+
+  @Test
+  void connectsToTheProxyOnlyWhenEnabled() throws Exception {
+    try (VexorProcess without = run();
+        VexorProcess with =
+            run(
+                "--enable-masque",
+                "--masque-proxy-host",
+                "127.0.0.1",
+                "--masque-proxy-port",
+                "9")) {
+      String _ =
+          without.awaitErr(line -> line.startsWith("warning: leader signatures are NOT checked"));
+      String line = with.awaitErr(each -> each.startsWith("MASQUE proxy 127.0.0.1:9 unreachable"));
+      assertTrue(line.endsWith("; continuing without the proxy"), line);
+      List<String> none = threads(without);
+      assertTrue(none.stream().noneMatch(name -> name.startsWith("masque")), none::toString);
+      assertEquals(1, sockets(without), "the TVU port alone");
+      assertTrue(threads(with).stream().anyMatch(name -> name.startsWith("masque")));
+      assertEquals(0, without.terminate());
+      assertEquals(0, with.terminate());
+      assertTrue(without.err().stream().noneMatch(each -> each.contains("MASQUE")));
+    }
+  }
+
+  @Test
+  void waitsForARequiredProxy() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("vexor.toml"),
+            """
+            [masque]
+            enabled = true
+            proxy_host = "127.0.0.1"
+            proxy_port = 9
+            http = ["2"]
+            policy = "require"
+            """);
+    try (VexorProcess required = run("--config", file.toString())) {
+      String line = required.awaitErr(each -> each.contains("MASQUE"));
+      assertTrue(
+          line.startsWith("warning: waiting for the MASQUE proxy 127.0.0.1:9: unreachable"), line);
+      assertTrue(required.err().stream().noneMatch(each -> each.contains("TVU started")));
+    }
+  }
+
+  @Test
+  void warnsOfOptionsWithoutEffect() throws Exception {
+    try (VexorProcess node = run("--masque-policy", "require")) {
+      String line = node.awaitErr(each -> each.contains("MASQUE"));
+      assertTrue(
+          line.contains("no effect without --enable-masque; all traffic is sent directly"), line);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--forward", "--report-proxy"})
+  void refusesOptionsThatBypassARequiredProxy(String option) throws Exception {
+    try (VexorProcess node =
+        run(
+            "--enable-masque",
+            "--masque-proxy-host=127.0.0.1",
+            "--masque-policy=require",
+            option + "=[::ffff:127.0.0.1]:9")) {
+      assertEquals(2, node.awaitEnd());
+      assertTrue(node.err().getLast().startsWith("vexor: " + option), node.err()::toString);
+    }
+  }
+
+  @Test
+  void aRequiredProxyHidesTheBindAddress() throws Exception {
+    try (MasqueProxy proxy = LocalProxy.start(directory, 0, "");
+        var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
+        VexorProcess node =
+            VexorProcess.start(
+                "run",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--bind-address=127.0.0.9",
+                "--dynamic-port-range=21710-21730",
+                "--backend=udp",
+                "--status-socket=none",
+                "--enable-masque",
+                "--masque-proxy-host=https://127.0.0.1:" + proxy.localAddress().getPort(),
+                "--masque-ca=" + LocalProxy.authority(directory),
+                "--masque-policy=require")) {
+      for (String socket : List.of("  gossip ", "  tvu ")) {
+        String line = node.awaitErr(each -> each.startsWith(socket));
+        assertTrue(line.contains(" 127.0.0.1:"), line);
+      }
+    }
+  }
+
+  @Test
+  void sendersRefuseGossipWithARequiredProxy() throws Exception {
+    Path payer = directory.resolve("payer.json");
+    String to = KeypairFile.generate(payer, false).publicKey().toString();
+    CliRun run =
+        CliRun.of(
+            "transfer",
+            "--rpc=http://127.0.0.1:9",
+            "--entrypoint=127.0.0.1:9",
+            "--identity=" + payer,
+            "--to=" + to,
+            "--lamports=5",
+            "--enable-masque",
+            "--masque-proxy-host=127.0.0.1",
+            "--masque-policy=require");
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("--entrypoint would bypass the proxy"), run.err());
+  }
+
+  @Test
+  void aClusterOnLoopbackUsesSockets() throws Exception {
+    try (var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
+        VexorProcess node =
+            VexorProcess.start(
+                "run",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--tvu-bind=0.0.0.0:0",
+                "--status-socket=none")) {
+      assertEquals(
+          "TVU started with UDP",
+          node.awaitErr(line -> line.startsWith("TVU started")),
+          node.err()::toString);
+    }
+  }
+}

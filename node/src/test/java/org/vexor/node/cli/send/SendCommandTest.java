@@ -1,0 +1,83 @@
+package org.vexor.node.cli.send;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.node.cli.CliRun;
+import org.vexor.node.cli.localnet.RunningLocalnet;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Signature;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+
+/// `vexor send` into a localnet.
+final class SendCommandTest {
+  private static Transaction transfer(Hash blockhash) {
+    TransactionSigner payer = TransactionSigner.of(Keypair.generate());
+    return Transaction.sign(
+        new MessageBuilder(payer.pubkey())
+            .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), 1))
+            .buildLegacy(blockhash),
+        List.of(payer));
+  }
+
+  private static Hash blockhash(RunningLocalnet cluster) throws Exception {
+    try (RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10))) {
+      return new ClusterRpc(client).latestBlockhash().blockhash();
+    }
+  }
+
+  @Test
+  void withGossipOnlyItSendsToAllVotersButCannotConfirm() throws Exception {
+    try (RunningLocalnet cluster = new RunningLocalnet();
+        IpEchoServer _ =
+            IpEchoServer.start(
+                cluster.localnet().entrypoint(), cluster.localnet().cluster().shredVersion())) {
+      cluster.awaitBlock();
+      Transaction transfer = transfer(blockhash(cluster));
+      Signature signature = transfer.signatures().getFirst();
+      CliRun run =
+          CliRun.of(
+              "send",
+              "--entrypoint",
+              cluster.localnet().entrypoint().toString(),
+              Base64.getEncoder().encodeToString(transfer.toByteArray()));
+      assertEquals(1, run.exitCode(), () -> run.out() + run.err());
+      assertEquals(
+          3,
+          run.out().lines().filter(line -> line.startsWith("acknowledged ")).count(),
+          () -> run.out() + run.err());
+      assertTrue(run.err().contains("cannot confirm the transactions"), run.err());
+      cluster.awaitBlockWith(signature);
+    }
+  }
+
+  /// Uses an empty home directory, so that the user's Solana CLI configuration does not apply.
+  @Test
+  void requiresACluster(@TempDir Path home) {
+    String before = System.setProperty("user.home", home.toString());
+    CliRun run;
+    try {
+      run =
+          CliRun.of("send", Base64.getEncoder().encodeToString(transfer(Hash.ZERO).toByteArray()));
+    } finally {
+      System.setProperty("user.home", before);
+    }
+    assertEquals(2, run.exitCode());
+    assertEquals(
+        List.of("vexor: no cluster is configured: set --rpc URL or --entrypoint HOST:PORT"),
+        run.errLines());
+  }
+}

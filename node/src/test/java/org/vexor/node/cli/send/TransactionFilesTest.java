@@ -1,0 +1,176 @@
+package org.vexor.node.cli.send;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.cli.CliRun;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.solana.Base58;
+import org.vexor.solana.Hash;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+
+/// The input formats of transactions, keys and the Solana CLI configuration.
+final class TransactionFilesTest {
+  private static final InputStream NO_INPUT = InputStream.nullInputStream();
+
+  @TempDir private Path directory;
+
+  private static byte[] transfer() {
+    TransactionSigner payer = TransactionSigner.of(Keypair.generate());
+    return Transaction.sign(
+            new MessageBuilder(payer.pubkey())
+                .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), 1))
+                .buildLegacy(Hash.ZERO),
+            List.of(payer))
+        .toByteArray();
+  }
+
+  private static byte[] json(byte[] bytes) {
+    int[] numbers = new int[bytes.length];
+    Arrays.setAll(numbers, i -> bytes[i] & 0xff);
+    return Arrays.toString(numbers).getBytes(StandardCharsets.US_ASCII);
+  }
+
+  @Test
+  void readsEveryEncodingFromArgumentStdinAndFile() throws Exception {
+    byte[] bytes = transfer();
+    List<byte[]> forms =
+        List.of(
+            (Base64.getEncoder().encodeToString(bytes) + "\n").getBytes(StandardCharsets.US_ASCII),
+            Base64.getMimeEncoder().encode(bytes),
+            Base64.getUrlEncoder().withoutPadding().encode(bytes),
+            Base58.encode(bytes).getBytes(StandardCharsets.US_ASCII),
+            HexFormat.of().formatHex(bytes).getBytes(StandardCharsets.US_ASCII),
+            json(bytes));
+    for (byte[] form : forms) {
+      String text = new String(form, StandardCharsets.US_ASCII);
+      assertArrayEquals(
+          bytes, TransactionFiles.transactions(text, NO_INPUT).getFirst().bytes(), text);
+      assertArrayEquals(
+          bytes,
+          TransactionFiles.transactions("-", new ByteArrayInputStream(form)).getFirst().bytes());
+      Path file = Files.write(directory.resolve("transaction"), form);
+      assertArrayEquals(
+          bytes, TransactionFiles.transactions(file.toString(), NO_INPUT).getFirst().bytes(), text);
+    }
+    Path file = Files.write(directory.resolve("bytes"), bytes);
+    assertArrayEquals(
+        bytes, TransactionFiles.transactions(file.toString(), NO_INPUT).getFirst().bytes());
+  }
+
+  private static String refusal(String given) {
+    return String.valueOf(
+        assertThrows(UserException.class, () -> TransactionFiles.transactions(given, NO_INPUT))
+            .getMessage());
+  }
+
+  @Test
+  void reportsInvalidInputWithItsFile() throws Exception {
+    Path text = Files.writeString(directory.resolve("note.txt"), "pay the rent");
+    assertTrue(refusal(text.toString()).startsWith(text + ": not a valid transaction"));
+    assertTrue(refusal(directory.resolve("missing.txt").toString()).endsWith("no such file"));
+    byte[] unsigned = transfer();
+    Arrays.fill(unsigned, 1, 65, (byte) 0);
+    assertTrue(refusal(Base64.getEncoder().encodeToString(unsigned)).contains("sign it first"));
+  }
+
+  @Test
+  void importsAKeyExportedFromAWallet() throws Exception {
+    byte[] both = new byte[64];
+    Arrays.fill(both, 0, 32, (byte) 7);
+    Keypair keypair = Keypair.fromSeed(Arrays.copyOf(both, 32));
+    System.arraycopy(keypair.publicKey().bytes(), 0, both, 32, 32);
+    String secret = Base58.encode(both);
+    Path exported = Files.writeString(directory.resolve("exported.txt"), secret + "\n");
+    Path file = directory.resolve("id.json");
+    CliRun run = CliRun.of("keygen", file.toString(), "--from", exported.toString());
+    assertTrue(run.out().contains(keypair.publicKey().toString()), run.err());
+    assertTrue(KeypairFile.read(file).publicKey().equals(keypair.publicKey()));
+    Files.writeString(exported, secret.substring(0, 80));
+    CliRun wrong = CliRun.of("keygen", file.toString(), "--from", exported.toString());
+    assertFalse(wrong.err().contains(secret.substring(0, 8)), wrong.err());
+  }
+
+  @Test
+  void readsTheSolanaCliConfiguration() throws Exception {
+    Files.createDirectories(directory.resolve("cli"));
+    Files.writeString(directory.resolve("id.json"), "[]");
+    SolanaConfig none = new SolanaConfig(directory);
+    assertTrue(none.rpc().isEmpty());
+    assertTrue(none.key().isPresent());
+    Files.writeString(
+        directory.resolve("cli/config.yml"),
+        """
+        ---
+        json_rpc_url: "http://127.0.0.1:8899"
+        websocket_url: ''
+        keypair_path: /nowhere/id.json
+        address_labels:
+          "11111111111111111111111111111111": System Program
+        """);
+    SolanaConfig config = new SolanaConfig(directory);
+    assertTrue(config.rpc().orElseThrow().equals("http://127.0.0.1:8899"));
+    assertTrue(config.webSocket().isEmpty());
+    assertTrue(config.key().isEmpty());
+  }
+
+  @Test
+  void readsSeveralTransactionsFromOneFile() throws Exception {
+    List<String> encoded =
+        List.of(Base64.getEncoder().encodeToString(transfer()), Base58.encode(transfer()));
+    for (String text :
+        List.of(
+            "# payouts\r\n" + String.join("\r\n\r\n", encoded),
+            "[\"" + String.join("\",\n\"", encoded) + "\"]")) {
+      Path file = Files.writeString(directory.resolve("list"), text, StandardCharsets.UTF_16);
+      var views = TransactionFiles.transactions(file.toString(), NO_INPUT);
+      assertEquals(2, views.size());
+      assertEquals(encoded.getLast(), Base58.encode(views.getLast().bytes()));
+    }
+    Path damaged = Files.writeString(directory.resolve("damaged"), encoded.getFirst() + "\nAAAA\n");
+    assertTrue(refusal(damaged.toString()).contains("transaction 2 of 2: not a valid"));
+  }
+
+  @Test
+  void neverFallsBackToTheDefaultFeePayer() throws Exception {
+    Files.writeString(directory.resolve("id.json"), "[]");
+    Path payer = Files.writeString(directory.resolve("payer.json"), "[]");
+    var config = new SolanaConfig(directory);
+    Files.createDirectories(directory.resolve("cli"));
+    String setting = "keypair_path: " + payer + " # Zoë\r\n";
+
+    for (String text : List.of(setting, "\uFEFF" + setting, "  " + setting.replace(": ", ":\t"))) {
+      Files.writeString(config.file(), text);
+      assertEquals(payer, config.key().orElseThrow());
+    }
+    Files.writeString(config.file(), setting, StandardCharsets.UTF_16);
+    assertEquals(payer, config.key().orElseThrow());
+
+    Files.writeString(config.file(), setting, StandardCharsets.ISO_8859_1);
+    assertThrows(UserException.class, config::key);
+    for (String text :
+        List.of(setting + "keypair_path: /other", "{\"keypair_path\": \"a\"}", "keypair_path=a")) {
+      Files.writeString(config.file(), text);
+      assertThrows(UserException.class, config::key, text);
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package org.vexor.node.cli.vote;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.quic.PortLoops;
+import org.vexor.solana.Hash;
+import org.vexor.solana.bls.BlsSecretKey;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.RankedValidator;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.certificate.VoteKind;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.votor.message.VotorDatagrams;
+import org.vexor.votor.transport.VotorClose;
+import org.vexor.votor.transport.VotorServer;
+import org.vexor.votor.voter.VoteHistory;
+
+final class VoteCastTest {
+  private static final int SHRED_VERSION = 5;
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Vote NOTARIZE = Vote.of(VoteKind.NOTARIZE, 9, Hash.ZERO);
+
+  private final Keypair self = Keypair.generate();
+  private final Keypair voter = Keypair.generate();
+  private final Keypair peer = Keypair.generate();
+  private final RankMap ranks = ranks();
+  private final LinkedBlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
+  private final PortLoops loops =
+      PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+  private final VotorServer server =
+      VotorServer.start(
+          loops,
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+          peer,
+          self.publicKey()::equals,
+          (_, datagram) -> received.add(datagram));
+
+  private RankMap ranks() {
+    List<RankedValidator> validators = new ArrayList<>();
+    for (Keypair identity : List.of(self, peer)) {
+      validators.add(
+          new RankedValidator(
+              identity.publicKey(),
+              identity.publicKey(),
+              BlsSecretKey.derive(identity.equals(self) ? voter : peer).publicKey(),
+              50));
+    }
+    return RankMap.ordered(0, validators);
+  }
+
+  @AfterEach
+  void closeAll() {
+    server.close();
+    loops.close();
+  }
+
+  private VoteCast.Outcome send(Keypair authorized, VoteHistory history, Vote vote)
+      throws IOException {
+    return new VoteCast(self, authorized, history, SHRED_VERSION, ranks)
+        .send(vote, () -> Map.of(peer.publicKey(), server.localAddress()), TIMEOUT);
+  }
+
+  @Test
+  void sendsAVoteAndRefusesAConflictingOne() throws Exception {
+    VoteHistory history = VoteHistory.inMemory();
+    VoteCast.Outcome.Sent sent =
+        assertInstanceOf(VoteCast.Outcome.Sent.class, send(voter, history, NOTARIZE));
+    assertEquals(1, sent.reached());
+    assertEquals(50, sent.stakePercent());
+    assertArrayEquals(
+        VotorDatagrams.write(
+            NOTARIZE,
+            BlsSecretKey.derive(voter).sign(NOTARIZE.payload(SHRED_VERSION)),
+            SHRED_VERSION),
+        received.poll(2, TimeUnit.MINUTES));
+    VoteCast.Outcome.Refused refused =
+        assertInstanceOf(
+            VoteCast.Outcome.Refused.class, send(voter, history, Vote.of(VoteKind.SKIP, 9)));
+    assertTrue(refused.why().contains("CONTRADICTING"), refused::why);
+  }
+
+  private VoteCast cast(VoteHistory history) {
+    return new VoteCast(self, voter, history, SHRED_VERSION, ranks);
+  }
+
+  @Test
+  void waitsForGossipToFindAValidator() throws IOException {
+    var lookups = new AtomicInteger();
+    VoteCast.Outcome outcome =
+        cast(VoteHistory.inMemory())
+            .send(
+                NOTARIZE,
+                () ->
+                    lookups.incrementAndGet() < 20
+                        ? Map.of()
+                        : Map.of(peer.publicKey(), server.localAddress()),
+                TIMEOUT);
+    assertEquals(1, assertInstanceOf(VoteCast.Outcome.Sent.class, outcome).reached());
+  }
+
+  @Test
+  void aValidatorThatBansTheSenderIsNotReached() throws IOException {
+    VoteCast.Outcome outcome =
+        cast(VoteHistory.inMemory())
+            .send(
+                NOTARIZE,
+                () -> {
+                  if (!received.isEmpty()) {
+                    server.ban(self.publicKey());
+                  }
+                  return Map.of(peer.publicKey(), server.localAddress());
+                },
+                TIMEOUT);
+    assertEquals(new VoteCast.Outcome.Sent(0, 1, 1, 0, Map.of(VotorClose.BANNED, 1)), outcome);
+  }
+
+  @Test
+  void reportsDiscoveryAndConnectionFailuresSeparately() throws IOException {
+    VoteHistory history = VoteHistory.inMemory();
+    Duration timeout = Duration.ofMillis(200);
+    String undiscovered = cast(history).send(NOTARIZE, Map::of, timeout).toString();
+    assertTrue(undiscovered.contains("gossip found none of the 1 other"), undiscovered);
+    try (var silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      var peers = Map.of(peer.publicKey(), (InetSocketAddress) silent.getLocalSocketAddress());
+      String unconnected = cast(history).send(NOTARIZE, () -> peers, timeout).toString();
+      assertTrue(unconnected.contains("none accepted a QUIC connection"), unconnected);
+    }
+    assertEquals(List.of(), history.votes());
+  }
+
+  @Test
+  void refusesAWrongBlsKeyAndAnUnstakedIdentity() throws IOException {
+    VoteHistory history = VoteHistory.inMemory();
+    assertInstanceOf(VoteCast.Outcome.Refused.class, send(self, history, NOTARIZE));
+    var stranger = new VoteCast(Keypair.generate(), voter, history, SHRED_VERSION, ranks);
+    assertInstanceOf(VoteCast.Outcome.Refused.class, stranger.send(NOTARIZE, Map::of, TIMEOUT));
+    assertEquals(List.of(), history.votes());
+  }
+}

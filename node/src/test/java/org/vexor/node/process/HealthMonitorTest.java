@@ -1,0 +1,74 @@
+package org.vexor.node.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Components;
+import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.page.Watched;
+
+final class HealthMonitorTest {
+  private long nowNs;
+  private State state = State.DEGRADED;
+
+  @Test
+  void aDegradedComponentIsLoggedOnceAndOnlyAStallStopsTheWatchdog() {
+    var lines = new ArrayList<String>();
+    var sent = new ArrayList<String>();
+    var components = new Components();
+    components.add(() -> List.of(new ComponentStatus("nats", state, "refused", "", "")));
+    try (var feed = new PageFeed("run", "1", components);
+        var supervisor = new Supervisor(() -> nowNs, (_, _) -> {})) {
+      var monitor =
+          new HealthMonitor(
+              new Watched(feed, () -> "", () -> Optional.of("no shreds")),
+              supervisor,
+              (level, line) -> {
+                if (level != System.Logger.Level.DEBUG) {
+                  lines.add(level + " " + line);
+                }
+              },
+              sent::add,
+              Duration.ZERO);
+      for (int second = 0; second < 60; second++) {
+        monitor.tick();
+      }
+      assertEquals("READY=1\nWATCHDOG=1\nSTATUS=not ready: no shreds", sent.getLast());
+      state = State.READY;
+      nowNs = TimeUnit.MINUTES.toNanos(10);
+      monitor.tick();
+      assertEquals("STATUS=not ready: no shreds", sent.getLast());
+      assertEquals(List.of("WARNING nats is degraded: refused", "INFO nats has recovered"), lines);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 12", "3, 60", "4, 30", "60, 12"})
+  void notifiesWithinHalfOfTheWatchdogTimeout(int timeoutSeconds, int perMinute) {
+    var sent = new ArrayList<String>();
+    try (var feed = new PageFeed("run", "1", new Components());
+        var supervisor = new Supervisor(() -> nowNs, (_, _) -> {})) {
+      var monitor =
+          new HealthMonitor(
+              new Watched(feed, () -> "", Optional::empty),
+              supervisor,
+              (_, _) -> {},
+              sent::add,
+              Duration.ofSeconds(timeoutSeconds));
+      for (int second = 0; second < 60; second++) {
+        monitor.tick();
+      }
+    }
+    assertEquals(perMinute, sent.stream().filter(state -> state.contains("WATCHDOG=1")).count());
+  }
+}
