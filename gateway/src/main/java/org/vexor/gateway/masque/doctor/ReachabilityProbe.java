@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,7 @@ final class ReachabilityProbe {
   /// The result of a probe.
   ///
   /// @param isReachable whether an address responded
-  /// @param isCertain false if a UDP probe got no response, which is inconclusive; always true over
-  ///   TCP, even after a timeout
+  /// @param isCertain false if a probe timed out, so that a firewall may have dropped it
   /// @param fact the observation for the responding address, or else for all
   /// @param largestBytes the largest UDP payload that got a response
   record Result(
@@ -53,6 +53,7 @@ final class ReachabilityProbe {
   /// Probes with a TCP connection that is closed immediately.
   static Result overTcp(List<InetAddress> addresses, int port, Duration timeout) {
     var facts = new ArrayList<String>();
+    boolean certain = true;
     for (InetAddress address : addresses) {
       var to = new InetSocketAddress(address, port);
       long startNs = System.nanoTime();
@@ -62,11 +63,14 @@ final class ReachabilityProbe {
         return new Result(true, true, fact(to, System.nanoTime() - startNs), Optional.empty());
       } catch (ConnectException _) {
         facts.add(text(to) + " reports that its TCP port is closed");
+      } catch (SocketTimeoutException _) {
+        certain = false;
+        facts.add(text(to) + " does not respond over TCP: connect timed out");
       } catch (IOException e) {
         facts.add(text(to) + ": " + e.getMessage());
       }
     }
-    return new Result(false, true, String.join("; ", facts), Optional.empty());
+    return new Result(false, certain, String.join("; ", facts), Optional.empty());
   }
 
   private static String fact(InetSocketAddress to, long ns) {

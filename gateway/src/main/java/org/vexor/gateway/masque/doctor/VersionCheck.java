@@ -111,15 +111,25 @@ final class VersionCheck {
   }
 
   private Finding tcpFinding(ReachabilityProbe.Result reach, int port) {
-    return finding(
-        "tcp_reach",
-        failureState,
-        reach.fact(),
-        version.label() + " is unavailable, even as a fallback when UDP is blocked",
-        Remedy.advice(
-            "make the proxy listen on TCP port "
-                + port
-                + ", and allow that port in the firewalls"));
+    String meaning = version.label() + " is unavailable, even as a fallback when UDP is blocked";
+    return reach.isCertain()
+        ? finding(
+            "tcp_reach",
+            failureState,
+            reach.fact(),
+            meaning,
+            Remedy.advice(
+                "make the proxy listen on TCP port "
+                    + port
+                    + ", and allow that port in the firewalls"))
+        : finding(
+            "tcp_reach",
+            failureState,
+            reach.fact(),
+            meaning + ": a firewall drops TCP, or the host is down or overloaded",
+            Remedy.advice(
+                "allow TCP port " + port + " in the firewalls between this host and the proxy"),
+            Remedy.advice("check that the proxy's host is up"));
   }
 
   private Optional<ProxyLink> dial(Optional<Finding> udpFailure) throws InterruptedException {
