@@ -9,17 +9,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 
-/// A table of a TOML file, with typed accessors whose errors name the file and key.
+/// A table of a TOML file, with typed accessors whose errors name the source of the value.
 public final class TomlTable {
+  /// The root table of a command that has no file.
+  public static final TomlTable EMPTY =
+      new TomlTable(Path.of(""), "", JsonNodeFactory.instance.objectNode(), Map.of());
+
   private static final int MILLIS_PER_SECOND = 1_000;
 
   /// Matches a Unicode space that TOML rejects (group 1), or a string or comment, where it is
@@ -35,10 +41,14 @@ public final class TomlTable {
   private final String name;
   private final JsonNode values;
 
-  private TomlTable(Path file, String name, JsonNode values) {
+  /// The source of each key that [#with] has set.
+  private final Map<String, String> sources;
+
+  private TomlTable(Path file, String name, JsonNode values, Map<String, String> sources) {
     this.file = file;
     this.name = name;
     this.values = values;
+    this.sources = sources;
   }
 
   /// Reads the root table.
@@ -47,7 +57,7 @@ public final class TomlTable {
   public static TomlTable read(Path file) throws ConfigException {
     String text = replaceUnicodeSpaces(String.join("\n", TextFile.lines(file)) + "\n");
     try {
-      return new TomlTable(file, "", normalizeKeys(file, new TomlMapper().readTree(text)));
+      return new TomlTable(file, "", normalizeKeys(file, new TomlMapper().readTree(text)), Map.of());
     } catch (JsonProcessingException e) {
       // A violated limit of the parser, such as the nesting depth, has no location.
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
@@ -91,17 +101,43 @@ public final class TomlTable {
       throw new ConfigException(file + ": " + path + " is not a table; write [" + path + "]");
     }
     return new TomlTable(
-        file, path, inner.isObject() ? inner : JsonNodeFactory.instance.objectNode());
+        file, path, inner.isObject() ? inner : JsonNodeFactory.instance.objectNode(), Map.of());
+  }
+
+  /// A copy with a value that does not come from the file.
+  ///
+  /// @param value a `String`, `Long` or `Boolean`, or a list of these
+  /// @param source for messages, such as the name of an option
+  public TomlTable with(String key, Object value, String source) {
+    ObjectNode changed = values.deepCopy();
+    changed.set(key, node(value));
+    var allSources = new HashMap<>(sources);
+    allSources.put(key, source);
+    return new TomlTable(file, name, changed, allSources);
+  }
+
+  private static JsonNode node(Object value) {
+    JsonNodeFactory nodes = JsonNodeFactory.instance;
+    return switch (value) {
+      case Boolean flag -> nodes.booleanNode(flag);
+      case Long number -> nodes.numberNode(number);
+      case List<?> list -> nodes.arrayNode().addAll(list.stream().map(TomlTable::node).toList());
+      default -> nodes.textNode(value.toString());
+    };
+  }
+
+  public Path file() {
+    return file;
   }
 
   /// The keys, in file order.
-  List<String> keys() {
+  public List<String> keys() {
     var keys = new ArrayList<String>();
     values.fieldNames().forEachRemaining(keys::add);
     return keys;
   }
 
-  boolean isTable(String key) {
+  public boolean isTable(String key) {
     return values.path(key).isObject();
   }
 
@@ -119,7 +155,7 @@ public final class TomlTable {
   }
 
   private String location(String key) {
-    return file + ": " + (name.isEmpty() ? "" : name + ".") + key;
+    return sources.getOrDefault(key, file + ": " + (name.isEmpty() ? "" : name + ".") + key);
   }
 
   private Optional<JsonNode> get(String key) {
@@ -139,11 +175,35 @@ public final class TomlTable {
     return value.map(JsonNode::asText);
   }
 
-  /// A path. A relative one is looked up in the working directory, then next to this file. A new
-  /// one is placed next to this file unless that directory is read-only, as `/etc` is for a
-  /// service.
+  /// A string, converted by a parser that throws `IllegalArgumentException`.
+  public <T> Optional<T> parse(String key, Function<String, T> parser) throws ConfigException {
+    try {
+      return text(key).map(parser);
+    } catch (IllegalArgumentException e) {
+      throw invalid(key, e);
+    }
+  }
+
+  /// An array of strings, each converted as in [#parse].
+  public <T> Optional<List<T>> parseEach(String key, Function<String, T> parser)
+      throws ConfigException {
+    try {
+      return texts(key).map(all -> all.stream().map(parser).toList());
+    } catch (IllegalArgumentException e) {
+      throw invalid(key, e);
+    }
+  }
+
+  private ConfigException invalid(String key, IllegalArgumentException cause) {
+    return new ConfigException(location(key) + ": " + cause.getMessage(), cause);
+  }
+
+  /// A path. A relative one from the file is looked up in the working directory, then next to the
+  /// file. A new one is placed next to the file unless that directory is read-only, as `/etc` is for
+  /// a service.
   public Optional<Path> path(String key) throws ConfigException {
-    return text(key).map(Path::of).map(this::resolve);
+    Optional<Path> path = parse(key, Path::of);
+    return sources.containsKey(key) ? path : path.map(this::resolve);
   }
 
   private Path resolve(Path path) {
@@ -161,14 +221,24 @@ public final class TomlTable {
     return value.map(JsonNode::asBoolean);
   }
 
-  /// A non-negative integer.
+  /// A non-negative `long`.
   public Optional<Long> number(String key) throws ConfigException {
+    return number(key, Long.MAX_VALUE);
+  }
+
+  /// A non-negative `int`.
+  public Optional<Integer> integer(String key) throws ConfigException {
+    return number(key, Integer.MAX_VALUE).map(Long::intValue);
+  }
+
+  private Optional<Long> number(String key, long max) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent()
         && !(value.get().canConvertToLong()
             && value.get().canConvertToExactIntegral()
-            && value.get().asLong() >= 0)) {
-      throw typeError(key, "an integer from 0 to " + Long.MAX_VALUE);
+            && value.get().asLong() >= 0
+            && value.get().asLong() <= max)) {
+      throw typeError(key, "an integer from 0 to " + max);
     }
     return value.map(JsonNode::asLong);
   }

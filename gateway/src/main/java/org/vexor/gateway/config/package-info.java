@@ -1,4 +1,4 @@
-/// Reads `vexor.toml`. Start with [VexorToml] and [TomlTable], which are immutable.
+/// Reads TOML files. Start with [TomlTable], which is immutable.
 ///
 /// Unknown keys, wrong types and syntax errors are reported with their location, and an unknown key
 /// with the closest known one.

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.vexor.gateway.config.Choice;
 import org.vexor.gateway.config.TomlTable;
-import org.vexor.gateway.config.VexorToml;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.runtime.status.ConfigException;
@@ -36,7 +35,8 @@ public record MasqueConfig(
   private static final int HTTPS_PORT = 443;
   private static final Pattern WITH_PORT_OR_PATH = Pattern.compile(":[0-9]+/?$|/");
 
-  private static final Set<String> KEYS =
+  /// The keys of `[masque]`.
+  public static final Set<String> KEYS =
       Set.of(
           "enabled",
           "proxy_host",
@@ -85,15 +85,8 @@ public record MasqueConfig(
       return routes;
     }
 
-    /// Parses a policy name.
-    ///
-    /// @throws ConfigException if it is unknown
-    public static Policy of(String word) throws ConfigException {
-      try {
-        return Choice.of("masque policy", word, values(), Policy::word);
-      } catch (IllegalArgumentException e) {
-        throw new ConfigException(String.valueOf(e.getMessage()), e);
-      }
+    private static Policy parse(String word) {
+      return Choice.of("masque policy", word, values(), Policy::word);
     }
 
     public String word() {
@@ -105,21 +98,19 @@ public record MasqueConfig(
     http = List.copyOf(http);
   }
 
-  /// Reads the table `[masque]`, with defaults for missing keys.
+  /// Converts the table `[masque]`, with defaults for absent keys.
   ///
   /// @throws ConfigException if a value is invalid
-  public static MasqueConfig read(Path file) throws ConfigException {
-    TomlTable table = VexorToml.table(file, VexorToml.MASQUE, KEYS);
-    Optional<String> policy = table.text("policy");
+  public static MasqueConfig of(TomlTable table) throws ConfigException {
     return new MasqueConfig(
         table.flag("enabled").orElse(false),
         table.text("proxy_host"),
-        (int) Math.min(Integer.MAX_VALUE, table.number("proxy_port").orElse((long) HTTPS_PORT)),
+        table.integer("proxy_port").orElse(HTTPS_PORT),
         table.path("ca"),
         table.text("proxy_key"),
         table.text("auth"),
         table.texts("http").orElse(List.of()),
-        policy.isPresent() ? Policy.of(policy.get()) : DEFAULT.policy,
+        table.parse("policy", Policy::parse).orElse(DEFAULT.policy),
         table.text("echo"),
         table.flag("bind").orElse(false));
   }

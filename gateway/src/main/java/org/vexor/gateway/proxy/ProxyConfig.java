@@ -4,14 +4,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.vexor.gateway.config.Choice;
 import org.vexor.gateway.config.TomlTable;
-import org.vexor.gateway.config.VexorToml;
 import org.vexor.gateway.ip.IpConfig;
 import org.vexor.gateway.ip.IpEgress;
 import org.vexor.masque.proxy.ProxyOptions;
@@ -144,50 +142,39 @@ public record ProxyConfig(
     names = List.copyOf(names);
   }
 
-  /// Reads `[proxy]`, with defaults for absent keys.
+  /// Converts the table `[proxy]`, with defaults for absent keys.
   ///
-  /// @throws ConfigException if it is invalid
-  public static ProxyConfig read(Path file) throws ConfigException {
-    return read(file, Set.of());
-  }
-
-  /// Like [#read(Path)], but tolerates further keys that another reader handles.
-  ///
-  /// @throws ConfigException if it is invalid
-  public static ProxyConfig read(Path file, Set<String> alsoKnown) throws ConfigException {
-    var known = new HashSet<>(KEYS);
-    known.addAll(alsoKnown);
-    TomlTable table = VexorToml.table(file, "proxy", known);
-    try {
-      return new ProxyConfig(
-          table.text("listen"),
-          table.path("cert"),
-          table.path("key"),
-          table.path("self_signed"),
-          table.path("auth"),
-          table.path("client_ca"),
-          rules(table.texts("allow")),
-          rules(table.texts("deny")),
-          transports(table.texts("transports")),
-          table.texts("templates").orElse(List.of()),
-          table.text("name").orElse(DEFAULT.name),
-          Math.toIntExact(table.number("cores").orElse((long) DEFAULT.cores)),
-          table.text("backend").map(ProxyConfig::backend).orElse(DEFAULT.backend),
-          table.text("interface"),
-          Math.toIntExact(table.number("packet_bytes").orElse((long) DEFAULT.packetBytes)),
-          table.text("access_log"),
-          table.flag("log_targets").orElse(false),
-          table.seconds("drain_seconds").orElse(DEFAULT.drain),
-          limits(table.table("limits").requireKnownKeys(LIMITS)),
-          table.texts("names").orElse(List.of()),
-          new IpConfig(
-              networks(table.texts("ip_pool")),
-              networks(table.texts("ip_routes")),
-              table.text("ip_egress").map(IpEgress::parse).orElse(IpEgress.KERNEL),
-              number(table, "ip_addresses_per_client", 0)));
-    } catch (IllegalArgumentException | ArithmeticException e) {
-      throw new ConfigException(file + ": " + e.getMessage(), e);
-    }
+  /// @throws ConfigException if a value is invalid
+  public static ProxyConfig of(TomlTable table) throws ConfigException {
+    return new ProxyConfig(
+        table.text("listen"),
+        table.path("cert"),
+        table.path("key"),
+        table.path("self_signed"),
+        table.path("auth"),
+        table.path("client_ca"),
+        table.parseEach("allow", Rule::parse).orElse(List.of()),
+        table.parseEach("deny", Rule::parse).orElse(List.of()),
+        table
+            .parseEach("transports", ProxyConfig::transport)
+            .map(Set::copyOf)
+            .orElse(DEFAULT.transports),
+        table.texts("templates").orElse(List.of()),
+        table.text("name").orElse(DEFAULT.name),
+        table.integer("cores").orElse(DEFAULT.cores),
+        table.parse("backend", ProxyConfig::backend).orElse(DEFAULT.backend),
+        table.text("interface"),
+        table.integer("packet_bytes").orElse(DEFAULT.packetBytes),
+        table.text("access_log"),
+        table.flag("log_targets").orElse(false),
+        table.seconds("drain_seconds").orElse(DEFAULT.drain),
+        limits(table.table("limits").requireKnownKeys(LIMITS)),
+        table.texts("names").orElse(List.of()),
+        new IpConfig(
+            table.parseEach("ip_pool", Network::parse).orElse(List.of()),
+            table.parseEach("ip_routes", Network::parse).orElse(List.of()),
+            table.parse("ip_egress", IpEgress::parse).orElse(IpEgress.KERNEL),
+            table.integer("ip_addresses_per_client").orElse(0)));
   }
 
   /// The keys that differ from `other` and take effect only after a restart.
@@ -228,60 +215,38 @@ public record ProxyConfig(
         && one.lookUpTime().equals(other.lookUpTime());
   }
 
-  private static List<Network> networks(Optional<List<String>> texts) {
-    return texts.orElse(List.of()).stream().map(Network::parse).toList();
-  }
-
-  /// Parses rules in command-line syntax.
-  static List<Rule> rules(Optional<List<String>> texts) {
-    return texts.orElse(List.of()).stream().map(Rule::parse).toList();
-  }
-
-  /// Parses the keyword of a backend.
-  ///
-  /// @throws IllegalArgumentException if it is unknown
-  public static Wanted backend(String word) {
+  private static Wanted backend(String word) {
     return Choice.of("backend", word, Wanted.values(), Wanted::word);
   }
 
-  private static Set<Transport> transports(Optional<List<String>> words) {
-    if (words.isEmpty()) {
-      return DEFAULT.transports;
-    }
-    var chosen = new HashSet<Transport>();
-    for (String word : words.get()) {
-      chosen.add(
-          switch (word) {
-            case "udp" -> Transport.UDP;
-            case "tcp" -> Transport.TCP;
-            default ->
-                throw new IllegalArgumentException(
-                    "proxy.transports: '" + word + "' is neither udp nor tcp");
-          });
-    }
-    return chosen;
+  private static Transport transport(String word) {
+    return switch (word) {
+      case "udp" -> Transport.UDP;
+      case "tcp" -> Transport.TCP;
+      default -> throw new IllegalArgumentException("'" + word + "' is neither udp nor tcp");
+    };
   }
 
   private static ProxyLimits limits(TomlTable table) throws ConfigException {
     ProxyLimits defaults = ProxyLimits.DEFAULT;
-    return new ProxyLimits(
-        number(table, "tunnels", defaults.tunnels()),
-        number(table, "tunnels_per_client", defaults.tunnelsPerClient()),
-        number(table, "streams_per_connection", defaults.streamsPerConnection()),
-        number(table, "connections", defaults.connections()),
-        number(table, "connections_per_address", defaults.connectionsPerAddress()),
-        table.number("datagrams_per_second").orElse(defaults.datagramsPerSecond()),
-        table.number("bytes_per_second").orElse(defaults.bytesPerSecond()),
-        number(table, "unanswered", defaults.unanswered()),
-        number(table, "early_datagrams", defaults.earlyDatagrams()),
-        number(table, "look_ups", defaults.lookUps()),
-        table.seconds("look_up_seconds").orElse(defaults.lookUpTime()),
-        table.seconds("connect_seconds").orElse(defaults.connectTime()),
-        table.seconds("silence_seconds").orElse(defaults.silenceTime()),
-        table.seconds("idle_seconds").orElse(defaults.idleTime()));
-  }
-
-  private static int number(TomlTable table, String key, int otherwise) throws ConfigException {
-    return Math.toIntExact(table.number(key).orElse((long) otherwise));
+    try {
+      return new ProxyLimits(
+          table.integer("tunnels").orElse(defaults.tunnels()),
+          table.integer("tunnels_per_client").orElse(defaults.tunnelsPerClient()),
+          table.integer("streams_per_connection").orElse(defaults.streamsPerConnection()),
+          table.integer("connections").orElse(defaults.connections()),
+          table.integer("connections_per_address").orElse(defaults.connectionsPerAddress()),
+          table.number("datagrams_per_second").orElse(defaults.datagramsPerSecond()),
+          table.number("bytes_per_second").orElse(defaults.bytesPerSecond()),
+          table.integer("unanswered").orElse(defaults.unanswered()),
+          table.integer("early_datagrams").orElse(defaults.earlyDatagrams()),
+          table.integer("look_ups").orElse(defaults.lookUps()),
+          table.seconds("look_up_seconds").orElse(defaults.lookUpTime()),
+          table.seconds("connect_seconds").orElse(defaults.connectTime()),
+          table.seconds("silence_seconds").orElse(defaults.silenceTime()),
+          table.seconds("idle_seconds").orElse(defaults.idleTime()));
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw new ConfigException(table.file() + ": " + e.getMessage(), e);
+    }
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.proxy.access.AccessDecision;
 import org.vexor.masque.proxy.access.AccessList;
@@ -43,7 +44,7 @@ final class CredentialLoaderTest {
     Path toml = directory.resolve("vexor.toml");
     Files.writeString(toml, "[proxy]\nauth = \"clients\"\n");
     StakedNodes staked = StakedNodes.of(stakes.toString(), 5_000_000_000L);
-    AccessList access = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.read(toml));
+    AccessList access = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.of(TomlTable.read(toml).table("proxy")));
     assertEquals(new AccessDecision.Granted("friend"), authenticate(access, listed));
     assertEquals(
         new AccessDecision.Granted(rich.publicKey().toString()), authenticate(access, rich));
@@ -56,8 +57,8 @@ final class CredentialLoaderTest {
   void anEmptyFileIsAnErrorOnlyAtStartUp() throws Exception {
     Path auth = Files.writeString(directory.resolve("clients"), "basic a b");
     ProxyConfig config =
-        ProxyConfig.read(
-            Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"));
+        ProxyConfig.of(TomlTable.read(
+            Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nauth = 'clients'")).table("proxy"));
     var clients = new CredentialLoader();
     assertEquals(1, clients.read(config).size());
     Files.writeString(auth, "");

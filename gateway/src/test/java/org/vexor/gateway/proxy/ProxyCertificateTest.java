@@ -14,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.runtime.status.ConfigException;
 
 final class ProxyCertificateTest {
@@ -26,9 +27,9 @@ final class ProxyCertificateTest {
   }
 
   private ProxyConfig config(String listen, String more) throws Exception {
-    return ProxyConfig.read(
+    return ProxyConfig.of(TomlTable.read(
         Files.writeString(
-            directory.resolve("vexor.toml"), "[proxy]\nlisten = \"" + listen + "\"\n" + more));
+            directory.resolve("vexor.toml"), "[proxy]\nlisten = \"" + listen + "\"\n" + more)).table("proxy"));
   }
 
   private ProxyCertificate selfSigned(String listen, String more) throws Exception {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.Wanted.Transport;
@@ -27,10 +28,14 @@ final class ProxyConfigTest {
     return Files.writeString(directory.resolve("vexor.toml"), text);
   }
 
+  private static ProxyConfig read(Path file) throws ConfigException {
+    return ProxyConfig.of(TomlTable.read(file).table("proxy").requireKnownKeys(ProxyConfig.KEYS));
+  }
+
   @Test
   void readsAllKeys() throws Exception {
     ProxyConfig config =
-        ProxyConfig.read(
+        read(
             file(
                 """
                 [proxy]
@@ -63,14 +68,14 @@ final class ProxyConfigTest {
   /// Relative paths do not depend on the working directory.
   @Test
   void resolvesPathsAgainstTheConfigFile() throws Exception {
-    ProxyConfig config = ProxyConfig.read(file("[proxy]\nself_signed = \"own\"\nauth = \"/a\"\n"));
+    ProxyConfig config = read(file("[proxy]\nself_signed = \"own\"\nauth = \"/a\"\n"));
     assertEquals(Optional.of(directory.resolve("own")), config.selfSigned());
     assertEquals(Optional.of(Path.of("/a")), config.auth());
   }
 
   @Test
   void usesDefaultsForMissingKeys() throws Exception {
-    assertEquals(ProxyConfig.DEFAULT, ProxyConfig.read(file("[run]\nshred_version = 1\n")));
+    assertEquals(ProxyConfig.DEFAULT, read(file("[run]\nshred_version = 1\n")));
   }
 
   @ParameterizedTest
@@ -90,17 +95,11 @@ final class ProxyConfigTest {
           [proxy.limits]\\nidle_seconds = 5     | 120 s
           [proxy.limits]\\ntunnels = 0          | tunnels must be positive
           proxy = 3                             | write [proxy]
-          [proxi]\\ndeny = ["*:25"]             | proxi is not a known key; did you mean 'proxy'?
-          [Proxy]\\ndeny = ["*:25"]             | Proxy is not a known key; did you mean 'proxy'?
-          [masqe]\\nenabled = true              | masqe is not a known key; did you mean 'masque'?
-          deny = ["*:25"]                       | key deny is outside a table; add [proxy] above it
-          [limits]\\ntunnels = 1                | unknown table [limits]; write [proxy.limits]
-          lissten = "a"                         | key lissten is outside a table; add [proxy] above it
           [proxy                                | line 1
           """)
   void errorsNameTheFileAndKey(String text, String expected) throws Exception {
     Path file = file(text.replace("\\n", "\n"));
-    var refused = assertThrows(ConfigException.class, () -> ProxyConfig.read(file));
+    var refused = assertThrows(ConfigException.class, () -> read(file));
     String message = String.valueOf(refused.getMessage());
     assertTrue(message.contains(expected) && message.contains("vexor.toml"), message);
   }

@@ -14,10 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.runtime.status.ConfigException;
 
 @EnabledOnOs(OS.LINUX)
 final class ProxyReloadTest {
@@ -32,17 +34,21 @@ final class ProxyReloadTest {
     return Files.setLastModifiedTime(file, FileTime.from(Instant.ofEpochSecond(++changes)));
   }
 
+  private static ProxyConfig read(Path file) throws ConfigException {
+    return ProxyConfig.of(TomlTable.read(file).table("proxy").requireKnownKeys(ProxyConfig.KEYS));
+  }
+
   @Test
   void appliesReloadableSettingsAndReportsTheRest() throws Exception {
     Path file = write("");
-    ProxyConfig started = ProxyConfig.read(file);
+    ProxyConfig started = read(file);
     try (MasqueProxy proxy =
         MasqueProxy.start(
             ProxySetup.options(started),
             ProxySetup.settings(started),
             new SystemResolver(Duration.ofSeconds(1), 1),
             AccessLog.NONE)) {
-      var reload = new ProxyReload(proxy, started, () -> ProxyConfig.read(file), List.of(file));
+      var reload = new ProxyReload(proxy, started, () -> read(file), List.of(file));
       assertEquals(Optional.empty(), reload.poll());
 
       write("allow = [\"10.0.0.0/8\"]\n[proxy.limits]\ntunnels = 7\n");

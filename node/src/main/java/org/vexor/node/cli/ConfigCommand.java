@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
-import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.node.cli.common.BackendOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
@@ -24,6 +24,7 @@ import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.RoleTemplate;
 import org.vexor.node.settings.Setting;
 import org.vexor.node.settings.Settings;
+import org.vexor.node.settings.VexorToml;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
@@ -108,12 +109,12 @@ final class ConfigCommand implements Runnable {
   int check(@Parameters(paramLabel = "FILE", description = "Configuration file") Path file)
       throws UserException, InterruptedException {
     try {
-      validateMasque(file);
+      TomlTable root = TomlTable.read(file);
+      validateMasque(root);
       for (OptionTable table : OptionTable.all(spec.root())) {
-        Settings settings = Settings.of(table, Optional.of(file), Map.of());
-
-        if (table.name().equals("proxy")) {
-          var _ = ProxyConfig.read(file, table.acceptedKeys().keySet());
+        Settings settings = Settings.of(table, root, Map.of());
+        if (table.name().equals(VexorToml.PROXY)) {
+          var _ = settings.proxy();
         }
         if (!settings.byKey().isEmpty()) {
           validate(file, table, settings);
@@ -188,12 +189,12 @@ final class ConfigCommand implements Runnable {
     return 0;
   }
 
-  private static void validateMasque(Path file) throws ConfigException {
-    MasqueConfig masque = MasqueConfig.read(file);
+  private static void validateMasque(TomlTable root) throws ConfigException {
+    MasqueConfig masque = MasqueConfig.of(VexorToml.masque(root));
     try {
       masque.validate();
     } catch (ConfigException e) {
-      throw new ConfigException(file + ": [masque] " + e.getMessage(), e);
+      throw new ConfigException(root.file() + ": [masque] " + e.getMessage(), e);
     }
   }
 
@@ -201,7 +202,7 @@ final class ConfigCommand implements Runnable {
       throws ConfigException, InterruptedException {
     var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
     arguments.add(OptionTable.FILE + "=" + file);
-    arguments.addAll(settings.arguments(_ -> false));
+    arguments.addAll(settings.arguments());
     ParseResult parsed =
         ConfiguredLine.parseLeniently(
             VexorCommand.withoutSettings(), arguments.toArray(String[]::new));

@@ -16,9 +16,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /// A command line that prepends the settings of `vexor.toml` and the environment to its arguments.
-final class ConfiguredLine extends CommandLine {
+final class ConfiguredLine extends CommandLine implements Settings.Holder {
   private final Supplier<CommandLine> parsers;
   private final Map<String, String> environment;
+  private Optional<Settings> current = Optional.empty();
 
   /// @param parsers creates a separate parser for the same commands, for trial parses
   ConfiguredLine(Object command, Supplier<CommandLine> parsers, Map<String, String> environment) {
@@ -28,7 +29,13 @@ final class ConfiguredLine extends CommandLine {
   }
 
   @Override
+  public Optional<Settings> settings() {
+    return current;
+  }
+
+  @Override
   public int execute(String... arguments) {
+    current = Optional.empty();
     String[] all = arguments;
     if (isConfigured(arguments)) {
       try {
@@ -70,7 +77,8 @@ final class ConfiguredLine extends CommandLine {
       all.add(OptionTable.FILE + "=" + file.get());
     }
     Settings settings = Settings.of(OptionTable.of(command), file, environment);
-    all.addAll(settings.arguments(option -> explicit.hasMatchedOption(option.longestName())));
+    all.addAll(settings.withCommandLine(explicit).arguments());
+    current = Optional.of(settings);
     settings.attributeErrors(parseLeniently(parsers.get(), all.toArray(String[]::new)).errors());
     all.addAll(List.of(arguments).subList(commandWords, arguments.length));
     return all.toArray(String[]::new);

@@ -3,7 +3,6 @@ package org.vexor.node.settings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.vexor.gateway.config.VexorToml;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Generates a `vexor.toml` with every key described and commented out.

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.vexor.gateway.proxy.ProxyConfig;
@@ -22,12 +23,16 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   /// Options that have no key.
   private static final Set<String> WITHOUT_KEY = Set.of("--help", "--version", FILE);
 
+  /// The keys of `[proxy]` whose options have another name.
+  private static final Map<String, String> PROXY_KEYS =
+      Map.of("cert_name", "names", "ip_route", "ip_routes");
+
   /// The table of a command.
   public static OptionTable of(CommandSpec command) {
     var options = new TreeMap<String, OptionSpec>();
     for (OptionSpec option : command.options()) {
       String name = option.longestName();
-      if (!WITHOUT_KEY.contains(name) && !isMasqueOption(name)) {
+      if (!WITHOUT_KEY.contains(name) && masqueKey(option).isEmpty()) {
         options.put(key(option), option);
       }
     }
@@ -58,9 +63,21 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return accepted;
   }
 
-  /// The MASQUE client options of all commands share the table `[masque]`.
-  private static boolean isMasqueOption(String option) {
-    return option.equals("--enable-masque") || option.startsWith("--masque-");
+  /// An option's key in `[masque]`, which the MASQUE client options of all commands share.
+  static Optional<String> masqueKey(OptionSpec option) {
+    String name = option.longestName();
+    if (name.equals("--enable-masque")) {
+      return Optional.of("enabled");
+    }
+    return name.startsWith("--masque-")
+        ? Optional.of(key(name).substring("masque_".length()))
+        : Optional.empty();
+  }
+
+  /// The key of [ProxyConfig] that an option of `vexor proxy` sets.
+  static Optional<String> proxyKey(OptionSpec option) {
+    String key = key(option);
+    return Optional.of(PROXY_KEYS.getOrDefault(key, key)).filter(ProxyConfig.KEYS::contains);
   }
 
   /// The options by environment variable, such as `VEXOR_RUN_TVU_BIND` and
@@ -70,12 +87,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     acceptedKeys()
         .forEach((key, option) -> variables.put(prefix() + key.toUpperCase(Locale.ROOT), option));
     for (OptionSpec option : CommandTree.options(command)) {
-      String name = option.longestName();
-      if (isMasqueOption(name)) {
-        String key =
-            name.equals("--enable-masque") ? "enabled" : name.substring("--masque-".length());
-        variables.put("VEXOR_MASQUE_" + key.replace('-', '_').toUpperCase(Locale.ROOT), option);
-      }
+      masqueKey(option)
+          .ifPresent(key -> variables.put("VEXOR_MASQUE_" + key.toUpperCase(Locale.ROOT), option));
     }
     return variables;
   }
@@ -95,8 +108,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return CommandTree.all(top).stream().filter(OptionTable::exists).map(OptionTable::of).toList();
   }
 
-  /// Whether the proxy reads and reloads this key itself.
+  /// Whether this key belongs to [ProxyConfig], and is therefore read again by a reload.
   boolean isReloadable(String key) {
-    return name.equals("proxy") && ProxyConfig.KEYS.contains(key);
+    return name.equals(VexorToml.PROXY) && ProxyConfig.KEYS.contains(key);
   }
 }

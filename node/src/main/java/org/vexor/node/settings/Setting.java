@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.vexor.node.manual.CommandTree;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The value of an option from `vexor.toml` or the environment.
+/// The value of an option from `vexor.toml`, the environment or the command line.
 ///
 /// @param values in command-line syntax; several only for a repeatable option
 /// @param source for messages, such as `VEXOR_RUN_TVU_BIND` or `vexor.toml: run.tvu_bind`
@@ -28,6 +29,27 @@ public record Setting(OptionSpec option, List<String> values, String source) {
       throw new ConfigException(source + " takes one value, not " + values.size());
     }
     return new Setting(option, values, source);
+  }
+
+  /// The setting of an option that the parser has matched.
+  static Setting matched(OptionSpec option) {
+    List<String> values =
+        isFlag(option)
+            ? List.of(String.valueOf(option.<Object>getValue()))
+            : option.stringValues();
+    return new Setting(option, values, CommandTree.name(option));
+  }
+
+  /// The value with the type that it has in TOML. The parser must have accepted it.
+  Object tomlValue() {
+    if (option.isMultiValue()) {
+      return values;
+    }
+    String value = values.getLast();
+    if (isFlag(option)) {
+      return Boolean.valueOf(value);
+    }
+    return option.type() == Integer.class ? Long.valueOf(value) : value;
   }
 
   static boolean isFlag(OptionSpec option) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.base.net.Connector;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.MasqueNode;
@@ -55,7 +56,7 @@ final class OutboundClients {
     SystemTrust.install();
     var router = new OutboundRouter(System.getenv());
     Connector.install(router);
-    MasqueConfig masque = MasqueConfig.read(directory.resolve("client.toml"));
+    MasqueConfig masque = MasqueConfig.of(TomlTable.read(directory.resolve("client.toml")).table("masque"));
     if (masque.enabled()) {
       var proxy = new ProxyUse(MasqueNode.start(masque, (_, _) -> {}), _ -> {});
       router.useTunnel(CompletableFuture.completedFuture(proxy), masque.isRequired());

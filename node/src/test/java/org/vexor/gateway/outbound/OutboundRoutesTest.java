@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.gossip.bootstrap.IpEchoServer;
@@ -221,7 +222,7 @@ final class OutboundRoutesTest {
         """
             .formatted(port);
     ProxyConfig config =
-        ProxyConfig.read(Files.writeString(directory.resolve("proxy.toml"), table));
+        ProxyConfig.of(TomlTable.read(Files.writeString(directory.resolve("proxy.toml"), table)).table("proxy"));
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),

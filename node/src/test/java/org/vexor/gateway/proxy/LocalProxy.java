@@ -3,6 +3,7 @@ package org.vexor.gateway.proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
@@ -42,7 +43,7 @@ public final class LocalProxy {
         %s
         """
             .formatted(listen, directory.resolve("own"), allow, more));
-    ProxyConfig config = ProxyConfig.read(file);
+    ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),

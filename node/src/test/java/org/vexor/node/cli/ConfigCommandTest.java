@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.gateway.config.VexorToml;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.StartupKeys;
+import org.vexor.node.settings.VexorToml;
 
 final class ConfigCommandTest {
   @TempDir private Path directory;
@@ -120,6 +120,7 @@ final class ConfigCommandTest {
           [run]\\ntvu_bind = ["a", "b"]    | run.tvu_bind takes one value, not 2
           [tpu.sevre]\\nbind = "x"         | tpu.sevre is not a known key; did you mean 'serve'?
           [tpu]\\nbind = "x"               | tpu.bind is not a known key
+          cluster = "testnet"              | add the table of its command above it, such as [run]
           [runn]\\nseconds = 1             | runn is not a known key; did you mean 'run'?
           [proxy]\\nlissten = "x"          | proxy.lissten is not a known key; did you mean 'listen'?
           [proxy.limits]\\ntunnel = 1      | proxy.limits.tunnel is not a known key

@@ -16,6 +16,7 @@ import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.gateway.masque.ProxyVerdict;
 import org.vexor.node.log.ProcessLog;
+import org.vexor.node.settings.Settings;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// The MASQUE client options of sending commands. Each overrides its key in `[masque]`.
+@SuppressWarnings("UnusedVariable") // Settings reads the options from the parse result
 public final class MasqueOptions implements Validated {
   /// Covers most handshakes and the health check.
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
@@ -101,27 +103,12 @@ public final class MasqueOptions implements Validated {
 
   /// The `[masque]` table, overridden by the options.
   public MasqueConfig config() throws ConfigException {
-    MasqueConfig base = file == null ? MasqueConfig.DEFAULT : MasqueConfig.read(file);
-    return new MasqueConfig(
-        enabled || base.enabled(),
-        orBase(host, base.host()),
-        port == null ? base.port() : port,
-        orBase(ca, base.ca()),
-        orBase(key, base.key()),
-        orBase(auth, base.auth()),
-        base.http(),
-        policy == null ? base.policy() : MasqueConfig.Policy.of(policy),
-        orBase(echo, base.echo()),
-        bind || base.bind());
+    return Settings.of(command).masque();
   }
 
   /// Whether the options, rather than the file, select a proxy.
   public boolean isOnCommandLine() {
     return enabled || host != null;
-  }
-
-  private static <T> Optional<T> orBase(@Nullable T override, Optional<T> base) {
-    return override == null ? base : Optional.of(override);
   }
 
   /// A command's outbound routes and the proxy client that they use.

@@ -18,7 +18,7 @@ import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.node.cli.common.NodePortOptions;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.Settings;
 import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Mixin;
@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// The options of `vexor proxy`. Each overrides its key in `[proxy]`.
+@SuppressWarnings("UnusedVariable") // Settings reads the options from the parse result
 final class ProxyOptionsMixin {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
@@ -249,60 +250,6 @@ final class ProxyOptionsMixin {
 
   /// Reads the `[proxy]` table again, and overrides it with the options.
   ProxyConfig config() throws ConfigException {
-    ProxyConfig base =
-        file == null
-            ? ProxyConfig.DEFAULT
-            : ProxyConfig.read(file, OptionTable.of(command).acceptedKeys().keySet());
-    try {
-      return new ProxyConfig(
-          orBase(listen, base.listen()),
-          orBase(cert, base.cert()),
-          orBase(key, base.key()),
-          orBase(selfSigned, base.selfSigned()),
-          orBase(auth, base.auth()),
-          orBase(clientCa, base.clientCa()),
-          allow.isEmpty() ? base.allow() : allow.stream().map(Rule::parse).toList(),
-          deny.isEmpty() ? base.deny() : deny.stream().map(Rule::parse).toList(),
-          transports(base.transports()),
-          base.templates(),
-          base.name(),
-          cores == null ? base.cores() : cores,
-          backend == null ? base.backend() : ProxyConfig.backend(backend),
-          orBase(networkInterface, base.networkInterface()),
-          base.packetBytes(),
-          orBase(accessLog, base.accessLog()),
-          logTargets || base.logTargets(),
-          base.drain(),
-          base.limits(),
-          certificateNames.isEmpty() ? base.names() : certificateNames,
-          new IpConfig(
-              ipPool.isEmpty() ? base.ip().pool() : networks(ipPool),
-              ipRoutes.isEmpty() ? base.ip().routes() : networks(ipRoutes),
-              ipEgress == null ? base.ip().egress() : IpEgress.parse(ipEgress),
-              ipAddressesPerClient == null
-                  ? base.ip().addressesPerClient()
-                  : ipAddressesPerClient));
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  private static List<Network> networks(List<String> texts) {
-    return texts.stream().map(Network::parse).toList();
-  }
-
-  private static <T> Optional<T> orBase(@Nullable T override, Optional<T> base) {
-    return override == null ? base : Optional.of(override);
-  }
-
-  private Set<Transport> transports(Set<Transport> base) {
-    var chosen = new HashSet<Transport>();
-    if (udp) {
-      chosen.add(Transport.UDP);
-    }
-    if (tcp) {
-      chosen.add(Transport.TCP);
-    }
-    return chosen.isEmpty() ? base : chosen;
+    return Settings.of(command).reload().proxy();
   }
 }

@@ -1,8 +1,10 @@
-package org.vexor.gateway.config;
+package org.vexor.node.settings;
 
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import org.vexor.gateway.config.TomlTable;
+import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.runtime.status.ConfigException;
 
 /// The layout of `vexor.toml`: a table per command, and `[masque]` for the commands that use a
@@ -10,6 +12,9 @@ import org.vexor.runtime.status.ConfigException;
 public final class VexorToml {
   /// The table that configures the MASQUE client.
   public static final String MASQUE = "masque";
+
+  /// The table that configures the MASQUE proxy.
+  public static final String PROXY = "proxy";
 
   /// The known top-level tables.
   public static final Set<String> TABLES =
@@ -20,7 +25,7 @@ public final class VexorToml {
           "ledger",
           "localnet",
           MASQUE,
-          "proxy",
+          PROXY,
           "run",
           "send",
           "shreds",
@@ -34,13 +39,27 @@ public final class VexorToml {
 
   private VexorToml() {}
 
-  /// Reads one table; empty if it is absent. A misspelled table or a key outside any table is an
+  /// Selects `[masque]`; empty if it is absent.
+  ///
+  /// @throws ConfigException if the file has an unknown name
+  public static TomlTable masque(TomlTable root) throws ConfigException {
+    for (String key : root.keys()) {
+      if (!root.isTable(key) && !TABLES.contains(key) && !MasqueConfig.KEYS.contains(key)) {
+        throw new ConfigException(
+            "%s: key %s is outside a table; add the table of its command above it, such as [run]"
+                .formatted(root.file(), key));
+      }
+    }
+    return table(root, MASQUE, MasqueConfig.KEYS);
+  }
+
+  /// Selects one table; empty if it is absent. A misspelled table or a key outside any table is an
   /// error for every command, since it would otherwise be ignored silently.
   ///
   /// @param keys the keys that the table may have
-  /// @throws ConfigException if the file is unreadable or has an unknown name
-  public static TomlTable table(Path file, String name, Set<String> keys) throws ConfigException {
-    TomlTable root = TomlTable.read(file);
+  /// @throws ConfigException if the file has an unknown name
+  static TomlTable table(TomlTable root, String name, Set<String> keys) throws ConfigException {
+    Path file = root.file();
     var known = new TreeSet<>(TABLES);
     known.add(name);
     for (String key : root.keys()) {
