@@ -1,5 +1,6 @@
 package org.vexor.gateway.masque;
 
+import org.vexor.masque.client.ClientOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -116,11 +117,15 @@ public record MasqueConfig(
   }
 
   /// Checks all settings of an enabled proxy and reads their files, without connecting.
-  public void validate() throws ConfigException {
-    if (enabled) {
-      var _ = access().options();
-      var _ = echoTarget();
+  ///
+  /// @return empty if the proxy is disabled
+  public Optional<ClientOptions> validate() throws ConfigException {
+    if (!enabled) {
+      return Optional.empty();
     }
+    ClientOptions options = access().options();
+    var _ = echoTarget();
+    return Optional.of(options);
   }
 
   /// Whether the node receives on public ports of the proxy.

@@ -44,6 +44,11 @@ public final class ProxyCertificate {
     return new ProxyCertificate(config);
   }
 
+  /// The certificate in use now; unlike [#identity], it does not follow reloads.
+  TlsIdentity current() {
+    return current;
+  }
+
   private static List<Path> files(ProxyConfig config) {
     return config
         .cert()

@@ -66,11 +66,14 @@ public final class ProxySetup {
   }
 
   /// Checks the settings of [#options] and [#packets], without creating a CA or an interface.
-  public static void validate(ProxyConfig config) throws ConfigException {
+  ///
+  /// @return the options, without an identity if the certificate is self-signed
+  public static ProxyOptions validate(ProxyConfig config) throws ConfigException {
+    TlsOptions tls = TlsOptions.of("h3");
     if (config.selfSigned().isEmpty()) {
-      var _ = ProxyCertificate.open(config);
+      tls = tls.withIdentity(ProxyCertificate.open(config).current());
     }
-    var _ = options(config, AccessList.everybody(), TlsOptions.of("h3"));
+    ProxyOptions options = options(config, AccessList.everybody(), tls);
     try {
       if (!config.ip().pool().isEmpty()) {
         var _ = new IpPool(config.ip().pool(), config.ip().addressesPerClient());
@@ -78,6 +81,7 @@ public final class ProxySetup {
     } catch (IllegalArgumentException e) {
       throw new ConfigException("--ip-pool: " + e.getMessage(), e);
     }
+    return options;
   }
 
   private static ProxyOptions options(ProxyConfig config, AccessList access, TlsOptions identity)

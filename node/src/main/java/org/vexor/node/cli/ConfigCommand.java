@@ -46,9 +46,6 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 final class ConfigCommand implements Runnable {
-  /// Tables that must be complete. Other commands may take required options on the command line.
-  private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
-
   @Spec private CommandSpec spec;
 
   @Override
@@ -109,17 +106,7 @@ final class ConfigCommand implements Runnable {
   int check(@Parameters(paramLabel = "FILE", description = "Configuration file") Path file)
       throws UserException, InterruptedException {
     try {
-      TomlTable root = TomlTable.read(file);
-      validateMasque(root);
-      for (OptionTable table : OptionTable.all(spec.root())) {
-        Settings settings = Settings.of(table, root, Map.of());
-        if (table.name().equals(VexorToml.PROXY)) {
-          var _ = settings.proxy();
-        }
-        if (!settings.byKey().isEmpty()) {
-          validate(file, table, settings);
-        }
-      }
+      var _ = ConfigCheck.run(spec.root(), file);
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -187,43 +174,5 @@ final class ConfigCommand implements Runnable {
     }
     out.flush();
     return 0;
-  }
-
-  private static void validateMasque(TomlTable root) throws ConfigException {
-    MasqueConfig masque = MasqueConfig.of(VexorToml.masque(root));
-    try {
-      masque.validate();
-    } catch (ConfigException e) {
-      throw new ConfigException(root.file() + ": [masque] " + e.getMessage(), e);
-    }
-  }
-
-  private static void validate(Path file, OptionTable table, Settings settings)
-      throws ConfigException, InterruptedException {
-    var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
-    arguments.add(OptionTable.FILE + "=" + file);
-    arguments.addAll(settings.arguments());
-    ParseResult parsed =
-        ConfiguredLine.parseLeniently(
-            VexorCommand.withoutSettings(), arguments.toArray(String[]::new));
-    settings.attributeErrors(parsed.errors());
-    try {
-      if (SERVICES.contains(table.name()) && !parsed.errors().isEmpty()) {
-        throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));
-      }
-      validate(parsed.commandSpec());
-    } catch (UserException | ConfigException e) {
-      throw new ConfigException(file + ": [" + table.name() + "] " + e.getMessage(), e);
-    }
-  }
-
-  private static void validate(CommandSpec options)
-      throws UserException, ConfigException, InterruptedException {
-    if (options.userObject() instanceof Validated validated) {
-      validated.validate();
-    }
-    for (CommandSpec mixin : options.mixins().values()) {
-      validate(mixin);
-    }
   }
 }

@@ -150,9 +150,11 @@ public final class VexorCommand implements Runnable {
         commands);
   }
 
-  /// A command line that ignores `vexor.toml` and the environment.
-  static CommandLine withoutSettings() {
-    return configure(new CommandLine(new VexorCommand()), COMMANDS);
+  /// A command line for one top-level command that ignores `vexor.toml` and the environment.
+  static CommandLine withoutSettings(String command) {
+    return configure(
+        new CommandLine(new VexorCommand()),
+        COMMANDS.stream().filter(each -> name(each).equals(command)).toList());
   }
 
   private static CommandLine configure(CommandLine line, List<Class<?>> commands) {

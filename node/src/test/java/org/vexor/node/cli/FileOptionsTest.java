@@ -1,6 +1,7 @@
 package org.vexor.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -34,7 +35,8 @@ import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine;
 
-/// Tests every option that names a text file with common encodings and line endings.
+/// Tests that every option that names a text file gives the same result in common encodings and
+/// line endings, and refuses an empty or oversized file.
 final class FileOptionsTest {
   private static final String BOM = "\uFEFF";
 
@@ -87,10 +89,19 @@ final class FileOptionsTest {
   @TempDir private static Path directory;
 
   @BeforeAll
-  static void writeSamples() throws Exception {
-    Pubkey key = KeypairFile.generate(directory.resolve("keypair"), false).publicKey();
+  static void writeFiles() throws Exception {
+    writeSamples(directory, 1);
+    writeSamples(Files.createDirectory(directory.resolve("other")), 2);
+    try (var sparse = new RandomAccessFile(directory.resolve("oversized").toFile(), "rw")) {
+      sparse.setLength(1 << 30);
+    }
+  }
+
+  /// @param digit makes each sample differ from that of another call
+  private static void writeSamples(Path target, int digit) throws Exception {
+    Pubkey key = KeypairFile.generate(target.resolve("keypair"), false).publicKey();
     LocalAuthority.create(List.of("localhost"), List.of(), Instant.now(), new SecureRandom())
-        .save(directory);
+        .save(target);
     Map<String, String> texts =
         Map.of(
             "stakes",
@@ -104,22 +115,18 @@ final class FileOptionsTest {
                 """
                 .formatted(key, key, BlsSecretKey.generate(new byte[32]).publicKey()),
             "tokens",
-            "# clients\nalice 0123456789abcdef # since May\n",
+            "# clients\nalice 0123456789abcde%d # since May\n".formatted(digit),
             "token",
-            "0123456789abcdef\n",
+            "0123456789abcde%d\n".formatted(digit),
             "auth",
-            "# clients\nbasic alice secret\n",
+            "# clients\nbasic alice sécret%d\n".formatted(digit),
             "names",
-            "node-1\n",
+            "node-%d\n".formatted(digit),
             "creds",
-            "-----BEGIN NATS USER JWT-----\na.b.c\n-----BEGIN USER NKEY SEED-----\nSU"
-                + "A".repeat(56)
-                + "\n");
+            "-----BEGIN NATS USER JWT-----\na.b.%d\n-----BEGIN USER NKEY SEED-----\nSU%s\n"
+                .formatted(digit, "A".repeat(56)));
     for (Map.Entry<String, String> sample : texts.entrySet()) {
-      Files.writeString(directory.resolve(sample.getKey()), sample.getValue());
-    }
-    try (var sparse = new RandomAccessFile(directory.resolve("oversized").toFile(), "rw")) {
-      sparse.setLength(1 << 30);
+      Files.writeString(target.resolve(sample.getKey()), sample.getValue());
     }
   }
 
@@ -140,14 +147,25 @@ final class FileOptionsTest {
       throws Exception {
     String clean = Files.readString(directory.resolve(sample));
     Path file = directory.resolve("variant");
-    for (byte[] variant :
-        List.of(
-            (BOM + clean).getBytes(StandardCharsets.UTF_8),
-            (BOM + clean).getBytes(StandardCharsets.UTF_16LE),
-            clean.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
-            ("\n \n" + clean.replace("\n", "\n\n")).getBytes(StandardCharsets.UTF_8))) {
-      Files.write(file, variant);
-      assertEquals("", check(table, key, "variant").err());
+    Files.writeString(file, clean);
+    String expected = parse(table, key);
+    Map<String, byte[]> variants =
+        Map.of(
+            "byte-order mark", (BOM + clean).getBytes(StandardCharsets.UTF_8),
+            "UTF-16", (BOM + clean).getBytes(StandardCharsets.UTF_16LE),
+            "CRLF", clean.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
+            "blank lines", ("\n \n" + clean.replace("\n", "\n\n")).getBytes(StandardCharsets.UTF_8));
+    for (Map.Entry<String, byte[]> variant : variants.entrySet()) {
+      Files.write(file, variant.getValue());
+      assertEquals(expected, parse(table, key), variant.getKey());
+    }
+
+    // The comparison above is meaningful only if the result depends on the file's content.
+    Files.write(file, Files.readAllBytes(directory.resolve("other").resolve(sample)));
+    if (sample.equals("cert.pem") || sample.equals("key.pem")) {
+      assertTrue(check(table, key, "variant").err().contains("does not match any certificate"));
+    } else {
+      assertNotEquals(expected, parse(table, key), "the result omits the content of the file");
     }
 
     Files.write(file, new byte[0]);
@@ -195,7 +213,13 @@ final class FileOptionsTest {
     assertEquals(List.of(), missing, "add these options to TABLES");
   }
 
-  private static CliRun check(String table, String key, String file) throws IOException {
+  /// Describes the values that a command parses from its files, with `variant` for one key.
+  private static String parse(String table, String key) throws Exception {
+    return DeepDescription.of(
+        ConfigCheck.run(VEXOR.getCommandSpec(), config(table, key, "variant")));
+  }
+
+  private static Path config(String table, String key, String file) throws IOException {
     // Other ways to authenticate would make an empty credentials file valid.
     String others = key.equals("auth") ? "(client_ca|stakes)=\\S+" : "^";
     String settings =
@@ -205,8 +229,11 @@ final class FileOptionsTest {
             .replaceFirst("\\b" + key + "=@\\S+", key + "=@" + file)
             .replaceAll("\\s+", "\n")
             .replaceAll("@(\\S+)", "'" + Matcher.quoteReplacement(directory.toString()) + "/$1'");
-    Path config =
-        Files.writeString(directory.resolve("vexor.toml"), "[" + table + "]\n" + settings);
+    return Files.writeString(directory.resolve("vexor.toml"), "[" + table + "]\n" + settings);
+  }
+
+  private static CliRun check(String table, String key, String file) throws IOException {
+    Path config = config(table, key, file);
     var err = new StringWriter();
     int status =
         VEXOR

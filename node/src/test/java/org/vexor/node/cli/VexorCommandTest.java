@@ -128,7 +128,7 @@ final class VexorCommandTest {
 
   @Test
   void helpStartsWithValidExamplesAndTheirOptions() {
-    CommandLine program = VexorCommand.withoutSettings();
+    CommandLine program = VexorCommand.commandLine(Map.of());
     CommandTree.all(program.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
     for (CommandSpec command : CommandTree.all(program.getCommandSpec())) {
       String name = command.qualifiedName();

@@ -1,5 +1,6 @@
 package org.vexor.node.cli.aggregate;
 
+import java.util.List;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -91,10 +92,9 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
   @Spec private CommandSpec spec;
 
   @Override
-  public void validate() throws UserException, ConfigException {
-    var _ = new NodeRegistry(Optional.ofNullable(state), (_, _) -> {}, System::nanoTime);
-    var _ = authenticator();
-    var _ = certificate();
+  public List<?> validate() throws UserException, ConfigException {
+    var registry = new NodeRegistry(Optional.ofNullable(state), (_, _) -> {}, () -> 0);
+    return List.of(registry, authenticator(), certificate());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.vexor.node.cli.common;
 
+import java.util.List;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,8 +44,8 @@ public final class HttpOptions extends MetricsOption {
   }
 
   @Override
-  public void validate() throws UserException {
-    super.validate();
-    var _ = reportOptions.target();
+  public List<?> validate() throws UserException {
+    var _ = super.validate();
+    return List.of(reportOptions.target());
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.node.cli.common;
 
+import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +33,7 @@ public final class IdentityOption implements Validated {
   }
 
   @Override
-  public void validate() throws UserException {
-    if (file != null) {
-      var _ = keypair();
-    }
+  public List<?> validate() throws UserException {
+    return file == null ? List.of() : List.of(keypair());
   }
 }

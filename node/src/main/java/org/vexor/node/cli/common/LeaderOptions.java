@@ -1,5 +1,6 @@
 package org.vexor.node.cli.common;
 
+import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -76,7 +77,7 @@ public final class LeaderOptions implements Validated {
   }
 
   @Override
-  public void validate() throws UserException {
-    var _ = slotLeaders();
+  public List<?> validate() throws UserException {
+    return List.of(slotLeaders());
   }
 }

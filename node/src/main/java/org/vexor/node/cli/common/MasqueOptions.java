@@ -226,7 +226,7 @@ public final class MasqueOptions implements Validated {
   }
 
   @Override
-  public void validate() throws ConfigException {
-    config().validate();
+  public List<?> validate() throws ConfigException {
+    return List.of(config().validate());
   }
 }

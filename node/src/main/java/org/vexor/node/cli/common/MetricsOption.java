@@ -34,10 +34,11 @@ public class MetricsOption implements Validated {
   }
 
   @Override
-  public void validate() throws UserException {
+  public List<?> validate() throws UserException {
     for (Map.Entry<String, String> given : given().entrySet()) {
       var _ = address(given.getKey(), given.getValue());
     }
+    return List.of();
   }
 
   /// Monitors a program under a new supervisor, whose failure ends the process.
@@ -88,7 +89,7 @@ public class MetricsOption implements Validated {
   /// @param supervisor must be closed before the result
   public StatusOptions.Served serve(Watched program, PrintWriter messages, Supervisor supervisor)
       throws UserException {
-    validate();
+    var _ = validate();
     List<HttpPort> ports = new ArrayList<>();
     StatusOptions.Served served =
         () -> {

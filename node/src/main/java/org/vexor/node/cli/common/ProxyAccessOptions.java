@@ -70,9 +70,7 @@ public final class ProxyAccessOptions implements Validated {
   }
 
   @Override
-  public void validate() throws ConfigException {
-    if (!proxy.isEmpty()) {
-      var _ = access().options();
-    }
+  public List<?> validate() throws ConfigException {
+    return proxy.isEmpty() ? List.of() : List.of(access().options());
   }
 }

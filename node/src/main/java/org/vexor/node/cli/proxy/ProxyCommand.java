@@ -268,15 +268,17 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
   }
 
   @Override
-  public void validate() throws UserException, ConfigException {
+  public List<?> validate() throws UserException, ConfigException {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
+    var parsed = new ArrayList<Object>();
     // Skipped for a stakes URL, since validation must not query an RPC node.
     if (!String.valueOf(stakes).contains("://")) {
-      var _ = ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked()));
+      parsed.add(ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked())));
     }
-    ProxySetup.validate(config);
+    parsed.add(ProxySetup.validate(config));
     var _ = proxyOptions.ports();
     TcpListeners.requireDistinct(spec, "--listen", "--http", "--metrics");
+    return parsed;
   }
 }

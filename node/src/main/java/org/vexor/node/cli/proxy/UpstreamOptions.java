@@ -60,7 +60,7 @@ final class UpstreamOptions implements Validated {
   }
 
   @Override
-  public void validate() throws ConfigException {
-    var _ = options();
+  public List<?> validate() throws ConfigException {
+    return List.of(options());
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.node.cli.run;
 
+import java.util.List;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
@@ -87,11 +88,12 @@ public final class RunCommand implements Callable<Integer>, Validated {
   }
 
   @Override
-  public void validate() throws UserException, ConfigException {
-    var _ = options.configure().build();
+  public List<?> validate() throws UserException, ConfigException {
+    var config = options.configure().build();
     masque.requireNoBypass();
     rpcProxy.validate(options.cluster);
     TcpListeners.requireDistinct(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
+    return List.of(config);
   }
 
   private void confirm(NodeContext node, PrintWriter messages) {

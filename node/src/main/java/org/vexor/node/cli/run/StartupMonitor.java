@@ -31,7 +31,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     var components = new Components();
     components.add(this);
     servers.push(status.serve(components, Optional.empty(), messages));
-    http.validate();
+    var _ = http.validate();
     for (Map.Entry<String, String> given : http.given().entrySet()) {
       PageFeed feed = HttpOptions.feed("run", new Components());
       feed.addComponent(this);

@@ -295,25 +295,23 @@ final class StreamOptions implements Validated {
   }
 
   @Override
-  public void validate() throws UserException {
+  public List<?> validate() throws UserException {
     try {
-      var _ = new AccessControl(Optional.ofNullable(tokens), StreamLimits.DEFAULT);
-      if (natsCredentials != null) {
-        var _ = new NatsCredentials(natsCredentials);
-      }
+      return List.of(
+          new AccessControl(Optional.ofNullable(tokens), StreamLimits.DEFAULT),
+          natsCredentials == null ? List.of() : List.of(new NatsCredentials(natsCredentials)),
+          identity("--grpc-cert", certificate, key),
+          identity("--nats-cert", natsCertificate, natsKey));
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    validate("--grpc-cert", certificate, key);
-    validate("--nats-cert", natsCertificate, natsKey);
   }
 
-  private static void validate(String option, @Nullable Path certificate, @Nullable Path key)
+  private static Optional<TlsIdentity> identity(String option, @Nullable Path certificate, @Nullable Path key)
       throws UserException {
     try {
-      if (certificate != null) {
-        var _ = TlsIdentity.fromPem(certificate, key == null ? certificate : key);
-      }
+      return Optional.ofNullable(certificate)
+          .map(file -> TlsIdentity.fromPem(file, key == null ? file : key));
     } catch (IllegalArgumentException | UncheckedIOException e) {
       throw new UserException(option + ": " + e.getMessage(), e);
     }

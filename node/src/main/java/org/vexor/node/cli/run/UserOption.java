@@ -1,5 +1,6 @@
 package org.vexor.node.cli.run;
 
+import java.util.List;
 import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ final class UserOption implements Validated {
   }
 
   @Override
-  public void validate() throws UserException, InterruptedException {
+  public List<?> validate() throws UserException, InterruptedException {
     if (user != null) {
       try {
         var _ = target(user);
@@ -66,6 +67,7 @@ final class UserOption implements Validated {
         throw new UserException("--user " + user + ": " + e.getMessage(), e);
       }
     }
+    return List.of();
   }
 
   private static UserSwitch target(String name)

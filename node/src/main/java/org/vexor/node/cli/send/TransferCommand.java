@@ -245,9 +245,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   }
 
   @Override
-  public void validate() throws UserException {
-    if (identity != null) {
-      var _ = TransactionFiles.keypair("--identity", identity);
-    }
+  public List<?> validate() throws UserException {
+    return identity == null ? List.of() : List.of(TransactionFiles.keypair("--identity", identity));
   }
 }

@@ -139,9 +139,8 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   }
 
   @Override
-  public void validate() throws UserException {
-    var _ = token();
-    var _ = tls();
+  public List<?> validate() throws UserException {
+    return List.of(token(), tls());
   }
 
   private InetSocketAddress server() throws UserException {

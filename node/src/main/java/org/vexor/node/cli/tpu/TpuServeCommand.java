@@ -1,5 +1,6 @@
 package org.vexor.node.cli.tpu;
 
+import java.util.List;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -199,7 +200,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   }
 
   @Override
-  public void validate() throws UserException {
-    var _ = stakes();
+  public List<?> validate() throws UserException {
+    return List.of(stakes());
   }
 }

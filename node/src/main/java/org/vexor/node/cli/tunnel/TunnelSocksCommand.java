@@ -1,5 +1,6 @@
 package org.vexor.node.cli.tunnel;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
   }
 
   @Override
-  public void validate() throws ConfigException {
-    var _ = login();
+  public List<?> validate() throws ConfigException {
+    return List.of(login());
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.node.cli.vote;
 
+import java.util.ArrayList;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -261,12 +262,14 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
   }
 
   @Override
-  public void validate() throws UserException {
+  public List<?> validate() throws UserException {
+    var keypairs = new ArrayList<Keypair>();
     if (!identity.toString().isEmpty()) {
-      var _ = TransactionFiles.keypair("--identity", identity);
+      keypairs.add(TransactionFiles.keypair("--identity", identity));
     }
     if (authorizedVoter != null) {
-      var _ = TransactionFiles.keypair("--authorized-voter", authorizedVoter);
+      keypairs.add(TransactionFiles.keypair("--authorized-voter", authorizedVoter));
     }
+    return keypairs;
   }
 }

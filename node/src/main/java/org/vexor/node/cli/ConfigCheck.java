@@ -1,0 +1,112 @@
+package org.vexor.node.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.config.TomlTable;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.node.cli.common.BackendOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.node.cli.common.Validated;
+import org.vexor.node.settings.ConfigTemplate;
+import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.RoleTemplate;
+import org.vexor.node.settings.Setting;
+import org.vexor.node.settings.Settings;
+import org.vexor.node.settings.VexorToml;
+import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ConfigException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+/// Runs the start-up validation of every command that has settings in a file.
+final class ConfigCheck {
+  /// Tables that must be complete. Other commands may take required options on the command line.
+  private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
+
+  private final TomlTable root;
+  private final List<Object> parsedFiles = new ArrayList<>();
+
+  private ConfigCheck(TomlTable root) {
+    this.root = root;
+  }
+
+  /// Validates a file.
+  ///
+  /// @param top the root of the command tree
+  /// @return the values parsed from the files that it names
+  /// @throws ConfigException for the first error
+  static List<Object> run(CommandSpec top, Path file) throws ConfigException, InterruptedException {
+    var check = new ConfigCheck(TomlTable.read(file));
+    check.validateMasque();
+    for (OptionTable table : OptionTable.all(top)) {
+      Settings settings = Settings.of(table, check.root, Map.of());
+      if (table.name().equals(VexorToml.PROXY)) {
+        var _ = settings.proxy();
+      }
+      if (!settings.byKey().isEmpty()) {
+        check.validate(table, settings);
+      }
+    }
+    return check.parsedFiles;
+  }
+
+  private void validateMasque() throws ConfigException {
+    MasqueConfig masque = MasqueConfig.of(VexorToml.masque(root));
+    try {
+      parsedFiles.add(masque.validate());
+    } catch (ConfigException e) {
+      throw invalid(VexorToml.MASQUE, e);
+    }
+  }
+
+  private void validate(OptionTable table, Settings settings)
+      throws ConfigException, InterruptedException {
+    var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
+    arguments.add(OptionTable.FILE + "=" + root.file());
+    arguments.addAll(settings.arguments());
+    ParseResult parsed =
+        ConfiguredLine.parseLeniently(
+            VexorCommand.withoutSettings(arguments.getFirst()), arguments.toArray(String[]::new));
+    settings.attributeErrors(parsed.errors());
+    try {
+      if (SERVICES.contains(table.name()) && !parsed.errors().isEmpty()) {
+        throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));
+      }
+      validate(parsed.commandSpec());
+    } catch (UserException | ConfigException e) {
+      throw invalid(table.name(), e);
+    }
+  }
+
+  private void validate(CommandSpec options)
+      throws UserException, ConfigException, InterruptedException {
+    if (options.userObject() instanceof Validated validated) {
+      parsedFiles.addAll(validated.validate());
+    }
+    for (CommandSpec mixin : options.mixins().values()) {
+      validate(mixin);
+    }
+  }
+
+  private ConfigException invalid(String table, Exception cause) {
+    return new ConfigException(root.file() + ": [" + table + "] " + cause.getMessage(), cause);
+  }
+}
