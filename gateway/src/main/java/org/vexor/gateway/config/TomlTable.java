@@ -61,7 +61,7 @@ public final class TomlTable {
     } catch (JsonProcessingException e) {
       // A violated limit of the parser, such as the nesting depth, has no location.
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
-      throw new ConfigException(file + line + ": " + e.getOriginalMessage(), e);
+      throw new ConfigException(file + line + ": not valid TOML: " + e.getOriginalMessage(), e);
     } catch (StackOverflowError e) {
       throw new ConfigException(file + ": tables are nested too deeply", e); // dotted keys
     }
@@ -238,7 +238,7 @@ public final class TomlTable {
             && value.get().canConvertToExactIntegral()
             && value.get().asLong() >= 0
             && value.get().asLong() <= max)) {
-      throw typeError(key, "an integer from 0 to " + max);
+      throw typeError(key, "an integer from 0 to " + max + (value.get().isTextual() ? ", without quotes" : ""));
     }
     return value.map(JsonNode::asLong);
   }

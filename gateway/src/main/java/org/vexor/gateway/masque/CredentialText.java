@@ -70,8 +70,16 @@ public final class CredentialText {
   /// Reads the first password or token. Keys and digests, as in a proxy's file, are skipped.
   private static Credentials read(Path file) throws ConfigException {
     String refused = " has neither 'basic NAME PASSWORD' nor 'bearer NAME TOKEN'";
+    int number = 0;
     for (String text : TextFile.lines(file)) {
-      Optional<CredentialLine> line = CredentialLine.parse(text);
+      number++;
+      Optional<CredentialLine> line;
+      try {
+        line = CredentialLine.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new ConfigException(
+            "credentials: %s, line %d: %s".formatted(file, number, e.getMessage()), e);
+      }
       if (line.isPresent() && line.get().kind() != CredentialLine.Kind.KEY) {
         String secret = line.get().secret();
         if (!secret.startsWith("sha256:")) {

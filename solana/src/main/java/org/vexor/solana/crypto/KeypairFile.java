@@ -52,6 +52,9 @@ public final class KeypairFile {
       throw new IllegalArgumentException("larger than the maximum of " + MAX_CHARS + " characters");
     }
     String text = content.strip();
+    if (text.isEmpty()) {
+      throw new IllegalArgumentException("empty; expected an array of " + NUMBERS + " numbers");
+    }
     byte[] bytes = text.matches(BASE58) ? fromBase58(text) : bytes(tree(text));
     Keypair keypair = Keypair.fromSeed(Arrays.copyOf(bytes, Keypair.SEED_LENGTH));
     Pubkey recorded = Pubkey.of(bytes, Keypair.SEED_LENGTH);

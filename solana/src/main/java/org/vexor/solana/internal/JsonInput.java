@@ -34,7 +34,9 @@ public final class JsonInput {
       return tree;
     } catch (JsonProcessingException e) {
       String line = e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
-      throw new IllegalArgumentException(line + "not JSON: " + e.getOriginalMessage(), e);
+      // Jackson's advice on its parser features is of no use to the file's author.
+      String why = e.getOriginalMessage().replaceFirst(": (enable `|maybe a ).*", "");
+      throw new IllegalArgumentException(line + "not JSON: " + why, e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

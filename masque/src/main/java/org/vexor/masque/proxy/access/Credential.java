@@ -3,6 +3,8 @@ package org.vexor.masque.proxy.access;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.text.Normalizer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -44,9 +46,21 @@ final class Credential {
         line.kind() == Kind.BASIC
             && !line.whole().equals(line.secret())
             && !isHashed(line.secret());
-    return isAmbiguous
-        ? List.of(plain, of(line.kind(), line.name(), line.whole()))
-        : List.of(plain);
+    var accepted = new ArrayList<>(List.of(plain));
+    if (isAmbiguous) {
+      accepted.add(of(line.kind(), line.name(), line.whole()));
+    }
+    String name = normalize(line.name());
+    String secret = normalize(line.secret());
+    if (line.kind() == Kind.BASIC && !(name.equals(line.name()) && secret.equals(line.secret()))) {
+      accepted.add(of(line.kind(), name, secret));
+    }
+    return accepted;
+  }
+
+  /// The form that a client sends: composed accents and ASCII spaces (RFC 8265 §4.2.2).
+  private static String normalize(String text) {
+    return Normalizer.normalize(text.replaceAll("\\p{Zs}", " "), Normalizer.Form.NFC);
   }
 
   private static boolean isHashed(String secret) {

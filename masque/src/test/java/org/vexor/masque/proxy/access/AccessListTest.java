@@ -44,6 +44,17 @@ final class AccessListTest {
   }
 
   @Test
+  void acceptsAPasswordAsWrittenAndNormalized() {
+    String written = "pa\u0308ss\u00a0word";
+    AccessList list = AccessList.parse(List.of("basic alice " + written), false);
+    for (String password : List.of(written, "päss word")) {
+      assertEquals(
+          new AccessDecision.Granted("alice"),
+          list.judge(authorization("authorization", basic("alice", password)), ANONYMOUS));
+    }
+  }
+
+  @Test
   void authenticatesEachKindOfSecret() {
     assertEquals(
         new AccessDecision.Granted("alice"),
