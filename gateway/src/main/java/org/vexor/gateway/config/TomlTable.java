@@ -57,7 +57,8 @@ public final class TomlTable {
   public static TomlTable read(Path file) throws ConfigException {
     String text = replaceUnicodeSpaces(String.join("\n", TextFile.lines(file)) + "\n");
     try {
-      return new TomlTable(file, "", normalizeKeys(file, new TomlMapper().readTree(text)), Map.of());
+      return new TomlTable(
+          file, "", normalizeKeys(file, new TomlMapper().readTree(text)), Map.of());
     } catch (JsonProcessingException e) {
       // A violated limit of the parser, such as the nesting depth, has no location.
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
@@ -199,8 +200,8 @@ public final class TomlTable {
   }
 
   /// A path. A relative one from the file is looked up in the working directory, then next to the
-  /// file. A new one is placed next to the file unless that directory is read-only, as `/etc` is for
-  /// a service.
+  /// file. A new one is placed next to the file unless that directory is read-only, as `/etc` is
+  /// for a service.
   public Optional<Path> path(String key) throws ConfigException {
     Optional<Path> path = parse(key, Path::of);
     return sources.containsKey(key) ? path : path.map(this::resolve);
@@ -238,7 +239,8 @@ public final class TomlTable {
             && value.get().canConvertToExactIntegral()
             && value.get().asLong() >= 0
             && value.get().asLong() <= max)) {
-      throw typeError(key, "an integer from 0 to " + max + (value.get().isTextual() ? ", without quotes" : ""));
+      throw typeError(
+          key, "an integer from 0 to " + max + (value.get().isTextual() ? ", without quotes" : ""));
     }
     return value.map(JsonNode::asLong);
   }

@@ -1,6 +1,5 @@
 package org.vexor.gateway.masque;
 
-import org.vexor.masque.client.ClientOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.vexor.gateway.config.Choice;
 import org.vexor.gateway.config.TomlTable;
+import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.runtime.status.ConfigException;

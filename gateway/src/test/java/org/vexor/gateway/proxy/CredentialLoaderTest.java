@@ -44,7 +44,9 @@ final class CredentialLoaderTest {
     Path toml = directory.resolve("vexor.toml");
     Files.writeString(toml, "[proxy]\nauth = \"clients\"\n");
     StakedNodes staked = StakedNodes.of(stakes.toString(), 5_000_000_000L);
-    AccessList access = new CredentialLoader(Optional.of(staked)).read(ProxyConfig.of(TomlTable.read(toml).table("proxy")));
+    AccessList access =
+        new CredentialLoader(Optional.of(staked))
+            .read(ProxyConfig.of(TomlTable.read(toml).table("proxy")));
     assertEquals(new AccessDecision.Granted("friend"), authenticate(access, listed));
     assertEquals(
         new AccessDecision.Granted(rich.publicKey().toString()), authenticate(access, rich));
@@ -57,8 +59,10 @@ final class CredentialLoaderTest {
   void anEmptyFileIsAnErrorOnlyAtStartUp() throws Exception {
     Path auth = Files.writeString(directory.resolve("clients"), "basic a b");
     ProxyConfig config =
-        ProxyConfig.of(TomlTable.read(
-            Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nauth = 'clients'")).table("proxy"));
+        ProxyConfig.of(
+            TomlTable.read(
+                    Files.writeString(directory.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"))
+                .table("proxy"));
     var clients = new CredentialLoader();
     assertEquals(1, clients.read(config).size());
     Files.writeString(auth, "");

@@ -27,9 +27,12 @@ final class ProxyCertificateTest {
   }
 
   private ProxyConfig config(String listen, String more) throws Exception {
-    return ProxyConfig.of(TomlTable.read(
-        Files.writeString(
-            directory.resolve("vexor.toml"), "[proxy]\nlisten = \"" + listen + "\"\n" + more)).table("proxy"));
+    return ProxyConfig.of(
+        TomlTable.read(
+                Files.writeString(
+                    directory.resolve("vexor.toml"),
+                    "[proxy]\nlisten = \"" + listen + "\"\n" + more))
+            .table("proxy"));
   }
 
   private ProxyCertificate selfSigned(String listen, String more) throws Exception {

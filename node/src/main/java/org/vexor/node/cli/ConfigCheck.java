@@ -1,40 +1,20 @@
 package org.vexor.node.cli;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
-import org.vexor.node.cli.common.BackendOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
-import org.vexor.node.settings.ConfigTemplate;
 import org.vexor.node.settings.OptionTable;
-import org.vexor.node.settings.RoleTemplate;
-import org.vexor.node.settings.Setting;
 import org.vexor.node.settings.Settings;
 import org.vexor.node.settings.VexorToml;
-import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
 /// Runs the start-up validation of every command that has settings in a file.
 final class ConfigCheck {

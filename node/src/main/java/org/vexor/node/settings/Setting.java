@@ -34,9 +34,7 @@ public record Setting(OptionSpec option, List<String> values, String source) {
   /// The setting of an option that the parser has matched.
   static Setting matched(OptionSpec option) {
     List<String> values =
-        isFlag(option)
-            ? List.of(String.valueOf(option.<Object>getValue()))
-            : option.stringValues();
+        isFlag(option) ? List.of(String.valueOf(option.<Object>getValue())) : option.stringValues();
     return new Setting(option, values, CommandTree.name(option));
   }
 

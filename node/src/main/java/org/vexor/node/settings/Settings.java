@@ -209,7 +209,8 @@ public final class Settings {
   /// The settings by key.
   public Map<String, Setting> byKey() {
     return entries.entrySet().stream()
-        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> each.getValue().setting()));
+        .collect(
+            Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> each.getValue().setting()));
   }
 
   /// The arguments to prepend to the command line. They omit the reloadable keys of the file, which

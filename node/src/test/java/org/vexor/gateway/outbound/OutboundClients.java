@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.vexor.gateway.config.TomlTable;
 import org.vexor.base.net.Connector;
+import org.vexor.gateway.config.TomlTable;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
@@ -56,7 +56,8 @@ final class OutboundClients {
     SystemTrust.install();
     var router = new OutboundRouter(System.getenv());
     Connector.install(router);
-    MasqueConfig masque = MasqueConfig.of(TomlTable.read(directory.resolve("client.toml")).table("masque"));
+    MasqueConfig masque =
+        MasqueConfig.of(TomlTable.read(directory.resolve("client.toml")).table("masque"));
     if (masque.enabled()) {
       var proxy = new ProxyUse(MasqueNode.start(masque, (_, _) -> {}), _ -> {});
       router.useTunnel(CompletableFuture.completedFuture(proxy), masque.isRequired());

@@ -222,7 +222,9 @@ final class OutboundRoutesTest {
         """
             .formatted(port);
     ProxyConfig config =
-        ProxyConfig.of(TomlTable.read(Files.writeString(directory.resolve("proxy.toml"), table)).table("proxy"));
+        ProxyConfig.of(
+            TomlTable.read(Files.writeString(directory.resolve("proxy.toml"), table))
+                .table("proxy"));
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),

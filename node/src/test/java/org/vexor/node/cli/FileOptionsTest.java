@@ -154,7 +154,8 @@ final class FileOptionsTest {
             "byte-order mark", (BOM + clean).getBytes(StandardCharsets.UTF_8),
             "UTF-16", (BOM + clean).getBytes(StandardCharsets.UTF_16LE),
             "CRLF", clean.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
-            "blank lines", ("\n \n" + clean.replace("\n", "\n\n")).getBytes(StandardCharsets.UTF_8));
+            "blank lines",
+                ("\n \n" + clean.replace("\n", "\n\n")).getBytes(StandardCharsets.UTF_8));
     for (Map.Entry<String, byte[]> variant : variants.entrySet()) {
       Files.write(file, variant.getValue());
       assertEquals(expected, parse(table, key), variant.getKey());

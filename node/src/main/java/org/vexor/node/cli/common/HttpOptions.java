@@ -1,7 +1,7 @@
 package org.vexor.node.cli.common;
 
-import java.util.List;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package org.vexor.node.cli.common;
 
-import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;

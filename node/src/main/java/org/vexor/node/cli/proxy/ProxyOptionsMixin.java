@@ -1,21 +1,14 @@
 package org.vexor.node.cli.proxy;
 
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.vexor.gateway.ip.IpConfig;
-import org.vexor.gateway.ip.IpEgress;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.StakedNodes;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.bind.proxy.BindAddress;
 import org.vexor.masque.bind.proxy.BindService;
-import org.vexor.masque.proxy.policy.Network;
-import org.vexor.masque.proxy.policy.Rule;
-import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.node.cli.common.NodePortOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.settings.Settings;

@@ -1,8 +1,8 @@
 package org.vexor.node.cli.run;
 
-import java.util.List;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.vexor.node.cli.common.HttpOptions;

@@ -307,8 +307,8 @@ final class StreamOptions implements Validated {
     }
   }
 
-  private static Optional<TlsIdentity> identity(String option, @Nullable Path certificate, @Nullable Path key)
-      throws UserException {
+  private static Optional<TlsIdentity> identity(
+      String option, @Nullable Path certificate, @Nullable Path key) throws UserException {
     try {
       return Optional.ofNullable(certificate)
           .map(file -> TlsIdentity.fromPem(file, key == null ? file : key));

@@ -1,7 +1,7 @@
 package org.vexor.node.cli.run;
 
-import java.util.List;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.vexor.linux.KernelException;
