@@ -29,8 +29,9 @@ public final class Gossip {
 
   private Gossip() {}
 
-  /// Joins as a spy node, with a new identity and an ephemeral port. Blocks until the entrypoint
-  /// reports its shred version. The service then discovers peers on two threads until it is closed.
+  /// Joins as a spy node (one that advertises only a gossip socket), with a new identity and an
+  /// ephemeral port. Blocks until the entrypoint reports its shred version. The service then
+  /// discovers peers on two threads until it is closed.
   ///
   /// @param entrypoint `HOST:PORT`
   /// @throws PortException if the entrypoint does not respond, or no port can be bound

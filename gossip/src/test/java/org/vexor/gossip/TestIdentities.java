@@ -24,6 +24,7 @@ public final class TestIdentities {
 
   private TestIdentities() {}
 
+  /// Returns the public key of test identity `number`.
   public static Pubkey key(int number) {
     byte[] bytes = new byte[Pubkey.LENGTH];
     ByteBuffer.wrap(bytes).putInt(0, number).putInt(4, Integer.reverse(number * 0x9e3779b1));
@@ -60,6 +61,7 @@ public final class TestIdentities {
 
   private static byte[] fakeSignature(
       byte[] key, int keyOffset, byte[] message, int offset, int length) {
+    // The checksum is a 64-bit FNV-1a hash.
     long sum = 0xcbf29ce484222325L;
     for (int i = offset; i < offset + length; i++) {
       sum = (sum ^ message[i]) * 0x100000001b3L;

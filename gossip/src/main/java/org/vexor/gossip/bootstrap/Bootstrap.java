@@ -30,7 +30,8 @@ public final class Bootstrap {
     record Failed(String why) implements Outcome {}
   }
 
-  /// Queries all entrypoints. Unresponsive ones are ignored, provided that at least one responds.
+  /// Queries all entrypoints for this node's public address and the shred version. Unresponsive
+  /// entrypoints are ignored, provided that at least one responds.
   ///
   /// @param expectedVersion the configured shred version, if any; the entrypoints must not report
   ///   another
@@ -74,14 +75,15 @@ public final class Bootstrap {
         : new Outcome.Learned(address, versions.getFirst());
   }
 
-  /// A response through a proxy has the proxy's address, not this host's.
+  /// Turns a response that came through a proxy into a failure, because it reports the proxy's
+  /// address and not this host's.
   private static IpEchoClient.Outcome requireDirect(IpEchoClient.Outcome outcome) {
     return outcome instanceof IpEchoClient.Outcome.Answered answered && answered.isProxied()
         ? new IpEchoClient.Outcome.Failed(outcome.entrypoint(), "reached only through a proxy")
         : outcome;
   }
 
-  /// Queries all entrypoints in parallel; the outcomes are in their order.
+  /// Queries all entrypoints in parallel, and returns the outcomes in the order of `entrypoints`.
   public static List<IpEchoClient.Outcome> askAll(List<Endpoint> entrypoints, int timeoutMs) {
     var outcomes = new ArrayList<IpEchoClient.Outcome>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -15,6 +15,7 @@ import org.vexor.solana.codec.WireWriter;
 /// Persists contact infos across restarts in the format of Agave's `contact-info.bin`: a u64 count
 /// followed by serialized CRDS values. Does not verify signatures.
 public final class ContactFile {
+  /// The serialized size of the smallest CRDS value.
   private static final int MIN_VALUE_BYTES = 115;
   private static final int MAXIMUM_VALUES = 1 << 17;
 
@@ -51,6 +52,7 @@ public final class ContactFile {
     return parse(Files.readAllBytes(file));
   }
 
+  /// Decodes the contents of a contact file.
   static Reading parse(byte[] bytes) {
     var in = new WireReader(bytes);
     var reader = new CrdsReader();

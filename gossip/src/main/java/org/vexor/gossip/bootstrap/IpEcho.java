@@ -11,12 +11,15 @@ import org.vexor.solana.codec.WireWriter;
 
 /// The wire format of the IP echo protocol (agave net-utils/src/ip_echo_server.rs).
 final class IpEcho {
-  /// A zero header, four TCP ports, four UDP ports and a newline.
+  /// The size of a request: a header of four zero bytes, four TCP ports, four UDP ports and a
+  /// newline.
   static final int REQUEST_BYTES = 4 + 8 + 8 + 1;
 
-  /// A zero header, a tagged IPv6 address and an optional u16. Shorter responses are padded.
+  /// The size of a response: a header of four zero bytes, an IPv6 address with its family tag, and
+  /// an optional u16 shred version. Shorter responses are padded.
   static final int RESPONSE_BYTES = 4 + 20 + 3;
 
+  /// The number of port entries per protocol (TCP, UDP) in a request.
   static final int PORTS = 4;
   private static final int IPV4 = 0;
   private static final int IPV6 = 1;
@@ -30,7 +33,8 @@ final class IpEcho {
     return request;
   }
 
-  /// A request for one datagram to each of up to [#PORTS] UDP ports.
+  /// Returns a request that asks the server to send one datagram to each of `udpPorts`, of which
+  /// there may be at most [#PORTS].
   static byte[] request(List<Integer> udpPorts) {
     if (udpPorts.size() > PORTS) {
       throw new IllegalArgumentException("an IP echo probes at most 4 ports, got " + udpPorts);
@@ -64,6 +68,7 @@ final class IpEcho {
     return ports;
   }
 
+  /// Encodes a response, padded to [#RESPONSE_BYTES].
   static byte[] response(EchoAnswer answer) {
     byte[] bytes = new byte[RESPONSE_BYTES];
     var out = new WireWriter(bytes);

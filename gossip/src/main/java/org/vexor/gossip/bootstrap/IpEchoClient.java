@@ -9,7 +9,9 @@ import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.packet.Endpoint;
 
-/// A blocking IP echo client. The server listens on TCP at the entrypoint's gossip port number.
+/// A blocking client for IP echo, the protocol by which an entrypoint reports a client's public
+/// address and the cluster's shred version. The server listens on TCP at the entrypoint's gossip
+/// port number.
 public final class IpEchoClient {
   private IpEchoClient() {}
 
@@ -20,7 +22,8 @@ public final class IpEchoClient {
 
     /// A valid response.
     ///
-    /// @param isProxied whether a proxy relayed the request, so that the response has its address
+    /// @param isProxied whether a proxy relayed the request, in which case the response contains
+    ///   the proxy's address
     record Answered(Endpoint entrypoint, EchoAnswer answer, boolean isProxied) implements Outcome {
       /// A response over a direct connection.
       public Answered(Endpoint entrypoint, EchoAnswer answer) {

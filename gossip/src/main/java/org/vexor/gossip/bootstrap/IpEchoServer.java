@@ -35,7 +35,8 @@ public final class IpEchoServer implements AutoCloseable {
     this.shredVersion = shredVersion;
   }
 
-  /// Starts listening on `bind`, which should have the gossip port number.
+  /// Starts listening on the TCP address `bind`. Clients expect its port number to equal that of
+  /// the node's UDP gossip port.
   ///
   /// @throws IOException if the address cannot be bound
   public static IpEchoServer start(Endpoint bind, int shredVersion) throws IOException {
@@ -82,14 +83,14 @@ public final class IpEchoServer implements AutoCloseable {
       InetAddress from = client.getInetAddress();
       probe(from, ports.get());
       IpAddress address = IpAddress.of(Endpoint.of(from, 0));
-      answered
-          .incrementAndGet(); // before the write, so that a client with a response sees the count
+      // Count before the write, so that the count is current once the client has its response.
+      answered.incrementAndGet();
       client
           .getOutputStream()
           .write(IpEcho.response(new EchoAnswer(address, OptionalInt.of(shredVersion))));
       client.getOutputStream().flush();
     } catch (IOException e) {
-      refused.incrementAndGet(); // disconnected or timed out
+      refused.incrementAndGet(); // The client disconnected or timed out.
     } finally {
       connections.release();
     }

@@ -10,13 +10,16 @@ package org.vexor.gossip.crds;
 /// @param client the client id; see [#clientName]
 public record ClientVersion(
     int major, int minor, int patch, int commit, int featureSet, int client) {
-  /// The version that Vexor advertises. It has no assigned client id, so it uses one that no other
-  /// client does.
+  /// The version that Vexor advertises. Vexor has no assigned client id, so it uses 0x5658 (ASCII
+  /// "VX"), which no other client uses.
   public static final ClientVersion VEXOR = new ClientVersion(0, 2, 0, 0, 0, 0x5658);
 
+  /// Display names, indexed by client id.
   private static final String[] CLIENTS = {
     "Solana Labs", "Jito", "Frankendancer", "Agave", "Paladin", "Firedancer", "Agave BAM", "Sig"
   };
+
+  /// Names in Agave's RPC responses, indexed by client id.
   private static final String[] CLIENT_IDS = {
     "SolanaLabs",
     "JitoLabs",

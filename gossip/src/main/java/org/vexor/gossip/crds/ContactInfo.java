@@ -73,7 +73,7 @@ public record ContactInfo(
     return CrdsKind.CONTACT_INFO;
   }
 
-  /// Returns a copy with another wallclock.
+  /// Returns a copy whose wallclock is `newWallclockMs`.
   public ContactInfo at(long newWallclockMs) {
     return new ContactInfo(
         owner, newWallclockMs, outsetUs, shredVersion, version, addresses, sockets, extensions);

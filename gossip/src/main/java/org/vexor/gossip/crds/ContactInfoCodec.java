@@ -13,7 +13,7 @@ import org.vexor.solana.codec.WireWriter;
 /// Encodes and decodes [ContactInfo]. Unlike the other values it is not plain bincode: it uses
 /// varints, short vectors and delta-encoded ports (agave gossip/src/contact_info.rs).
 final class ContactInfoCodec {
-  private static final int IP_BYTES = 8; // tag and an IPv4 address
+  private static final int IP_BYTES = 8; // a u32 family tag and an IPv4 address
   private static final int SOCKET_BYTES = 3;
   private static final int EXTENSION_BYTES = 2;
   private static final int IPV4 = 0;
@@ -21,8 +21,8 @@ final class ContactInfoCodec {
 
   private ContactInfoCodec() {}
 
-  /// Decodes the bytes after the type tag. The result is valid only if `in` is still ok and `fault`
-  /// is not set.
+  /// Decodes the bytes after the type tag. The result is valid only if `in.ok()` is still true and
+  /// `validationError` is not set.
   static ContactInfo read(WireReader in, ValidationError fault) {
     Pubkey owner = Wire.pubkey(in);
     long wallclockMs = in.varintU64();
@@ -37,6 +37,7 @@ final class ContactInfoCodec {
       addresses.add(ip(in, fault));
     }
     List<ContactSocket> sockets = sockets(in, fault);
+    // No count or length can exceed 1232, the maximum packet size in bytes.
     int extensionCount = in.shortVecLength(EXTENSION_BYTES, 1232);
     var extensions = new ArrayList<Extension>(extensionCount);
     for (int i = 0; i < extensionCount; i++) {
@@ -66,6 +67,8 @@ final class ContactInfoCodec {
     return sockets;
   }
 
+  /// Requires distinct addresses, distinct socket keys and valid address indexes, and that every
+  /// address is used by a socket.
   private static void validate(
       List<IpAddress> addresses, List<ContactSocket> sockets, ValidationError fault) {
     var keys = new BitSet();
@@ -94,6 +97,7 @@ final class ContactInfoCodec {
     return new IpAddress(high, Long.reverseBytes(in.u64()), true);
   }
 
+  /// Encodes `info` without the type tag.
   static void write(ContactInfo info, WireWriter out) {
     ClientVersion version = info.version();
     out.bytes(info.owner().bytes())

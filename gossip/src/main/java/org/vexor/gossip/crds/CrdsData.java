@@ -6,7 +6,8 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 
-/// The payload of a CRDS value. Slots and wallclocks (Unix milliseconds) are below [#LIMIT].
+/// The payload of a value in gossip's replicated table, the CRDS (cluster replicated data store).
+/// Slots and wallclocks (Unix milliseconds) are below [#LIMIT].
 public sealed interface CrdsData
     permits ContactInfo,
         CrdsData.Vote,

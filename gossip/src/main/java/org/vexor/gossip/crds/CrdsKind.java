@@ -40,14 +40,16 @@ public enum CrdsKind {
     return state != State.REMOVED;
   }
 
-  /// Returns whether only Tower BFT uses this type. Such values are neither stored nor relayed in
-  /// full Alpenglow epochs (agave gossip/src/crds_filter.rs).
+  /// Returns whether only Tower BFT, the consensus protocol before Alpenglow, uses this type. Such
+  /// values are neither stored nor relayed in epochs that run entirely on Alpenglow (agave
+  /// gossip/src/crds_filter.rs).
   public boolean isOfTower() {
     return this == VOTE || this == EPOCH_SLOTS || this == DUPLICATE_SHRED;
   }
 
-  /// Returns whether pull responses omit this type for unstaked owners, once the cluster has enough
-  /// staked nodes. This keeps cheap identities from filling the tables.
+  /// Returns whether pull responses omit values of this type whose owner is unstaked, once the
+  /// cluster has enough staked nodes. This keeps unstaked identities, which cost nothing to create,
+  /// from filling the tables of other nodes.
   public boolean needsStake() {
     return switch (this) {
       case VOTE,
@@ -69,8 +71,9 @@ public enum CrdsKind {
     };
   }
 
-  /// Returns whether values of unstaked owners are not even stored. Votes and epoch slots are
-  /// stored, so that they are not pulled again (agave gossip/src/crds_filter.rs).
+  /// Returns whether the table rejects values of this type whose owner is unstaked. This is false
+  /// for votes and epoch slots, which are stored so that they are not pulled again (agave
+  /// gossip/src/crds_filter.rs).
   public boolean needsStakeToEnter() {
     return this == LOWEST_SLOT || this == DUPLICATE_SHRED;
   }

@@ -9,7 +9,8 @@ import org.vexor.solana.Pubkey;
 /// @param owner the signer
 /// @param index distinguishes an owner's values of the same type
 public record CrdsLabel(CrdsKind kind, Pubkey owner, int index) implements Comparable<CrdsLabel> {
-  /// Equivalent to the generated method, which is several times slower.
+  /// Compares all components. Written by hand because the record's generated `equals` is several
+  /// times slower.
   @Override
   public boolean equals(Object other) {
     return this == other

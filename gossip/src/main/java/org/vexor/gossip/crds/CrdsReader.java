@@ -40,7 +40,7 @@ public final class CrdsReader {
     this.decoded = decoded;
   }
 
-  /// Decodes one value and copies its bytes. The result is valid only if `in` is still ok.
+  /// Decodes one value and copies its bytes. The result is valid only if `in.ok()` is still true.
   ///
   /// @param source the array that `in` wraps; its indexes must equal the reader's segment offsets
   public CrdsValue readValue(WireReader in, byte[] source) {
@@ -112,6 +112,7 @@ public final class CrdsReader {
     return data;
   }
 
+  /// Fails the reader for an unknown type tag, and returns a placeholder that callers discard.
   private CrdsData unknown(WireReader in) {
     if (in.ok()) {
       fault.set(GossipRefusal.UNKNOWN_VALUE);
@@ -141,7 +142,8 @@ public final class CrdsReader {
     return new CrdsData.Vote(index, owner, bytes, in.u64());
   }
 
-  /// Accepts duplicate accounts: gossip relays such a vote, and only the runtime rejects it.
+  /// Returns whether gossip accepts a vote transaction with this sanitize result. Duplicate
+  /// accounts are accepted: gossip relays such a vote, and only the runtime rejects it.
   private static boolean isSane(TransactionRefusal refusal) {
     return refusal == TransactionRefusal.NONE || refusal == TransactionRefusal.DUPLICATE_ACCOUNT;
   }
@@ -173,6 +175,7 @@ public final class CrdsReader {
   }
 
   private CompressedSlots compressedSlots(WireReader in) {
+    // Variant 0 is a DEFLATE-compressed bitmap, and variant 1 an uncompressed one.
     int variant = in.u32();
     long first = requireBelowLimit(in.u64());
     long count = in.u64();
@@ -231,6 +234,7 @@ public final class CrdsReader {
         owner, wallclockMs, offsets, slotHash(in), in.u16());
   }
 
+  /// Decodes slot offsets: variant 0 is run-length encoded, and variant 1 is a raw bit vector.
   private SlotOffsets offsets(WireReader in) {
     int variant = in.u32();
     if (variant == 0) {

@@ -35,6 +35,7 @@ public final class CrdsValue {
     this.label = data.label();
   }
 
+  /// Creates a value from a copy of its wire bytes and from `data`, their decoded payload.
   static CrdsValue copyOf(byte[] source, int offset, int length, CrdsData data) {
     byte[] copy = new byte[length];
     System.arraycopy(source, offset, copy, 0, length);

@@ -24,10 +24,10 @@ public final class CrdsWriter {
       case CrdsData.LowestSlot lowest ->
           out.u8(0)
               .bytes(lowest.owner().bytes())
-              .u64(0) // root
+              .u64(0) // deprecated `root` field
               .u64(lowest.lowest())
-              .vecLength(0) // slots
-              .vecLength(0) // stash
+              .vecLength(0) // deprecated `slots` field
+              .vecLength(0) // deprecated `stash` field
               .u64(lowest.wallclockMs());
       case CrdsData.EpochSlots slots -> epochSlots(slots, out);
       case CrdsData.DuplicateShred shred -> duplicateShred(shred, out);

@@ -14,7 +14,9 @@ public final class DecodedValues {
 
   private final @Nullable CrdsValue[] places;
 
-  /// @param places the number of cache entries, a power of two
+  /// Creates an empty cache.
+  ///
+  /// @param entries the number of cache entries, a power of two
   public DecodedValues(int places) {
     if (Integer.bitCount(places) != 1) {
       throw new IllegalArgumentException("the capacity must be a power of two, got " + places);
@@ -35,8 +37,8 @@ public final class DecodedValues {
     places[indexOf(value.signaturePrefix())] = value;
   }
 
-  /// Spreads honest signatures only: a signer can force collisions, which merely cause cache
-  /// misses.
+  /// Maps a signature prefix to a cache index by multiplicative (Fibonacci) hashing. A malicious
+  /// signer can force collisions, but they only cause cache misses.
   private int indexOf(long signaturePrefix) {
     return (int) ((signaturePrefix * 0x9e3779b97f4a7c15L) >>> 40) & (places.length - 1);
   }

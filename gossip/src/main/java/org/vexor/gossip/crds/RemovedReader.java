@@ -17,6 +17,8 @@ final class RemovedReader {
 
   private RemovedReader() {}
 
+  /// Reads the bytes after the type tag. Each helper below skips the fields of one type and returns
+  /// its wallclock.
   static CrdsData.Removed read(CrdsKind kind, WireReader in) {
     long start = in.segmentOffset();
     Pubkey owner = Wire.pubkey(in);

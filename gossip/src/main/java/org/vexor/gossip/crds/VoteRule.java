@@ -7,13 +7,15 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 /// Recognizes vote transactions. Peers drop any packet whose vote value holds another kind of
 /// transaction (agave gossip/src/crds_data.rs, vote/src/vote_parser.rs).
 final class VoteRule {
-  /// Bit set of the vote program's voting instructions: Vote, UpdateVoteState,
-  /// CompactUpdateVoteState, TowerSync, and the Switch variant of each.
+  /// A bit set, indexed by instruction tag, of the vote program's voting instructions: Vote,
+  /// UpdateVoteState, CompactUpdateVoteState, TowerSync, and the Switch variant of each.
   private static final int VOTE_INSTRUCTIONS =
       1 << 2 | 1 << 6 | 1 << 8 | 1 << 9 | 1 << 12 | 1 << 13 | 1 << 14 | 1 << 15;
 
   private VoteRule() {}
 
+  /// Returns whether the first instruction calls the vote program, has an account, and starts with
+  /// a little-endian u32 tag that is in [#VOTE_INSTRUCTIONS].
   static boolean isVote(TransactionView transaction) {
     InstructionCursor first = new InstructionCursor().wrap(transaction);
     if (!first.next() || first.accountCount() == 0 || first.dataLength() < Integer.BYTES) {

@@ -16,6 +16,9 @@ public final class Bloom {
 
   private final long[] keys;
   private final long[] words;
+
+  /// Whether the wire format's optional storage is present. Kept so that a decoded filter is
+  /// serialized to the same bytes.
   private final boolean hasWords;
   private final long bitLength;
   private long bitsSet;
@@ -122,8 +125,8 @@ public final class Bloom {
     return Long.remainderUnsigned(hash, bitLength);
   }
 
-  /// Decodes a filter. The result is valid only if `in` is still ok; a bit length that exceeds the
-  /// storage fails the reader.
+  /// Decodes a filter. The result is valid only if `in.ok()` is still true. A bit length that
+  /// exceeds the storage puts the reader into its failed state.
   public static Bloom read(WireReader in) {
     long[] keys = longs(in, in.vecLength(Long.BYTES, MAXIMUM_WORDS));
     boolean hasWords = in.option();

@@ -6,7 +6,7 @@ import org.vexor.solana.codec.WireWriter;
 /// The filter of a pull request. It covers one partition of the CRDS table: the values whose hash
 /// prefix matches the high `maskBits` bits of `mask`.
 ///
-/// @param bloom the hashes that the caller already has or does not want
+/// @param bloom the hashes that the requester already has or does not want
 /// @param mask the partition number in the high bits, with all other bits set
 /// @param maskBits the number of partition bits, unsigned
 public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
@@ -18,7 +18,7 @@ public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
 
   private static final double BLOOM_HASH_FUNCTIONS = 8;
 
-  /// Creates the filter for partition `part` of 2^`maskBits`.
+  /// Creates the filter for partition number `part`, out of 2^`maskBits` partitions.
   public static CrdsFilter of(Bloom bloom, int part, int maskBits) {
     long lowBits = lowBits(maskBits);
     return new CrdsFilter(bloom, (long) part << (Long.SIZE - maskBits) | lowBits, maskBits);
@@ -60,7 +60,7 @@ public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
     return (int) Math.max(0, requiredBits);
   }
 
-  /// Decodes a filter. The result is valid only if `in` is still ok.
+  /// Decodes a filter. The result is valid only if `in.ok()` is still true.
   public static CrdsFilter read(WireReader in) {
     return new CrdsFilter(Bloom.read(in), in.u64(), in.u32());
   }

@@ -16,7 +16,7 @@ public sealed interface GossipMessage
   /// Returns the identity that the sender claims.
   Pubkey from();
 
-  /// Requests the values that the caller is missing in one partition of the table.
+  /// Requests the values that the requester is missing in one partition of the table.
   ///
   /// @param caller the requester's contact info; the receiver must reject any other value type
   record PullRequest(CrdsFilter filter, CrdsValue caller) implements GossipMessage {
@@ -40,7 +40,8 @@ public sealed interface GossipMessage
     }
   }
 
-  /// Asks the receiver to stop pushing values of certain origins.
+  /// Asks the receiver to stop pushing the values of certain origins (the nodes that signed them)
+  /// to the sender.
   record Prune(PruneData data) implements GossipMessage {
     @Override
     public Pubkey from() {

@@ -18,6 +18,7 @@ public final class MessageReader {
   /// Maximum packet size.
   public static final int MAXIMUM_BYTES = 1232;
 
+  /// The u32 tags with which the six message types start.
   static final int PULL_REQUEST = 0;
   static final int PULL_RESPONSE = 1;
   static final int PUSH = 2;
@@ -25,10 +26,12 @@ public final class MessageReader {
   static final int PING = 4;
   static final int PONG = 5;
 
-  /// The size of the smallest value, which is of a removed type.
+  /// The serialized size of the smallest CRDS value. That value is of a type that was removed from
+  /// the protocol, but such values must still be parsed.
   private static final int MIN_VALUE_BYTES = 115;
 
-  /// Firedancer's limit; no packet can hold more values.
+  /// The maximum number of values in one message. This is Firedancer's limit; no packet can hold
+  /// more.
   private static final int MAXIMUM_VALUES = 17;
 
   private final WireReader in = new WireReader();

@@ -5,7 +5,7 @@ import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 
-/// Serializes gossip messages. A message that does not fit fails the [WireWriter].
+/// Serializes gossip messages. If a message does not fit, the [WireWriter] enters its failed state.
 public final class MessageWriter {
   /// Header size of a push message or pull response.
   public static final int VALUES_OVERHEAD_BYTES = 4 + Pubkey.LENGTH + 8;

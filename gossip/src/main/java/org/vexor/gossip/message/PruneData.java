@@ -29,7 +29,8 @@ public record PruneData(
     origins = List.copyOf(origins);
   }
 
-  /// Creates a prune signed without the prefix, as validators currently send it.
+  /// Creates a prune payload whose signature does not cover the domain separator prefix, as
+  /// validators currently send it.
   public static PruneData sign(
       GossipSigner signer, List<Pubkey> origins, Pubkey destination, long wallclockMs) {
     byte[] message = signedBytes(signer.publicKey(), origins, destination, wallclockMs, false);
@@ -37,7 +38,8 @@ public record PruneData(
         signer.publicKey(), origins, signer.sign(message), destination, wallclockMs);
   }
 
-  /// Verifies the owner's signature, with or without the prefix.
+  /// Returns whether the owner's signature is valid in either format: with or without the domain
+  /// separator prefix.
   public boolean isSigned(SignatureVerifier verifier) {
     return isSigned(verifier, false) || isSigned(verifier, true);
   }
@@ -47,6 +49,7 @@ public record PruneData(
     return verifier.verify(SignedMessage.of(message, signature, owner));
   }
 
+  /// Returns the bytes that the signature covers, starting with [#PREFIX] if `prefixed` is true.
   static byte[] signedBytes(
       Pubkey owner, List<Pubkey> origins, Pubkey destination, long wallclockMs, boolean prefixed) {
     var out = new WireWriter(new byte[128 + Pubkey.LENGTH * origins.size()]);

@@ -4,8 +4,11 @@ import java.util.List;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.cluster.AddressSpace;
 
-/// The entrypoints, and the addresses that the node may send to. A cluster is public if one of the
-/// initial entrypoints has a public address or, without entrypoints, if this node has. Thread-safe.
+/// Holds the entrypoints, and decides which addresses the node may send to. On a public cluster,
+/// only public addresses and the entrypoints are allowed; on a private cluster, all addresses are.
+///
+/// A cluster is public if one of the initial entrypoints has a public address. Without entrypoints,
+/// it is public if this node's gossip address is. Thread-safe.
 final class Destinations {
   private final AddressSpace space;
   private volatile List<Endpoint> entrypoints;
@@ -23,11 +26,13 @@ final class Destinations {
     return entrypoints;
   }
 
+  /// Replaces the entrypoints. Whether the cluster counts as public does not change.
   void entrypoints(List<Endpoint> resolved) {
     entrypoints = List.copyOf(resolved);
   }
 
-  /// An entrypoint is always allowed, since the operator chose it.
+  /// Returns whether the node may send to `destination`. An entrypoint is always allowed, since the
+  /// operator chose it.
   boolean allows(Endpoint to) {
     return space.contains(to.high(), to.low()) || entrypoints.contains(to);
   }

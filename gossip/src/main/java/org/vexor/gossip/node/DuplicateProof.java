@@ -16,10 +16,12 @@ import org.vexor.solana.transaction.Octets;
 ///
 /// @param witness the node that published the proof
 public record DuplicateProof(Pubkey witness, long slot, Octets first, Octets second) {
+  /// The offset of the slot number in a shred, after the signature and the variant byte.
   private static final int SLOT_OFFSET = 65;
   private static final int DATAGRAM_BYTES = 1232;
 
-  /// Maximum chunk size: a packet minus the message and value overhead.
+  /// The maximum chunk size: a packet minus 115 bytes of message overhead and 63 bytes of
+  /// `DuplicateShred` header.
   private static final int CHUNK_BYTES = DATAGRAM_BYTES - 115 - 63;
 
   /// Decodes a proof from its concatenated chunks; empty if it is invalid.

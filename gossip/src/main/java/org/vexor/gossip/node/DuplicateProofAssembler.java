@@ -14,7 +14,7 @@ import org.vexor.solana.transaction.Octets;
 final class DuplicateProofAssembler {
   private static final int MAX_INCOMPLETE = 1024;
 
-  /// A proof of two full-size shreds needs three chunks.
+  /// The maximum number of chunks accepted per proof. A proof of two full-size shreds needs three.
   private static final int MAX_CHUNKS = 4;
 
   private final Map<Key, Map<Integer, Octets>> incomplete = BoundedMaps.fifo(MAX_INCOMPLETE);

@@ -29,8 +29,8 @@ public enum GossipCount {
   BAD_SIGNATURES,
   /// Pull requests from unverified addresses, which are pinged instead of served.
   CALLERS_UNVERIFIED,
-  /// Pull requests rejected for a caller value that is not a contact info, another shred version,
-  /// an unusable filter or clock skew.
+  /// Pull requests rejected because the requester's value is not a contact info, its shred version
+  /// differs, its filter is unusable, or its clock is skewed.
   CALLERS_REFUSED,
   /// Pull requests not served because the response budget was exhausted.
   PULL_BUDGET_EMPTY,
@@ -64,7 +64,7 @@ public enum GossipCount {
   SENT_PUSHED_VALUES,
   /// Messages dropped because the port's send queue was full.
   SEND_FULL,
-  /// Not sent: the destination is a private address on a public cluster.
+  /// Messages not sent because the destination is a private address and the cluster is public.
   SEND_PRIVATE;
 
   /// Returns the name used in metrics.

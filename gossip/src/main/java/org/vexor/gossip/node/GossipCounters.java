@@ -26,7 +26,8 @@ public final class GossipCounters {
     rejected.add(SourceKey.of(source.high(), source.low()));
   }
 
-  /// The addresses with the most rejected datagrams, highest first; counts are lower bounds.
+  /// Returns up to `limit` source addresses with the most rejected packets, highest count first.
+  /// The counts are lower bounds.
   public Map<String, Long> topRejectedSources(int limit) {
     return TopSources.top(List.of(rejected), limit);
   }
@@ -44,6 +45,7 @@ public final class GossipCounters {
     count(GossipCount.UNREADABLE);
   }
 
+  /// Counts an insert outcome, both on its own and under the [GossipCount] that summarizes it.
   void outcome(InsertOutcome outcome) {
     add(outcomes, outcome.ordinal(), 1);
     count(
@@ -66,7 +68,7 @@ public final class GossipCounters {
   }
 
   private static void add(AtomicLongArray array, int index, long number) {
-    array.setRelease(index, array.getPlain(index) + number); // single writer
+    array.setRelease(index, array.getPlain(index) + number); // There is only one writer.
   }
 
   /// Returns the value of a counter.

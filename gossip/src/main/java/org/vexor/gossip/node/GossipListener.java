@@ -16,12 +16,16 @@ public interface GossipListener {
   /// Called when a contact info expires or is evicted.
   default void contactLost(Pubkey identity) {}
 
+  /// Called when a vote is stored.
   default void vote(CrdsData.Vote vote) {}
 
+  /// Called when a node's list of completed slots is stored.
   default void epochSlots(CrdsData.EpochSlots slots) {}
 
+  /// Called when the lowest slot of a node's ledger is stored.
   default void lowestSlot(CrdsData.LowestSlot slot) {}
 
+  /// Called when a node's snapshot hashes are stored.
   default void snapshotHashes(CrdsData.SnapshotHashes hashes) {}
 
   /// Called with a reassembled duplicate shred proof. See [DuplicateProof] for what has been

@@ -149,7 +149,8 @@ public final class GossipNode implements AutoCloseable {
       due++;
     }
     if (timers.isPullDue(nowMs)) {
-      // Peers reject a stale caller, and withhold values newer than its wallclock.
+      // Sign a fresh contact info for each round: peers reject a pull request whose contact info is
+      // stale, and withhold values newer than its wallclock.
       rounds.pull(contactInfo(nowMs), destinations.entrypoints(), nowMs);
       peerCount = rounds.peerCount();
       due++;
@@ -186,20 +187,21 @@ public final class GossipNode implements AutoCloseable {
         signer);
   }
 
-  /// Replaces the entrypoints, after their names were resolved again. Thread-safe.
+  /// Replaces the entrypoints, for example after a new DNS lookup of their host names. Thread-safe.
   public void entrypoints(List<Endpoint> resolved) {
     destinations.entrypoints(resolved);
   }
 
-  /// Whether packets may be sent to an advertised address: on a public cluster, not to a private
-  /// one. Thread-safe.
+  /// Returns whether packets may be sent to an address that a peer advertises. On a public cluster,
+  /// private addresses are not allowed unless they are entrypoints. Thread-safe.
   public boolean mayContact(Endpoint address) {
     return destinations.allows(address);
   }
 
   /// Replaces the advertised sockets and pushes the new contact info immediately. Thread-safe.
   ///
-  /// @return false if the publish queue is full; the next refresh then advertises them, within 8 s
+  /// @return false if the publish queue is full; the sockets are then advertised by the next
+  ///   periodic refresh, within 8 s
   public boolean sockets(Map<SocketKey, Endpoint> changed) {
     sockets = Map.copyOf(changed);
     return publish(
@@ -224,7 +226,8 @@ public final class GossipNode implements AutoCloseable {
 
   /// Publishes a duplicate shred proof in chunks. Thread-safe.
   ///
-  /// @param firstIndex the CRDS index of the first chunk; add 3 for each further proof
+  /// @param firstIndex the CRDS index of the first chunk. A proof has up to three chunks, so add 3
+  ///   for each further proof.
   /// @return false if the publish queue is full
   public boolean publish(DuplicateProof proof, int firstIndex) {
     return publish(nowMs -> proof.chunks(firstIndex, nowMs));
@@ -251,9 +254,9 @@ public final class GossipNode implements AutoCloseable {
     newStakes = stakes;
   }
 
-  /// Sets whether the cluster runs Tower BFT, which is the default. In full Alpenglow epochs,
-  /// votes, epoch slots and duplicate shred proofs are neither stored nor sent. Takes effect within
-  /// a second. Thread-safe.
+  /// Sets whether the cluster runs Tower BFT, which is the default. In epochs that run entirely on
+  /// Alpenglow instead, votes, epoch slots and duplicate shred proofs are neither stored nor sent.
+  /// Takes effect within a second. Thread-safe.
   public void tower(boolean towerEnabled) {
     isTower = towerEnabled;
   }
@@ -313,7 +316,7 @@ public final class GossipNode implements AutoCloseable {
     return counters;
   }
 
-  /// Returns the gossip port.
+  /// Returns the open packet port that carries gossip traffic.
   public PacketPort port() {
     return port;
   }

@@ -55,6 +55,7 @@ public record GossipOptions(
         DEFAULT_PUSH_QUEUE);
   }
 
+  /// Returns a copy with the given `maximumOwners`, `pingCapacity` and `pushQueue` limits.
   public GossipOptions withBounds(int owners, int pings, int pushQueueCapacity) {
     return new GossipOptions(
         shredVersion, sockets, outsetUs, entrypoints, owners, pings, pushQueueCapacity);

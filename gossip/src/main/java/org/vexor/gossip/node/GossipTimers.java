@@ -2,7 +2,9 @@ package org.vexor.gossip.node;
 
 import java.util.function.LongUnaryOperator;
 
-/// The node's periodic timers, with Agave's intervals (gossip/src/cluster_info.rs).
+/// The gossip node's periodic timers, with Agave's intervals (gossip/src/cluster_info.rs): push
+/// rounds, pull rounds, the refresh of the node's own contact info, and the purge of expired
+/// values. Each `is...Due` method restarts its timer when it returns true.
 final class GossipTimers {
   private static final long PUSH_MS = 100;
   private static final long PULL_MS = 500;
@@ -14,7 +16,10 @@ final class GossipTimers {
   private final Timer refresh;
   private final Timer purge;
 
-  /// @param phase returns a random offset within the given period, to stagger first expiries
+  /// Starts the timers.
+  ///
+  /// @param randomOffset returns a random offset within the given period, to stagger the first
+  ///   expiries
   GossipTimers(long nowMs, LongUnaryOperator phase) {
     push = new Timer(PUSH_MS, nowMs + phase.applyAsLong(PUSH_MS));
     pull = new Timer(PULL_MS, nowMs + phase.applyAsLong(PULL_MS));

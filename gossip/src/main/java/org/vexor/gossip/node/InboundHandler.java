@@ -35,15 +35,16 @@ final class InboundHandler implements DatagramHandler {
   private static final double BURST = 8_000;
   private static final int MAXIMUM_SENDERS = 16_384;
 
-  /// Twice the owner limit of Agave's table, so that a refresh of all contacts causes few
-  /// collisions.
+  /// The capacity of the cache of decoded values. It is twice the number of identities that Agave's
+  /// table holds, so that a refresh of all contact infos causes few collisions.
   private static final int DECODED_VALUES = 1 << 14;
 
   /// Signature verifications per second, shared by all sources whose recent signatures were
   /// invalid.
   private static final int UNTRUSTED_VERIFICATIONS_PER_SECOND = 200;
 
-  /// Queue depth above which unstaked sources without a history are rate limited too.
+  /// The verification queue depth from which unstaked sources without a verification history are
+  /// also limited by the shared budget for untrusted sources.
   private static final int BACKLOG = 1024;
 
   private final Pubkey self;
@@ -147,8 +148,8 @@ final class InboundHandler implements DatagramHandler {
     return newValues;
   }
 
-  /// Records duplicates in the received cache, which decides whom to prune, and returns the new
-  /// values. Duplicates were verified when they first arrived.
+  /// Records duplicates in the received cache, which selects the peers to prune, and returns the
+  /// new values. Duplicates need no verification: they were verified when they first arrived.
   private List<CrdsValue> newValuesOfPush(GossipMessage.Push push) {
     for (CrdsValue value : push.values()) {
       if (table.isHere(value)) {
@@ -162,8 +163,11 @@ final class InboundHandler implements DatagramHandler {
     return newValues(push.values());
   }
 
-  /// Returns whether a source may use the verifier. Results arrive too late to stop a flood, so
-  /// untrusted sources are charged in advance.
+  /// Returns whether a message that needs `signatureCount` verifications may be queued. A source
+  /// with a positive score (its recent signatures were valid) is always admitted. A source with a
+  /// score of 0 (no history) is admitted if it is staked or the queue is short. All others draw on
+  /// a shared budget, and are charged in advance, because verification results arrive too late to
+  /// stop a flood.
   private boolean admits(long source, boolean isStaked, int checks, long nowMs) {
     int score = verification.score(source);
     if (score > 0 || (score == 0 && (isStaked || queue.waiting() < BACKLOG))) {
@@ -189,7 +193,8 @@ final class InboundHandler implements DatagramHandler {
     }
   }
 
-  /// Includes the port: nodes may share an address.
+  /// Returns the key under which the verification budget tracks `source`. It includes the port,
+  /// because several nodes may share an IP address.
   private static long key(Endpoint source) {
     return SourceKey.of(source.high(), source.low()) ^ (long) source.port() << 48;
   }

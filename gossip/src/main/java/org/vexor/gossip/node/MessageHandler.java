@@ -27,9 +27,11 @@ import org.vexor.gossip.verify.Verified;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// Handles incoming messages after signature verification.
+/// Handles incoming gossip messages after signature verification. As in Agave, the "caller" of a
+/// pull request is the requesting node, and the "origin" of a value is the node that signed it.
 final class MessageHandler {
-  /// Maximum age of a prune, as in Firedancer. Agave's 500 ms is exceeded by ordinary clock skew.
+  /// The maximum age of a prune message, as in Firedancer. Agave allows only 500 ms, which ordinary
+  /// clock skew can exceed.
   private static final long PRUNE_WINDOW_MS = 1000;
 
   private final GossipSigner signer;
@@ -44,8 +46,12 @@ final class MessageHandler {
   private final Outbox outbox;
   private final GossipCounters counters;
   private final BiConsumer<CrdsValue, InsertOutcome> rejectionListener;
+
+  /// The origins for which a pushed value was stored since prune messages were last sent.
   private final Set<Pubkey> pushedOrigins = new LinkedHashSet<>();
 
+  /// Creates a handler that works on the node's shared state.
+  ///
   /// @param pullBudget limits the bytes sent in pull responses
   /// @param rejectionListener notified of values that the table did not store
   MessageHandler(
@@ -172,7 +178,8 @@ final class MessageHandler {
     peerVerifier.takePending(peer).ifPresent(value -> insert(value, Route.PULL_RESPONSE, nowMs));
   }
 
-  /// Sends prune messages to redundant peers. Called after each batch of messages.
+  /// Sends prune messages to the peers that redundantly push values of the origins in
+  /// [#pushedOrigins]. Called after each batch of messages.
   void prune(long nowMs) {
     Map<Pubkey, List<Pubkey>> byPeer = new LinkedHashMap<>();
     for (Pubkey origin : pushedOrigins) {
@@ -194,9 +201,10 @@ final class MessageHandler {
     }
   }
 
-  /// Returns whether a caller's contact info should be stored. Callers sign a new one for each pull
-  /// round, and storing each would push it through the cluster twice a second, so a change of
-  /// wallclock alone is accepted once per refresh period.
+  /// Returns whether the contact info in a pull request should be stored. A requester signs a new
+  /// one for each pull round, and storing every one would push it through the cluster twice a
+  /// second. A contact info that differs only in its wallclock is therefore stored at most once per
+  /// refresh period.
   private boolean shouldStore(ContactInfo info) {
     return table
         .contact(info.owner())

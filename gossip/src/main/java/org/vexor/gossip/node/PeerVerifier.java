@@ -20,8 +20,9 @@ final class PeerVerifier {
   /// Maximum number of contact infos awaiting a pong; the oldest is evicted first.
   private static final int MAX_PENDING = 8192;
 
-  /// Retries cover packet loss. More would send an unverified address more bytes than the contact
-  /// info that triggered them, which would allow amplification.
+  /// The maximum number of repeated pings per pending contact info, which cover packet loss. With
+  /// more retries, an unverified address would receive more bytes than the contact info that
+  /// triggered the pings, which would allow an amplification attack.
   private static final int MAXIMUM_RETRIES = 2;
 
   private final Pubkey self;
@@ -52,7 +53,8 @@ final class PeerVerifier {
     return false;
   }
 
-  /// Returns whether the peer has answered a ping, and sends another if one is due.
+  /// Returns whether the peer has answered a ping recently enough to count as verified. Also sends
+  /// the peer a ping if one is due.
   boolean isVerified(Peer peer, long nowMs) {
     if (pings.isFresh(peer, nowMs)) {
       return true;

@@ -4,20 +4,21 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.base.TokenBucket;
 import org.vexor.solana.Pubkey;
 
-/// Rate limits the bytes of pull responses, with one token bucket per caller and a global one that
-/// scales with the number of staked nodes, as in Agave.
+/// Rate limits the bytes of pull responses. There is one token bucket per requester ("caller"), and
+/// a global one whose rate scales with the number of staked nodes, as in Agave.
 final class PullBudget {
   private static final int BYTES_PER_STAKED = 1024;
   private static final int INTERVAL_MS = 100;
   private static final int BURST_INTERVALS = 5;
 
-  /// The minimum per interval that Agave used until 2023: the allowance of two nodes.
+  /// The minimum global allowance per interval. It is the minimum that Agave used until 2023: 5000
+  /// bytes for each of two nodes.
   private static final int MINIMUM_BYTES = 2 * 5000;
 
   private static final int MAXIMUM_CALLERS = 16_384;
 
-  /// A caller requests 8 of 64 partitions twice a second, and in a two-node cluster all from the
-  /// same peer.
+  /// The rate limit per requester. It must cover a requester that sends all its requests (8 of 64
+  /// table partitions, twice a second) to this node, as happens in a two-node cluster.
   private static final double CALLER_BYTES_PER_SECOND = 1 << 18;
 
   private final SenderBudgets<Pubkey> callers =
@@ -39,6 +40,7 @@ final class PullBudget {
             callers.available(caller, nowMs));
   }
 
+  /// Charges the bytes of a response to both the global bucket and that of `caller`.
   void spend(Pubkey caller, int count, long nowMs) {
     bytes.take(count, TimeUnit.MILLISECONDS.toNanos(nowMs));
     callers.charge(caller, count, nowMs);

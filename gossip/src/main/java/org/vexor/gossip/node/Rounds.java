@@ -22,9 +22,12 @@ import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.Uniform;
 import org.vexor.solana.random.WeightedIndex;
 
-/// The node's periodic work: push rounds, pull rounds and rotation of the active set.
+/// The gossip node's periodic work: push rounds, pull rounds and rotation of the active set (the
+/// peers to which values are pushed).
 final class Rounds {
   private static final int MAXIMUM_SENDS = 4096;
+
+  /// A value is not pushed if its wallclock differs from local time by more than this.
   private static final long PUSH_WINDOW_MS = 15_000;
   private static final int GROWTH_DIVISOR = 10;
 
@@ -40,6 +43,8 @@ final class Rounds {
   private final ArrayDeque<CrdsEntry> pushQueue = new ArrayDeque<>();
   private List<Peer> peers = List.of();
   private int peersAtRotation;
+
+  /// The entrypoints that were sent this node's contact info in the current refresh period.
   private final Set<Endpoint> announcedTo = new HashSet<>();
   private boolean initialPushQueued;
 
@@ -83,9 +88,11 @@ final class Rounds {
         (peer, values) -> contacts.address(peer, nowMs).ifPresent(to -> outbox.push(values, to)));
   }
 
-  /// Sends each filter of a pull round to a stake-weighted random peer. Without peers, all filters
-  /// go to the entrypoints. An entrypoint whose contact info is still unknown gets one filter per
-  /// round.
+  /// Runs a pull round: sends each filter to a stake-weighted random peer. Without peers, all
+  /// filters go to the entrypoints. An entrypoint whose contact info is still unknown gets one
+  /// filter per round.
+  ///
+  /// @param caller this node's signed contact info, which every pull request carries
   void pull(CrdsValue caller, List<Endpoint> entrypoints, long nowMs) {
     contacts.retry(nowMs);
     peers = contacts.verifiedPeers(nowMs);
@@ -108,10 +115,13 @@ final class Rounds {
     table.entry(caller.label()).ifPresent(own -> announce(own.value(), entrypoints, nowMs));
   }
 
-  /// Pushes our contact info to the entrypoints once per refresh, even if they are not in the
-  /// active set. No peer pulls from a node that it does not know, and in a large cluster our few
-  /// peers may be slow to relay the contact info. Also queues the contact info again when the
-  /// active set gets its first peers.
+  /// Pushes this node's contact info to each verified entrypoint once per refresh period, even if
+  /// the entrypoint is not in the active set. Other nodes pull only from nodes that they know, and
+  /// in a large cluster this node's few peers may be slow to relay the contact info.
+  ///
+  /// Also queues the contact info for push once more when the active set gets its first peers.
+  ///
+  /// @param self the signed contact info of this node
   private void announce(CrdsValue self, List<Endpoint> entrypoints, long nowMs) {
     for (Endpoint entrypoint : entrypoints) {
       boolean isVerified =
@@ -142,8 +152,8 @@ final class Rounds {
     }
   }
 
-  /// Weights peers by the smaller of their stake and ours, since staked peers are more likely to
-  /// have what we are missing.
+  /// Returns the sampling weights of [#peers]. A weight grows with the smaller of the peer's stake
+  /// and this node's, since staked peers are more likely to have the missing values.
   private WeightedIndex weights() {
     Stakes stakes = table.stakes();
     long own = stakes.lamports(self);

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.base.BoundedMaps;
 import org.vexor.base.TokenBucket;
 
-/// A token bucket per sender. The least recently seen sender is evicted at capacity, and returns
-/// with a full bucket. Not thread-safe.
+/// A token bucket per sender. At capacity, the least recently seen sender is evicted; if that
+/// sender is seen again, it starts with a full bucket. Not thread-safe.
 final class SenderBudgets<K> {
   private final double tokensPerSecond;
   private final double burst;

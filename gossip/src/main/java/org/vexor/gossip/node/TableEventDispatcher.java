@@ -19,6 +19,8 @@ final class TableEventDispatcher implements TableListener {
     this.listener = listener;
   }
 
+  /// Sets the push queue and the counters. They are not constructor arguments because the push
+  /// queue is created after the table, which needs this listener.
   void connect(Consumer<CrdsEntry> pushConsumer, GossipCounters counters) {
     pushQueue = pushConsumer;
     countRemoval = () -> counters.count(GossipCount.VALUES_REMOVED);
@@ -48,6 +50,8 @@ final class TableEventDispatcher implements TableListener {
     }
   }
 
+  /// Called for a value that the table did not store. Notifies the listener if the value shows that
+  /// another instance is running with this node's identity.
   void onRejected(CrdsValue value, InsertOutcome outcome) {
     if (outcome == InsertOutcome.DUPLICATE_INSTANCE && value.data() instanceof ContactInfo other) {
       listener.duplicateInstance(other);

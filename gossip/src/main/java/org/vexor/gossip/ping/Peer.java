@@ -12,7 +12,8 @@ public record Peer(Pubkey identity, Endpoint address) implements Comparable<Peer
           .thenComparingLong(peer -> peer.address.low())
           .thenComparingInt(peer -> peer.address.port());
 
-  /// Equivalent to the generated method, which is several times slower.
+  /// Compares all components. Written by hand because the record's generated `equals` is several
+  /// times slower.
   @Override
   public boolean equals(Object other) {
     return other instanceof Peer that

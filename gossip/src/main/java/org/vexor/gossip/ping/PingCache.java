@@ -13,11 +13,16 @@ public final class PingCache {
   /// How long a pong keeps a peer verified.
   public static final long VALID_MS = 1_280_000;
 
-  /// Agave's capacity.
+  /// The default maximum number of verified peers, and of outstanding pings. It is Agave's limit.
   public static final int DEFAULT_CAPACITY = 126_976;
 
+  /// The age of a pong after which the peer is pinged again.
   private static final long RENEW_AFTER_MS = VALID_MS / 8;
+
+  /// The minimum interval between pings to a peer that is still verified.
   private static final long RENEW_EVERY_MS = 20_000;
+
+  /// The minimum interval between pings to an unverified peer, before jitter is added.
   private static final long RETRY_MS = 1_000;
   private static final long RETRY_JITTER_MS = 1_000;
 
@@ -25,6 +30,8 @@ public final class PingCache {
   private final Map<Peer, OutstandingPing> outstanding;
   private final ChaCha random;
 
+  /// Creates an empty cache.
+  ///
   /// @param capacity maximum number of verified peers, and separately of outstanding pings
   /// @param random generates tokens; must be unpredictable, or pongs can be forged for any address
   public PingCache(int capacity, ChaCha random) {
@@ -65,7 +72,7 @@ public final class PingCache {
       }
     }
     Hash hash = Hash.of(token);
-    outstanding.remove(peer); // move it to the end of the eviction order
+    outstanding.remove(peer); // moves the peer to the end of the eviction order
     outstanding.put(
         peer,
         new OutstandingPing(

@@ -12,15 +12,16 @@ import org.vexor.solana.random.Uniform;
 /// Builds the filters of a pull round, for a random eighth of the table's partitions. Sizes follow
 /// agave gossip/src/crds_gossip_pull.rs.
 public final class PullFilters {
-  /// A smaller table is partitioned as if it had this many values, because servers require a
-  /// minimum number of mask bits.
+  /// A table with fewer values is partitioned as if it had this many, because peers ignore a filter
+  /// with too few mask bits.
   private static final int MINIMUM_ITEMS = 65_536;
 
   private static final int PARTS_PER_ROUND_DIVISOR = 8;
   private static final int MAXIMUM_PARTS_PER_ROUND = 1024;
 
-  /// Request size without the caller and the Bloom bits: tag; key count and space for 8 keys (3 are
-  /// used); option tag, word count, bit length and set bit count; mask and mask bits.
+  /// The size of a pull request without the requester's contact info and the Bloom filter's bits.
+  /// In order: message tag, key count, space for 8 keys (3 are used), option tag, word count, bit
+  /// length, set bit count, mask, and mask bit count.
   private static final int OVERHEAD_BYTES = 4 + 8 + 8 * 8 + 1 + 8 + 8 + 8 + 8 + 4;
 
   private final CrdsTable table;
@@ -58,6 +59,7 @@ public final class PullFilters {
     return filters;
   }
 
+  /// Adds the hashes of stored and of recently dropped values to the filter of their partition.
   private void fill(List<CrdsFilter> filters, CrdsFilter[] byPart, int maskBits) {
     for (CrdsFilter filter : filters) {
       table.forEachInPart(

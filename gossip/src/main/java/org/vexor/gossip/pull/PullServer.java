@@ -10,11 +10,11 @@ import org.vexor.solana.random.Uniform;
 
 /// Selects the values with which to answer a pull request. Not thread-safe.
 public final class PullServer {
-  /// Maximum clock skew of a caller that is served.
+  /// The maximum difference between local time and the wallclock of a requester that is served.
   public static final long CALLER_WINDOW_MS = 15_000;
 
-  /// Upper bound of the random tolerance for values newer than the caller's wallclock. Newer ones
-  /// are left to push.
+  /// A response may include values that are newer than the requester's wallclock by a random amount
+  /// below this bound. Still newer values are expected to reach the requester by push.
   private static final long JITTER_MS = CALLER_WINDOW_MS / 4;
 
   private final CrdsTable table;
@@ -25,8 +25,9 @@ public final class PullServer {
     this.random = random;
   }
 
-  /// Returns the values in the filter's partition that the caller is missing, up to `budgetBytes`
-  /// in total. Omits values newer than the caller's wallclock plus a random jitter.
+  /// Returns the values in the filter's partition that the requester is missing, up to
+  /// `budgetBytes` in total. Omits values newer than the requester's wallclock plus a random
+  /// jitter.
   public List<CrdsValue> missing(CrdsFilter filter, long callerWallclockMs, int budgetBytes) {
     long newestMs = callerWallclockMs + Uniform.single(random, JITTER_MS);
     var missing = new ArrayList<CrdsValue>();

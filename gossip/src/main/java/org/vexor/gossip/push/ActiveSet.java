@@ -11,9 +11,9 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.WeightedShuffle;
 
-/// The peers to which values are pushed. There is one entry per stake bucket, so that values of
-/// highly staked origins travel through highly staked peers (agave gossip/src/push_active_set.rs).
-/// Not thread-safe.
+/// The peers to which values are pushed. There is one entry (a set of peers) per stake bucket, so
+/// that values signed by highly staked nodes, their "origins", travel through highly staked peers
+/// (agave gossip/src/push_active_set.rs). Not thread-safe.
 public final class ActiveSet {
   /// Maximum number of peers to which a value is pushed.
   public static final int FANOUT = 9;
@@ -28,6 +28,9 @@ public final class ActiveSet {
   private final Pubkey self;
   private final ChaCha random;
   private final WeightedShuffle shuffle = new WeightedShuffle();
+
+  /// Indexed by stake bucket. Each entry maps its peers, oldest first, to a Bloom filter of the
+  /// origins that the peer has pruned.
   private final List<Map<Pubkey, Bloom>> entries = new ArrayList<>();
 
   public ActiveSet(Pubkey self, ChaCha random) {
@@ -39,8 +42,8 @@ public final class ActiveSet {
   ///
   /// @param peers the candidates, excluding this node
   public void rotate(List<Pubkey> peers, Stakes stakes) {
-    int bucketCount =
-        Stakes.bucket(stakes.lamports(self)) + 1; // an origin's stake is capped at ours
+    // An origin's stake is capped at this node's stake, so no higher bucket is needed.
+    int bucketCount = Stakes.bucket(stakes.lamports(self)) + 1;
     while (entries.size() < bucketCount) {
       entries.add(new LinkedHashMap<>());
     }

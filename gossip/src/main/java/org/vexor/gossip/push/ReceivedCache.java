@@ -8,8 +8,8 @@ import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.table.Stakes;
 import org.vexor.solana.Pubkey;
 
-/// Scores, per origin, how promptly each peer delivers its values, to decide which peers to prune
-/// (agave gossip/src/received_cache.rs). Not thread-safe.
+/// Scores how promptly each peer delivers the values of each origin (the node that signed them), to
+/// decide which peers to prune (agave gossip/src/received_cache.rs). Not thread-safe.
 public final class ReceivedCache {
   /// The `duplicates` argument of [#record] for a value that was outdated on arrival.
   public static final int NOT_TIMELY = Integer.MAX_VALUE;
@@ -17,6 +17,8 @@ public final class ReceivedCache {
   private static final int MAXIMUM_ORIGINS = 2 * 8192;
   private static final int MAXIMUM_PEERS = 50;
   private static final int INITIAL_PEER_CAPACITY = 12;
+
+  /// A delivery earns a point if the value had arrived fewer than this many times before.
   private static final int TIMELY_DUPLICATES = 2;
   private static final int MINIMUM_UPSERTS = 20;
   private static final int MINIMUM_PEERS = 2;
@@ -36,9 +38,10 @@ public final class ReceivedCache {
     byOrigin.computeIfAbsent(origin, key -> new OriginScores()).record(peer, duplicates);
   }
 
-  /// Returns the peers to prune for `origin` and resets its scores, or returns nothing until 20 new
-  /// values have arrived. Keeps at least the two best peers, and enough to cover 15% of the smaller
-  /// of our stake and the origin's.
+  /// Returns the redundant peers to prune for `origin`, and resets the origin's scores. Returns an
+  /// empty list until 20 new values of that origin have arrived. The two best peers are never
+  /// pruned, and further peers are kept until their total stake reaches 15% of this node's stake or
+  /// of the origin's, whichever is smaller.
   public List<Pubkey> superfluous(Pubkey origin, Stakes stakes) {
     OriginScores scores = byOrigin.get(origin);
     if (scores == null || scores.upserts < MINIMUM_UPSERTS) {

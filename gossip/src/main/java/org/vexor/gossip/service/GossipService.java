@@ -31,20 +31,21 @@ public final class GossipService implements AutoCloseable {
   private static final int VERIFY_QUEUE = 8192;
   private static final int VERIFIED_VALUES = 1 << 15;
 
-  /// Capacity of the cache of decompressed public keys, at about 3 kB each. It matches the table's
-  /// owner limit: owners refresh in turn, so a smaller LRU cache would never hit.
+  /// Capacity of the cache of decompressed public keys, at about 3 kB each. It equals the maximum
+  /// number of identities in the CRDS table: they refresh their contact infos in turn, so a smaller
+  /// LRU cache would never hit.
   private static final int CACHED_KEYS = 8192;
 
   /// Maximum idle wait, well below the node's shortest timer of 100 ms. Packets and verifier
   /// results end it early.
   private static final long IDLE_WAIT_NS = 20_000_000;
 
-  /// Maximum park time, after which the verifier checks for shutdown. The node unparks it when
-  /// there is work.
+  /// The maximum time for which the verifier thread parks before it checks for shutdown. The node
+  /// unparks the thread when there is work.
   private static final long VERIFIER_PARK_NS = 200_000_000;
 
-  /// Delay of the first save of the contacts, so that even a short run ended by `kill -9` leaves
-  /// some. The interval then doubles up to a maximum.
+  /// The delay before the contacts are first saved. It is short so that even a brief run ended by
+  /// `kill -9` leaves a contact file. The interval then doubles up to a maximum.
   private static final long FIRST_SAVE_MS = 5_000;
 
   private static final long MAX_SAVE_INTERVAL_MS = 60_000;
@@ -127,8 +128,8 @@ public final class GossipService implements AutoCloseable {
     return service;
   }
 
-  /// Like [#start], but starts no threads. The caller drives [#doWork] and [#verify], and must stop
-  /// doing so before [#close].
+  /// Like [#start], but starts no threads. The caller either calls [#startThreads], or calls
+  /// [#doWork] and [#verify] itself and stops doing so before [#close].
   ///
   /// @param clockMs Unix time in milliseconds
   public static GossipService open(
@@ -153,7 +154,7 @@ public final class GossipService implements AutoCloseable {
     return service;
   }
 
-  /// Runs a service from [#open] on its own threads.
+  /// Starts the node and verifier threads of a service created by [#open].
   public void startThreads() {
     verifierThread.start();
     nodeThread.start();
@@ -181,7 +182,7 @@ public final class GossipService implements AutoCloseable {
     }
   }
 
-  /// One duty cycle of the protocol; returns the work count. Not thread-safe.
+  /// Runs one duty cycle of the protocol and returns the work count. Not thread-safe.
   public int doWork() {
     int work = node.doWork();
     if (queue.waiting() > 0) {
@@ -196,18 +197,18 @@ public final class GossipService implements AutoCloseable {
     return work;
   }
 
-  /// Blocks the thread of [#doWork] until there may be work.
+  /// Blocks until [#doWork] may have work. Call it on the thread that calls [#doWork].
   public void await() {
     engine.await(IDLE_WAIT_NS);
   }
 
-  /// One duty cycle of signature verification, which may have its own thread; returns the work
-  /// count.
+  /// Runs one duty cycle of signature verification and returns the work count. It may run on
+  /// another thread than [#doWork].
   public int verify() {
     return verifier.doWork();
   }
 
-  /// Parks the thread of [#verify] until there may be work.
+  /// Parks until [#verify] may have work. Call it on the thread that calls [#verify].
   public void awaitUnverified() {
     parkedVerifier = Thread.currentThread();
     LockSupport.parkNanos(this, VERIFIER_PARK_NS);

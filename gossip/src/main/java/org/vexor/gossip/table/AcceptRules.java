@@ -8,6 +8,8 @@ import org.vexor.solana.Pubkey;
 /// The admission and expiry rules for values received from peers. The constants are from agave
 /// gossip/src/{crds_gossip_pull,cluster_info}.rs; see docs/wire.md §11.
 final class AcceptRules {
+  /// The maximum difference between local time and the wallclock of a value that arrives in a push
+  /// message or pull request.
   private static final long PUSH_WINDOW_MS = 15_000;
   private static final long UNSTAKED_TIMEOUT_MS = 15_000;
   private static final long STAKED_TIMEOUT_MS = 48 * 3600 * 1000L;
@@ -66,7 +68,8 @@ final class AcceptRules {
         && contact != null
         && info.wallclockMs() > contact.wallclockMs()
         && contact.at(info.wallclockMs()).equals(info)) {
-      return InsertOutcome.DUPLICATE; // the caller of one of our pull requests, which a peer stored
+      // A peer stored the contact info from one of our pull requests, and relayed it back.
+      return InsertOutcome.DUPLICATE;
     }
     return value.data() instanceof ContactInfo info
             && contact != null

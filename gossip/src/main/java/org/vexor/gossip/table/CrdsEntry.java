@@ -8,6 +8,8 @@ public final class CrdsEntry {
   private final long hashPrefix;
   private long localMs;
   private int duplicates;
+
+  /// The index of this entry in its shard; maintained by [CrdsShards].
   int shardPosition;
 
   CrdsEntry(CrdsValue value, long localMs) {
@@ -25,7 +27,8 @@ public final class CrdsEntry {
     return hashPrefix;
   }
 
-  /// Returns the local time at which the entry was inserted or last refreshed.
+  /// Returns the local time, in Unix milliseconds, at which the entry was inserted or last
+  /// refreshed.
   public long localMs() {
     return localMs;
   }
@@ -37,6 +40,7 @@ public final class CrdsEntry {
     return ++duplicates;
   }
 
+  /// Refreshes the entry's local time, which postpones its expiry.
   void touch(long nowMs) {
     localMs = Math.max(localMs, nowMs);
   }

@@ -19,8 +19,8 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// The CRDS table: the newest value of each label, indexed by owner, address and hash prefix. Not
-/// thread-safe.
+/// The CRDS table, gossip's replicated store. It holds the newest value of each label (type, owner
+/// and index), indexed by owner, address and hash prefix. Not thread-safe.
 public final class CrdsTable {
   private static final long DROPPED_RETENTION_MS =
       75_000; // as in Agave: five times the unstaked timeout
@@ -33,7 +33,11 @@ public final class CrdsTable {
   private final AddressIndex byTvu = new AddressIndex(SocketKey.TVU);
   private final AddressIndex byGossip = new AddressIndex(SocketKey.GOSSIP);
   private final CrdsShards shards = new CrdsShards();
+
+  /// Hashes of values that were removed, replaced, or already outdated when pushed.
   private final DroppedHashes dropped;
+
+  /// Hashes of pulled values that were expired or outdated.
   private final DroppedHashes failed;
   private final TableListener listener;
   private Stakes stakes = Stakes.NONE;
@@ -208,8 +212,8 @@ public final class CrdsTable {
     return nowMs - entry.localMs() > timeoutMs;
   }
 
-  /// Evicts owners down to the limit once it is exceeded by 10%: lowest stake first, then newest
-  /// first.
+  /// Once the number of owners exceeds the limit by 10%, evicts owners down to the limit: lowest
+  /// stake first and, among equal stakes, the newest first.
   private void trim() {
     int bound = options.maximumOwners();
     if (owners.size() <= bound + bound / 10) {

@@ -6,6 +6,6 @@ public enum Route {
   PUSH,
   /// In a pull response; the value may be old.
   PULL_RESPONSE,
-  /// As the caller of a pull request; the wallclock must be recent.
+  /// As the requester's contact info in a pull request; the wallclock must be recent.
   PULL_REQUEST
 }

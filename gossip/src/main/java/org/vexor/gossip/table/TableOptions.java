@@ -7,8 +7,8 @@ import org.vexor.solana.Pubkey;
 /// @param self this node's identity, whose values never expire
 /// @param shredVersion the cluster's shred version
 /// @param maximumOwners maximum number of identities; 8192 in Agave
-/// @param maximumDropped maximum number of remembered hashes, for purged and for rejected values
-///   each
+/// @param maximumDropped maximum number of remembered hashes of purged values, and separately of
+///   rejected values
 public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int maximumDropped) {
   private static final int DEFAULT_MAX_OWNERS = 8192;
   private static final int DEFAULT_MAX_DROPPED = 65_536;

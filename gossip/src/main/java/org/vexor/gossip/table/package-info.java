@@ -2,8 +2,8 @@
 /// [org.vexor.gossip.table.CrdsTable]; see docs/wire.md §11 for the rules.
 ///
 /// The number of owners exceeds its limit by at most 10%. Eviction takes the lowest stake first
-/// and, among equals, the newest owner, so that a flood of new identities only displaces itself.
-/// Callers verify signatures and supply the time. Not thread-safe.
+/// and, among equal stakes, the newest owner, so that a flood of new identities does not displace
+/// established ones. Callers verify signatures and supply the time. Not thread-safe.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.gossip.table;

@@ -6,8 +6,8 @@ import org.vexor.gossip.crds.CrdsValue;
 /// The result of verifying a message's signatures.
 ///
 /// @param checked the submitted message
-/// @param isSigned whether the signature of a ping, pong, prune or pull request caller is valid;
-///   true for other messages
+/// @param isSigned whether the signature of a ping, a pong, a prune or the contact info in a pull
+///   request is valid; true for other messages
 /// @param good the values with valid signatures
 public record Verified(Unverified checked, boolean isSigned, List<CrdsValue> good) {
   /// Returns the number of invalid signatures.

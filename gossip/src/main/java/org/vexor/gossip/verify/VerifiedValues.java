@@ -11,11 +11,14 @@ import org.vexor.solana.Hash;
 public final class VerifiedValues {
   private final Map<Hash, CrdsValue> values;
 
+  /// Creates an empty cache.
+  ///
   /// @param capacity maximum number of cached values
   public VerifiedValues(int capacity) {
     values = BoundedMaps.fifo(capacity);
   }
 
+  /// Returns the cached, already verified instance that equals `value`, or null.
   @Nullable CrdsValue find(CrdsValue value) {
     return values.get(value.hash());
   }

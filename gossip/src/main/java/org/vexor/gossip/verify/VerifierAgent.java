@@ -11,6 +11,8 @@ public final class VerifierAgent {
   private final VerifyBatch batch;
   private final Runnable wakeup;
 
+  /// Creates an agent that serves `queue`.
+  ///
   /// @param wakeup called after each batch, to wake the node's thread
   public VerifierAgent(
       VerifyQueue queue, SignatureVerifier verifier, VerifiedValues cache, Runnable wakeup) {

@@ -33,6 +33,8 @@ final class VerifyBatch {
     return pending.size();
   }
 
+  /// Adds a message's signatures to the batch. A prune is verified outside the batch, because it
+  /// has two possible signature formats.
   void add(Unverified message) {
     int signatureIndex =
         switch (message.message()) {
@@ -40,7 +42,7 @@ final class VerifyBatch {
           case Ping ping -> signatureIndex(ping.signed());
           case Pong pong -> signatureIndex(pong.signed());
           case GossipMessage.Prune prune ->
-              NONE; // verified singly, since it has two signature formats
+              NONE; // verified singly in `finish`
           case GossipMessage.Push push -> NONE;
           case GossipMessage.PullResponse response -> NONE;
         };
@@ -100,6 +102,8 @@ final class VerifyBatch {
     return validValues;
   }
 
+  /// A message in the current batch.
+  ///
   /// @param signatureIndex index of the message's own signature in the batch, or [#NONE]
   private record Pending(Unverified message, int signatureIndex) {}
 }

@@ -10,6 +10,8 @@ public final class VerifyQueue {
   private final SpscAtomicArrayQueue<Unverified> unstaked;
   private final SpscAtomicArrayQueue<Verified> results;
 
+  /// Creates empty queues.
+  ///
   /// @param capacity the capacity of each of the three queues: staked, unstaked and results
   public VerifyQueue(int capacity) {
     staked = new SpscAtomicArrayQueue<>(capacity);
@@ -37,6 +39,8 @@ public final class VerifyQueue {
     return staked.size() + unstaked.size();
   }
 
+  /// Removes and returns the next message to verify, from staked sources first, or null if there is
+  /// none.
   @Nullable Unverified next() {
     Unverified first = staked.poll();
     return first != null ? first : unstaked.poll();
@@ -47,6 +51,7 @@ public final class VerifyQueue {
     return results.capacity() - results.size();
   }
 
+  /// Queues a result for the node. The caller must have checked [#resultCapacity].
   void finish(Verified verified) {
     if (!results.offer(verified)) {
       throw new IllegalStateException("the verification queue is full despite a capacity check");

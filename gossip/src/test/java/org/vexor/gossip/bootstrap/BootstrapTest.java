@@ -94,7 +94,7 @@ final class BootstrapTest {
     try {
       return socket.getInputStream().readAllBytes().length;
     } catch (java.net.SocketException e) {
-      return 0; // the server closed with unread input, which resets the connection
+      return 0; // Closing with unread input causes a TCP reset.
     }
   }
 

@@ -95,18 +95,21 @@ final class ContactInfoTest {
     byte[] bytes =
         bytes(contact(List.of(LOOPBACK), new ContactSocket(0, 0, 5), new ContactSocket(1, 0, 300)));
     var in = new WireReader(bytes);
+    // Ports are encoded as varint deltas. Set the last delta to 16383, the maximum for two bytes:
+    // added to the first port, 5, it still gives a valid port.
     bytes[bytes.length - 3] = (byte) 0xff;
-    bytes[bytes.length - 2] = (byte) 0x7f; // the second port becomes 5 + 16383, which still fits
+    bytes[bytes.length - 2] = (byte) 0x7f;
     var fault = new ValidationError();
     ContactInfoCodec.read(in, fault);
     assertEquals(GossipRefusal.NONE, fault.reason());
+    // After a first port of 60000, the same delta exceeds 65535.
     byte[] overflowing =
         bytes(
             contact(
                 List.of(LOOPBACK),
                 new ContactSocket(0, 0, 60_000),
                 new ContactSocket(1, 0, 65_535)));
-    overflowing[overflowing.length - 4] ^= 0x40;
+    overflowing[overflowing.length - 4] ^= 0x40; // also makes the address index invalid
     overflowing[overflowing.length - 3] = (byte) 0xff;
     overflowing[overflowing.length - 2] = (byte) 0x7f;
     fault.clear();
@@ -142,6 +145,7 @@ final class ContactInfoTest {
         Pubkey.ZERO, 5, 7, 0, ClientVersion.VEXOR, addresses, List.of(sockets), List.of());
   }
 
+  /// Encodes and decodes a contact info, and returns the decoder's validation error.
   private static GossipRefusal fault(List<IpAddress> addresses, ContactSocket... sockets) {
     var fault = new ValidationError();
     var in = new WireReader(bytes(contact(addresses, sockets)));

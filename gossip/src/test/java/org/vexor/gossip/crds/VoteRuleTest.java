@@ -33,6 +33,8 @@ final class VoteRuleTest {
     return VoteRule.isVote(view);
   }
 
+  /// Returns a vote program instruction with these data bytes. The first four are the instruction
+  /// tag, little-endian: 2 is Vote, 3 is Withdraw and 14 is TowerSync.
   private static Instruction vote(int... data) {
     byte[] bytes = new byte[data.length];
     for (int i = 0; i < data.length; i++) {

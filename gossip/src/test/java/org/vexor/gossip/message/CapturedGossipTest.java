@@ -82,7 +82,7 @@ final class CapturedGossipTest {
   void aChangedByteBreaksTheSignature() {
     byte[] datagram =
         Pcap.solanaDatagrams(CAPTURE).stream().filter(bytes -> bytes[0] == 2).findFirst().get();
-    datagram[datagram.length - 1] ^= 1; // the last field of the last value, whatever its type
+    datagram[datagram.length - 1] ^= 1; // corrupts the last value, whatever its type
     if (new MessageReader().read(datagram, 0, datagram.length)
         instanceof MessageReader.Reading.Read read) {
       assertFalse(verifier.verify(Datagrams.values(read.message()).getLast().signed()));
@@ -125,7 +125,8 @@ final class CapturedGossipTest {
     assertArrayEquals(signedBytes(value), recordBytes(value));
   }
 
-  /// See docs/wire.md §10 for the sizing rule.
+  /// Checks the Bloom filter dimensions of a mainnet pull request against the sizing rule in
+  /// docs/wire.md §10.
   @Test
   void mainnetFilterHasExpectedSizes() {
     var request =

@@ -21,7 +21,7 @@ public final class Datagrams {
     return out.toByteArray();
   }
 
-  /// Returns the values in a message, including the caller of a pull request.
+  /// Returns the values in a message. For a pull request, that is the requester's contact info.
   public static List<CrdsValue> values(GossipMessage message) {
     return switch (message) {
       case GossipMessage.PullRequest request -> List.of(request.caller());

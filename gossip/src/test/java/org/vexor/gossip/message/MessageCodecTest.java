@@ -93,6 +93,8 @@ final class MessageCodecTest {
     byte[] longPing = new byte[Ping.MESSAGE_BYTES + 1];
     longPing[0] = 4;
     assertEquals(GossipRefusal.TRAILING_BYTES, refusal(longPing));
+    // A push message (tag 2). Its value count is at offset 36, and its first value at offset 44: a
+    // 64-byte signature and then the type tag. 18 values exceed the limit, and type 14 is unknown.
     byte[] many = new byte[1232];
     many[0] = 2;
     many[36] = 18;

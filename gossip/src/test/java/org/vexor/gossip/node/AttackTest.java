@@ -55,6 +55,7 @@ final class AttackTest {
         });
   }
 
+  /// The numbers of the test identities that answer each ping while [#answersPings] is set.
   private List<Integer> identities = List.of(2);
 
   @AfterEach
@@ -115,7 +116,7 @@ final class AttackTest {
       fixture.send(port, new GossipMessage.Push(key(i), List.of(signedContact(i, fixture.nowMs))));
       if (i % 200 == 0) {
         fixture.runUntilIdle();
-        fixture.nowMs += 100; // 2000 per second, below the per-sender rate limit
+        fixture.nowMs += 100; // 2000 per second, below the rate limit
       }
     }
     fixture.runUntilIdle();
@@ -123,7 +124,7 @@ final class AttackTest {
     assertTrue(node.counters().get(GossipCount.CONTACTS_UNVERIFIED) > 0.9 * FORGED);
   }
 
-  /// All identities share one address, and answer pings.
+  /// Floods the node with identities that share one address and answer pings.
   @Test
   void verifiedIdentitiesAreCappedByOwnerLimit() {
     answersPings = true;
@@ -156,6 +157,7 @@ final class AttackTest {
       var data = new CrdsData.LowestSlot(key(3), i, fixture.nowMs);
       byte[] bytes =
           Datagrams.write(new GossipMessage.Push(key(2), List.of(CrdsValue.sign(data, signer(3)))));
+      // Corrupt the value's signature.
       bytes[60] ^= 1;
       fixture.sendBytes(port, bytes);
       fixture.runUntilIdle();
@@ -189,7 +191,7 @@ final class AttackTest {
 
   @Test
   void verifierOverflowIsDroppedAndCounted() {
-    for (int i = 0; i < 2560; i++) { // ten times the queue capacity, before the verifier runs
+    for (int i = 0; i < 2560; i++) { // Sends ten times the queue capacity before the verifier runs.
       var data = new CrdsData.LowestSlot(key(3), i, fixture.nowMs);
       fixture.send(port, new GossipMessage.Push(key(2), List.of(CrdsValue.sign(data, signer(3)))));
     }

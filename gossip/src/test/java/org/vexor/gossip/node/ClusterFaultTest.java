@@ -44,7 +44,7 @@ final class ClusterFaultTest {
   @Test
   void pausedNodeExpiresAndRejoins() {
     var stakes = new HashMap<Pubkey, Long>();
-    stakes.put(key(99), 1L); // makes the others unstaked, so they expire after 15 s
+    stakes.put(key(99), 1L); // the others are unstaked and expire after 15 s
     cluster.stakes(Stakes.of(stakes));
     Member lost = cluster.member(3);
     lost.setPaused(true);
@@ -79,7 +79,8 @@ final class ClusterFaultTest {
     assertEquals(Optional.of(Endpoint.parse("10.7.7.7:9000")), gossipOf(cluster.member(1), 3));
   }
 
-  /// Its requests and pushes are outside the 15 s window; peers keep its last contact info.
+  /// The requests and pushes of a node whose clock is 20 s ahead fall outside the 15 s wallclock
+  /// window, so peers reject them and keep the node's last valid contact info.
   @Test
   void skewedNodeIsNotServedButStaysKnown() {
     cluster.member(3).clockOffsetMs = 20_000;
@@ -112,6 +113,7 @@ final class ClusterFaultTest {
   @Test
   void reassemblesDuplicateProof() {
     byte[] first = new byte[1203];
+    // Offset 65 of a shred holds its slot number.
     first[65] = 77;
     byte[] second = first.clone();
     second[300] = 1;

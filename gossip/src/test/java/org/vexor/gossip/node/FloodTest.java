@@ -103,7 +103,8 @@ final class FloodTest {
     assertTableIsConsistent();
   }
 
-  /// Pushes a validly signed new value from a flooder, cycling through its 255 epoch slots labels.
+  /// Pushes a validly signed new value from flooder `number`, cycling through the 255 indexes that
+  /// an `EpochSlots` value can have.
   private void floodFrom(int number) {
     int index = (int) (sequence++ / FLOODERS % CrdsData.EpochSlots.COUNT);
     push(
@@ -141,7 +142,7 @@ final class FloodTest {
     return fixture.count(GossipCount.PUSHES);
   }
 
-  /// Every packet is counted under exactly one outcome, and most are dropped.
+  /// Asserts that every packet is counted under exactly one outcome, and that most were dropped.
   private void assertCountersReconcile() {
     long accounted = 0;
     for (GossipCount count :

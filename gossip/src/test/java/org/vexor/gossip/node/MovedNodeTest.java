@@ -11,7 +11,8 @@ import org.vexor.packet.Endpoint;
 final class MovedNodeTest {
   private static final int NODES = 8;
 
-  /// Well below the periodic refresh of the contact info.
+  /// Well below the 7.5 s refresh interval of contact infos, so that a periodic refresh is unlikely
+  /// to satisfy the test.
   private static final long PROPAGATION_TIMEOUT_MS = 1_500;
 
   @Test

@@ -24,8 +24,8 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.random.ChaCha;
 
-/// Node 1 with small limits on an in-memory network, where tests open ports to act as its peers.
-/// The clock advances only when a test changes it.
+/// A gossip node with test identity 1 and small limits, on an in-memory network. Tests open further
+/// ports to act as its peers. The clock advances only when a test changes it.
 final class NodeFixture implements AutoCloseable {
   static final Endpoint ADDRESS = address(1);
   static final int MAXIMUM_OWNERS = 500;
@@ -88,7 +88,7 @@ final class NodeFixture implements AutoCloseable {
     }
   }
 
-  /// Bytes sent to the node so far.
+  /// Returns the number of bytes sent to the node so far.
   long sentBytes() {
     return sentBytes;
   }

@@ -18,15 +18,19 @@ final class SimulatedClusterTest {
   private static final Impairment LOSSY =
       Impairment.NONE.withLoss(0.1).withDelay(5_000_000, 40_000_000);
 
-  /// One push interval, the mean network delay, and up to one simulation step at each end.
+  /// The expected duration of one push round: the push interval (100 ms), the mean network delay
+  /// (25 ms), and up to one simulation step each at the sender and the receiver.
   private static final double ROUND_MS = 100 + 25 + 2 * SimulatedCluster.STEP_MS;
 
   private static Results results = new Results(0, 0, 0, 0, 0, 0);
 
+  /// The measurements of one simulation.
+  ///
   /// @param convergenceMs time until all nodes know each other
   /// @param propagationMs time until a value reaches 99% of the nodes
   /// @param before mean deliveries per value and node, before pruning
-  /// @param after the same after pruning
+  /// @param after mean deliveries per value and node, after pruning
+  /// @param prunes the number of prune messages sent
   /// @param digest a hash of the counters of all nodes
   private record Results(
       long convergenceMs,
@@ -74,8 +78,8 @@ final class SimulatedClusterTest {
         .hashCode();
   }
 
-  /// With a fanout of 9 and 10% loss, the number of nodes reached grows by a factor of 9.1 per
-  /// round.
+  /// Returns the expected number of push rounds until a value reaches all nodes. With a fanout of 9
+  /// and 10% loss, the number of nodes reached grows by a factor of 1 + 0.9 * 9 per round.
   private static double predictedRounds() {
     return Math.log(NODES) / Math.log(1 + 0.9 * 9);
   }

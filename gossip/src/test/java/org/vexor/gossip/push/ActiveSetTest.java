@@ -71,7 +71,8 @@ final class ActiveSetTest {
     assertTrue(light < 15, "for an owner without stake all peers are alike: " + light);
   }
 
-  /// Returns all members of the entry, by pruning the first nine to expose the rest.
+  /// Returns all peers of the active set entry for `origin`. `peersFor` returns only the first
+  /// nine, so this prunes those to expose the rest.
   private Set<Pubkey> allMembers(Pubkey origin) {
     List<Pubkey> first = set.peersFor(origin, Stakes.NONE);
     first.forEach(peer -> set.prune(peer, List.of(origin), Stakes.NONE));

@@ -35,7 +35,8 @@ import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
 
 /// Tests interoperability with Agave's gossip, with each side as the entrypoint. Skipped unless the
-/// directory `-Dvexor.peers=DIR` holds `gossip-peer`, built from peers/agave.
+/// directory given by `-Dvexor.peers=DIR` contains the program `gossip-peer`, built from
+/// peers/agave.
 final class AgaveGossipTest {
   private static final Path PEER =
       Path.of(System.getProperty("vexor.peers", "/nowhere"), "gossip-peer");

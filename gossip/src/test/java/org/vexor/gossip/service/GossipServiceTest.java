@@ -96,7 +96,7 @@ final class GossipServiceTest {
     return service;
   }
 
-  /// A port that was free a moment ago.
+  /// Returns a loopback UDP endpoint that was free a moment ago.
   private static Endpoint freePort() {
     try (var engine = new ChannelEngine(ENGINE)) {
       return engine

@@ -224,7 +224,7 @@ final class CrdsTableTest {
     assertFalse(small.contact(key(9_000)).isPresent());
   }
 
-  /// Compares the shard index with a full scan.
+  /// Checks that visiting all 2^`bits` hash partitions yields each table entry exactly once.
   @Property(tries = 50)
   void partitionsCoverEveryEntryOnce(
       @ForAll long seed, @ForAll @IntRange(min = 0, max = 12) int bits) {
