@@ -49,8 +49,8 @@ public final class ClusterSender implements AutoCloseable {
   private static final long POLL_INTERVAL_NS = 5_000_000;
   private static final long SWEEP_INTERVAL_SECONDS = 10;
 
-  /// A blockhash is valid for 150 blocks (Agave's `MAX_PROCESSING_AGE`), plus a margin for skipped
-  /// slots.
+  /// The number of slots for which a new transaction is assumed to stay valid: the 150 blocks of a
+  /// blockhash (Agave's `MAX_PROCESSING_AGE`), plus a margin for skipped slots.
   private static final long MAX_BLOCKHASH_SLOTS = 200;
 
   /// The steps that complete a transaction's future.
@@ -124,7 +124,7 @@ public final class ClusterSender implements AutoCloseable {
 
   /// Sends a signed transaction.
   ///
-  /// @return see [#send(byte\[\])]
+  /// @return the outcome, as described for the overload that takes a serialized transaction
   public CompletableFuture<TransactionStory> send(Transaction transaction) {
     return send(transaction.toByteArray());
   }
@@ -133,9 +133,9 @@ public final class ClusterSender implements AutoCloseable {
   /// sent again.
   ///
   /// @param transaction must not be modified afterwards
-  /// @return the outcome, once the transaction is confirmed or can no longer land. It completes on
-  ///   an internal thread, which must not be blocked; exceptionally if the sender has failed, or if
-  ///   later transactions have evicted this one from the history
+  /// @return the outcome, once the transaction is confirmed or can no longer land. The future
+  ///   completes on an internal thread, which must not be blocked. It completes exceptionally if
+  ///   the sender has failed, or if later transactions have evicted this one from the history.
   /// @throws IllegalArgumentException if the transaction is malformed
   public CompletableFuture<TransactionStory> send(byte[] transaction) {
     var view = new TransactionView();
@@ -166,8 +166,8 @@ public final class ClusterSender implements AutoCloseable {
         .orElse(SendRequest.NO_LIMIT);
   }
 
-  /// Whether a transaction is confirmed or has expired. One that was refused, or whose outcome is
-  /// unknown, is not finished and may be submitted again.
+  /// Returns whether a transaction is confirmed or has expired. One that was refused, or whose
+  /// outcome is unknown, is not finished and may be submitted again.
   private static boolean isFinished(TransactionStory story) {
     return switch (story.stage()) {
       case SEEN -> !story.commitment().isEmpty() && !story.commitment().equals("processed");
@@ -204,11 +204,11 @@ public final class ClusterSender implements AutoCloseable {
     pendingFutures.keySet().forEach(this::completeFuture);
   }
 
-  /// Completes the futures of transactions that ended without a history event, as after an
-  /// eviction.
+  /// Completes the futures of transactions that ended without a history event, for example after an
+  /// eviction from the history, and schedules the next sweep. A transaction must be untracked in
+  /// two consecutive sweeps, because it is also briefly untracked while [#send] is submitting it.
   ///
-  /// @param suspects the signatures that were already untracked at the previous sweep; a newly
-  ///   untracked one may only be in the middle of [#send]
+  /// @param previouslyUntracked the signatures that were untracked at the previous sweep
   private void sweep(Set<Signature> suspects) {
     Set<Signature> untracked = new HashSet<>(pendingFutures.keySet());
     untracked.removeIf(landing::isTracked);

@@ -33,22 +33,24 @@ import org.vexor.tpu.server.TpuServer;
 /// It sends dummy transactions with a throwaway identity to a temporary server on loopback. An
 /// in-memory network would leave out the system calls, which are the slowest part to interpret.
 public final class SendPathWarmUp {
-  /// C2 compiles a method after 5,000 to 15,000 calls.
+  /// The number of dummy transactions. The optimizing JIT compiler (C2) compiles a method after
+  /// 5,000 to 15,000 calls.
   private static final int TRANSACTIONS = 20_000;
 
   private static final int[] SIZES = {360, 680, 1_040, 1_232};
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int UNLIMITED_RATE = 10_000_000;
 
-  /// Lets the event loop fall asleep, so that each submission also takes the wake-up path.
+  /// The pause after each submission. It lets the event loop go idle, so that the next submission
+  /// also exercises the wake-up path.
   private static final long PAUSE_NS = 50_000;
 
   private SendPathWarmUp() {}
 
-  /// Blocks for a few seconds, and for at most 30. Call it once per process; the calling thread
-  /// does not matter.
+  /// Runs the warm-up, which blocks for a few seconds and for at most 30. Call it once per process,
+  /// on any thread.
   ///
-  /// @param cancelled ends the warm-up early
+  /// @param cancelled returns true to end the warm-up early
   /// @return the number of transactions that were delivered
   /// @throws IllegalStateException if loopback cannot be bound
   public static long run(BooleanSupplier cancelled) {
@@ -96,7 +98,8 @@ public final class SendPathWarmUp {
           do {
             LockSupport.parkNanos(PAUSE_NS);
           } while (delivered.sum() <= i && !stop.getAsBoolean());
-          // Ends the previous transaction, which has been acknowledged by now.
+          // Report the previous transaction as landed, so that the sender stops tracking it. It has
+          // been acknowledged by now.
           boolean _ = sender.landed(signature(i - 1));
         }
       }

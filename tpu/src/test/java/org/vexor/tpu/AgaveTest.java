@@ -26,7 +26,7 @@ import org.vexor.tpu.server.ServerEvent;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.TpuServer;
 
-/// Interoperability with Agave's TPU server and client.
+/// Tests interoperability with Agave's TPU server and client.
 @Tag("peer")
 final class AgaveTest {
   private static final SenderOptions ONCE =
@@ -139,7 +139,8 @@ final class AgaveTest {
     }
   }
 
-  /// The server allows one connection per key, and closes the second with code 4.
+  /// The server allows one connection per identity, and closes a second one with close code 4
+  /// (`too_many`).
   @Test
   void backsOffAtTheConnectionLimit() throws Exception {
     Server server =

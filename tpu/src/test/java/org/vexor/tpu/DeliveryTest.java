@@ -86,7 +86,8 @@ final class DeliveryTest {
                 loops, TpuLab.anyPort(), 1, lab.serverKey, UNLIMITED, Stakes.NONE, lab.received);
         LeaderPaths paths = LeaderPaths.direct(loops, TpuLab.anyPort(), 1, lab.clientKey);
         QuicSender sender = connectedSender(paths, lab.target(server))) {
-      // Without acknowledgements, only the initial congestion window is available.
+      // Drop all packets. Without acknowledgements, the sender can use only the initial congestion
+      // window.
       network.impair(Impairment.NONE.withLoss(1));
       for (int i = 0; i < 100; i++) {
         var _ = sender.submit(request(lab.target(server), 1_232));
@@ -105,7 +106,7 @@ final class DeliveryTest {
     try (PortLoops loops = PortLoops.start("tpu", 1, () -> network.engine(EngineOptions.DEFAULT));
         QuicServer server =
             QuicServer.bind(
-                // The server reads its streams after every packet.
+                // One packet per read makes the server process its streams after every packet.
                 loops
                     .transport()
                     .withOption(
@@ -120,7 +121,8 @@ final class DeliveryTest {
         LeaderPaths paths = LeaderPaths.direct(loops, TpuLab.anyPort(), 1, lab.clientKey)) {
       var target = new TpuTarget(Pubkey.ZERO, server.localAddress());
       try (QuicSender sender = connectedSender(paths, target)) {
-        // On the event loop, so that all of them are queued before the first packet.
+        // Submit on the event loop, so that all transactions are queued before the first packet is
+        // sent.
         loops
             .executor()
             .execute(
@@ -178,7 +180,8 @@ final class DeliveryTest {
                 UNLIMITED,
                 Stakes.NONE,
                 (_, _) -> threads.add(Thread.currentThread()))) {
-      // The kernel hashes source ports, so 40 clients miss a loop once in 2^39 runs.
+      // The kernel assigns each client to a loop by a hash of its source port. The chance that all
+      // 40 clients get the same loop is 1 in 2^39.
       for (int clients = 1; clients <= 40 && threads.size() < 2; clients++) {
         var _ =
             lab.sender(Keypair.generate(), ONCE, LeaderSource.NONE)

@@ -41,7 +41,7 @@ import org.vexor.tpu.server.TpuServer;
 import org.vexor.tpu.server.TransactionOrigin;
 import org.vexor.tpu.server.TransactionReceiver;
 
-/// Creates senders and servers on loopback, and closes them with the test.
+/// A test fixture that creates TPU senders and servers on loopback. [#close] closes all of them.
 public final class TpuLab implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 30;
 
@@ -128,7 +128,8 @@ public final class TpuLab implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
 
-  /// Starts a server that gives this lab's client all the stake, or none.
+  /// Starts a server. If `staked` is true, [#clientKey] has all the stake; otherwise no client has
+  /// any.
   public TpuServer server(InetSocketAddress at, ServerLimits limits, boolean staked) {
     TpuServer server =
         TpuServer.start(
@@ -147,7 +148,8 @@ public final class TpuLab implements AutoCloseable {
     return server(anyPort(), ServerLimits.DEFAULT, true);
   }
 
-  /// Starts a server whose TLS key need not be the leader's identity.
+  /// Starts a server that presents `tlsKey`, which need not be the leader's identity, and records
+  /// its transactions in `to`.
   public TpuServer server(Keypair tlsKey, Received to) {
     TpuServer server =
         TpuServer.start(

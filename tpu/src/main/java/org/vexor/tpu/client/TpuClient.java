@@ -78,9 +78,10 @@ public final class TpuClient {
     return submission;
   }
 
-  /// Reports a transaction in a block, and stops resending it if it is this client's.
+  /// Reports that a transaction is in a block, and stops resending it if this client submitted it.
   ///
-  /// @return true if it is this client's, and was not seen before
+  /// @return true if this client submitted the transaction and it was not reported in a block
+  ///   before
   public boolean seen(Signature signature, Sighting sighting) {
     boolean isOurs = history.seen(signature, sighting);
     if (isOurs) {
@@ -119,8 +120,8 @@ public final class TpuClient {
     boolean _ = sender.cancel(signature);
   }
 
-  /// Stops sending a transaction whose blockhash has expired, for when its last valid slot is
-  /// unknown.
+  /// Stops sending a transaction whose blockhash has expired. Use it for a transaction that was
+  /// submitted without a last valid slot.
   ///
   /// @return false if it is not pending
   public boolean expire(Signature signature) {
@@ -130,7 +131,8 @@ public final class TpuClient {
   /// Updates the sender's slot, and connects to the upcoming leaders. Call a few times per second,
   /// from one thread.
   ///
-  /// @return the current plan, including missing information
+  /// @return the current leader plan, which also lists any missing slot, schedule or contact
+  ///   information
   public LeaderPlan doWork() {
     LeaderPlan plan = tracker.plan(clockNs.getAsLong());
     // Use the earliest estimate, so that no transaction expires while it can still land.

@@ -4,10 +4,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.tpu.send.TpuTarget;
 
-/// One attempt to deliver a transaction to one leader.
+/// One attempt to deliver a transaction to one leader. Times are monotonic nanoseconds.
 ///
-/// @param slot the slot in which it was queued; negative if unknown
-/// @param lost why it failed
+/// @param slot the slot in which the attempt was queued; negative if unknown
+/// @param queuedNs when the attempt was queued
+/// @param sentNs when the transaction was written to a QUIC stream, if it was
+/// @param acknowledgedNs when the leader acknowledged it, if it did
+/// @param lost the reason why the attempt failed, if it did
 public record Attempt(
     TpuTarget target,
     long slot,

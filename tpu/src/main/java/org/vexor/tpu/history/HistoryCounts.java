@@ -5,10 +5,10 @@ import java.util.Map;
 /// The counters of a [TransactionHistory].
 ///
 /// @param steps the number of events of each kind
-/// @param open pending transactions
-/// @param kept transactions in the history
-/// @param forgotten transactions evicted from it
-/// @param forgottenOpen those evicted while pending
+/// @param open the number of pending transactions
+/// @param kept the number of transactions in the history
+/// @param forgotten the number of transactions evicted from the history
+/// @param forgottenOpen the number of transactions evicted while still pending
 public record HistoryCounts(
     Map<HistoryListener.Step, Long> steps,
     long open,

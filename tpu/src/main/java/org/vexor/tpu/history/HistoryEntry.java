@@ -7,19 +7,24 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
-/// The mutable form of a [TransactionStory]. Guarded by the lock of its stripe.
+/// The mutable form of a [TransactionStory]: the delivery history of one transaction. Guarded by
+/// the lock of its [HistoryStripe].
 final class HistoryEntry {
-  /// Only the latest attempts are kept.
+  /// The maximum number of attempts kept, and also of dropped slots. The oldest is removed first.
   private static final int MAX_ATTEMPTS = 16;
 
   private final Signature signature;
   private final long acceptedNs;
   private final List<Attempt> attempts = new ArrayList<>(2);
   private Stage stage;
+
+  /// The furthest stage reached by sending alone; restored if the including fork is dropped.
   private Stage deliveryStage = Stage.ACCEPTED;
   private String reason = "";
   private String commitment = "";
   private Optional<Sighting> seen = Optional.empty();
+
+  /// The slots of dropped forks that included the transaction.
   private final List<Long> dropped = new ArrayList<>(0);
 
   HistoryEntry(Signature signature, Stage stage, String reason, long nowNs) {
@@ -45,7 +50,10 @@ final class HistoryEntry {
     moveTo(Stage.SENT);
   }
 
-  /// Returns the time since the attempt was queued; negative if it is no longer kept.
+  /// Records that `target` acknowledged the transaction.
+  ///
+  /// @return the nanoseconds since the attempt was queued; negative if the attempt is no longer
+  ///   kept
   long acknowledged(TpuTarget target, long nowNs) {
     int index = indexOfAttemptInProgress(target);
     moveTo(Stage.ACKNOWLEDGED);
@@ -74,18 +82,18 @@ final class HistoryEntry {
     return true;
   }
 
-  /// Records the commitment of its block.
+  /// Records the commitment level of the block that includes the transaction.
   ///
-  /// @return false if that is unchanged
+  /// @return false if the level is unchanged, or the transaction is not in a block
   boolean reached(String level) {
     boolean isNew = seen.isPresent() && !commitment.equals(level);
     commitment = isNew ? level : commitment;
     return isNew;
   }
 
-  /// Reverts to the stage before inclusion, after its fork was dropped.
+  /// Reverts to the stage before inclusion, after the fork of the including block was dropped.
   ///
-  /// @return false if it was not in a block
+  /// @return false if the transaction was not in a block
   boolean dropped() {
     if (seen.isEmpty()) {
       return false;
@@ -101,8 +109,8 @@ final class HistoryEntry {
     return true;
   }
 
-  /// Records an inclusion in a block, and returns whether it is the first. A later one only adds
-  /// its execution error.
+  /// Records an inclusion in a block, and returns whether it is the first. Of a later sighting,
+  /// only the execution error is recorded.
   boolean seen(Sighting sighting) {
     boolean isFirst = seen.isEmpty();
     if (isFirst) {
@@ -137,10 +145,12 @@ final class HistoryEntry {
     return -1;
   }
 
+  /// Returns whether the transaction is no longer being sent, for whatever reason.
   boolean isOver() {
     return stage.isOver();
   }
 
+  /// Returns whether sending stopped with an unknown outcome ([Stage#ENDED]).
   boolean isEnded() {
     return stage == Stage.ENDED;
   }

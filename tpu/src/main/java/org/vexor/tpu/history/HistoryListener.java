@@ -14,18 +14,21 @@ public interface HistoryListener {
   /// @param detail the leader, the slot or the reason, for display
   void step(Signature signature, Step step, String detail);
 
-  /// The events of a transaction.
+  /// The kinds of event in a transaction's history. Most correspond to the [Stage] of the same
+  /// name.
   enum Step {
     REFUSED,
     ACCEPTED,
     QUEUED,
     SENT,
     ACKNOWLEDGED,
+
+    /// One delivery attempt to one leader failed.
     LOST,
     SEEN,
     CONFIRMED,
     FINALIZED,
-    /// Its block was on a dead fork.
+    /// The block that included the transaction was on a dead fork.
     DROPPED,
     EXPIRED,
     ENDED

@@ -7,7 +7,8 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import org.vexor.solana.Signature;
 
-/// One lock stripe of a [TransactionHistory]. Thread-safe.
+/// One lock stripe of a [TransactionHistory]: a bounded map that holds a share of its entries.
+/// Thread-safe.
 final class HistoryStripe {
   private final int limit;
   private final SequencedMap<Signature, HistoryEntry> entries = new LinkedHashMap<>();
@@ -18,9 +19,10 @@ final class HistoryStripe {
     this.limit = limit;
   }
 
-  /// Adds an entry, and evicts the oldest if the stripe is full. An acceptance replaces a refusal.
+  /// Adds an entry, and evicts the oldest if the stripe is full. An existing entry is replaced only
+  /// if it was refused and the new one is not.
   ///
-  /// @return false if the signature already has an entry
+  /// @return false if an existing entry was kept instead
   synchronized boolean begin(Signature signature, HistoryEntry entry) {
     HistoryEntry before = entries.get(signature);
     if (before != null && (!before.isRefused() || entry.isRefused())) {
@@ -69,6 +71,7 @@ final class HistoryStripe {
     return evicted;
   }
 
+  /// Returns the number of entries that were evicted while their transaction was still pending.
   synchronized long evictedPending() {
     return evictedPending;
   }

@@ -10,9 +10,10 @@ import org.HdrHistogram.Histogram;
 ///
 /// @param upTo for each of [#BOUNDS_NS], the number of samples up to that bound
 /// @param count the number of samples
-/// @param sumNs their sum, accurate to 1 %
+/// @param sumNs the sum of all samples, accurate to 1 %
 public record LatencyCounts(List<Long> upTo, long count, double sumNs) {
-  /// The upper bounds of the buckets, from a nearby leader to most of a blockhash's life.
+  /// The upper bounds of the buckets. They range from 5 ms, the latency to a nearby leader, to 30
+  /// s, about half the lifetime of a blockhash.
   public static final List<Long> BOUNDS_NS =
       List.of(
           ms(5),
@@ -36,7 +37,7 @@ public record LatencyCounts(List<Long> upTo, long count, double sumNs) {
     return TimeUnit.MILLISECONDS.toNanos(ms);
   }
 
-  /// Converts a histogram whose unit is `unitNs`.
+  /// Converts a histogram in which one recorded unit is `unitNs` nanoseconds.
   static LatencyCounts of(Histogram histogram, long unitNs) {
     long count = histogram.getTotalCount();
     if (count == 0) {

@@ -5,9 +5,11 @@ import org.vexor.solana.Pubkey;
 
 /// The counters and latencies of one leader. Guarded by the lock of its [LeaderTable].
 final class LeaderRecord {
-  /// Two significant digits give a resolution of 1 %, and take 9 KiB for a range of minutes.
+  /// The precision of the histograms. Two significant digits give a resolution of 1 %, and take 9
+  /// KiB per histogram.
   private static final int SIGNIFICANT_DIGITS = 2;
 
+  /// The histograms record microseconds, up to ten minutes.
   private static final long UNIT_NS = 1_000;
   private static final long MAX_UNITS = 600_000_000;
 

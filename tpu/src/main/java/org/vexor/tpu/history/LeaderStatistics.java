@@ -4,13 +4,13 @@ import org.vexor.solana.Pubkey;
 
 /// Delivery statistics of one leader.
 ///
-/// @param sent transactions written to its connection
-/// @param acknowledged those that it acknowledged
-/// @param landed those that landed in its own blocks
+/// @param sent the number of transactions written to the leader's connection
+/// @param acknowledged the number of transactions that the leader acknowledged
+/// @param landed the number of transactions sent to the leader that landed in its own blocks
 /// @param acknowledgeP50Ns the median time from queueing to acknowledgement
-/// @param acknowledgeP99Ns its 99th percentile
-/// @param landP50Ns the median time from acceptance to inclusion in its block
-/// @param landP99Ns its 99th percentile
+/// @param acknowledgeP99Ns the 99th percentile of that time
+/// @param landP50Ns the median time from acceptance to inclusion in the leader's block
+/// @param landP99Ns the 99th percentile of that time
 /// @param acknowledgeTimes the histogram of times to acknowledgement
 /// @param landTimes the histogram of times to inclusion
 public record LeaderStatistics(

@@ -5,7 +5,8 @@ import java.util.Map;
 import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Pubkey;
 
-/// The records of the most recently used leaders. Thread-safe.
+/// Delivery counters and latencies per leader. At capacity, the least recently used leader is
+/// evicted. Thread-safe.
 final class LeaderTable {
   private final Map<Pubkey, LeaderRecord> records;
 

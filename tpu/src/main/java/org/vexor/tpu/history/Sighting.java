@@ -4,11 +4,11 @@ import java.util.Optional;
 
 /// The inclusion of a transaction in a block.
 ///
-/// @param slot of the block
+/// @param slot the slot of the block
 /// @param via the source of this information
-/// @param atNs when it became known
-/// @param error the execution error as JSON. Only an RPC node reports one, so its absence means
-///   success only once the transaction has a commitment
+/// @param atNs when the inclusion became known, in monotonic nanoseconds
+/// @param error the execution error as JSON. Only an RPC node reports errors, so an empty value
+///   means success only once an RPC node has reported a commitment level for the transaction.
 public record Sighting(long slot, Via via, long atNs, Optional<String> error) {
   /// The source of a sighting.
   public enum Via {

@@ -26,7 +26,8 @@ public final class TransactionHistory implements SendListener {
   /// The default capacity: about 40 MB, and eight minutes at 128 transactions/s.
   public static final int DEFAULT_STORIES = 1 << 16;
 
-  /// The size of a sender's connection cache.
+  /// The maximum number of leaders with statistics. It equals the default capacity of a sender's
+  /// connection cache.
   private static final int MAX_LEADERS = 1_024;
 
   private static final int STRIPES = 16;
@@ -39,10 +40,12 @@ public final class TransactionHistory implements SendListener {
   private final LongFunction<Optional<Pubkey>> leaderOfSlot;
   private final HistoryListener listener;
 
+  /// Creates an empty history.
+  ///
   /// @param capacity the number of transactions to keep, at least 16
   /// @param clockNs monotonic nanoseconds
   /// @param currentSlot the current slot; negative if unknown
-  /// @param leaderOfSlot attributes a landed transaction to a leader
+  /// @param leaderOfSlot returns the leader of a slot, to whom a landed transaction is attributed
   public TransactionHistory(
       int capacity,
       LongSupplier clockNs,
@@ -125,6 +128,7 @@ public final class TransactionHistory implements SendListener {
     return true;
   }
 
+  /// Counts a landed transaction for the block's leader, if it was sent to that leader.
   private void creditLeader(HistoryEntry entry, Sighting sighting) {
     leaderOfSlot
         .apply(sighting.slot())
@@ -270,7 +274,8 @@ public final class TransactionHistory implements SendListener {
     return new HistoryCounts(steps, open, kept, forgotten, forgottenOpen);
   }
 
-  /// Signatures are uniformly distributed, so the first byte selects the stripe.
+  /// Returns the lock stripe for a signature. Signatures are uniformly distributed, so the first
+  /// byte is enough to select it.
   private HistoryStripe stripe(Signature signature) {
     return stripes[signature.byteAt(0) & (STRIPES - 1)];
   }

@@ -6,13 +6,13 @@ import org.vexor.solana.Signature;
 
 /// The history of one transaction.
 ///
-/// @param acceptedNs when it was accepted or refused
+/// @param acceptedNs when the transaction was accepted or refused, in monotonic nanoseconds
 /// @param attempts the latest delivery attempts, oldest first
-/// @param seen its inclusion in a block
-/// @param reason why it was refused, has expired or was abandoned; otherwise empty
-/// @param commitment of that block as an RPC node reported it: `processed`, `confirmed` or
-///   `finalized`. If it is empty, the execution result is unknown
-/// @param dropped the slots of dead forks that included it
+/// @param seen the inclusion of the transaction in a block, if any
+/// @param reason why the transaction was refused, has expired or was abandoned; otherwise empty
+/// @param commitment the commitment level of the including block, as reported by an RPC node:
+///   `processed`, `confirmed` or `finalized`. If it is empty, the execution result is unknown.
+/// @param dropped the slots of dead forks that included the transaction
 public record TransactionStory(
     Signature signature,
     Stage stage,
@@ -27,7 +27,7 @@ public record TransactionStory(
     dropped = List.copyOf(dropped);
   }
 
-  /// A history without a commitment or dead forks.
+  /// Creates a history with an empty `commitment` and no `dropped` slots.
   public TransactionStory(
       Signature signature,
       Stage stage,

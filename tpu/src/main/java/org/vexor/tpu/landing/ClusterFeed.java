@@ -4,8 +4,8 @@ import java.util.List;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.leader.LeaderContacts;
 
-/// A sender's source of contacts, slots and blocks besides RPC. Thread-safe, except for [#start]
-/// and [#close].
+/// Supplies a transaction sender with leader addresses, slots and blocks from a source other than
+/// RPC, such as gossip and turbine. Thread-safe, except for [#start] and [#close].
 public interface ClusterFeed extends AutoCloseable {
   /// Starts receiving.
   ///
@@ -14,13 +14,13 @@ public interface ClusterFeed extends AutoCloseable {
   /// @throws org.vexor.packet.PortException if a port cannot be bound
   void start(SlotKeys leaders, CompleteBlocks blocks);
 
-  /// The addresses of leaders; none before [#start].
+  /// Returns the lookup for leader addresses. It finds no address before [#start].
   LeaderContacts contacts();
 
   /// Whether this feed receives blocks.
   boolean receivesBlocks();
 
-  /// The highest slot of a verified shred; negative before the first.
+  /// Returns the highest slot for which a shred has been verified, or a negative value if none has.
   long newestSlot();
 
   @Override

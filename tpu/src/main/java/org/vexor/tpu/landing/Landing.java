@@ -41,8 +41,9 @@ import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
-/// A standalone [SendTransactionService] that follows a cluster through an RPC node and,
-/// optionally, a [ClusterFeed]. It runs on the daemon threads `landing`, `landing-rpc` and
+/// Sends transactions to the leaders and retries them until they land (are included in a block) or
+/// expire. It runs a [SendTransactionService], and supplies it with cluster state from an RPC node
+/// and, optionally, a [ClusterFeed]. It uses the daemon threads `landing`, `landing-rpc` and
 /// `tpu-client`. Thread-safe.
 public final class Landing implements AutoCloseable {
   private static final long TICK_NS = 100_000_000;
@@ -69,12 +70,15 @@ public final class Landing implements AutoCloseable {
   private volatile Optional<String> pollFailure = Optional.empty();
   private volatile boolean closed;
 
-  /// Set when a slot begins, to poll statuses at once: the previous block is complete then.
+  /// Set when a slot begins. The previous block is complete then, so statuses are polled at once.
   private volatile boolean slotBegan;
 
-  /// @param clusterFeed gossip contacts, which take precedence over the RPC node's, and blocks;
-  ///   started and closed by this
-  /// @param openPaths opens the paths to the leaders on the given event loops; closed with this
+  /// Fetches the epoch schedule and opens the paths to the leaders. Call [#start] next.
+  ///
+  /// @param clusterFeed an optional source of blocks and of gossip contacts, which take precedence
+  ///   over the RPC node's; this object starts and closes it
+  /// @param openPaths opens the paths to the leaders on the given event loops; this object closes
+  ///   them
   /// @param troubleLines receives a message when a problem begins and when it is resolved
   /// @throws IOException if the RPC node does not respond
   public Landing(
@@ -87,7 +91,8 @@ public final class Landing implements AutoCloseable {
       throws IOException {
     feed = clusterFeed.map(each -> each);
     Epochs epochs = clusterRpc.epochs();
-    // From here on, a rate limit must not block the polling thread.
+    // Later requests fail instead of waiting when the RPC node rate limits them, so that the
+    // polling thread is not blocked.
     ClusterRpc rpc = new ClusterRpc(clusterRpc.client().withoutWaiting());
     rpcClient = rpc.client();
     scheduleBook = new ScheduleBook(epochs);
@@ -188,8 +193,8 @@ public final class Landing implements AutoCloseable {
     return leader.isPresent();
   }
 
-  /// The loop of the sending thread. It never waits for the RPC node, so that retries and expiry
-  /// continue during an outage.
+  /// Runs the loop of the sending thread. It never waits for the RPC node, so that retries and
+  /// expiry continue during an outage.
   private void sendLoop() {
     while (!closed) {
       long newest = feed.map(ClusterFeed::newestSlot).orElse(-1L);
@@ -245,7 +250,7 @@ public final class Landing implements AutoCloseable {
 
   /// Sends a transaction until it is finalized or has expired.
   ///
-  /// @param lastValidSlot after which it is abandoned if no RPC node responds
+  /// @param lastValidSlot the slot after which the transaction is abandoned if no RPC node responds
   public Submission submit(Signature signature, byte[] transaction, long lastValidSlot) {
     return submit(SendRequest.of(signature, transaction, lastValidSlot));
   }
@@ -283,9 +288,10 @@ public final class Landing implements AutoCloseable {
     return service.expire(signature);
   }
 
-  /// Opens a QUIC vote sender on the same paths. It must be closed before this `Landing`.
+  /// Opens a QUIC vote sender that shares this object's paths to the leaders. It must be closed
+  /// before this `Landing`.
   ///
-  /// @param lines receives the delivery result of each vote
+  /// @param lines receives a message with the delivery result of each vote
   public VoteQuic votes(Consumer<String> lines) {
     return new VoteQuic(paths, lines);
   }

@@ -6,11 +6,11 @@ import org.vexor.tpu.leader.FanOut;
 /// How transactions are sent, and which commitment counts as landed.
 ///
 /// @param fanOut how many leaders receive each transaction
-/// @param strictKeys whether a leader's TLS key must be its identity; this excludes Firedancer,
-///   which presents a random key
+/// @param strictKeys whether the public key in a leader's TLS certificate must be its identity;
+///   this excludes Firedancer, which presents a random key
 /// @param commitment `processed`, `confirmed` or `finalized`
 /// @param limitsNonceRetries whether a durable-nonce transaction is resent for only 150 blocks, as
-///   by an RPC node. Otherwise it is resent until its nonce is used, for up to seven days
+///   an RPC node would do. Otherwise it is resent until its nonce is used, for up to seven days.
 public record LandingRules(
     FanOut fanOut, boolean strictKeys, String commitment, boolean limitsNonceRetries) {
   private static final List<String> COMMITMENTS = List.of("processed", "confirmed", "finalized");
@@ -18,6 +18,8 @@ public record LandingRules(
   /// Sends to two leaders, accepts any TLS key, and waits for `confirmed` commitment.
   public static final LandingRules DEFAULT = new LandingRules(FanOut.DEFAULT, false, "confirmed");
 
+  /// Validates the rules.
+  ///
   /// @throws IllegalArgumentException if the commitment is invalid
   public LandingRules {
     if (!COMMITMENTS.contains(commitment)) {

@@ -13,7 +13,7 @@ sealed interface Lifetime {
   /// The number of blocks for which a blockhash is valid (Agave's `MAX_PROCESSING_AGE`).
   int MAX_PROCESSING_AGE = 150;
 
-  /// Queries its validity at the node's confirmed block.
+  /// Asks the RPC node whether the blockhash or nonce is still valid at `confirmed` commitment.
   ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException;
 
   /// The reason reported for a transaction once this lifetime has ended.
@@ -31,7 +31,7 @@ sealed interface Lifetime {
     }
   }
 
-  /// Valid while the nonce account holds this nonce.
+  /// A durable nonce. The transaction is valid while `account` holds `nonce`.
   record OfNonce(Pubkey account, Hash nonce) implements Lifetime {
     @Override
     public ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException {
@@ -44,7 +44,8 @@ sealed interface Lifetime {
     }
   }
 
-  /// The lifetime of a parsed transaction.
+  /// Returns the lifetime of a parsed transaction: a durable nonce if its first instruction
+  /// advances one, and otherwise its recent blockhash.
   static Lifetime of(TransactionView view) {
     byte[] transaction = view.bytes();
     Hash blockhash = Hash.of(transaction, view.blockhashOffset());

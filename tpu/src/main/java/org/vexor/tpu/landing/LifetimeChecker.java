@@ -10,21 +10,22 @@ import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// Queries the RPC node for whether blockhashes and durable nonces are still valid, with
-/// exponential backoff for each. Not thread-safe.
+/// Asks the RPC node whether transaction lifetimes (blockhashes and durable nonces) are still
+/// valid, with exponential backoff for each. Not thread-safe.
 ///
-/// A lagging node also reports a blockhash that it has not reached yet as invalid. "Invalid"
-/// therefore counts only from a node whose confirmed slot has reached the lifetime's horizon: a
-/// slot by which the blockhash or nonce certainly existed.
+/// A lagging node reports a blockhash that it has not reached yet as invalid, too. An "invalid"
+/// response is therefore trusted only if the node's confirmed slot has reached the lifetime's
+/// horizon: a slot by which the blockhash or nonce certainly existed.
 final class LifetimeChecker {
   private static final long MIN_BACKOFF_NS = 1_000_000_000L;
   private static final long MAX_BACKOFF_NS = 8_000_000_000L;
 
-  /// The maximum number of requests per poll, so that many distinct blockhashes cannot cause as
-  /// many requests. The remaining ones expire by block height.
+  /// The maximum number of requests per poll, which bounds the load when there are many distinct
+  /// blockhashes. Blockhashes that are not checked still expire, based on the block height.
   private static final int MAX_REQUESTS = 4;
 
-  /// The horizon lies this far after a slot at which a node reported the lifetime as valid.
+  /// When a node reports a lifetime as valid at some slot, the horizon is lowered to that slot plus
+  /// this margin, which allows for forks.
   private static final int FORK_MARGIN_SLOTS = 8;
 
   private final ClusterRpc rpc;
@@ -44,7 +45,8 @@ final class LifetimeChecker {
     this.rpc = rpc;
   }
 
-  /// Checks the lifetimes that are due, the longest overdue first, and forgets those not listed.
+  /// Checks the lifetimes that are due, the longest overdue first. Discards the state of lifetimes
+  /// that are not in `horizons`.
   ///
   /// @param horizons the horizon slot of each lifetime in use
   /// @param expired receives an expired lifetime and the confirmed slot at which it was invalid

@@ -22,23 +22,24 @@ final class PooledTransaction {
   /// After this slot, the transaction is abandoned if no RPC node responds.
   final long abandonSlot;
 
-  /// A slot by which its blockhash or nonce certainly existed.
+  /// A slot by which the transaction's blockhash or nonce certainly existed.
   final long horizonSlot;
 
   /// The estimated slot of the latest submission.
   long submittedSlot;
 
-  /// The last slot in which it is resent, if no slot after `submittedSlot` is skipped.
+  /// The last slot in which the transaction is resent, assuming that no slot after `submittedSlot`
+  /// is skipped. [#UNKNOWN] if retries are unlimited.
   long lastRetrySlot;
 
-  /// The cluster's total of skipped slots, from the first block height poll at or after
-  /// `submittedSlot`.
+  /// The total number of slots that the cluster has skipped (slot minus block height), as first
+  /// sampled at or after `submittedSlot`.
   long skippedAtSubmission = UNKNOWN;
 
   /// An upper bound of the blockhash's last valid block height.
   long lastValidBlockHeight = UNKNOWN;
 
-  /// A confirmed slot after which it cannot land.
+  /// A confirmed slot after which the transaction cannot land.
   long expiredAtSlot = UNKNOWN;
 
   /// Retries do not end before this time, because ending them would discard a first attempt that is
@@ -53,7 +54,8 @@ final class PooledTransaction {
 
   Optional<Sighting> inclusion = Optional.empty();
 
-  /// As reported by the RPC node; empty until it has executed the transaction.
+  /// The commitment level reported by the RPC node; empty until that node has executed the
+  /// transaction.
   String commitment = "";
 
   PooledTransaction(SendRequest request, long horizonSlot, long nowNs) {
@@ -74,9 +76,10 @@ final class PooledTransaction {
     return commitment.equals("confirmed") || commitment.equals("finalized");
   }
 
-  /// The number of slots by which `slot` is past the last retry; zero or negative until then.
+  /// Returns how many slots `slot` is past the last retry slot, which is extended by the slots
+  /// skipped since submission. Zero or negative while retries should continue.
   ///
-  /// @param skipped the latest sample of the cluster's total of skipped slots
+  /// @param skipped the latest sample of the total number of slots that the cluster has skipped
   long slotsPastRetries(long slot, long skipped) {
     long extension =
         skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, skipped - skippedAtSubmission);

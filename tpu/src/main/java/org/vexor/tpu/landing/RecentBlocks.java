@@ -27,13 +27,15 @@ final class RecentBlocks {
     skipped.headSet(slot - CAPACITY).clear();
   }
 
-  /// Whether any block of this slot is on a dead fork.
+  /// Returns whether the finalized chain has skipped this slot, in which case any block for it is
+  /// on a dead fork.
   synchronized boolean isSkipped(long slot) {
     return skipped.contains(slot);
   }
 
-  /// A slot up to which the blockhash is certainly valid; empty if it is unknown. Skipped slots do
-  /// not age a blockhash.
+  /// Returns a slot up to which the blockhash is certainly valid, or empty if the blockhash is
+  /// unknown. Each skipped slot extends the validity by one slot, because a blockhash's age is
+  /// counted in blocks.
   synchronized OptionalLong lastValidSlot(Hash blockhash) {
     Long slot = slots.get(blockhash);
     return slot == null

@@ -33,11 +33,11 @@ import org.vexor.tpu.send.TransactionSender;
 /// Sends transactions to the leaders and retries each until it is finalized or has expired, like
 /// Agave's service of this name. Execution results come only from the RPC node.
 ///
-/// It has no threads and fetches neither slots, schedules nor contacts: its owner supplies them and
-/// calls [#doWork] and [#poll]. [Landing] is a standalone owner. Thread-safe, except that each of
-/// those two methods must be called by one thread at a time.
+/// The service has no threads and fetches neither slots, schedules nor contacts: its owner supplies
+/// them and calls [#doWork] and [#poll]. [Landing] is a ready-made owner. Thread-safe, except that
+/// each of those two methods must be called by one thread at a time.
 public final class SendTransactionService implements AutoCloseable {
-  /// The number of transactions that are retried at a time. Further ones are sent once.
+  /// The maximum number of transactions in the retry pool. Further ones are sent only once.
   public static final int MAX_POOL_SIZE = 65_536;
 
   private final Cluster cluster;
@@ -54,11 +54,11 @@ public final class SendTransactionService implements AutoCloseable {
   private volatile LeaderPlan plan =
       new LeaderPlan(Optional.empty(), List.of(), List.of(), List.of());
 
-  /// What the owner knows about the cluster. All parts must be thread-safe.
+  /// The cluster state that the service's owner supplies. All components must be thread-safe.
   ///
-  /// @param rpc a node that executes transactions; remains the owner's to close
-  /// @param leaders the leader of a slot; must not block
-  /// @param clockNs the monotonic time of `clock`
+  /// @param rpc the client of an RPC node that executes transactions; the owner closes it
+  /// @param leaders returns the leader of a slot; must not block
+  /// @param clockNs the monotonic time source used by `clock`
   /// @param receivesBlocks whether the owner calls [SendTransactionService#onBlock]
   public record Cluster(
       ClusterRpc rpc,
@@ -73,7 +73,8 @@ public final class SendTransactionService implements AutoCloseable {
   public interface SenderFactory {
     TransactionSender start(SenderOptions options, LeaderSource leaders, SendListener listener);
 
-    /// QUIC over `paths`, which the caller closes after the service.
+    /// Returns a factory for a QUIC sender over `paths`. The caller closes `paths` after the
+    /// service.
     static SenderFactory quic(LeaderPaths paths) {
       return (options, leaders, listener) ->
           QuicSender.start(
@@ -110,16 +111,14 @@ public final class SendTransactionService implements AutoCloseable {
             () -> cluster.clock().estimate(clockNs.getAsLong()).map(SlotEstimate::slot).orElse(-1L),
             cluster.leaders(),
             listener);
+    // The sender's capacity is twice the pool's, to leave space for transactions that are sent only
+    // once. Its timeout is longer than the pool's timeouts, so that the pool ends transactions
+    // first.
     sender =
         senders.start(
             SenderOptions.DEFAULT
-                .withPending(
-                    2 * maxPoolSize) // half of the capacity is for transactions that are sent
-                // only once
-                .withGiveUpAfter(
-                    TransactionPool.MAX_NONCE_AGE.plusHours(
-                        1)) // longer than the pool's timeouts, so that the pool ends transactions
-                // first
+                .withPending(2 * maxPoolSize)
+                .withGiveUpAfter(TransactionPool.MAX_NONCE_AGE.plusHours(1))
                 .withAnyCertificate(_ -> !rules.strictKeys()),
             TpuClient.leaders(tracker, clockNs),
             history);
@@ -131,8 +130,8 @@ public final class SendTransactionService implements AutoCloseable {
     poller = new StatusPoller(cluster.rpc(), statuses, pool, clockNs.getAsLong());
   }
 
-  /// Updates the plan, connects to upcoming leaders and ends retries. Does not block; call it
-  /// several times per slot.
+  /// Updates the leader plan, connects to upcoming leaders, and stops retrying transactions that
+  /// are past their last valid slot. Does not block; call it several times per slot.
   public void doWork() {
     LeaderPlan next = client.doWork();
     plan = next;
@@ -152,8 +151,8 @@ public final class SendTransactionService implements AutoCloseable {
   /// Sends a transaction, and retries it if the pool has capacity. A duplicate of a pending one is
   /// sent once more.
   ///
-  /// @param request its last valid slot applies only while no RPC node responds, because skipped
-  ///   slots extend the life of a blockhash
+  /// @param request the transaction to send. Its `lastValidSlot` ends tracking only while no RPC
+  ///   node responds, because skipped slots can extend the life of a blockhash beyond that slot.
   public Submission submit(SendRequest request) {
     long nowNs = cluster.clockNs().getAsLong();
     Signature signature = request.signature();
@@ -171,10 +170,10 @@ public final class SendTransactionService implements AutoCloseable {
             request.priority(),
             request.targets(),
             request.retries());
-    history()
-        .forgetIfEnded(
-            signature); // an ENDED transaction has an unknown outcome, so it is sent again
-    // Requests without retries are tracked only for their history, and must not displace others.
+    // A transaction in stage ENDED has an unknown outcome, so it may be sent again.
+    history().forgetIfEnded(signature);
+    // Requests without retries are tracked only for their history. They may fill only half of the
+    // pool, so that they cannot crowd out requests with retries.
     int capacity = request.retries() == 0 ? maxPoolSize / 2 : maxPoolSize;
     if (pool.size() >= capacity && !pool.contains(signature)) {
       return sendOnce(unlimited);
@@ -207,13 +206,14 @@ public final class SendTransactionService implements AutoCloseable {
     pool.onBlock(slot, signatures, cluster.clockNs().getAsLong());
   }
 
-  /// Reports the blockhash of a slot. Retries of transactions that use it then end on time.
+  /// Reports the blockhash of a slot, from which the service calculates when to stop retrying the
+  /// transactions that use it.
   public void onBlockhash(long slot, Hash blockhash) {
     blocks.addBlockhash(blockhash, slot);
   }
 
-  /// Reports a verified finalized block. Transactions in the slots between it and its parent are
-  /// resent, without waiting for the RPC node.
+  /// Reports a verified finalized block. The slots between it and its parent were skipped, so
+  /// transactions that were seen in them are resent without waiting for the RPC node.
   public void onFinalized(long slot, long parentSlot) {
     blocks.finalized(slot, parentSlot);
     if (parentSlot + 1 < slot) {
@@ -221,13 +221,15 @@ public final class SendTransactionService implements AutoCloseable {
     }
   }
 
-  /// The RPC node's statuses of at most 256 transactions, at most a slot old. May block.
+  /// Returns the RPC node's statuses of up to 256 transactions. A status that is not finalized is
+  /// at most one slot old. May block.
   public ClusterRpc.Statuses statuses(List<Signature> signatures, boolean searchHistory)
       throws RpcException {
     return statuses.get(signatures, searchHistory);
   }
 
-  /// A status that was fetched in the last seconds. Does not block.
+  /// Returns a cached status that is finalized or was fetched in the last three seconds. Does not
+  /// block.
   public Optional<SignatureStatus> cachedStatus(Signature signature) {
     return statuses.peek(signature);
   }
@@ -251,7 +253,7 @@ public final class SendTransactionService implements AutoCloseable {
     return poolOverflows.sum();
   }
 
-  /// Unlike [#plan], reflects what was learned since the last [#doWork].
+  /// Computes the leader plan now. [#plan] instead returns the one computed by the last [#doWork].
   LeaderPlan currentPlan() {
     return tracker.plan(cluster.clockNs().getAsLong());
   }

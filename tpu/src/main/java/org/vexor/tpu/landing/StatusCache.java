@@ -17,7 +17,7 @@ import org.vexor.solana.rpc.SignatureStatus;
 /// Signature statuses from the RPC node, shared by the retry loop and by clients, so that each
 /// signature is requested about once per slot. Thread-safe; no lock is held during a request.
 final class StatusCache {
-  /// The limit of `getSignatureStatuses`.
+  /// The maximum number of signatures in one `getSignatureStatuses` request.
   static final int MAX_SIGNATURES = 256;
 
   private static final int CAPACITY = 1 << 15;
@@ -45,12 +45,14 @@ final class StatusCache {
     this.slotNs = slotNs;
   }
 
-  /// The statuses of at most [#MAX_SIGNATURES] transactions, with at most one request. The slot is
-  /// the lowest at which any of them was reported.
+  /// Returns the statuses of up to [#MAX_SIGNATURES] transactions, with at most one RPC request.
+  /// The result's slot is the lowest context slot at which any non-finalized status was fetched.
   ///
-  /// @param searchHistory whether a signature without a recent status is looked up in the history
+  /// @param searchHistory whether a signature without a recent status is looked up in the RPC
+  ///   node's transaction history
   ClusterRpc.Statuses get(List<Signature> signatures, boolean searchHistory) throws RpcException {
-    long maxAgeNs = slotNs.getAsLong() * 3 / 4; // so that a poll once per slot always refreshes
+    // Less than a slot, so that polling once per slot always refreshes the entries.
+    long maxAgeNs = slotNs.getAsLong() * 3 / 4;
     Map<Signature, Entry> found = new HashMap<>();
     List<Signature> missing = new ArrayList<>();
     for (Signature signature : new LinkedHashSet<>(signatures)) {
@@ -69,7 +71,7 @@ final class StatusCache {
         }
       }
     }
-    // A finalized status holds at every later slot, so its age does not lower the result.
+    // A finalized status holds at every later slot, so its context slot is left out of the minimum.
     long slot =
         found.values().stream()
             .filter(entry -> !entry.isFinalized())
@@ -80,7 +82,8 @@ final class StatusCache {
     for (Signature signature : signatures) {
       Optional<SignatureStatus> status = Objects.requireNonNull(found.get(signature)).status();
       if (status.filter(this::isDead).isPresent()) {
-        // The node is on a dead fork; its view of the chain ends before that slot.
+        // The RPC node is on a dead fork, so its response is valid only up to the slot before this
+        // status.
         slot = Math.min(slot, status.get().slot() - 1);
         status = Optional.empty();
       }
@@ -89,7 +92,7 @@ final class StatusCache {
     return new ClusterRpc.Statuses(slot, statuses);
   }
 
-  /// A recent status, without a request.
+  /// Returns a cached status that is recent or finalized, without making a request.
   Optional<SignatureStatus> peek(Signature signature) {
     return lookUp(signature, MAX_STALE_NS).flatMap(Entry::status).filter(each -> !isDead(each));
   }

@@ -8,10 +8,11 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// Makes the RPC requests that a [TransactionPool] needs: statuses, the block height and the
-/// validity of lifetimes. Not thread-safe.
+/// Makes the RPC requests that a [TransactionPool] needs: signature statuses, the block height, and
+/// the validity of blockhashes and durable nonces. Not thread-safe.
 final class StatusPoller {
-  /// Status requests per poll; with more transactions than fit, they take turns.
+  /// The maximum number of status requests per step of a poll. Transactions that do not fit are
+  /// handled by later polls.
   private static final int MAX_REQUESTS = 4;
 
   private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
@@ -37,15 +38,17 @@ final class StatusPoller {
     heightDueNs = nowNs;
   }
 
-  /// Polls once. A method that the provider blocks or garbles does not hold up the other steps.
+  /// Polls the statuses, and then runs the other steps. If one of those other steps fails, for
+  /// example because the provider does not offer its RPC method, the rest still run.
   ///
   /// @throws RpcException the first failure
   void poll(long nowNs) throws RpcException {
     pollStatuses(nowNs);
     Map<Lifetime, Long> horizons = pool.horizons();
+    // While no transaction is waiting, postpone the block height request. Most transactions then
+    // land before it is needed.
     if (horizons.isEmpty()) {
-      heightDueNs =
-          nowNs + HEIGHT_INTERVAL_NS; // most transactions land before the block height is needed
+      heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
     }
     List<RpcException> failures = new ArrayList<>();
     for (Step step :
@@ -74,7 +77,8 @@ final class StatusPoller {
     }
   }
 
-  /// `getEpochInfo` is the one method that returns the slot and the height of the same block.
+  /// Fetches the confirmed block height if it is due. Uses `getEpochInfo`, the only RPC method that
+  /// returns the slot and the height of the same block.
   private void pollBlockHeight(long nowNs) throws RpcException {
     if (nowNs - heightDueNs < 0) {
       return;
@@ -92,8 +96,8 @@ final class StatusPoller {
     pool.onBlockHeight(height.slot(), height.blockHeight());
   }
 
-  /// Looks up the transactions that can no longer land in the node's history, and reports those
-  /// that are not there as expired.
+  /// Searches the RPC node's transaction history for the transactions that can no longer land, and
+  /// reports those that are not found as expired.
   private void reportExpired(long nowNs) throws RpcException {
     for (int request = 0; request < MAX_REQUESTS; request++) {
       List<PooledTransaction> candidates = pool.expiryCandidates();
@@ -130,8 +134,9 @@ final class StatusPoller {
     }
   }
 
-  /// Leaders silently drop a transaction whose fee cannot be paid. The balance is checked only if
-  /// all have the same fee payer, to bound the number of requests.
+  /// Returns a suffix for the expiry reason if the fee payer has no lamports, or else an empty
+  /// string. Leaders silently drop a transaction whose fee cannot be paid. The balance is checked
+  /// only if all `transactions` have the same fee payer, to bound the number of requests.
   private String unfundedFeePayer(List<PooledTransaction> transactions) {
     List<Pubkey> payers =
         transactions.stream().flatMap(each -> each.feePayer.stream()).distinct().toList();
@@ -140,7 +145,7 @@ final class StatusPoller {
           ? "; its fee payer " + payers.getFirst() + " has no lamports"
           : "";
     } catch (RpcException e) {
-      return ""; // only a hint; the expiry is certain without it
+      return ""; // the hint is optional
     }
   }
 }

@@ -21,8 +21,9 @@ import org.vexor.tpu.send.TransactionSender;
 /// send-transaction-service does. Retries pause while a block holds a transaction, and resume if
 /// that fork is dropped. Thread-safe; it makes no RPC requests.
 ///
-/// Two decisions are separate. Retries end at an estimate of the last valid slot that errs on the
-/// early side. Expiry is reported only when an RPC node has proved it, since users then sign again.
+/// Ending the retries and reporting expiry are separate decisions. Retries end at a conservative
+/// (early) estimate of the last valid slot. Expiry is reported only when an RPC node has proved it,
+/// because the user may then sign a replacement, and both transactions must not land.
 final class TransactionPool {
   /// The poll interval of transactions that have reached the commitment that [LandingRules]
   /// requires; others are polled each slot.
@@ -34,23 +35,29 @@ final class TransactionPool {
   /// After an RPC outage of this length, transactions past their last valid slot are abandoned.
   private static final long OUTAGE_TIMEOUT_NS = 60_000_000_000L;
 
-  /// The age at which a transaction is abandoned, as on a halted cluster.
+  /// The age at which a transaction that has neither been finalized nor expired is abandoned, for
+  /// example because the cluster has halted.
   private static final long MAX_AGE_NS = Duration.ofMinutes(30).toNanos();
 
   /// The age at which a durable-nonce transaction with unlimited retries is abandoned.
   static final Duration MAX_NONCE_AGE = Duration.ofDays(7);
 
-  /// On a node that receives blocks, how long an RPC status is ignored so that the inclusion can be
-  /// recorded from turbine. RPC reports a transaction before its block is complete.
+  /// If this node receives blocks, how long an RPC status is ignored so that the inclusion can
+  /// first be recorded from turbine. An RPC node reports a transaction before its block is
+  /// complete.
   private static final long TURBINE_GRACE_NS = 2_000_000_000L;
 
-  /// The time that a first attempt has for its handshake. It ends before the first retry is due.
+  /// The time allowed for the first attempt, including its QUIC handshake, before retries may be
+  /// ended. It is shorter than the retry interval.
   private static final long FIRST_ATTEMPT_NS = 800_000_000;
 
-  /// An RPC node may report a slot before it has replayed all of the block.
+  /// How many slots the RPC node must be past a block received from turbine before a missing status
+  /// means that the fork was dropped. An RPC node may report a slot before it has replayed the
+  /// whole block.
   private static final int REPLAY_SLOTS = 4;
 
-  /// How far the RPC node may lag when it is the only source of the current slot.
+  /// How far the RPC node is assumed to lag at most, when it is the only source of the current
+  /// slot.
   private static final int MAX_RPC_LAG_SLOTS = 32;
 
   /// How long a durable-nonce transaction is still polled after its last retry.
@@ -105,7 +112,8 @@ final class TransactionPool {
         };
   }
 
-  /// Sends a transaction that was submitted again after its retries had ended, and restarts them.
+  /// Handles a repeated submission. If the transaction's retries have ended and it can still land,
+  /// restarts them and sends it once more.
   synchronized void resubmitted(Signature signature, long slot, long nowNs) {
     PooledTransaction entry = entries.get(signature);
     if (entry != null
@@ -148,7 +156,8 @@ final class TransactionPool {
     return unconfirmedCount;
   }
 
-  /// Pauses the retries of the transactions in a received block. Their results remain unknown.
+  /// Pauses the retries of the transactions in a received block. Their execution results are
+  /// unknown until the RPC node reports them.
   synchronized void onBlock(long slot, List<Signature> signatures, long nowNs) {
     if (entries.isEmpty() || blocks.isSkipped(slot)) {
       return;
@@ -161,7 +170,8 @@ final class TransactionPool {
     }
   }
 
-  /// Resends the transactions whose slots the finalized chain has skipped.
+  /// Reverts the inclusion of transactions whose slots the finalized chain has skipped, and resumes
+  /// their retries unless those have ended.
   synchronized void dropSkipped() {
     for (PooledTransaction entry : entries.values()) {
       entry.inclusion.filter(in -> blocks.isSkipped(in.slot())).ifPresent(in -> drop(entry, in));
@@ -287,8 +297,8 @@ final class TransactionPool {
     }
   }
 
-  /// Maps each blockhash or nonce to the lowest `horizonSlot` of its transactions that are neither
-  /// included nor expired.
+  /// Maps each blockhash or nonce to its horizon, a slot by which it certainly existed. That is the
+  /// lowest `horizonSlot` of its transactions that are neither included nor expired.
   synchronized Map<Lifetime, Long> horizons() {
     Map<Lifetime, Long> horizons = new LinkedHashMap<>();
     for (PooledTransaction entry : entries.values()) {
@@ -299,7 +309,8 @@ final class TransactionPool {
     return horizons;
   }
 
-  /// Expires blockhashes by the height of a confirmed block, all in one pass.
+  /// Applies the height of the confirmed block at `slot`, and marks all transactions whose
+  /// blockhash is too old for that height as expired.
   synchronized void onBlockHeight(long slot, long blockHeight) {
     skippedSlots = slot - blockHeight;
     for (PooledTransaction entry : entries.values()) {
@@ -330,7 +341,8 @@ final class TransactionPool {
     endRetries(entry);
   }
 
-  /// The next transactions that can no longer land, but may have landed earlier.
+  /// Returns the next batch of transactions that can no longer land. The caller must still check
+  /// whether they landed earlier.
   synchronized List<PooledTransaction> expiryCandidates() {
     return entries.values().stream()
         .filter(entry -> entry.inclusion.isEmpty())
@@ -339,10 +351,12 @@ final class TransactionPool {
         .toList();
   }
 
-  /// Reports a candidate as expired, if the RPC node that did not find it had reached its expiry
-  /// slot.
+  /// Reports one of the [#expiryCandidates] as expired, provided that the RPC node that did not
+  /// find it had reached the slot of its expiry.
   ///
   /// @param contextSlot the context slot of the response that had no status
+  /// @param evidence describes the failed lookup, for the history
+  /// @return whether the transaction was reported
   synchronized boolean expire(PooledTransaction entry, long contextSlot, String evidence) {
     if (contextSlot < entry.expiredAtSlot
         || entry.inclusion.isPresent()

@@ -22,9 +22,11 @@ import org.vexor.tpu.vote.VoteStreams;
 public final class VoteQuic implements VoteStreams, AutoCloseable {
   private final QuicSender sender;
 
-  /// @param paths the routes to the leaders, which must use the staked identity; the caller closes
-  ///   them
-  /// @param lines receives the delivery result of each vote, on an event loop
+  /// Starts a QUIC sender for votes.
+  ///
+  /// @param paths the network paths to the leaders. They must have been opened with a staked
+  ///   identity. The caller closes them after this object.
+  /// @param lines receives a message with the delivery result of each vote; called on an event loop
   VoteQuic(LeaderPaths paths, Consumer<String> lines) {
     sender =
         QuicSender.start(

@@ -1,19 +1,24 @@
 package org.vexor.tpu.leader;
 
-/// How many leaders receive a transaction.
+/// How many leaders receive a transaction. A leader window is the four consecutive slots of one
+/// leader.
 ///
 /// @param leaders the number of distinct current and upcoming leaders; 1 to [#MOST_LEADERS]
 /// @param overlapSlots how many slots before its window the next leader counts as current, to cover
-///   the time in flight
-/// @param warmWindows how many further leader windows are connected in advance
+///   the transaction's time in flight
+/// @param warmWindows the number of further windows to whose leaders connections are opened in
+///   advance
 public record FanOut(int leaders, int overlapSlots, int warmWindows) {
-  /// The maximum fanout.
+  /// The maximum value of `leaders`.
   public static final int MOST_LEADERS = 16;
 
-  /// The current and the next leader with one slot of overlap, and three more windows connected.
-  /// With 200 ms slots a window takes 0.8 s, and a handshake with a distant leader half of that.
+  /// Sends to the current and the next leader with one slot of overlap, and connects in advance to
+  /// the leaders of three more windows. With 200 ms slots a window takes 0.8 s, and a handshake
+  /// with a distant leader takes half of that.
   public static final FanOut DEFAULT = new FanOut(2, 1, 3);
 
+  /// Validates the values.
+  ///
   /// @throws IllegalArgumentException if a value is out of range
   public FanOut {
     require("leaders", leaders, 1, MOST_LEADERS);

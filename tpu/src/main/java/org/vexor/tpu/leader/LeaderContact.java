@@ -14,7 +14,7 @@ public record LeaderContact(
     Optional<InetSocketAddress> tpu,
     Optional<InetSocketAddress> vote,
     Optional<InetSocketAddress> voteQuic) {
-  /// Whether it has any address.
+  /// Returns whether at least one of the three addresses is present.
   public boolean isReachable() {
     return tpu.isPresent() || vote.isPresent() || voteQuic.isPresent();
   }

@@ -7,10 +7,11 @@ import org.vexor.solana.Pubkey;
 /// A source of leader addresses, such as gossip or `getClusterNodes`. Thread-safe; must not block.
 @FunctionalInterface
 public interface LeaderContacts {
-  /// The addresses of a node. It is called for each plan, so a change takes effect at once.
+  /// Returns the addresses of a node, or empty if it is unknown. It is called each time leaders are
+  /// selected, so an address change takes effect at once.
   Optional<LeaderContact> contact(Pubkey identity);
 
-  /// Uses the first of `sources` that has an address of the node.
+  /// Returns a source that, for each node, uses the first of `sources` that has an address for it.
   static LeaderContacts firstOf(List<LeaderContacts> sources) {
     List<LeaderContacts> all = List.copyOf(sources);
     return identity ->

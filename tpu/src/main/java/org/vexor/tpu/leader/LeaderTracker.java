@@ -14,7 +14,8 @@ import org.vexor.solana.Pubkey;
 /// Selects the leaders to send to, from the current slot, the schedule and the known contacts.
 /// Thread-safe.
 public final class LeaderTracker {
-  /// How many leader windows are searched for reachable leaders.
+  /// The maximum number of leader windows (a leader's consecutive slots) that are searched for
+  /// reachable leaders.
   private static final int MAX_WINDOWS = 2 * FanOut.MOST_LEADERS;
 
   private final SlotClock clock;
@@ -27,7 +28,9 @@ public final class LeaderTracker {
     this(clock, schedules::leader, contacts, fanOut);
   }
 
-  /// @param leaders the leader of a slot; thread-safe and non-blocking
+  /// Creates a tracker.
+  ///
+  /// @param leaders returns the leader of a slot; must be thread-safe and must not block
   public LeaderTracker(
       SlotClock clock,
       LongFunction<Optional<Pubkey>> leaders,
@@ -39,7 +42,7 @@ public final class LeaderTracker {
     this.fanOut = fanOut;
   }
 
-  /// The plan at `nowNs`, in the time of the slot clock.
+  /// Selects the leaders to send to at `nowNs`, which is in the time base of the slot clock.
   public LeaderPlan plan(long nowNs) {
     Optional<SlotEstimate> estimate = clock.estimate(nowNs);
     if (estimate.isEmpty()) {
@@ -49,13 +52,15 @@ public final class LeaderTracker {
   }
 
   private LeaderPlan plan(SlotEstimate estimate) {
-    // The search goes beyond these windows only if leaders repeat or are unreachable.
+    // The number of windows that normally suffices. The search goes further only if leaders repeat
+    // or are unreachable.
     int wanted = fanOut.leaders() + fanOut.warmWindows();
     var builder = new PlanBuilder(estimate.latest() + (long) wanted * LEADER_WINDOW_SLOTS);
     if (estimate.basis() == SlotEstimate.Basis.COASTING) {
       builder.troubles.add(new Trouble.Coasting(estimate.ageNs()));
     }
-    // The possible current leaders, most likely first: forwards from the estimate, then backwards.
+    // Add the leaders that may be current, most likely first: forwards from the estimated slot,
+    // then backwards.
     long latest = estimate.latest() + fanOut.overlapSlots();
     for (long slot = estimate.slot(); slot <= latest; slot++) {
       builder.target(slot);
@@ -83,7 +88,9 @@ public final class LeaderTracker {
     private final long lastNeeded;
     private boolean lacksSchedule;
 
-    /// @param lastNeeded a missing schedule beyond this slot is not reported
+    /// Creates an empty builder.
+    ///
+    /// @param lastNeededSlot a missing schedule beyond this slot is not reported
     PlanBuilder(long lastNeeded) {
       this.lastNeeded = lastNeeded;
     }

@@ -32,13 +32,17 @@ public final class RpcFollower implements LeaderContacts {
   private volatile Map<Pubkey, LeaderContact> contacts = Map.of();
   private volatile Optional<String> trouble = Optional.empty();
 
-  /// @param clock receives the slots
+  /// Creates a follower without an epoch schedule.
+  ///
+  /// @param clock receives the polled slots
   public RpcFollower(ClusterRpc rpc, SlotClock clock) {
     this(rpc, clock, Optional.empty());
   }
 
-  /// @param clock receives the slots, and the slot duration from the cluster's feature gates
-  /// @param epochs of the cluster
+  /// Creates a follower.
+  ///
+  /// @param clock receives the polled slots, and the slot duration from the cluster's feature gates
+  /// @param epochs the cluster's epoch schedule
   public RpcFollower(ClusterRpc rpc, SlotClock clock, Epochs epochs) {
     this(rpc, clock, Optional.of(epochs));
   }
@@ -49,7 +53,8 @@ public final class RpcFollower implements LeaderContacts {
     this.epochs = epochs;
   }
 
-  /// Reports that another source has just delivered a slot, which suspends slot polling for 2 s.
+  /// Reports that another source, such as a slot subscription, has just delivered a slot. This
+  /// suspends slot polling for 2 s.
   public void told(long nowNs) {
     notifiedNs = nowNs;
     isNotified = true;
@@ -57,7 +62,8 @@ public final class RpcFollower implements LeaderContacts {
 
   /// Makes the requests that are due.
   ///
-  /// @param clockNs read again after each response
+  /// @param clockNs monotonic time; it is read again after the slot response, because requests
+  ///   block
   /// @return the number of responses
   public int doWork(LongSupplier clockNs) {
     long nowNs = clockNs.getAsLong();
@@ -101,13 +107,14 @@ public final class RpcFollower implements LeaderContacts {
     }
   }
 
-  /// Sets the slot duration, which the clock would otherwise have to measure first.
+  /// Fetches the slot duration and passes it to the clock, which would otherwise have to measure it
+  /// first.
   private void fetchSlotDuration(long slot) {
     try {
       OptionalLong slotNs = epochs.isPresent() ? rpc.slotNs(slot, epochs.get()) : rpc.slotNs();
       slotNs.ifPresent(clock::assume);
     } catch (RpcException e) {
-      // The clock measures it instead.
+      // Ignored: the clock measures the slot duration instead.
     }
   }
 
@@ -126,7 +133,7 @@ public final class RpcFollower implements LeaderContacts {
     return Optional.ofNullable(contacts.get(identity));
   }
 
-  /// The number of nodes in the latest response.
+  /// Returns the number of nodes in the latest `getClusterNodes` response.
   public int knownContacts() {
     return contacts.size();
   }

@@ -10,7 +10,7 @@ import org.vexor.solana.cluster.LeaderSchedule;
 
 /// The leader schedules of a few consecutive epochs. Thread-safe; reads are lock-free.
 public final class ScheduleBook {
-  /// The previous, the current and the next epoch.
+  /// Enough for the previous, the current and the next epoch.
   private static final int MAX_SCHEDULES = 3;
 
   private final Epochs epochs;

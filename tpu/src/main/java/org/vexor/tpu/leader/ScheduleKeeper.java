@@ -6,11 +6,11 @@ import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.cluster.LeaderSchedule;
 
-/// Loads the leader schedule of the current epoch, and that of the next before it begins. Not
-/// thread-safe; it blocks while its source does.
+/// Loads the leader schedule of the current epoch, and that of the next epoch before it begins. Not
+/// thread-safe. [#doWork] blocks while the [ScheduleSource] fetches a schedule.
 public final class ScheduleKeeper {
-  /// How long before the end of an epoch the next schedule is loaded. Validators know it an epoch
-  /// in advance.
+  /// How many slots before the end of an epoch the next schedule is loaded. Validators know that
+  /// schedule an epoch in advance.
   private static final long AHEAD_SLOTS = 9_000;
 
   private static final long MIN_BACKOFF_NS = 1_000_000_000L;
@@ -26,7 +26,9 @@ public final class ScheduleKeeper {
   private long epochWithGaps = NONE;
   private volatile Optional<String> trouble = Optional.empty();
 
-  /// @param book receives the schedules
+  /// Creates a loader.
+  ///
+  /// @param book receives the loaded schedules
   public ScheduleKeeper(ScheduleBook book, ScheduleSource source) {
     this.book = book;
     this.source = source;
@@ -73,7 +75,8 @@ public final class ScheduleKeeper {
     return 0;
   }
 
-  /// Some providers return a partial schedule. It is used, and requested again.
+  /// Returns whether any leader window of the schedule lacks a leader. Some RPC providers return
+  /// such a partial schedule; it is used, but requested again.
   private static boolean hasGaps(LeaderSchedule schedule) {
     long end = schedule.firstSlot() + schedule.slots();
     for (long slot = schedule.firstSlot(); slot < end; slot += Epochs.LEADER_WINDOW_SLOTS) {
@@ -91,7 +94,7 @@ public final class ScheduleKeeper {
     backoffNs = ExponentialBackoff.next(backoffNs, MAX_BACKOFF_NS);
   }
 
-  /// Why a needed schedule is missing. Thread-safe.
+  /// Returns why a needed schedule is missing or incomplete, or empty if none is. Thread-safe.
   public Optional<String> trouble() {
     return trouble;
   }

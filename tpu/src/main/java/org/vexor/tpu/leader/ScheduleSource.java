@@ -36,7 +36,8 @@ public interface ScheduleSource {
     };
   }
 
-  /// Reads one epoch from a file; see [LeaderScheduleJson].
+  /// Returns a source that reads the schedule of epoch `ofEpoch` from a file, and has no other
+  /// epoch. See [LeaderScheduleJson] for the format.
   static ScheduleSource file(Path file, long ofEpoch, Epochs epochs) {
     return epoch ->
         epoch == ofEpoch

@@ -10,13 +10,16 @@ public final class SlotClock {
   /// The slot duration assumed until another is known.
   public static final long DEFAULT_SLOT_NS = 250_000_000L;
 
-  /// A source is inactive after this many slots without progress: two skipped leader windows.
+  /// A source is inactive after this many slot durations without progress, which allows for two
+  /// skipped leader windows of four slots.
   private static final long TIMEOUT_SLOTS = 8;
 
-  /// A shred is delivered and verified within one slot.
+  /// How many slots the cluster may be ahead of the slot seen in shreds. A shred is delivered and
+  /// verified within one slot.
   private static final long SHREDS_MARGIN = 1;
 
-  /// An RPC node is usually one slot behind, and sometimes two.
+  /// How many slots the cluster may be ahead of an RPC node. The node is usually one slot behind,
+  /// and sometimes two.
   private static final long RPC_MARGIN = 2;
 
   /// While extrapolating, the uncertainty grows by one slot for every `DRIFT_DIVISOR` slots
@@ -89,7 +92,8 @@ public final class SlotClock {
     return new SlotEstimate(slot, track.slot(), slot + margin, basis, track.ageNs(nowNs));
   }
 
-  /// Widens the range to include the other source, since either may be wrong.
+  /// Widens the estimate's range to include the slot from the other source, since either source may
+  /// be wrong.
   private static SlotEstimate widened(SlotEstimate estimate, long other) {
     long slot = estimate.slot();
     return new SlotEstimate(

@@ -5,11 +5,12 @@ final class SlotDuration {
   /// The number of samples, enough to average out bursts and skipped leader windows.
   private static final int WINDOW = 64;
 
-  /// With fewer slots, the assumed duration is more accurate than the measured one.
+  /// The minimum number of slots that a measurement must span. With fewer, the assumed duration is
+  /// more accurate than the measured one.
   private static final int MIN_SLOTS = 16;
 
-  /// Clusters use 200 to 400 ms (SIMD-0525). A measurement outside these bounds indicates an
-  /// outage.
+  /// The bounds of the slot duration. Clusters use 200 to 400 ms (SIMD-0525), so a measurement
+  /// outside the bounds indicates an outage and is clamped.
   private static final long MIN_NS = 100_000_000L;
 
   private static final long MAX_NS = 1_000_000_000L;

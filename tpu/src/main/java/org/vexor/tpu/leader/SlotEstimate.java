@@ -5,8 +5,8 @@ package org.vexor.tpu.leader;
 /// @param slot the most likely value
 /// @param earliest the lower bound
 /// @param latest the upper bound
-/// @param basis its source
-/// @param ageNs the time since that source reported a new slot
+/// @param basis the source of the estimate
+/// @param ageNs the time since that source last reported a new slot
 public record SlotEstimate(long slot, long earliest, long latest, Basis basis, long ageNs) {
   /// The source of an estimate.
   public enum Basis {

@@ -1,13 +1,13 @@
 package org.vexor.tpu.leader;
 
-/// The slots reported by one source, with outlier rejection: a slot far from the expected one is
-/// accepted only when further reports agree with it. Not thread-safe.
+/// Tracks the current slot as reported by one source, with outlier rejection: a slot far from the
+/// expected one is accepted only when further reports agree with it. Not thread-safe.
 final class SlotTrack {
   /// The accepted deviation from the expected slot. Leaders skip windows, and blocks arrive in
   /// bursts.
   static final long TOLERATED_SLOTS = 8;
 
-  /// The number of consistent outliers that correct the track.
+  /// The number of mutually consistent outliers after which their slot is accepted as a correction.
   static final int CONFIRMATIONS = 3;
 
   /// The tolerance grows by one slot for every `DRIFT_DIVISOR` slots elapsed, because leaders'
@@ -29,11 +29,11 @@ final class SlotTrack {
 
   /// The effect of a reported slot.
   enum Change {
-    /// It was old or an outlier.
+    /// The reported slot was old or an outlier, and was ignored.
     NONE,
-    /// The track advanced normally.
+    /// The current slot advanced normally.
     ADVANCED,
-    /// It was the first slot, or it corrected the track.
+    /// The reported slot was the first one, or was accepted as a correction.
     SET
   }
 
@@ -62,6 +62,7 @@ final class SlotTrack {
         return Change.NONE;
       }
       long deviation = observed - (outlierSlot + (nowNs - outlierNs) / duration.slotNs());
+      // Outliers are consistent if they advance with time, to within two slots.
       if (observed < outlierSlot || Math.abs(deviation) > 2) {
         consistentOutliers = 0;
       }
@@ -72,7 +73,8 @@ final class SlotTrack {
     consistentOutliers++;
     outlierSlot = observed;
     outlierNs = nowNs;
-    // Repair replays old slots faster than real time, which must not count as a correction.
+    // Require the outliers to be spread out in time. Shred repair delivers old slots faster than
+    // real time, which must not count as a correction.
     boolean isLive = nowNs - firstOutlierNs >= (CONFIRMATIONS - 1) * duration.slotNs() / 2;
     return consistentOutliers >= CONFIRMATIONS && isLive ? set(observed, nowNs) : Change.NONE;
   }

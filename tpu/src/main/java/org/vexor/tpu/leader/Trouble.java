@@ -2,7 +2,8 @@ package org.vexor.tpu.leader;
 
 import org.vexor.solana.Pubkey;
 
-/// Missing information that affects a [LeaderPlan]. `toString` describes it for the log.
+/// A problem, such as missing information or a failing RPC node, that affects a [LeaderPlan].
+/// `toString` describes it for the log.
 public sealed interface Trouble {
   /// No source has reported a slot yet.
   record NoSlot() implements Trouble {
@@ -12,7 +13,8 @@ public sealed interface Trouble {
     }
   }
 
-  /// No source reports new slots.
+  /// No source has reported a new slot for `ageNs`, so the current slot is extrapolated from
+  /// elapsed time.
   record Coasting(long ageNs) implements Trouble {
     @Override
     public String toString() {

@@ -18,14 +18,17 @@ public final class TroubleLog {
   private final Consumer<String> lines;
   private final Map<String, String> active = new LinkedHashMap<>();
 
-  /// @param lines receives one message per change
+  /// Creates a log without active problems.
+  ///
+  /// @param lines receives one message each time a problem begins or is resolved
   public TroubleLog(Consumer<String> lines) {
     this.lines = lines;
   }
 
-  /// Logs the differences from the previous call.
+  /// Logs the problems that have begun or been resolved since the previous call.
   ///
-  /// @return the number of messages
+  /// @param troubles all current problems
+  /// @return the number of messages logged
   public int update(List<Trouble> troubles) {
     Set<String> seen = new HashSet<>();
     int logged = 0;
@@ -46,6 +49,7 @@ public final class TroubleLog {
     return logged;
   }
 
+  /// Returns a key that stays the same while a problem lasts, even if its message changes.
   private static String key(Trouble trouble) {
     return switch (trouble) {
       case Trouble.NoSlot() -> "slot";

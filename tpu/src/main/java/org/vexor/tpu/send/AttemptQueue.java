@@ -7,7 +7,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A bounded priority queue of attempts. Thread-safe.
+/// A bounded queue of send attempts, ordered by their transactions' [Priority] and then by arrival.
+/// Thread-safe.
 final class AttemptQueue {
   private final int limit;
   private final AtomicInteger size = new AtomicInteger();
@@ -28,7 +29,7 @@ final class AttemptQueue {
     return size.get() == 0;
   }
 
-  /// Returns false if the queue is full.
+  /// Adds an attempt. Returns false if the queue is full.
   boolean offer(Attempt attempt) {
     if (size.incrementAndGet() > limit) {
       size.decrementAndGet();
@@ -37,7 +38,7 @@ final class AttemptQueue {
     return queues.get(attempt.pending().request().priority().ordinal()).add(attempt);
   }
 
-  /// Removes the oldest attempt of the highest priority.
+  /// Removes and returns the oldest attempt of the highest priority, or null if the queue is empty.
   @Nullable Attempt poll() {
     if (size.get() == 0) {
       return null;
@@ -52,11 +53,12 @@ final class AttemptQueue {
     return null;
   }
 
-  /// Removes an attempt of any priority that was queued before the given time.
+  /// Removes and returns an attempt of any priority that was queued before `cutoffNs`, or null if
+  /// there is none.
   @Nullable Attempt pollOlder(long cutoffNs) {
     for (int i = 0; i < queues.size(); i++) {
       Attempt next = queues.get(i).peek();
-      // The removal fails if another thread has polled it meanwhile.
+      // The removal fails if another thread has polled the attempt meanwhile.
       if (next != null && next.queuedNs() - cutoffNs < 0 && queues.get(i).remove(next)) {
         size.decrementAndGet();
         return next;

@@ -6,19 +6,21 @@ import org.vexor.quic.CloseReason;
 /// The application close codes of a TPU server (Agave's streamer/src/nonblocking/quic.rs), and how
 /// the sender reacts to each.
 enum CloseCode {
-  /// Code 1: evicted for another client. Reconnects with the usual backoff.
+  /// Code 1: the server evicted this connection in favor of another client. The sender reconnects
+  /// with the usual backoff.
   DROPPED(Duration.ZERO, true),
 
-  /// Code 2: the IP address exceeded the connection rate limit, which refills every 7.5 s, or the
-  /// server's slowly changing rules reject this identity.
+  /// Code 2: either this IP address exceeded the server's connection rate limit, which refills
+  /// every 7.5 s, or the server's admission rules reject this identity. Neither changes quickly,
+  /// hence the long pause.
   DISALLOWED(Duration.ofSeconds(10), true),
 
-  /// Code 3: more streams than granted. This sender obeys the stream limit, so the server's count
-  /// differs; a pause lets it recover.
+  /// Code 3: the server counted more streams than it granted. This sender obeys the stream limit,
+  /// so the two sides' counts must have diverged; it pauses briefly before reconnecting.
   TOO_MANY_STREAMS(Duration.ofSeconds(1), true),
 
-  /// Code 4: too many connections from this identity or IP address, including other processes. An
-  /// address may open 8 per minute.
+  /// Code 4: too many connections from this identity or IP address, including those of other
+  /// processes. An address may open 8 connections per minute.
   TOO_MANY_CONNECTIONS(Duration.ofSeconds(10), true),
 
   /// Code 5: a stream was not a valid transaction. Transactions in flight are not resent to this

@@ -25,7 +25,7 @@ public final class DatagramVotes {
   private final LongAdder refused = new LongAdder();
   private @Nullable Vote unsentVote;
 
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   private record Vote(byte[] transaction, Endpoint to) {}
 
   /// Opens a port on `engine`.
@@ -39,7 +39,7 @@ public final class DatagramVotes {
   /// Queues a vote for the next [#doWork]. Thread-safe.
   ///
   /// @param transaction must not be modified afterwards
-  /// @return false if it is empty or too large, or the queue is full
+  /// @return false if the transaction is empty or too large, or the queue is full
   public boolean offer(byte[] transaction, Endpoint to) {
     boolean isQueued =
         transaction.length > 0
@@ -68,6 +68,8 @@ public final class DatagramVotes {
     return sent;
   }
 
+  /// Writes a vote to the port. Returns false if the send buffers are full and the vote must be
+  /// retried; returns true if it was written, or dropped because the port rejected it.
   private boolean send(Vote vote) {
     long offset = port.reserve(vote.transaction().length);
     if (offset == PacketPort.FULL) {
@@ -92,7 +94,8 @@ public final class DatagramVotes {
     return port;
   }
 
-  /// The number of votes that were refused. Thread-safe.
+  /// Returns the number of votes that were dropped because they were empty or too large, or the
+  /// queue was full. Thread-safe.
   public long refused() {
     return refused.sum();
   }

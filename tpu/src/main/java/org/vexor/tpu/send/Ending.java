@@ -2,22 +2,22 @@ package org.vexor.tpu.send;
 
 /// Why a sender stopped sending a transaction. Each accepted transaction ends exactly once.
 public enum Ending {
-  /// [TransactionSender#landed] was called for it.
+  /// The transaction was reported as included in a block, with [TransactionSender#landed].
   LANDED,
 
-  /// Its last valid slot passed.
+  /// The transaction's last valid slot passed, or [TransactionSender#expire] was called for it.
   EXPIRED,
 
-  /// [SenderOptions#giveUpAfter] passed.
+  /// The transaction was pending for longer than [SenderOptions#giveUpAfter].
   TIMED_OUT,
 
-  /// It was sent without retries, and at least one leader acknowledged it.
+  /// The transaction was sent without retries, and at least one leader acknowledged it.
   DELIVERED,
 
-  /// It was sent without retries, and no leader acknowledged it.
+  /// The transaction was sent without retries, and no leader acknowledged it.
   UNDELIVERED,
 
-  /// [TransactionSender#cancel] was called for it.
+  /// The transaction was cancelled with [TransactionSender#cancel].
   CANCELLED,
 
   /// The sender was closed.

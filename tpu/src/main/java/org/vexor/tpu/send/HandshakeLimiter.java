@@ -5,20 +5,21 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Rate-limits handshakes per destination. Leaders allow an IP address 8 per minute, refilled every
-/// 7.5 s, and reject or ignore the excess (Agave's streamer/src/nonblocking/quic.rs). This uses
-/// half of that rate, however often connections fail, which leaves some to other clients behind the
-/// same address. Thread-safe.
+/// Rate-limits QUIC handshakes per destination. Leaders allow each IP address 8 handshakes per
+/// minute (one every 7.5 s), and reject or ignore the excess (Agave's
+/// streamer/src/nonblocking/quic.rs). This limiter allows half of that rate, even if connections
+/// keep failing, to leave capacity for other clients behind the same address. Thread-safe.
 final class HandshakeLimiter {
-  /// Handshakes allowed without delay after an idle period.
+  /// The number of handshakes allowed without delay after an idle period.
   private static final int BURST = 4;
 
   private static final long INTERVAL_NS = Duration.ofSeconds(15).toNanos();
 
-  /// At this number of destinations, those whose allowance is full again are removed.
+  /// When this many destinations are tracked, those that have regained their full burst are
+  /// removed.
   private static final int PRUNE_THRESHOLD = 4_096;
 
-  /// When each destination's allowance will be full again.
+  /// For each destination, the time at which it will have regained its full burst.
   private final Map<InetSocketAddress, Long> reservedUntilNs = new HashMap<>();
 
   /// Reserves a handshake.

@@ -25,9 +25,9 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.crypto.Keypair;
 
-/// The paths to leaders: local UDP ports that connect under one identity, and an optional tunnel.
-/// Leaders limit handshakes per IP address, so all senders on these paths share one rate limiter,
-/// which delays excess handshakes. Thread-safe.
+/// The network paths to the leaders: local UDP ports from which QUIC connections are opened under
+/// one identity, and an optional tunnel. Leaders limit handshakes per IP address, so all senders on
+/// these paths share one rate limiter, which delays excess handshakes. Thread-safe.
 public final class LeaderPaths implements Connector, AutoCloseable {
   private final QuicClient client;
   private final PathSelector selector;
@@ -50,8 +50,9 @@ public final class LeaderPaths implements Connector, AutoCloseable {
 
   /// Opens direct paths only.
   ///
-  /// @param local the bind address; port 0 if there are several ports
-  /// @param ports the number of ports, and so of event loops, that connections are spread over
+  /// @param local the bind address; its port must be 0 if `ports` is more than 1
+  /// @param ports the number of local ports over which connections are spread, each on its own
+  ///   event loop
   /// @throws IllegalStateException if the address cannot be bound
   public static LeaderPaths direct(
       PortLoops loops, InetSocketAddress local, int ports, Keypair identity) {
@@ -59,11 +60,12 @@ public final class LeaderPaths implements Connector, AutoCloseable {
         loops, local, ports, identity, Optional::empty, _ -> RoutePolicy.DIRECT_ONLY, _ -> {});
   }
 
-  /// Opens direct paths and adds a tunnel; a policy chooses between them.
+  /// Opens direct paths as [#direct] does, and adds a tunnel. A policy chooses between them.
   ///
-  /// @param tunnel called for each connection; must connect with [#tls] of the same identity
-  /// @param policy called for each connection
-  /// @param observer receives each decision; must not block
+  /// @param tunnel returns the tunnel route, if available; called for each connection. The route
+  ///   must connect with the [#tls] options of the same identity.
+  /// @param policy returns the routing policy for a leader's address; called for each connection
+  /// @param observer receives each routing decision; must not block
   /// @throws IllegalStateException if the address cannot be bound
   public static LeaderPaths routed(
       PortLoops loops,
@@ -79,8 +81,8 @@ public final class LeaderPaths implements Connector, AutoCloseable {
     return new LeaderPaths(loops, client, tunnel, policy, observer);
   }
 
-  /// The TLS options of a TPU client. Leaders derive its stake from the identity in its
-  /// certificate.
+  /// Returns the TLS options of a TPU client. Leaders derive a client's stake from the identity in
+  /// its certificate.
   public static TlsOptions tls(Keypair identity) {
     Ed25519Key key = Ed25519Key.of(identity.publicKey().bytes());
     return TlsOptions.solana(TlsIdentity.solana(identity.privateKey(), key));
@@ -117,7 +119,7 @@ public final class LeaderPaths implements Connector, AutoCloseable {
     return timer;
   }
 
-  /// The client of the direct ports.
+  /// Returns the QUIC client that makes the direct connections.
   public QuicClient client() {
     return client;
   }

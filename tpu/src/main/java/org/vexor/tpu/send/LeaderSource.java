@@ -2,8 +2,8 @@ package org.vexor.tpu.send;
 
 import java.util.List;
 
-/// Supplies the current and upcoming leaders, so that a retry goes to new ones. It is called for
-/// each transaction, and must be thread-safe and fast.
+/// Supplies the current and upcoming leaders, so that a retry goes to the leaders at the time of
+/// the retry. It is called for each transaction, and must be thread-safe and fast.
 @FunctionalInterface
 public interface LeaderSource {
   /// Supplies no leaders: each request names its targets, and retries go to the same ones.

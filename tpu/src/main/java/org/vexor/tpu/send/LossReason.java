@@ -8,19 +8,22 @@ public enum LossReason {
   /// No connection was established in time.
   NO_CONNECTION,
 
-  /// Its last valid slot passed while it waited for stream credit.
+  /// The transaction's last valid slot passed while it was queued, waiting for the leader to allow
+  /// another QUIC stream.
   STALE,
 
-  /// The connection closed before the acknowledgement; it may have arrived.
+  /// The connection closed before the acknowledgement. The transaction may have arrived
+  /// nevertheless.
   CONNECTION_LOST,
 
-  /// The leader sent STOP_SENDING.
+  /// The leader aborted the stream with a QUIC STOP_SENDING frame.
   STOPPED,
 
-  /// The leader closed the connection for an invalid stream (code 5) while this one was in flight.
+  /// The leader closed the connection because of an invalid stream (close code 5) while this
+  /// attempt was in flight.
   INVALID,
 
-  /// It landed or ended while it was queued.
+  /// The transaction ended or was paused while this attempt was queued.
   NO_LONGER_WANTED,
 
   /// The sender was closed.

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Signature;
 
-/// The state of a pending transaction. Thread-safe.
+/// The state of a pending transaction. A transaction is sent in rounds, and each round makes one
+/// attempt per target. Thread-safe.
 final class Pending {
   private final SendRequest request;
   private final long submittedNs;
@@ -43,7 +44,7 @@ final class Pending {
     return request.transaction();
   }
 
-  /// Whether it ends after its first attempts, and may then be submitted again.
+  /// Returns whether the transaction ends after its first round, and may then be submitted again.
   boolean isOneShot() {
     return isOneShot;
   }
@@ -57,13 +58,13 @@ final class Pending {
     paused = isPaused;
   }
 
-  /// Whether it has ended or is paused.
+  /// Returns whether the transaction has ended or is paused.
   synchronized boolean isIdle() {
     return ended || paused;
   }
 
-  /// Uses up one automatic retry; false if the transaction has ended, is paused or has no retries
-  /// left.
+  /// Uses up one automatic retry. Returns false if the transaction has ended, is paused or has no
+  /// retries left.
   synchronized boolean takeRetry() {
     if (ended || paused || retries == 0) {
       return false;
@@ -72,13 +73,14 @@ final class Pending {
     return true;
   }
 
-  /// Starts an attempt; false if it has ended, or an attempt to this target is outstanding.
+  /// Registers an attempt to `target`. Returns false if the transaction has ended, or an attempt to
+  /// this target is already outstanding.
   synchronized boolean begin(TpuTarget target) {
     return !ended && !outstanding.contains(target) && outstanding.add(target);
   }
 
   /// Records that all attempts of a round have started. After the last round, the transaction ends
-  /// with its last attempt.
+  /// as soon as no attempt is outstanding.
   ///
   /// @return how the transaction ends, if it ends now
   synchronized Optional<Ending> roundStarted(boolean lastRound) {
@@ -102,7 +104,7 @@ final class Pending {
     return Optional.of(acknowledged ? Ending.DELIVERED : Ending.UNDELIVERED);
   }
 
-  /// Marks it as ended.
+  /// Marks the transaction as ended.
   ///
   /// @return false if it had already ended
   synchronized boolean end() {

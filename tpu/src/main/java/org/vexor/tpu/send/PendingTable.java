@@ -16,7 +16,10 @@ final class PendingTable {
   private final int capacity;
   private volatile long slot = Long.MIN_VALUE;
 
-  /// @param capacity the maximum number of pending transactions, and of remembered signatures
+  /// Creates an empty table.
+  ///
+  /// @param capacity the maximum number of pending transactions, and separately of recently
+  ///   delivered signatures, which are kept to detect duplicates
   PendingTable(int capacity, SendListener listener) {
     this.capacity = capacity;
     this.recent = new RecentSignatures(capacity);
@@ -46,6 +49,7 @@ final class PendingTable {
     return Optional.ofNullable(pending.get(signature));
   }
 
+  /// Returns whether the request's last valid slot has passed.
   boolean isStale(SendRequest request) {
     return request.lastValidSlot() < slot;
   }
@@ -63,7 +67,7 @@ final class PendingTable {
     }
   }
 
-  /// Ends a transaction; false if it had already ended.
+  /// Ends a transaction. Returns false if it had already ended.
   boolean end(Pending transaction, Ending ending) {
     if (!transaction.end()) {
       return false;

@@ -19,8 +19,9 @@ public final class QuicSender implements TransactionSender {
   /// The interval of timeout and resend checks.
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /// Without pending transactions, the target queues are checked only every this many ticks.
-  /// Checking a thousand idle ones on each tick would cost as much as their connections.
+  /// Without pending transactions, the target queues are checked only once in this many ticks.
+  /// Checking a thousand idle queues on each tick would cost as much CPU time as maintaining their
+  /// connections.
   private static final int IDLE_SCAN_TICKS = 10;
 
   private final SenderOptions options;
@@ -33,7 +34,7 @@ public final class QuicSender implements TransactionSender {
   /// Scheduled resends, earliest first.
   private final Queue<Resend> resends = new ConcurrentLinkedQueue<>();
 
-  /// Accessed only by [#tick], which never runs concurrently.
+  /// The number of ticks so far. Accessed only by [#tick], which never runs concurrently.
   private int ticks;
 
   private volatile boolean closed;
@@ -67,10 +68,12 @@ public final class QuicSender implements TransactionSender {
 
   /// Starts a sender.
   ///
-  /// @param connector usually [org.vexor.quic.path.PathSelector#connect], over clients that present
-  ///   the sender's identity ([org.vexor.quic.tls.TlsOptions#solana])
-  /// @param timer usually on the event loops of those clients; its tasks are short
-  /// @param observer notified of each change of a connection
+  /// @param connector opens the connections; usually [org.vexor.quic.path.PathSelector#connect],
+  ///   over QUIC clients that present the sender's identity
+  ///   ([org.vexor.quic.tls.TlsOptions#solana])
+  /// @param timer runs the sender's periodic checks, which are short; usually on the event loops of
+  ///   those clients
+  /// @param observer notified of each state change of a connection
   public static QuicSender start(
       Connector connector,
       SenderOptions options,
@@ -164,6 +167,9 @@ public final class QuicSender implements TransactionSender {
     timer.after(TICK, this::tick);
   }
 
+  /// Handles a resend that is due: ends the transaction if it has timed out, and otherwise starts
+  /// the next round of attempts. The round is empty if the transaction is paused or has no retries
+  /// left.
   private void again(Pending pending, long nowNs) {
     if (pending.hasEnded()) {
       return;

@@ -3,8 +3,9 @@ package org.vexor.tpu.send;
 import org.agrona.collections.LongHashSet;
 import org.vexor.solana.Signature;
 
-/// A bounded set of the latest signatures. It keeps only their first 8 bytes, which are random
-/// enough, to avoid an object for each. Thread-safe.
+/// A bounded set of the most recently added signatures. To avoid an object per signature, it stores
+/// only the first 8 bytes of each, which are random enough to make collisions negligible.
+/// Thread-safe.
 final class RecentSignatures {
   private final LongHashSet prefixes;
   private final long[] order;
@@ -20,7 +21,7 @@ final class RecentSignatures {
     for (int i = 0; i < Long.BYTES; i++) {
       prefix = prefix << Byte.SIZE | (signature.byteAt(i) & 0xff);
     }
-    // 0 marks an empty slot.
+    // Never return 0, which marks an unused element of the ring buffer.
     return prefix == 0 ? 1 : prefix;
   }
 

@@ -18,8 +18,8 @@ public interface SendListener {
 
   /// The target's QUIC stack acknowledged the whole transaction. The leader may still drop it.
   ///
-  /// @param tookNs the time since it was sent. Acknowledgements are reported in send order, so the
-  ///   retransmission of an earlier stream delays this one
+  /// @param tookNs the time since the transaction was sent. Acknowledgements are reported in send
+  ///   order, so this includes any wait for the retransmission of an earlier stream.
   default void acknowledged(Signature signature, TpuTarget target, long tookNs) {}
 
   /// The attempt failed.
@@ -27,6 +27,7 @@ public interface SendListener {
   /// @param detail for display, such as the leader's close reason; may be empty
   default void lost(Signature signature, TpuTarget target, LossReason reason, String detail) {}
 
-  /// The last call for this signature; attempts still in flight are not reported.
+  /// The sender has stopped sending the transaction. This is the last call for the signature;
+  /// attempts still in flight are not reported.
   default void ended(Signature signature, Ending ending) {}
 }

@@ -5,12 +5,13 @@ import org.vexor.solana.Signature;
 
 /// A transaction to send.
 ///
-/// @param signature its first signature, which identifies it
+/// @param signature the transaction's first signature, which identifies it
 /// @param transaction the signed wire bytes; not copied, so they must not be modified
-/// @param lastValidSlot it is not sent after this slot; [#NO_LIMIT] if unknown
-/// @param targets of the first attempt; empty for those of the sender's [LeaderSource]
+/// @param lastValidSlot the slot after which the transaction is no longer sent; [#NO_LIMIT] if
+///   unknown
+/// @param targets the leaders for the first send; empty to use the sender's [LeaderSource]
 /// @param retries the maximum number of automatic retries, or [#ANY]
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record SendRequest(
     Signature signature,
     byte[] transaction,
@@ -18,10 +19,11 @@ public record SendRequest(
     Priority priority,
     List<TpuTarget> targets,
     int retries) {
-  /// No last valid slot: only the sender's timeout applies.
+  /// The `lastValidSlot` of a request without a slot limit, to which only the sender's timeout
+  /// applies.
   public static final long NO_LIMIT = Long.MAX_VALUE;
 
-  /// No limit on the number of retries.
+  /// The `retries` of a request with unlimited retries.
   public static final int ANY = Integer.MAX_VALUE;
 
   public SendRequest {

@@ -4,10 +4,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The counters of a sender. Thread-safe.
+/// The counters of a transaction sender. Thread-safe.
 ///
-/// They reconcile: accepted = pending + all endings, and queued = acknowledged + all losses +
-/// attempts in progress.
+/// The number of accepted transactions equals those pending plus all endings. The number of queued
+/// attempts equals those acknowledged, plus all losses, plus those in progress.
 public final class SenderCounters {
   private final Map<Submission, LongAdder> submissions = new EnumMap<>(Submission.class);
   private final Map<Ending, LongAdder> endings = new EnumMap<>(Ending.class);

@@ -8,13 +8,13 @@ import org.vexor.quic.cache.CacheOptions;
 ///
 /// @param pending the maximum number of pending transactions
 /// @param waiting the queue capacity per target
-/// @param underWay the maximum number of unacknowledged transactions per target
+/// @param underWay the maximum number of in-flight (unacknowledged) transactions per target
 /// @param resendEvery the retry interval; zero disables retries
 /// @param giveUpAfter the timeout of a transaction, regardless of its last valid slot
-/// @param patience how long an attempt waits for a connection
+/// @param patience the unreachable timeout: how long a queued attempt waits for a connection
 /// @param silence the acknowledgement timeout, after which a connection is closed
-/// @param anyCertificate the targets whose TLS key need not be their identity. Firedancer generates
-///   a new key at each start, so its leaders are reachable only this way
+/// @param anyCertificate selects the targets whose TLS key need not be their identity. Firedancer
+///   generates a new key at each start, so its leaders are reachable only this way.
 /// @param cache the options of the connection cache
 public record SenderOptions(
     int pending,
@@ -26,8 +26,8 @@ public record SenderOptions(
     Duration silence,
     Predicate<TpuTarget> anyCertificate,
     CacheOptions cache) {
-  /// Retries every 2 s, as Agave's send-transaction-service does, for the longest life of a
-  /// blockhash (150 slots of 0.4 s), and accepts any TLS key.
+  /// The default options: a retry every 2 s, as in Agave's send-transaction-service; a timeout of
+  /// 60 s, the longest life of a blockhash (150 slots of 0.4 s); and any TLS key is accepted.
   public static final SenderOptions DEFAULT =
       new SenderOptions(
           65_536,
@@ -56,6 +56,7 @@ public record SenderOptions(
     }
   }
 
+  /// Returns a copy with this maximum number of pending transactions.
   public SenderOptions withPending(int transactions) {
     return new SenderOptions(
         transactions,
@@ -69,6 +70,7 @@ public record SenderOptions(
         cache);
   }
 
+  /// Returns a copy with this queue capacity per target.
   public SenderOptions withWaiting(int transactions) {
     return new SenderOptions(
         pending,
@@ -82,11 +84,13 @@ public record SenderOptions(
         cache);
   }
 
+  /// Returns a copy with this retry interval; zero disables retries.
   public SenderOptions withResendEvery(Duration pause) {
     return new SenderOptions(
         pending, waiting, underWay, pause, giveUpAfter, patience, silence, anyCertificate, cache);
   }
 
+  /// Returns a copy with this transaction timeout.
   public SenderOptions withGiveUpAfter(Duration time) {
     return new SenderOptions(
         pending, waiting, underWay, resendEvery, time, patience, silence, anyCertificate, cache);
@@ -101,6 +105,7 @@ public record SenderOptions(
     return withUnreachableTimeout(time);
   }
 
+  /// Returns a copy in which a queued attempt waits at most this long for a connection.
   public SenderOptions withUnreachableTimeout(Duration time) {
     return new SenderOptions(
         pending, waiting, underWay, resendEvery, giveUpAfter, time, silence, anyCertificate, cache);
@@ -115,6 +120,7 @@ public record SenderOptions(
     return withAckTimeout(time);
   }
 
+  /// Returns a copy with this acknowledgement timeout.
   public SenderOptions withAckTimeout(Duration time) {
     return new SenderOptions(
         pending,
@@ -128,6 +134,7 @@ public record SenderOptions(
         cache);
   }
 
+  /// Returns a copy that accepts any TLS key from the targets that match the predicate.
   public SenderOptions withAnyCertificate(Predicate<TpuTarget> targets) {
     return new SenderOptions(
         pending, waiting, underWay, resendEvery, giveUpAfter, patience, silence, targets, cache);

@@ -14,16 +14,16 @@ import org.vexor.quic.StreamReceiver;
 import org.vexor.quic.message.MessageSender;
 import org.vexor.quic.message.MessageSender.Taken;
 
-/// One connection to a target. It sends the target's queue as far as stream limits and congestion
-/// control allow. Confined to its event loop, except where noted.
+/// One QUIC connection to a target leader. It sends the attempts in the target's queue as far as
+/// stream limits and congestion control allow. Confined to its event loop, except where noted.
 final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt> {
-  /// An attempt is abandoned once this many connections have closed with it in flight: it may be
-  /// the cause.
+  /// An attempt is abandoned once this many connections have closed while it was in flight, because
+  /// its transaction may be the reason why the leader closes them.
   private static final int MAX_CONNECTIONS_PER_ATTEMPT = 4;
 
-  /// A leader rejects a client right after the handshake, by which time its QUIC stack may have
-  /// acknowledged the first streams. Acknowledgements therefore count only this long after the
-  /// first one.
+  /// How long after a connection's first acknowledgement all acknowledgements remain provisional. A
+  /// leader rejects a client right after the handshake, but its QUIC stack may have acknowledged
+  /// the first streams by then.
   private static final Duration PROBATION = Duration.ofMillis(50);
 
   private final TargetQueue queue;
@@ -33,7 +33,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private Optional<QuicConnection> connection = Optional.empty();
   private Optional<MessageSender<Attempt>> sender = Optional.empty();
 
-  /// Dequeued, but not yet accepted by the connection.
+  /// An attempt that was dequeued, but that the connection has not accepted yet.
   private @Nullable Attempt heldAttempt;
 
   private final List<ProvisionalAck> provisional = new ArrayList<>();
@@ -69,9 +69,9 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     provisional.clear();
   }
 
-  /// Closes the connection if acknowledgements are outstanding and nothing has arrived within
-  /// `limit`. A dead leader sends nothing, and QUIC would wait for its idle timeout. Thread-safe
-  /// once the session is registered with its queue.
+  /// Closes the connection if acknowledgements are outstanding and no packet has arrived within
+  /// `timeout`. Otherwise an unresponsive leader would be noticed only at QUIC's idle timeout.
+  /// Thread-safe once the session is registered with its queue.
   void closeOnAckTimeout(long nowNs, Duration limit) {
     if (awaitsAck && nowNs - lastReceivedNs > limit.toNanos()) {
       connection.orElseThrow().close(0, "no acknowledgement for " + limit.toSeconds() + " s");
@@ -129,6 +129,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
   }
 
+  /// Returns whether the attempt should still be sent. If not, reports it as lost.
   private boolean isWanted(Attempt attempt) {
     if (attempt.pending().isIdle()) {
       table.lost(attempt, LossReason.NO_LONGER_WANTED, "");
@@ -184,7 +185,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
   }
 
-  /// Returns an unsent attempt to the queue, for the next active session.
+  /// Returns [#heldAttempt], if any, to the queue, for the next active session.
   private void requeueHeld() {
     Attempt unsent = heldAttempt;
     heldAttempt = null;

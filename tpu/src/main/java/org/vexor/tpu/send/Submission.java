@@ -2,7 +2,7 @@ package org.vexor.tpu.send;
 
 /// The immediate result of a submission.
 public enum Submission {
-  /// Accepted; its ending will be reported.
+  /// The transaction was accepted. The listener will receive its [Ending].
   ACCEPTED,
 
   /// The same signature is pending, or was delivered recently.
@@ -11,13 +11,13 @@ public enum Submission {
   /// The transaction has no bytes.
   EMPTY,
 
-  /// It exceeds [TransactionSender#MAX_TRANSACTION_BYTES].
+  /// The transaction exceeds [TransactionSender#MAX_TRANSACTION_BYTES].
   TOO_LARGE,
 
-  /// Its last valid slot has passed.
+  /// The transaction's last valid slot has passed.
   STALE,
 
-  /// It has no target, and no leader is known.
+  /// The request names no target, and no leader is known.
   NO_TARGET,
 
   /// The limit of pending transactions is reached.

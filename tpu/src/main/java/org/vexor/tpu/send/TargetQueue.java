@@ -8,12 +8,12 @@ import org.vexor.quic.cache.ConnectionCache;
 import org.vexor.quic.cache.Lookup;
 import org.vexor.quic.cache.Target;
 
-/// The queue of one target, and its connection if it has one.
+/// The queue of send attempts for one target leader, and its connection if it has one.
 ///
-/// Any thread may enqueue. The connection's event loop dequeues; without a connection, the sender's
-/// tick drops the attempts that have waited too long.
+/// Any thread may enqueue. The connection's event loop dequeues. While there is no connection, the
+/// sender's timer calls [#expire] to drop the attempts that have waited too long.
 final class TargetQueue {
-  /// The minimum interval between cache lookups, which take a lock.
+  /// The minimum interval between lookups in the connection cache, which take a lock.
   private static final long TOUCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Target target;
@@ -99,8 +99,8 @@ final class TargetQueue {
     return active == session;
   }
 
-  /// Removes a closed connection. If it had replaced one that is still open, that becomes active
-  /// again.
+  /// Removes a closed connection. If it had replaced a connection that is still open, the older
+  /// connection becomes active again.
   void closed(Session session, String reason) {
     synchronized (sessions) {
       sessions.remove(session);
@@ -133,7 +133,8 @@ final class TargetQueue {
     }
   }
 
-  /// Whether it has no queued attempt and no connection, and has been unused for `afterNs`.
+  /// Returns whether this queue is empty, has no connection, and has been unused for longer than
+  /// `idleTimeoutNs`.
   boolean isUnused(long nowNs, long afterNs) {
     return waiting.isEmpty() && active == null && nowNs - touchedNs > afterNs;
   }

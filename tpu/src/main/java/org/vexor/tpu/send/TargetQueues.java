@@ -12,7 +12,8 @@ import org.vexor.quic.tls.Ed25519Key;
 
 /// The queues of a sender's targets, created on demand. Thread-safe.
 final class TargetQueues {
-  /// A queue is removed after this long without use. The cache closes idle connections sooner.
+  /// A queue is removed after this long without use. The connection cache closes idle connections
+  /// sooner.
   private static final long IDLE_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
 
   private final Map<TpuTarget, Target> targets = new ConcurrentHashMap<>();
@@ -50,7 +51,7 @@ final class TargetQueues {
             : Optional.of(Ed25519Key.of(target.identity().bytes())));
   }
 
-  /// Creates the handler of each new connection to a target.
+  /// Returns the QUIC application that creates a [Session] for each new connection to `target`.
   Application application(Target target) {
     return new Application.Callbacks(_ -> new Session(of(target)));
   }

@@ -5,14 +5,16 @@ import org.vexor.solana.Signature;
 
 /// Sends transactions and retries them until they land or expire. Thread-safe.
 public interface TransactionSender extends AutoCloseable {
-  /// The size limit of a version 1 transaction (SIMD-0385); that of other versions is 1,232 bytes.
+  /// The maximum transaction size, which is that of a version 1 transaction (SIMD-0385). Other
+  /// versions are limited to 1,232 bytes.
   int MAX_TRANSACTION_BYTES = 4_096;
 
   /// Accepts or refuses a transaction. Later events go to the listener.
   Submission submit(SendRequest request);
 
-  /// Sends a transaction to the current leaders without retrying or remembering it. It ends as
-  /// [Ending#DELIVERED] or [Ending#UNDELIVERED]. The default only disables its retries.
+  /// Sends a transaction to the current leaders once. It is not retried, and its signature is not
+  /// kept for duplicate detection. It ends as [Ending#DELIVERED] or [Ending#UNDELIVERED]. The
+  /// default implementation only calls [#submit] with zero retries.
   default Submission submitOnce(SendRequest request) {
     return submit(request.withRetries(0));
   }
@@ -22,7 +24,8 @@ public interface TransactionSender extends AutoCloseable {
   /// @return false if it is not pending
   boolean landed(Signature signature);
 
-  /// Pauses a transaction until [#resume], as while a block that may be dropped holds it.
+  /// Pauses the sending of a transaction until [#resume] is called. Use it while the transaction is
+  /// in a block whose fork may still be dropped.
   ///
   /// @return false if it is not pending, or this sender cannot pause
   default boolean rest(Signature signature) {
@@ -36,10 +39,9 @@ public interface TransactionSender extends AutoCloseable {
     return false;
   }
 
-  /// Sends a transaction to the current leaders once more, without using a retry, unless it is
-  /// paused.
+  /// Resends a transaction to the current leaders now, without using up one of its retries.
   ///
-  /// @return false if it is not pending, or this sender does not support that
+  /// @return false if it is paused or not pending, or this sender does not support resending
   default boolean again(Signature signature) {
     return false;
   }

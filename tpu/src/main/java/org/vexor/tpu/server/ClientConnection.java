@@ -10,8 +10,9 @@ import org.vexor.quic.QuicConnection;
 import org.vexor.quic.message.MessageReceiver;
 import org.vexor.solana.Pubkey;
 
-/// The server's state for one client connection. Event loop only, except for its origin, which is
-/// constant once the connection is open.
+/// The TPU server's state for one client connection. Confined to the connection's event loop,
+/// except where noted. [#stake], [#isStaked] and [#key] may be read from any thread once the
+/// connection is open.
 final class ClientConnection implements MessageHandler {
   private final TpuServer server;
   private Optional<QuicConnection> connection = Optional.empty();
@@ -33,8 +34,8 @@ final class ClientConnection implements MessageHandler {
     return origin.stake();
   }
 
-  /// Returns the key of the per-peer limit: the identity of a staked client, or the address of an
-  /// unstaked one.
+  /// Returns the key under which connections are counted for the per-peer limit: the identity of a
+  /// staked client, or the IP address of an unstaked one.
   Object key() {
     return isStaked() ? origin.identity().orElseThrow() : origin.remote().getAddress();
   }
@@ -57,7 +58,8 @@ final class ClientConnection implements MessageHandler {
     return quota.isPresent() ? quota.get().allowance(System.nanoTime()) : 0;
   }
 
-  /// Schedules a read for the start of the next throttling window.
+  /// Called when the stream quota is used up. Schedules a read for the start of the next throttling
+  /// window.
   @Override
   public void exhausted() {
     if (!resuming && quota.isPresent() && connection.isPresent()) {
@@ -114,7 +116,8 @@ final class ClientConnection implements MessageHandler {
     return connection.orElseThrow().closed();
   }
 
-  /// Stops timed-out streams on the event loop. Thread-safe once the connection is open.
+  /// Schedules a task on the event loop that stops the streams that have timed out. Thread-safe
+  /// once the connection is open.
   void scheduleExpiry() {
     if (connection.isPresent()) {
       boolean _ = connection.get().execute(this::expire);

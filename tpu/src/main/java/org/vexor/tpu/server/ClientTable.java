@@ -8,16 +8,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The staked and unstaked connections of a server, and their eviction when a table is full.
-/// Thread-safe; a lock suffices for two calls per connection.
+/// The tables of a TPU server's staked and unstaked connections, which evict connections when they
+/// are full. Thread-safe. A single lock is enough, because each connection is only admitted and
+/// removed once.
 final class ClientTable {
-  /// Agave evicts a tenth of the unstaked connections at a time.
+  /// The fraction of unstaked connections that an eviction keeps. Agave evicts a tenth at a time.
   private static final double RETAINED_FRACTION = 0.9;
 
   private final ServerLimits limits;
   private final Map<Object, Integer> countsByPeer = new HashMap<>();
 
-  /// In order of arrival.
+  /// The staked connections. Both sets are in order of arrival.
   private final Set<ClientConnection> staked = new LinkedHashSet<>();
 
   private final Set<ClientConnection> unstaked = new LinkedHashSet<>();
@@ -28,8 +29,8 @@ final class ClientTable {
 
   /// The result of an admission.
   ///
-  /// @param refusal why the connection is refused
-  /// @param evicted the connections to close in its favour
+  /// @param refusal why the connection is refused; empty if it is admitted
+  /// @param evicted the connections that the caller must close to make space for it
   record Admission(Optional<ServerEvent> refusal, List<ClientConnection> evicted) {
     private static Admission refused(ServerEvent why) {
       return new Admission(Optional.of(why), List.of());
@@ -59,6 +60,8 @@ final class ClientTable {
     return client.isStaked() ? limits.perIdentity() : limits.perAddress();
   }
 
+  /// Returns whether the staked table has space for `client`. If it is full, evicts the connection
+  /// with the lowest stake, provided that this is less than the client's.
   private boolean evictLowerStake(ClientConnection client, List<ClientConnection> evicted) {
     if (staked.size() < limits.stakedConnections()) {
       return true;

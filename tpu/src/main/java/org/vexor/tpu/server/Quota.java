@@ -15,6 +15,8 @@ final class Quota {
   private final double stakeFraction;
   private final FixedWindow window;
 
+  /// Creates a quota whose first window starts at `nowNs`.
+  ///
   /// @param stakeFraction the client's fraction of the total stake; 0 if it is unstaked
   Quota(StakedLoad load, ServerLimits limits, double stakeFraction, long nowNs) {
     this.load = load;
@@ -24,6 +26,8 @@ final class Quota {
     this.window = new FixedWindow(WINDOW_NS, nowNs);
   }
 
+  /// Returns how many more streams the connection may read in this window. A staked client is
+  /// unlimited unless the server is saturated, and then gets its stake-weighted share.
   int allowance(long nowNs) {
     int used = (int) window.used(nowNs);
     if (!staked) {
@@ -34,6 +38,7 @@ final class Quota {
         : Integer.MAX_VALUE;
   }
 
+  /// Counts one stream against this quota and, for a staked client, against the server's load.
   void use() {
     window.add(1);
     if (staked) {

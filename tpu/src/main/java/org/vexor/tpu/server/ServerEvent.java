@@ -8,13 +8,15 @@ public enum ServerEvent {
   /// An unstaked connection was admitted.
   UNSTAKED,
 
-  /// A connection was refused with code 4: too many from one identity or address.
+  /// A connection was refused with QUIC application close code 4, because its identity or IP
+  /// address has too many connections.
   TOO_MANY,
 
-  /// A connection was refused with code 2: unstaked clients are not served.
+  /// A connection was refused with close code 2, because the server is configured to admit no
+  /// unstaked clients.
   DISALLOWED,
 
-  /// A connection was evicted with code 1.
+  /// A connection was closed with close code 1 to make space for a new one.
   EVICTED,
 
   /// An admitted connection was closed, for any reason.
@@ -23,18 +25,19 @@ public enum ServerEvent {
   /// A transaction was passed to the receiver.
   RECEIVED,
 
-  /// A stream was empty; its connection is closed with code 5.
+  /// A stream was empty. Its connection is closed with close code 5 (invalid stream).
   EMPTY,
 
-  /// A stream exceeded the maximum transaction size; its connection is closed with code 5.
+  /// A stream exceeded the maximum transaction size. Its connection is closed with close code 5
+  /// (invalid stream).
   TOO_LARGE,
 
   /// The client reset a stream.
   RESET,
 
-  /// A stream timed out before its end.
+  /// A stream timed out before all of its bytes arrived.
   TOO_SLOW,
 
-  /// A client used up its quota, and had to wait for the next window.
+  /// A client used up its stream quota, and had to wait for the next 100 ms throttling window.
   THROTTLED
 }

@@ -7,22 +7,25 @@ import org.vexor.quic.admission.RetryPolicy;
 /// The limits of a TPU server. The defaults are those of Agave 4.2 (streamer/src/quic.rs,
 /// nonblocking/swqos.rs, stream_throttle.rs).
 ///
-/// @param stakedConnections the maximum number of staked connections; a higher stake evicts the
-///   lowest
-/// @param unstakedConnections the maximum number of unstaked connections; the oldest are evicted. 0
-///   refuses unstaked clients
+/// @param stakedConnections the maximum number of staked connections. At the limit, a client with
+///   more stake evicts the connection with the lowest stake.
+/// @param unstakedConnections the maximum number of unstaked connections. At the limit, the oldest
+///   are evicted. If it is 0, unstaked clients are refused.
 /// @param perIdentity the maximum number of connections of one staked identity
-/// @param perAddress the maximum number of unstaked connections from one address
-/// @param newPerMinutePerAddress the rate limit for handshakes from one address
-/// @param newPerSecond the rate limit for all handshakes
-/// @param perSecond the total transaction rate, of which a fifth is reserved for unstaked clients.
-///   When staked clients saturate the rest, it is divided by stake
-/// @param unstakedPerSecond the transaction rate of each unstaked connection
-/// @param streams the concurrent streams per connection. quiche has one limit for all connections,
-///   so this is what Agave grants the largest stakes; the rates limit the others
+/// @param perAddress the maximum number of unstaked connections from one IP address
+/// @param newPerMinutePerAddress the maximum number of handshakes per minute from one IP address
+/// @param newPerSecond the maximum number of handshakes per second in total
+/// @param perSecond the maximum number of transactions per second in total, of which a fifth is
+///   reserved for unstaked clients. When staked clients saturate the rest, it is divided by stake.
+/// @param unstakedPerSecond the maximum number of transactions per second of each unstaked
+///   connection
+/// @param streams the maximum number of concurrent streams per connection. The QUIC library
+///   (quiche) applies the same limit to every connection, so the default is what Agave grants to
+///   the largest stakes. Clients with less stake are restrained by the rate limits instead.
 /// @param transactionBytes the maximum transaction size: 1,232, or 4,096 with version 1
 ///   transactions
-/// @param patience the timeout between the first and the last byte of a transaction
+/// @param patience the stream timeout: the maximum time between the first and the last byte of a
+///   transaction
 /// @param idleTimeout the QUIC idle timeout
 public record ServerLimits(
     int stakedConnections,
@@ -67,6 +70,7 @@ public record ServerLimits(
     }
   }
 
+  /// Returns a copy with these maximum numbers of staked and of unstaked connections.
   public ServerLimits withConnections(int staked, int unstaked) {
     return new ServerLimits(
         staked,
@@ -83,7 +87,10 @@ public record ServerLimits(
         idleTimeout);
   }
 
-  /// Returns a copy with these connection limits per staked identity and per unstaked address.
+  /// Returns a copy with other per-peer connection limits.
+  ///
+  /// @param identity the maximum number of connections of one staked identity
+  /// @param address the maximum number of unstaked connections from one IP address
   public ServerLimits withConnectionsOfOne(int identity, int address) {
     return new ServerLimits(
         stakedConnections,
@@ -100,6 +107,8 @@ public record ServerLimits(
         idleTimeout);
   }
 
+  /// Returns a copy with these handshake rate limits: per minute for one IP address, and per second
+  /// in total.
   public ServerLimits withNewConnections(int perMinuteAndAddress, int inTotalPerSecond) {
     return new ServerLimits(
         stakedConnections,
@@ -116,6 +125,8 @@ public record ServerLimits(
         idleTimeout);
   }
 
+  /// Returns a copy with these rate limits in transactions per second: in total, and for each
+  /// unstaked connection.
   public ServerLimits withRates(int inTotal, int unstakedConnection) {
     return new ServerLimits(
         stakedConnections,
@@ -132,6 +143,7 @@ public record ServerLimits(
         idleTimeout);
   }
 
+  /// Returns a copy with this maximum transaction size in bytes.
   public ServerLimits withTransactionBytes(int largest) {
     return new ServerLimits(
         stakedConnections,

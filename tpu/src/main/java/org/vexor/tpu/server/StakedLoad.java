@@ -3,11 +3,11 @@ package org.vexor.tpu.server;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Measures the total load from staked clients, to decide when each is limited to its share.
-/// Thread-safe.
+/// Measures the total transaction load from staked clients, to decide when each is limited to its
+/// stake-weighted share. Thread-safe.
 ///
-/// As in Agave, it is an exponential moving average over 40 intervals of 5 ms, so that a burst at
-/// the start of a slot is not throttled.
+/// As in Agave, the load is an exponential moving average over 40 intervals of 5 ms, so that a
+/// burst at the start of a slot is not throttled.
 final class StakedLoad {
   private static final long INTERVAL_NS = 5_000_000;
   private static final int INTERVALS_PER_SECOND = 200;
@@ -45,7 +45,8 @@ final class StakedLoad {
     average = first * Math.pow(1 - SMOOTHING, (double) intervals - 1);
   }
 
-  /// Returns the transactions per window for this fraction of the stake, at least one.
+  /// Returns how many transactions a client with this fraction of the total stake may send in
+  /// `windowNs`; at least one.
   int share(double stakeFraction, long windowNs) {
     double all = capacityPerInterval * windowNs / INTERVAL_NS;
     return (int) Math.max(1, all * stakeFraction);

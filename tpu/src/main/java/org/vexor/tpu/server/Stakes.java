@@ -4,7 +4,7 @@ import org.vexor.solana.Pubkey;
 
 /// The stake distribution. It is queried on event loops once per connection, and must not block.
 public interface Stakes {
-  /// No identity has stake.
+  /// The distribution in which no identity has stake.
   Stakes NONE =
       new Stakes() {
         @Override

@@ -22,7 +22,8 @@ public final class TpuServer implements AutoCloseable {
   /// The interval of checks for timed-out streams.
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /// Agave's CONNECTION_RECEIVE_WINDOW_BYTES.
+  /// The QUIC flow control window of a connection, equal to Agave's
+  /// `CONNECTION_RECEIVE_WINDOW_BYTES`.
   private static final long CONNECTION_WINDOW_BYTES = 8 << 20;
 
   private static final long CLOSE_TIMEOUT_SECONDS = 1;
@@ -98,8 +99,8 @@ public final class TpuServer implements AutoCloseable {
     }
   }
 
-  /// Returns the effective stake. A stake whose share is below one transaction per window counts as
-  /// 0.
+  /// Returns the stake with which an identity is treated. It is 0 if the identity's share of the
+  /// total rate would be less than one transaction per 100 ms throttling window.
   long effectiveStake(Pubkey identity) {
     long stake = stakes.of(identity);
     long perWindow = limits.perSecond() / 10;
@@ -111,6 +112,8 @@ public final class TpuServer implements AutoCloseable {
     return new Quota(load, limits, stakeFraction, System.nanoTime());
   }
 
+  /// Returns whether a new connection is admitted. Closes it if it is refused, and closes the
+  /// connections that are evicted for it.
   boolean admit(ClientConnection client, QuicConnection connection) {
     ClientTable.Admission admission = table.admit(client);
     admission

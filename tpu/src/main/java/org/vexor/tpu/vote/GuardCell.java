@@ -11,15 +11,17 @@ import java.util.OptionalLong;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 
-/// One record of the vote guard's file, little-endian: magic (8 bytes), sequence u64, slot u64,
-/// has-root u64, root u64, bank hash (32), vote account (32), and the SHA-256 of all that (32).
+/// One fixed-size record ("cell") of the [VoteGuard] file. The layout is little-endian: magic (8
+/// bytes), sequence u64, slot u64, has-root u64, root u64, bank hash (32 bytes), vote account (32
+/// bytes), and the SHA-256 of the preceding bytes (32 bytes).
 ///
-/// @param sequence starts at 1; the higher one is newer
+/// @param sequence starts at 1; of a file's two cells, the one with the higher sequence is newer
 record GuardCell(long sequence, LastVote vote) {
   /// The number of cells in a file.
   static final int CELLS = 2;
 
-  /// A cell fills one sector of most disks, so that writing it cannot damage the other.
+  /// The size of a cell in bytes. It fills one sector of most disks, so that writing one cell
+  /// cannot damage the other.
   static final int LENGTH = 512;
 
   private static final byte[] MAGIC = "VXVOTE01".getBytes(StandardCharsets.US_ASCII);
@@ -33,7 +35,7 @@ record GuardCell(long sequence, LastVote vote) {
     return cell.put(digest(cell.array())).array();
   }
 
-  /// Empty unless the bytes are an intact cell of this vote account.
+  /// Decodes a cell. Returns empty unless the bytes are an intact cell of this vote account.
   static Optional<GuardCell> parse(byte[] bytes, Pubkey voteAccount) {
     ByteBuffer cell = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     byte[] magic = new byte[MAGIC.length];

@@ -2,14 +2,14 @@ package org.vexor.tpu.vote;
 
 /// The result of the double-vote check.
 public enum GuardVerdict {
-  /// Recorded; it may be sent.
+  /// The vote was recorded and may be sent.
   ADMITTED,
-  /// The last vote was for a later slot.
+  /// Refused: the last recorded vote was for a later slot.
   LOWER_SLOT,
-  /// There was already a vote for this slot.
+  /// Refused: a vote for this slot is already recorded.
   SAME_SLOT,
-  /// Its root is missing, or below that of the last vote.
+  /// Refused: the last recorded vote had a root, and this vote's root is missing or lower.
   LOWER_ROOT,
-  /// Its tower is empty.
+  /// Refused: the vote's tower contains no slot.
   NO_SLOT
 }

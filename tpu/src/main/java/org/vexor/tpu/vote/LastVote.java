@@ -6,11 +6,11 @@ import org.vexor.solana.vote.TowerSync;
 
 /// The most recently recorded vote.
 ///
-/// @param slot the last slot of its tower
-/// @param root of its tower
-/// @param bankHash of that slot
+/// @param slot the slot voted for, which is the last slot of the vote's tower
+/// @param root the root slot of the tower, if it has one
+/// @param bankHash the bank hash of `slot`
 public record LastVote(long slot, OptionalLong root, Hash bankHash) {
-  /// The summary of a tower with at least one slot.
+  /// Extracts the slot, root and bank hash from a tower, which must have at least one slot.
   static LastVote of(TowerSync tower) {
     return new LastVote(tower.lockouts().getLast().slot(), tower.root(), tower.bankHash());
   }

@@ -5,9 +5,11 @@ import org.vexor.solana.Pubkey;
 
 /// The transmission of a vote to one leader over one transport.
 ///
-/// @param leader its identity
-/// @param slot for which that leader was selected
-/// @param taken false if the send queue was full
+/// @param leader the leader's identity
+/// @param slot the slot for which that leader was selected
+/// @param way the transport used
+/// @param taken whether the transport accepted the vote for sending; false if, for example, its
+///   queue was full
 public record VoteDelivery(
     Pubkey leader, long slot, Way way, InetSocketAddress address, boolean taken) {
   /// The transport.

@@ -15,7 +15,7 @@ public interface VoteGate {
   /// The most recently admitted vote.
   Optional<LastVote> last();
 
-  /// Checks a vote against the last one.
+  /// Checks a vote against the last admitted one, without recording it.
   static GuardVerdict judge(TowerSync tower, Optional<LastVote> last) {
     if (tower.lockouts().isEmpty()) {
       return GuardVerdict.NO_SLOT;
@@ -35,7 +35,8 @@ public interface VoteGate {
     return isLower ? GuardVerdict.LOWER_ROOT : GuardVerdict.ADMITTED;
   }
 
-  /// A gate without persistence, for clusters that end with their process.
+  /// Returns a gate that keeps the last vote only in memory. Use it only for test clusters that do
+  /// not outlive this process.
   static VoteGate inMemory() {
     return new VoteGate() {
       private Optional<LastVote> last = Optional.empty();

@@ -13,11 +13,12 @@ import org.vexor.base.DurableFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.vote.TowerSync;
 
-/// A [VoteGate] that survives crashes and restarts.
+/// Double-vote protection that survives crashes and restarts: a [VoteGate] that records the last
+/// vote in a file.
 ///
-/// Its file has two checksummed cells that are written alternately and synced before [#admit]
-/// returns, so a torn write leaves the previous vote. The file is locked against other processes.
-/// Not thread-safe.
+/// The file has two checksummed records ("cells"). They are written alternately and synced before
+/// [#admit] returns, so a torn write leaves the previous vote intact. The file is locked against
+/// other processes. Not thread-safe.
 public final class VoteGuard implements VoteGate, AutoCloseable {
   private final Path file;
   private final FileChannel channel;
@@ -34,11 +35,12 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     this.last = newest.map(GuardCell::vote);
   }
 
-  /// Opens the vote history of a vote account; it is empty if the directory has no file for it.
+  /// Opens the vote history of a vote account. The history is empty if the directory has no file
+  /// for that account.
   ///
   /// @param directory a directory on a disk that honors fsync; created if it is missing
   /// @throws IOException if the file is locked, unreadable or corrupt. The last vote is then
-  ///   unknown, and none may be sent
+  ///   unknown, so no vote may be sent.
   public static VoteGuard open(Path directory, Pubkey voteAccount) throws IOException {
     DurableFile.createDirectories(directory);
     Path file = directory.resolve(voteAccount + ".vote-guard");
@@ -58,7 +60,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
 
   private static void lock(FileChannel channel, Path file) throws IOException {
     try {
-      // Released when the channel is closed or the process exits.
+      // The lock is released when the channel is closed or the process exits.
       FileLock lock = channel.tryLock();
       if (lock != null) {
         return;
@@ -80,7 +82,8 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
       ByteBuffer bytes = ByteBuffer.allocate(GuardCell.LENGTH);
       long at = (long) index * GuardCell.LENGTH;
       while (bytes.hasRemaining() && channel.read(bytes, at + bytes.position()) >= 0) {
-        // A short file leaves zeros, which are not a valid cell.
+        // Read until the buffer is full or the file ends. A short file leaves zeros, which are not
+        // a valid cell.
       }
       isWritten |= !Arrays.equals(bytes.array(), new byte[GuardCell.LENGTH]);
       Optional<GuardCell> cell = GuardCell.parse(bytes.array(), voteAccount);
@@ -115,7 +118,8 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
   }
 
   private void record(LastVote vote) throws IOException {
-    // Set before the write, because a failed write may still have reached the disk.
+    // Update the last vote before the write, because a failed write may still have reached the
+    // disk.
     last = Optional.of(vote);
     sequence++;
     ByteBuffer bytes = ByteBuffer.wrap(new GuardCell(sequence, vote).serialize(voteAccount));

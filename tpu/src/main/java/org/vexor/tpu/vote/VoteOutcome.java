@@ -21,7 +21,9 @@ public sealed interface VoteOutcome {
   /// Double-vote protection refused the vote, and nothing was sent.
   record Refused(GuardVerdict why, Optional<LastVote> last) implements VoteOutcome {}
 
-  /// No leader is reachable. The vote was not recorded, and may be sent again.
+  /// No leader with a usable address is known. The vote was not recorded, and may be sent again.
+  ///
+  /// @param troubles the missing information that may explain this
   record NobodyKnown(List<Trouble> troubles) implements VoteOutcome {
     public NobodyKnown {
       troubles = List.copyOf(troubles);

@@ -31,9 +31,12 @@ public final class VoteSender {
   public record Voter(
       TransactionSigner payer, TransactionSigner authorizedVoter, Pubkey voteAccount) {}
 
+  /// Creates a sender.
+  ///
   /// @param guard the double-vote protection of the vote account; the caller closes it
-  /// @param leaders the plan at a given time, on the clock of the caller of [#send]
-  /// @param ways the transports; a leader receives the vote over each that it has an address for
+  /// @param leaders returns the leaders to send to, given the `nowNs` that is passed to [#send]
+  /// @param ways the transports; a leader receives the vote over each transport for which it has an
+  ///   address
   public VoteSender(Voter voter, VoteGate guard, LongFunction<LeaderPlan> leaders, VoteWays ways) {
     this.voter = voter;
     this.guard = guard;

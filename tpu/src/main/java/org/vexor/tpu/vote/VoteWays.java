@@ -3,13 +3,16 @@ package org.vexor.tpu.vote;
 import java.util.Optional;
 import org.vexor.tpu.leader.PlannedLeader;
 
-/// The transports for votes.
+/// The transports over which votes are sent.
 ///
-/// @param datagrams UDP to the next leaders, Agave's default (core/src/voting_service.rs)
-/// @param streams QUIC to the next leaders, who accept it only from staked clients
-/// @param gossip to the whole cluster
+/// @param datagrams sends over UDP to the next leaders, which is Agave's default
+///   (core/src/voting_service.rs)
+/// @param streams sends over QUIC to the next leaders, which accept that only from staked clients
+/// @param gossip publishes to the whole cluster
 public record VoteWays(
     Optional<VoteDatagrams> datagrams, Optional<VoteStreams> streams, Optional<VoteGossip> gossip) {
+  /// Validates the transports.
+  ///
   /// @throws IllegalArgumentException if there is no transport
   public VoteWays {
     if (datagrams.isEmpty() && streams.isEmpty() && gossip.isEmpty()) {
@@ -17,7 +20,7 @@ public record VoteWays(
     }
   }
 
-  /// UDP only.
+  /// Returns transports that send only over UDP.
   public static VoteWays udp(VoteDatagrams datagrams) {
     return new VoteWays(Optional.of(datagrams), Optional.empty(), Optional.empty());
   }
@@ -30,7 +33,8 @@ public record VoteWays(
     return new VoteWays(datagrams, streams, Optional.of(by));
   }
 
-  /// Whether a transport has an address of this leader.
+  /// Returns whether the leader has a vote address for the UDP or QUIC transport, whichever is
+  /// enabled.
   boolean canReach(PlannedLeader leader) {
     return (datagrams.isPresent() && leader.contact().vote().isPresent())
         || (streams.isPresent() && leader.contact().voteQuic().isPresent());

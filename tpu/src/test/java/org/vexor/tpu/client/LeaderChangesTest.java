@@ -40,13 +40,14 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// Leaders fail, move or change with the epoch while transactions are pending. The test sets the
-/// slot; connections are real.
+/// Tests delivery when leaders fail, change their address or change with the epoch while
+/// transactions are pending. The tests set the slot; the connections are real.
 final class LeaderChangesTest {
   private static final long SLOT_NS = 400_000_000L;
   private static final Epochs EPOCHS = new Epochs(64, false);
 
-  /// Only the current leader, so that an arrival elsewhere proves a change.
+  /// Sends only to the current leader, so that a transaction arriving at another leader proves that
+  /// the client followed the change.
   private static final FanOut CURRENT_LEADER_ONLY = new FanOut(1, 0, 0);
 
   private final TpuLab lab = new TpuLab();
@@ -202,7 +203,8 @@ final class LeaderChangesTest {
     slot(44); // the second leader has slots 44 to 47
     Signature early = submit();
     awaitArrival(early, second);
-    // Three consecutive slots correct the clock to slot 10. The first leader has slots 8 to 11.
+    // Three consecutive slot reports correct the clock to slot 10. The first leader has slots 8 to
+    // 11.
     for (long slot = 8; slot <= 10; slot++) {
       nowNs.addAndGet(SLOT_NS);
       boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs.get());

@@ -40,7 +40,8 @@ final class TransactionHistoryTest {
         Pubkey.of(key), new InetSocketAddress(InetAddress.getLoopbackAddress(), number));
   }
 
-  /// All in one stripe, which the low bits of the first byte select.
+  /// Returns a distinct signature for each number. The first byte is always 0, so all of them fall
+  /// into the same lock stripe of the history, which holds four entries.
   private static Signature signature(int number) {
     byte[] bytes = new byte[Signature.LENGTH];
     bytes[1] = (byte) number;

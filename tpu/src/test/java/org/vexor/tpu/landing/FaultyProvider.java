@@ -19,8 +19,8 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.send.TpuTarget;
 
-/// The RPC node of a one-leader cluster. Half of its responses have one of the faults of real
-/// providers.
+/// A mock RPC node for a cluster with one leader. About half of its responses have one of the
+/// faults that real RPC providers show.
 final class FaultyProvider implements AutoCloseable {
   private static final int SLOTS_PER_EPOCH = 8_192;
   private static final long SLOT_MS = 250;
@@ -41,9 +41,17 @@ final class FaultyProvider implements AutoCloseable {
     NULL,
     NUMBERS_AS_TEXTS,
     WITHOUT_SOME_FIELDS,
+
+    /// The leader schedule covers only half of the epoch.
     HALF,
+
+    /// An HTML error page with status 502.
     PAGE,
+
+    /// An empty response body.
     NOTHING,
+
+    /// The connection is closed without a response.
     HANGS_UP
   }
 
@@ -58,7 +66,7 @@ final class FaultyProvider implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
-  /// Includes the transaction in the current slot.
+  /// Records the transaction as included in the current slot.
   void landed(Signature signature) {
     blocks.putIfAbsent(signature, slot());
   }

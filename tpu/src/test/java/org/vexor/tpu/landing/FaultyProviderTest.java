@@ -40,7 +40,7 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// Sending against a faulty RPC provider.
+/// Tests transaction sending with an RPC provider that often returns faulty responses.
 final class FaultyProviderTest {
   private static final long TIMEOUT_NS = 120_000_000_000L;
   private static final InetSocketAddress ANY_PORT =

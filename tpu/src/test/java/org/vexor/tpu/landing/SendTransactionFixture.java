@@ -45,8 +45,9 @@ import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
 
-/// The service and the real retry loop, on a manual clock and against a scripted RPC node. No
-/// leader is reachable, so an attempt counts as sent when it is queued.
+/// The base class for tests of [SendTransactionService]. It runs the service and its real retry
+/// loop on a manual clock, against a scripted RPC node. No leader is reachable, so an attempt
+/// counts as sent when it is queued.
 abstract class SendTransactionFixture {
   static final JsonMapper JSON = new JsonMapper();
   private static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
@@ -135,6 +136,7 @@ abstract class SendTransactionFixture {
     long at = slot - lagSlots;
     boolean searches = params.path(1).path("searchTransactionHistory").asBoolean();
     if (isDown || (searches && !hasHistory)) {
+      // -32011 is the RPC error "transaction history is not available".
       throw new RpcException("refused", isDown ? RpcException.NO_ANSWER : -32011);
     }
     if (method.equals("getEpochInfo")) {
@@ -178,7 +180,7 @@ abstract class SendTransactionFixture {
     return Hash.of(ByteBuffer.allocate(Hash.LENGTH).putInt(number).array());
   }
 
-  /// Each transaction has its own blockhash, `hash(n)` for the nth.
+  /// Returns a request for a new transaction. The nth transaction uses `hash(n)` as its blockhash.
   SendRequest request() {
     transactions++;
     var signature =
@@ -204,6 +206,7 @@ abstract class SendTransactionFixture {
     return service.history().find(signature).orElseThrow();
   }
 
+  /// Returns the slots in which the transaction was sent.
   List<Long> sent(Signature signature) {
     return sentInSlots.getOrDefault(signature, List.of());
   }

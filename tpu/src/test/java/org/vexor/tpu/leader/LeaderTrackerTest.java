@@ -19,8 +19,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderSchedule;
 import org.vexor.solana.cluster.LeaderScheduleJson;
 
-/// Epochs have 64 slots. Leaders 0 to 15 each have one window: in ascending order in even epochs,
-/// and in descending order in odd ones.
+/// Tests leader selection on a schedule with 64 slots per epoch. Leaders 0 to 15 each have one
+/// window of four slots: in ascending order in even epochs, and in descending order in odd ones.
 final class LeaderTrackerTest {
   private static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
   private static final Epochs EPOCHS = new Epochs(64, false);

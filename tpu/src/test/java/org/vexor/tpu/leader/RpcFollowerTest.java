@@ -23,7 +23,8 @@ import org.vexor.solana.rpc.RpcClient;
 final class RpcFollowerTest {
   private static final Pattern METHOD = Pattern.compile("\"method\":\"([^\"]*)\"");
 
-  /// Slots of 250 ms since slot 64.
+  /// A `getMultipleAccounts` result for the feature gates that set the slot duration. Only the gate
+  /// for 250 ms slots is active, since slot 64.
   private static final String GATES =
       "{\"value\":[null,null,{\"owner\":\"Feature111111111111111111111111111111111111\","
           + "\"data\":[\"AUAAAAAAAAAA\",\"base64\"]},null]}";

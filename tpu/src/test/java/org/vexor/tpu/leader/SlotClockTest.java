@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 import org.vexor.tpu.leader.SlotEstimate.Basis;
 
-/// Time is simulated: slot `s` of the real cluster begins at `s` slot times.
+/// Tests the slot clock with simulated time, in which slot `s` begins at `s * SLOT_NS`.
 final class SlotClockTest {
   private static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
 

@@ -35,7 +35,7 @@ final class DatagramVotesTest {
                           .asSlice(datagram.offset(), datagram.length())
                           .toArray(ValueLayout.JAVA_BYTE)));
       var votes = new DatagramVotes(sending, Endpoint.loopback(0));
-      // More than the port's send buffer holds.
+      // Ten votes are more than the port's four send buffers hold.
       for (int i = 0; i < 10; i++) {
         assertTrue(votes.offer(new byte[] {1, (byte) i}, port.localEndpoint()));
       }

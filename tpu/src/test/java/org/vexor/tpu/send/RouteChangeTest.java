@@ -21,7 +21,7 @@ import org.vexor.quic.path.RoutedConnection;
 import org.vexor.tpu.TpuLab;
 import org.vexor.tpu.server.TpuServer;
 
-/// A sender's connection is replaced by one on a better route.
+/// Tests that a sender's connection can be replaced by one on a better route without loss.
 final class RouteChangeTest {
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofMillis(100);
 
@@ -32,7 +32,7 @@ final class RouteChangeTest {
     lab.close();
   }
 
-  /// Offers a better route on the first three calls.
+  /// A connector that offers a better route on the first three calls of `better`.
   private static final class SwitchingConnector implements Connector {
     private final LeaderPaths paths;
     private final AtomicInteger remaining = new AtomicInteger(3);

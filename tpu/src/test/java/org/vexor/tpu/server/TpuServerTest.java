@@ -31,7 +31,8 @@ final class TpuServerTest {
     return lab.server(TpuLab.anyPort(), limits, staked);
   }
 
-  /// At 200 a second in windows of 100 ms, 60 transactions need at least two more windows.
+  /// An unstaked client may send 20 transactions per 100 ms throttling window (200 per second), so
+  /// 60 transactions must wait for a new window at least twice.
   @Test
   void throttlesAnUnstakedClient() {
     TpuServer server = server(ServerLimits.DEFAULT, false);
@@ -82,8 +83,8 @@ final class TpuServerTest {
     assertEquals(0, lab.received.count.get());
   }
 
-  /// After close code 5 (`invalid_stream`), the transactions in flight are not resent to that
-  /// server.
+  /// The server closes the connection with the QUIC application close code for an invalid stream,
+  /// and the sender does not resend the transaction.
   @Test
   void aTransactionThatIsTooLargeEndsItsConnection() {
     TpuServer server = server(ServerLimits.DEFAULT, true);

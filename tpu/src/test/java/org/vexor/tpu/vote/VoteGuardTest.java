@@ -28,6 +28,7 @@ final class VoteGuardTest {
 
   @TempDir private Path directory;
 
+  /// Returns a tower with votes for `slots`. A negative `root` means that it has no root.
   static TowerSync tower(long root, long... slots) {
     byte[] hash = new byte[Hash.LENGTH];
     hash[0] = (byte) slots.length;
@@ -43,7 +44,8 @@ final class VoteGuardTest {
         Hash.of(hash));
   }
 
-  /// Records a vote for slot 7 and waits to be killed before it could send it.
+  /// A child process that records a vote for slot 7, and then waits to be killed before it could
+  /// send the vote.
   static final class Victim {
     private Victim() {}
 
@@ -124,7 +126,8 @@ final class VoteGuardTest {
     }
     byte[] whole = Files.readAllBytes(file);
     byte[] before = whole.clone();
-    // The second vote is in the first cell.
+    // The second vote is in the first cell. Simulate a write of that cell that stopped after
+    // `writtenBytes`. The vote survives only if its fields and checksum were all written.
     for (int torn = 0; torn < GuardCell.LENGTH; torn += 37) {
       Arrays.fill(before, torn, GuardCell.LENGTH, (byte) 0x5a);
       System.arraycopy(whole, 0, before, 0, torn);
