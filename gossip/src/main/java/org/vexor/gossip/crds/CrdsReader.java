@@ -64,9 +64,12 @@ public final class CrdsReader {
     return value;
   }
 
-  /// Returns why `in` failed: this reader's validation error, or else the wire error.
+  /// Returns why `in` failed: this reader's validation error, or else the wire error. Clears the
+  /// validation error, so that it is not reported for a later packet that contains no values.
   public GossipRefusal refusal(WireReader in) {
-    return fault.reason() != GossipRefusal.NONE ? fault.reason() : toRefusal(in.failure());
+    GossipRefusal invalid = fault.reason();
+    fault.clear();
+    return invalid != GossipRefusal.NONE ? invalid : toRefusal(in.failure());
   }
 
   private static GossipRefusal toRefusal(WireFailure failure) {

@@ -109,12 +109,12 @@ final class ContactInfoTest {
                 List.of(LOOPBACK),
                 new ContactSocket(0, 0, 60_000),
                 new ContactSocket(1, 0, 65_535)));
-    overflowing[overflowing.length - 4] ^= 0x40; // also makes the address index invalid
+    
     overflowing[overflowing.length - 3] = (byte) 0xff;
     overflowing[overflowing.length - 2] = (byte) 0x7f;
     fault.clear();
     ContactInfoCodec.read(in.wrap(overflowing), fault);
-    assertFalse(in.ok() && fault.reason() == GossipRefusal.NONE);
+    assertEquals(GossipRefusal.CONTACT_INFO, fault.reason());
   }
 
   @Test

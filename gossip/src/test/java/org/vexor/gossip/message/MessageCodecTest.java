@@ -108,6 +108,22 @@ final class MessageCodecTest {
     assertEquals(GossipRefusal.PRUNE_SENDER, refusal(prune));
   }
 
+  @Test
+  void doesNotReportTheErrorOfAnEarlierPacket() {
+    byte[] unknownValue = new byte[MessageReader.MAXIMUM_BYTES];
+    unknownValue[0] = MessageReader.PUSH;
+    unknownValue[36] = 1; // the number of values
+    unknownValue[44 + 64] = 14; // the value's type, after its signature
+    byte[] shortPing = {MessageReader.PING, 0, 0, 0};
+    var reader = new MessageReader();
+    assertEquals(
+        new MessageReader.Reading.Refused(GossipRefusal.UNKNOWN_VALUE),
+        reader.read(unknownValue, 0, unknownValue.length));
+    assertEquals(
+        new MessageReader.Reading.Refused(GossipRefusal.TRUNCATED),
+        reader.read(shortPing, 0, shortPing.length));
+  }
+
   @Property(tries = 200)
   void everyMessageRoundTrips(@ForAll long seed, @ForAll @IntRange(min = 0, max = 5) int tag) {
     var random = new Random(seed);
