@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>org.vexor</groupId>
+      <artifactId>vexor-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.vexor</groupId>
       <artifactId>vexor-quic</artifactId>
     </dependency>
     <dependency>

@@ -1,5 +1,6 @@
 package org.vexor.tpu.send;
 
+import org.vexor.quic.ConnectionStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private final PendingTable table;
   private final AtomicBoolean isWakeupPending = new AtomicBoolean();
   private final Runnable pumpTask = this::pumpNow;
+  private final Runnable pacingTask = this::onPacingTimer;
   private Optional<QuicConnection> connection = Optional.empty();
   private Optional<MessageSender<Attempt>> sender = Optional.empty();
 
@@ -37,6 +39,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   private @Nullable Attempt heldAttempt;
 
   private final List<ProvisionalAck> provisional = new ArrayList<>();
+  private Optional<Pacer> pacer = Optional.empty();
+  private boolean isPacingTimerSet;
   private boolean onProbation = true;
   private volatile long lastReceivedNs;
   private volatile boolean awaitsAck;
@@ -54,6 +58,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     sender = Optional.of(opened.messages(queue.options().underWay(), this));
     lastReceivedNs = System.nanoTime();
     opened.onTurn(this::onPackets);
+    updatePacer();
     queue.opened(this);
     pumpNow();
   }
@@ -107,6 +112,39 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     awaitsAck = messages.underWay() > 0;
   }
 
+  /// Returns whether the pacer allows another transaction now. If not, sending resumes on a timer.
+  private boolean pacerAllows(long nowNs) {
+    if (pacer.isEmpty() || pacer.get().delayNs(nowNs) == 0) {
+      return true;
+    }
+    if (!isPacingTimerSet) {
+      isPacingTimerSet = true;
+      // Reading the statistics allocates, so it is done only when the old rate causes a delay.
+      updatePacer();
+      connection.orElseThrow().schedule(pacingTask, Duration.ofNanos(pacer.get().delayNs(nowNs)));
+    }
+    return false;
+  }
+
+  private void onPacingTimer() {
+    isPacingTimerSet = false;
+    pumpNow();
+  }
+
+  /// Passes the connection's statistics to the pacer. On the event loop they are available at once,
+  /// unless the connection has closed.
+  private void updatePacer() {
+    var _ = connection.orElseThrow().statistics().thenAccept(this::updatePacer);
+  }
+
+  private void updatePacer(ConnectionStatistics path) {
+    if (pacer.isPresent()) {
+      pacer.get().update(path.congestionWindowBytes(), path.rttNs());
+    } else {
+      pacer = Optional.of(new Pacer(path.congestionWindowBytes(), path.rttNs(), System.nanoTime()));
+    }
+  }
+
   private void offer(MessageSender<Attempt> messages) {
     if (!queue.isActive(this)) {
       requeueHeld();
@@ -120,8 +158,12 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
         return;
       }
       if (isWanted(next)) {
-        if (messages.offer(next, next.pending().bytes(), nowNs) != Taken.YES) {
+        byte[] bytes = next.pending().bytes();
+        if (!pacerAllows(nowNs) || messages.offer(next, bytes, nowNs) != Taken.YES) {
           return;
+        }
+        if (pacer.isPresent()) {
+          pacer.get().onSent(bytes.length, nowNs);
         }
         table.sent(next, nowNs);
       }

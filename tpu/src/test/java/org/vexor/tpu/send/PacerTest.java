@@ -1,0 +1,51 @@
+package org.vexor.tpu.send;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+final class PacerTest {
+  private static final int MESSAGE_BYTES = 1_000;
+  private static final int WINDOW_BYTES = 160_000;
+  private static final long MS = 1_000_000;
+
+  /// Sends messages as early as the pacer allows, and returns the time of the last one.
+  private static long send(Pacer pacer, int messages, long startNs) {
+    long nowNs = startNs;
+    for (int i = 0; i < messages; i++) {
+      nowNs += pacer.delayNs(nowNs);
+      assertEquals(0, pacer.delayNs(nowNs));
+      pacer.onSent(MESSAGE_BYTES, nowNs);
+    }
+    return nowNs;
+  }
+
+  @Test
+  void sendsTenPacketsAtOnceAndSpreadsTheRest() {
+    var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
+    assertEquals(0, send(pacer, 13, 0));
+    // 1.25 windows per 100 ms are 2,000 bytes per millisecond.
+    assertEquals(50 * MS, send(pacer, 100, 0), 1_000);
+  }
+
+  @Test
+  void doesNotDelayAWindowOnAShortPath() {
+    assertEquals(0, send(new Pacer(WINDOW_BYTES, MS, 0), WINDOW_BYTES / MESSAGE_BYTES, 0));
+  }
+
+  @Test
+  void followsTheWindowAndTheRoundTripTime() {
+    var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
+    long _ = send(pacer, 13, 0);
+    pacer.update(2 * WINDOW_BYTES, 50 * MS);
+    assertEquals(12.5 * MS, send(pacer, 100, 0), 1_000);
+  }
+
+  @Test
+  void savesNoMoreThanOneBurstWhileIdle() {
+    var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
+    long laterNs = 60_000 * MS;
+    assertTrue(send(pacer, 14, laterNs) > laterNs);
+  }
+}
