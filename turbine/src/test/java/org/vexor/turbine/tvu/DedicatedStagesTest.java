@@ -1,5 +1,7 @@
 package org.vexor.turbine.tvu;
 
+import org.vexor.linux.Syscall;
+import org.vexor.testkit.Allocations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -50,6 +52,8 @@ final class DedicatedStagesTest {
   private static final int VERSION = 7;
   private static final Keypair LEADER = Keypair.fromSeed(new byte[32]);
   private static final long TIMEOUT_NS = 20_000_000_000L;
+  private static final int BATCHES = 200;
+  private static final int BATCH_SHREDS = 16;
 
   private final Arena arena = Arena.ofAuto();
   private final List<MemorySegment> shreds = new ArrayList<>();
@@ -198,7 +202,7 @@ final class DedicatedStagesTest {
     TvuReceiver receiver = receiver(sockets.open(), Endpoint.loopback(0));
     try (var sender = new BatchEngine(EngineOptions.DEFAULT)) {
       PacketPort from = sender.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
-      assertEquals(0, allocatedByReception(receiver, sender, from, shreds));
+      assertReceptionAllocatesNothing(receiver, sender, from);
       receiver.onClose();
     }
   }
@@ -216,7 +220,7 @@ final class DedicatedStagesTest {
                 hosts.right(),
                 () -> sender.open(PortOptions.bind(at(hosts.right(), 9000)), (_, _) -> {}));
         assertEquals(Backend.AF_XDP, receiver.engine().report().backend());
-        assertEquals(0, allocatedByReception(receiver, sender, from, shreds));
+        assertReceptionAllocatesNothing(receiver, sender, from);
       } finally {
         receiver.onClose();
       }
@@ -241,33 +245,35 @@ final class DedicatedStagesTest {
     }
   }
 
-  /// Returns the bytes that the receive stage allocates for 3200 shreds, once it is JIT-compiled.
-  private static long allocatedByReception(
-      TvuReceiver receiver, PacketEngine sender, PacketPort from, List<MemorySegment> shreds) {
-    var beans = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+  private void assertReceptionAllocatesNothing(
+      TvuReceiver receiver, PacketEngine sender, PacketPort from) {
+    // A batch takes at most two system calls.
+    Allocations.assertAtMost(
+        () -> 2 * BATCHES * Allocations.perSystemCall(Syscall.GETPID::call),
+        () -> allocatedByReception(receiver, sender, from));
+  }
+
+  /// Returns the bytes that the receive stage allocates for [#BATCHES] batches of shreds.
+  private long allocatedByReception(TvuReceiver receiver, PacketEngine sender, PacketPort from) {
     var reception = (ReceiveAgent) receiver.stages().get(0);
     var verification = (VerifyAgent) receiver.stages().get(1);
-    long self = Thread.currentThread().threadId();
-    long allocated = Long.MAX_VALUE;
-    long sent = 0;
-    // Downcalls allocate until they are JIT-compiled.
-    for (int attempt = 0; attempt < 100 && allocated > 0; attempt++) {
-      allocated = 0;
-      for (int round = 0; round < 200; round++) {
-        for (int i = 0; i < 16; i++) {
-          MemorySegment shred = shreds.get((int) (sent++ % shreds.size()));
-          Endpoint to = receiver.port().localEndpoint();
-          assertTrue(from.send(shred, 0, (int) shred.byteSize(), to));
-        }
-        sender.doWork();
-        long target = sent;
-        long before = beans.getThreadAllocatedBytes(self);
-        while (receiver.counters().datagrams() < target) {
-          reception.doWork();
-        }
-        allocated += beans.getThreadAllocatedBytes(self) - before;
-        verification.doWork();
+    long allocated = 0;
+    for (int batch = 0; batch < BATCHES; batch++) {
+      long received = receiver.counters().datagrams();
+      for (int i = 0; i < BATCH_SHREDS; i++) {
+        MemorySegment shred = shreds.get((int) ((received + i) % shreds.size()));
+        Endpoint to = receiver.port().localEndpoint();
+        assertTrue(from.send(shred, 0, (int) shred.byteSize(), to));
       }
+      sender.doWork();
+      allocated +=
+          Allocations.of(
+              () -> {
+                while (receiver.counters().datagrams() < received + BATCH_SHREDS) {
+                  reception.doWork();
+                }
+              });
+      verification.doWork();
     }
     return allocated;
   }
