@@ -40,8 +40,8 @@ import org.vexor.quic.tls.TlsOptions;
 /// It starts two daemon threads: `masque-packets` for HTTP/3, and `masque-tcp` for HTTP/2 and
 /// HTTP/1.1. Thread-safe. Callbacks run on these threads and must not block or call [#close].
 public final class ProxyClient implements AutoCloseable {
-  /// Each frame holds any QUIC packet on Ethernet, and there are enough frames for a burst of a few
-  /// milliseconds.
+  /// The packet engine's sizes. Each packet buffer (frame) holds any QUIC packet on Ethernet, and
+  /// there are enough buffers for a burst of a few milliseconds.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 4_096, 1_024);
 
   private static final long SHUTDOWN_TIMEOUT_MS = 50;
@@ -69,8 +69,9 @@ public final class ProxyClient implements AutoCloseable {
     client = MasqueClient.start(options, Optional.of(datagrams), Optional.of(streams), resolver);
   }
 
-  /// Disables fragmentation for path MTU discovery (RFC 9000 §14), and reports ICMP port
-  /// unreachable where the backend can.
+  /// Returns the UDP transport for connections to the proxy. It disables IP fragmentation, as path
+  /// MTU discovery requires (RFC 9000 §14), and reports ICMP port unreachable errors if the backend
+  /// supports that.
   private DatagramTransport toProxy() {
     DatagramTransport unfragmented =
         packets.transport().withOption(PacketChannelConfig.UNFRAGMENTED, true);
@@ -114,11 +115,13 @@ public final class ProxyClient implements AutoCloseable {
     return client.open(UdpTarget.of(target), (_, payload) -> received.accept(payload));
   }
 
+  /// Returns the underlying client, which also offers TCP tunnels, bound ports and status
+  /// callbacks.
   public MasqueClient client() {
     return client;
   }
 
-  /// The UDP transport on the packet event loop.
+  /// Returns the UDP transport whose channels run on the `masque-packets` thread.
   public DatagramTransport transport() {
     return packets.transport();
   }
@@ -133,12 +136,13 @@ public final class ProxyClient implements AutoCloseable {
     return tcp;
   }
 
-  /// Updates the rates in [#engine]. Call it about once per second.
+  /// Samples the traffic counters to update the rates that [#engine()] reports. Call it about once
+  /// per second.
   public void tick() {
     boolean _ = rates.sample();
   }
 
-  /// The packet backend and its traffic rates.
+  /// Returns the packet engine's status: the backend in use and its traffic rates.
   public EngineStatus engine() {
     return EngineStatus.of(engine, rates);
   }

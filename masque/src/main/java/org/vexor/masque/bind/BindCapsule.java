@@ -7,12 +7,15 @@ import org.vexor.masque.capsule.CapsuleWriter;
 import org.vexor.masque.capsule.Varint;
 import org.vexor.packet.Endpoint;
 
-/// A capsule of bound UDP, which maps a context ID to a peer.
+/// A capsule of bound UDP (draft-ietf-masque-connect-udp-listen). These capsules open and close
+/// contexts. A context tells the receiver how to find the remote peer of each datagram that carries
+/// its ID.
 public sealed interface BindCapsule {
   /// COMPRESSION_ASSIGN: registers a context.
   ///
-  /// @param peer the context's only peer; empty for the uncompressed context, whose datagrams have
-  ///   a [PeerHeader]
+  /// @param context the context ID
+  /// @param peer the only peer of a compressed context; empty for the uncompressed context, in
+  ///   which each datagram names its peer in a [PeerHeader]
   record Assign(long context, Optional<Endpoint> peer) implements BindCapsule {}
 
   /// COMPRESSION_ACK: accepts a context.
@@ -24,6 +27,7 @@ public sealed interface BindCapsule {
   /// The context ID.
   long context();
 
+  /// Returns the capsule type code that the draft assigns.
   private static long type(BindCapsule capsule) {
     return switch (capsule) {
       case Assign _ -> 0x11;
@@ -32,12 +36,14 @@ public sealed interface BindCapsule {
     };
   }
 
-  /// Whether `type` is one of these capsule types.
+  /// Returns whether `type` is the capsule type of [Assign], [Ack] or [Close].
   static boolean isOne(long type) {
     return type >= 0x11 && type <= 0x13;
   }
 
-  /// Parses the value of such a capsule; empty if it is malformed.
+  /// Parses a capsule's value, and returns empty if it is malformed.
+  ///
+  /// @param type a capsule type for which [#isOne] is true
   static Optional<BindCapsule> read(long type, ByteBuf value) {
     long context = Varint.read(value);
     if (context == Varint.INCOMPLETE) {
@@ -57,7 +63,8 @@ public sealed interface BindCapsule {
         : Optional.empty();
   }
 
-  /// Encodes type, length and value into a new buffer.
+  /// Encodes this capsule's type, length and value into a new buffer, which the caller must
+  /// release.
   default ByteBuf encode(ByteBufAllocator allocator) {
     ByteBuf value = allocator.buffer(Varint.MAX_BYTES + PeerHeader.MAX_BYTES);
     try {

@@ -18,7 +18,9 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 
-/// The request and response of bound UDP, and the client's handling of its capsules.
+/// Builds and parses the request and response of bound UDP (draft-ietf-masque-connect-udp-listen),
+/// with which a client obtains a public UDP port on the proxy. Also handles the capsules on the
+/// client side.
 public final class BoundRequest {
   /// The wildcard for the target's host and port.
   public static final String ANY = "*";
@@ -26,7 +28,8 @@ public final class BoundRequest {
   private static final String BIND = "connect-udp-bind";
   private static final String PUBLIC_ADDRESS = "proxy-public-address";
 
-  /// The client's uncompressed context, the only one it uses. Clients allocate even IDs.
+  /// The ID of the uncompressed context, which is the only context that the client uses. Context
+  /// IDs that a client allocates must be even.
   private static final long CONTEXT = 2;
 
   private BoundRequest() {}
@@ -41,7 +44,8 @@ public final class BoundRequest {
         template.authority(), path, extra.with(BIND, CapsuleProtocol.VALUE));
   }
 
-  /// Whether a request asks for bound UDP, regardless of its path.
+  /// Returns whether a request is CONNECT-UDP with the `connect-udp-bind` field set. The path is
+  /// not checked.
   public static boolean isOne(RequestHead head) {
     return head.isConnectUdp() && CapsuleProtocol.isSet(head.fields().values(BIND));
   }
@@ -96,10 +100,10 @@ public final class BoundRequest {
     flow.flush();
   }
 
-  /// Handles a capsule on the client. The proxy's own contexts are rejected, since the uncompressed
-  /// one suffices.
+  /// Handles a capsule that the client received. Contexts that the proxy tries to register are
+  /// rejected, because the client's uncompressed context already covers all peers.
   ///
-  /// @return whether the capsule is valid
+  /// @return false if the capsule is malformed or violates the protocol
   public static boolean received(UdpFlow flow, long type, ByteBuf value) {
     Optional<BindCapsule> capsule = BindCapsule.read(type, value);
     return switch (capsule.orElse(new BindCapsule.Ack(0))) {

@@ -3,10 +3,13 @@ package org.vexor.masque.bind;
 import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
-/// The prefix of an uncompressed bound UDP payload: the peer's IP version, address and port. An
-/// instance is reused for parsing. Not thread-safe.
+/// The header that precedes each payload in the uncompressed context of bound UDP. It holds the
+/// remote peer's IP version, address and port. Addresses are passed as their upper and lower 64
+/// bits (`high` and `low`), as in [Endpoint]. An instance holds the last header that it parsed, and
+/// can be reused. Not thread-safe.
 public final class PeerHeader {
-  /// The IP version field; 0 denotes the uncompressed context in a capsule.
+  /// The value of the IP version field with which a COMPRESSION_ASSIGN capsule registers the
+  /// uncompressed context. No address follows it.
   static final int NO_ADDRESS = 0;
 
   static final int IPV4 = 4;
@@ -15,7 +18,7 @@ public final class PeerHeader {
   private static final int IPV4_BYTES = 1 + 4 + 2;
   private static final int IPV6_BYTES = 1 + 16 + 2;
 
-  /// The length for an IPv6 peer.
+  /// The maximum length of the header, which is its length for an IPv6 peer.
   public static final int MAX_BYTES = IPV6_BYTES;
 
   private long high;
@@ -69,7 +72,7 @@ public final class PeerHeader {
     return port;
   }
 
-  /// The peer's address and port; allocates.
+  /// Returns the peer's address and port as a newly allocated object.
   public Endpoint endpoint() {
     return new Endpoint(high, low, port);
   }

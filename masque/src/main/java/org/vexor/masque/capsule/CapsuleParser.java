@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
-/// Incremental parser for the capsules of a byte stream. Not thread-safe.
+/// An incremental parser for the capsules (RFC 9297 §3.2) of a byte stream. Not thread-safe.
 ///
 /// A value that is contiguous in the input is passed on as a slice; only a fragmented value is
 /// copied.
@@ -28,8 +28,10 @@ public final class CapsuleParser implements AutoCloseable {
     MALFORMED
   }
 
-  /// @param allocator for reassembling fragmented values
-  /// @param maxValueBytes longer values are skipped
+  /// Creates a parser that passes capsules to `receiver`.
+  ///
+  /// @param allocator allocates the buffers in which fragmented values are reassembled
+  /// @param maxValueBytes the maximum length of a value; capsules with longer values are skipped
   public CapsuleParser(ByteBufAllocator allocator, CapsuleReceiver receiver, int maxValueBytes) {
     this.allocator = allocator;
     this.receiver = receiver;
@@ -41,7 +43,7 @@ public final class CapsuleParser implements AutoCloseable {
   /// @param in released by the caller
   /// @return false once the stream is malformed, which is permanent
   public boolean parse(ByteBuf in) {
-    // An empty value must be delivered although no byte is readable.
+    // A capsule with an empty value is complete even if no more bytes are readable.
     while (state != State.MALFORMED && (in.isReadable() || isValueComplete())) {
       switch (state) {
         case HEADER -> readHeader(in);
@@ -149,7 +151,7 @@ public final class CapsuleParser implements AutoCloseable {
     return value == null ? 0 : value.capacity();
   }
 
-  /// Releases an incomplete value. Idempotent.
+  /// Stops the parser and releases the buffer of an incomplete value. Idempotent.
   @Override
   public void close() {
     state = State.MALFORMED;

@@ -17,6 +17,6 @@ public interface CapsuleReceiver {
 
   /// Called for a capsule that is skipped.
   ///
-  /// @param tooLong true if it was wanted, but exceeds the parser's limit
+  /// @param tooLong true if [#wants] returned true but the value exceeds the parser's limit
   default void skipped(long type, long lengthBytes, boolean tooLong) {}
 }

@@ -47,7 +47,7 @@ public final class Varint {
     }
   }
 
-  /// The size of the encoding that starts with this byte.
+  /// Returns the length in bytes of the encoded integer that starts with `firstByte`.
   public static int lengthOfForm(int firstByte) {
     return 1 << ((firstByte & 0xff) >>> 6);
   }

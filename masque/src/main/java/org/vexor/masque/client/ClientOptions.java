@@ -11,12 +11,14 @@ import org.vexor.quic.tls.TlsOptions;
 ///
 /// @param template the proxy's URI template
 /// @param tls server verification and the optional client certificate; the client sets ALPN itself
-/// @param credentials sent with each request
-/// @param versions the allowed HTTP versions, in order of preference
+/// @param credentials the credentials that are sent with each request
+/// @param versions the allowed HTTP versions; the newest is preferred, regardless of the order
+///   given
 /// @param quic QUIC options for HTTP/3; the maximum packet size limits the payload size
-/// @param http3 whether HTTP datagrams are offered
-/// @param times timeouts
-/// @param links the maximum number of connections; more are opened when the stream limit is reached
+/// @param http3 HTTP/3 options, such as whether HTTP Datagrams are offered
+/// @param times timeouts and retry intervals
+/// @param links the maximum number of connections to the proxy; a further connection is opened only
+///   when the existing ones have reached their stream limit
 /// @param queue the maximum number of queued payloads per open tunnel
 /// @param initialQueue the maximum number of queued payloads before a tunnel is open
 public record ClientOptions(
@@ -34,7 +36,8 @@ public record ClientOptions(
   private static final int QUEUE = 256;
   private static final int INITIAL_QUEUE = 64;
 
-  /// The control stream, two QPACK streams, and reserved (GREASE) streams.
+  /// The number of unidirectional streams that the proxy may open: the HTTP/3 control stream, two
+  /// QPACK streams, and a margin for reserved (GREASE) streams.
   private static final int UNIDIRECTIONAL_STREAMS = 16;
 
   public ClientOptions {
@@ -111,6 +114,7 @@ public record ClientOptions(
         template, tls, credentials, versions, quic, http3, changed, links, queue, initialQueue);
   }
 
+  /// Returns a copy with new values for `queue` and `initialQueue`, in that order.
   public ClientOptions withQueues(int changed, int changedInitial) {
     return new ClientOptions(
         template, tls, credentials, versions, quic, http3, times, links, changed, changedInitial);

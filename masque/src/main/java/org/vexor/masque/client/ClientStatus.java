@@ -7,9 +7,9 @@ import org.vexor.masque.http.HttpVersion;
 
 /// A snapshot of the client's connection to its proxy.
 ///
-/// @param phase the state
+/// @param phase the state of the connection
 /// @param version the HTTP version in use; empty without a connection
-/// @param reason why it is not ready; empty if it is
+/// @param reason why the connection is degraded or the proxy is unreachable; empty in other phases
 /// @param since when the phase or version last changed
 public record ClientStatus(
     Phase phase, Optional<HttpVersion> version, String reason, Instant since) {
@@ -27,7 +27,7 @@ public record ClientStatus(
     CLOSED
   }
 
-  /// `ready over HTTP/3`, `degraded over HTTP/2: reason`.
+  /// Returns a summary such as `ready over HTTP/3` or `degraded over HTTP/2: reason`.
   @Override
   public String toString() {
     String over = version.map(used -> " over " + used.label()).orElse("");

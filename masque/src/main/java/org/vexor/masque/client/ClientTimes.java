@@ -5,16 +5,18 @@ import java.util.List;
 
 /// The client's timeouts and intervals.
 ///
-/// @param handshake the timeout of a handshake, and of the proxy's SETTINGS; a lossy satellite link
-///   takes seconds
-/// @param headStart how long HTTP/3 is tried before TCP, once its port and keys are ready
+/// @param handshake the timeout for a handshake and for the arrival of the proxy's SETTINGS frame;
+///   on a lossy satellite link these take seconds
+/// @param headStart how long HTTP/3 is tried alone before a TCP connection is tried as well,
+///   counted from when the UDP socket and TLS keys are ready
 /// @param firstPause the initial retry backoff, which doubles with each failure
 /// @param longestPause the maximum backoff between connection attempts
 /// @param longestRefusalPause the maximum backoff for a tunnel that the proxy refuses
-/// @param returnInterval between attempts to return to HTTP/3 after a fallback
-/// @param probeInterval between liveness probes
-/// @param deadAfter the silence after which another connection is opened; TCP tunnels cannot move,
-///   and wait for the transport's own timeout
+/// @param returnInterval the interval between attempts to return to HTTP/3 after a fallback to TCP
+/// @param probeInterval the interval between liveness probes
+/// @param deadAfter how long the proxy may be unresponsive before a replacement connection is
+///   opened. TCP tunnels cannot migrate, so they stay on the old connection until it recovers or
+///   times out.
 public record ClientTimes(
     Duration handshake,
     Duration headStart,
@@ -24,7 +26,8 @@ public record ClientTimes(
     Duration returnInterval,
     Duration probeInterval,
     Duration deadAfter) {
-  /// Detects a dead proxy within 2 s, and its return within 1 s.
+  /// The defaults, which detect an unresponsive proxy in about 2 s, and retry at least once per
+  /// second.
   public static final ClientTimes DEFAULT =
       new ClientTimes(
           Duration.ofSeconds(10),
@@ -52,7 +55,8 @@ public record ClientTimes(
     }
   }
 
-  /// A copy with other timings for the race between HTTP versions.
+  /// Returns a copy with new values for `handshake`, `headStart` and `returnInterval`, which govern
+  /// the choice between HTTP versions.
   public ClientTimes withRace(Duration newHandshake, Duration newHeadStart, Duration newReturn) {
     return new ClientTimes(
         newHandshake,

@@ -55,8 +55,11 @@ public sealed interface Credentials {
     }
   }
 
-  /// The header fields for a request. Extended CONNECT addresses a resource of the proxy, and
-  /// proxies differ in which field they read, so it gets both.
+  /// Returns the header fields that carry these credentials.
+  ///
+  /// Extended CONNECT gets both `Proxy-Authorization` and `Authorization`, because it addresses a
+  /// resource on the proxy and implementations differ in which field they read. Plain CONNECT gets
+  /// only `Proxy-Authorization`.
   ///
   /// @param tunnel true for Extended CONNECT, false for plain CONNECT
   FieldLines fields(boolean tunnel);

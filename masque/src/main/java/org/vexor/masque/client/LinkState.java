@@ -6,23 +6,26 @@ import java.util.List;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.link.ProxyLink;
 
-/// The state that [ProxyConnections] holds for one connection. Confined to the control loop.
+/// The state that [ProxyConnections] holds for one connection to the proxy. Confined to the
+/// client's control event loop.
 final class LinkState {
-  /// The timeouts of QUIC (RFC 9000 §10.1) and TCP (RFC 1122 §4.2.3.5), so that a connection
-  /// survives a network outage.
+  /// How long a connection may be unresponsive before it is closed. These are the usual timeouts of
+  /// QUIC (RFC 9000 §10.1) and TCP (RFC 1122 §4.2.3.5), long enough to survive a short network
+  /// outage.
   private static final Duration QUIC_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration TCP_TIMEOUT = Duration.ofSeconds(100);
 
-  /// After a short outage the old connection often recovers just after a new one is established.
+  /// How long a replacement connection must exist before requests migrate to it. After a short
+  /// outage, the old connection often recovers just after the replacement is established.
   private static final long MIGRATION_DELAY_NS = Duration.ofSeconds(3).toNanos();
 
   final ProxyLink link;
   int tunnels;
   boolean isAtStreamLimit;
 
-  /// Whether the proxy has stopped responding, so that a replacement is being opened. Its streams
-  /// stay open meanwhile.
+  /// Whether the proxy has stopped responding on this connection, which is therefore being
+  /// replaced. The connection's streams stay open meanwhile.
   boolean isSuspect;
 
   private final long sinceNs;
@@ -36,13 +39,14 @@ final class LinkState {
     this.probedNs = nowNs;
   }
 
-  /// Registers a granted request that can move to another connection.
+  /// Registers an accepted request that can migrate to another connection.
   void addMovable(MovableRequest request) {
     movable.removeIf(each -> !each.isOpen());
     movable.add(request);
   }
 
-  /// Moves the movable requests, once the other connection has existed for a while.
+  /// Makes the movable requests abandon this connection, provided that `other` is older than
+  /// [#MIGRATION_DELAY_NS].
   void migrateTo(LinkState other, long nowNs, String why) {
     if (nowNs - other.sinceNs > MIGRATION_DELAY_NS) {
       movable.stream().filter(MovableRequest::isOpen).forEach(each -> each.move(why));
@@ -50,24 +54,29 @@ final class LinkState {
     }
   }
 
-  /// Sends a liveness probe. Missed probes are counted rather than elapsed time, so that a
-  /// suspended process does not misjudge the proxy.
+  /// Sends a liveness probe, and counts the previous probe as missed if nothing was received since.
+  /// Counting probes instead of elapsed time prevents a false timeout after this process was
+  /// suspended.
   void probe(long nowNs) {
     long quietNs = link.probe(nowNs);
     missedProbes = quietNs < nowNs - probedNs ? 0 : missedProbes + 1;
     probedNs = nowNs;
   }
 
-  /// Whether the consecutive missed probes span more than `timeout`.
+  /// Returns whether the consecutive missed probes, sent once per `interval`, span more than
+  /// `timeout`.
   boolean isSilent(Duration interval, Duration timeout) {
     return missedProbes > timeout.dividedBy(interval);
   }
 
+  /// Returns whether the connection has been unresponsive for longer than its transport's timeout.
+  ///
+  /// @param interval the interval between probes
   boolean isLost(Duration interval) {
     return isSilent(interval, link.version() == HttpVersion.HTTP_3 ? QUIC_TIMEOUT : TCP_TIMEOUT);
   }
 
-  /// Whether it has no tunnels or streams.
+  /// Returns whether the connection carries no tunnels and no other streams.
   boolean isUnused() {
     return tunnels == 0 && link.openStreams() == 0;
   }

@@ -14,12 +14,15 @@ import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// The data path of a client tunnel: an MPSC queue, drained into the current flow.
+/// The data path of a client's UDP tunnel, which outlives reconnections. Any thread may add
+/// payloads to its queue. The queue is drained into the active [UdpFlow], which is the request
+/// stream that currently carries the tunnel.
 ///
-/// Only the event loop of the active flow drains the queue. A flow is activated on its own loop,
-/// after its predecessor was deactivated on that one's.
+/// The queue allows only one consumer, which is the event loop of the active flow. Therefore the
+/// previous flow is deactivated on its event loop before the next flow is activated on its own.
 final class ManagedTunnel implements UdpTunnel {
-  /// Payloads per drain task, so that other work is not starved.
+  /// The maximum number of payloads that one drain task sends, so that other tasks on the event
+  /// loop are not starved.
   private static final int DRAIN_LIMIT = 256;
 
   private final UdpTarget target;
@@ -169,7 +172,8 @@ final class ManagedTunnel implements UdpTunnel {
     return true;
   }
 
-  /// Whether this is a bound UDP port.
+  /// Returns whether this tunnel is a public port bound on the proxy, rather than a tunnel to one
+  /// target.
   boolean isBound() {
     return target.equals(MasqueClient.ANY_TARGET);
   }
@@ -179,12 +183,13 @@ final class ManagedTunnel implements UdpTunnel {
     return active == null ? List.of() : publicAddresses;
   }
 
-  /// Call it on the flow's event loop, before the flow is activated.
+  /// Sets the public addresses of a bound port. Call it on the flow's event loop, before the flow
+  /// is activated.
   void publicAddresses(List<Endpoint> addresses) {
     publicAddresses = addresses;
   }
 
-  /// Payloads sent as capsules since the tunnel last opened. Thread-safe.
+  /// Returns the number of payloads sent as capsules since the tunnel last opened. Thread-safe.
   long capsules() {
     return flowCounters.capsulesSent() - capsulesBefore;
   }
@@ -194,12 +199,13 @@ final class ManagedTunnel implements UdpTunnel {
     return flowCounters.received() > receivedBefore;
   }
 
-  /// The active flow.
+  /// Returns the active flow, or empty while the tunnel is not open.
   Optional<UdpFlow> active() {
     return Optional.ofNullable(active);
   }
 
-  /// Call it on the flow's event loop.
+  /// Updates the maximum payload size and notifies the listener, if `flow` is the active flow. Call
+  /// it on the flow's event loop.
   @SuppressWarnings("ReferenceEquality") // compares identity
   void maxPayloadChanged(UdpFlow flow) {
     if (active == flow) {
@@ -208,6 +214,7 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
+  /// Sets the state and notifies the listener, unless the tunnel is closed.
   void state(TunnelState now) {
     if (!closed) {
       state = now;
@@ -215,8 +222,8 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
-  /// Reports the tunnel as lost while the proxy is silent; the flow stays active. Call it on the
-  /// control loop.
+  /// Reports the tunnel as lost because the proxy is unresponsive; the flow stays active. Call it
+  /// on the control event loop.
   void suspect(String why) {
     if (state instanceof TunnelState.Open open) {
       stateBeforeSilence = Optional.of(open);
@@ -224,7 +231,7 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
-  /// Restores the state after the proxy responded again. Call it on the control loop.
+  /// Reverts [#suspect] after the proxy has responded again. Call it on the control event loop.
   void recover() {
     if (active != null && state instanceof TunnelState.Lost) {
       stateBeforeSilence.ifPresent(this::state);
@@ -236,8 +243,8 @@ final class ManagedTunnel implements UdpTunnel {
     return closed;
   }
 
-  /// Drops the queued payloads of a closed tunnel. Thread-safe, since nothing else drains without
-  /// an active flow.
+  /// Drops the queued payloads of a closed tunnel. Any thread may call this: it polls the queue
+  /// only when no flow is active, so no event loop is draining the queue at the same time.
   private synchronized void discard() {
     if (active == null) {
       ByteBuf next = queue.poll();

@@ -21,10 +21,13 @@ import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.DatagramTransport;
 
-/// A client of one MASQUE proxy, which connects at once and reconnects automatically. Thread-safe;
-/// do not call [#close] on its event loops.
+/// A client of one MASQUE proxy. It starts connecting when it is created, and reconnects
+/// automatically. Thread-safe; do not call [#close] on its event loops.
+///
+/// Connections are managed on one of the event loops that the caller provides, called the control
+/// event loop.
 public final class MasqueClient implements AutoCloseable {
-  /// The wildcard target of a bound port.
+  /// The placeholder target of a tunnel that [#bind] creates. Its port is not used.
   static final UdpTarget ANY_TARGET = new UdpTarget(BoundRequest.ANY, Optional.empty(), 0xffff);
 
   private final ClientOptions options;
@@ -77,11 +80,11 @@ public final class MasqueClient implements AutoCloseable {
     connections = new ProxyConnections(control, options, dialers, statusPublisher);
   }
 
-  /// Starts connecting.
+  /// Creates a client and starts connecting.
   ///
-  /// @param udp for HTTP/3; the caller owns its event loops
-  /// @param tcp for HTTP/2 and HTTP/1.1; the caller owns its event loops
-  /// @throws IllegalArgumentException if no allowed HTTP version has its transport
+  /// @param udp the transport for HTTP/3; the caller owns its event loops
+  /// @param tcp the transport for HTTP/2 and HTTP/1.1; the caller owns its event loops
+  /// @throws IllegalArgumentException if no transport is given for any of the allowed HTTP versions
   public static MasqueClient start(
       ClientOptions options, Optional<DatagramTransport> udp, Optional<TcpTransport> tcp) {
     return start(options, udp, tcp, ProxyResolver.SYSTEM);
@@ -126,7 +129,7 @@ public final class MasqueClient implements AutoCloseable {
         RequestHead.connectTcp(target, options.credentials().fields(false)), handler);
   }
 
-  /// Sends any other request.
+  /// Sends an arbitrary request to the proxy, such as CONNECT-IP.
   ///
   /// @param handler called on the stream's event loop
   public void request(RequestHead head, ResponseHandler handler) {
@@ -138,7 +141,7 @@ public final class MasqueClient implements AutoCloseable {
     return statusPublisher.status();
   }
 
-  /// Adds a listener for changes of [#status], which is called on the control loop.
+  /// Adds a listener that is called on the control event loop whenever [#status] changes.
   public void onStatus(Consumer<ClientStatus> listener) {
     statusPublisher.listen(listener);
   }
@@ -157,8 +160,8 @@ public final class MasqueClient implements AutoCloseable {
     return onControl(connections::linkCount);
   }
 
-  /// The maximum UDP payload of a new tunnel, which grows during path MTU discovery; 0 without a
-  /// connection.
+  /// Returns the maximum UDP payload size of a new tunnel, or 0 without a connection. The size
+  /// grows during path MTU discovery.
   public int maxPayloadBytes() {
     return onControl(connections::maxPayloadBytes);
   }

@@ -2,9 +2,10 @@ package org.vexor.masque.client;
 
 import org.vexor.masque.http.ResponseHandler;
 
-/// A request that can be repeated on another connection when its own goes silent. Thread-safe.
+/// The response handler of a request that can be sent again on another connection when its current
+/// connection becomes unresponsive. Thread-safe.
 public interface MovableRequest extends ResponseHandler {
-  /// Whether its stream is still open.
+  /// Returns whether the request's stream is still open.
   boolean isOpen();
 
   /// Abandons the stream, so that the request is sent again on a new connection.

@@ -18,13 +18,17 @@ import org.vexor.masque.link.LinkRace;
 import org.vexor.masque.link.ProxyLink;
 import org.vexor.quic.cache.Backoff;
 
-/// Maintains the connections to the proxy: connects, probes, fails over, and returns to the
-/// preferred HTTP version. Confined to the control loop unless noted.
+/// Maintains the client's connections to the proxy: connects, probes for liveness, fails over, and
+/// returns to the preferred HTTP version. Confined to the client's control event loop unless noted.
+///
+/// An active connection accepts new tunnels. A retired connection accepts none, and is closed once
+/// it is unused. A connection is retired when one with a better HTTP version exists, or when it is
+/// suspect, which means that the proxy has stopped responding on it.
 final class ProxyConnections {
   private static final Duration REDIAL_INTERVAL = Duration.ofMillis(400);
 
-  /// The number of rapid attempts, which cover the first seconds of an outage. After that the
-  /// regular retries reconnect just as quickly.
+  /// The number of extra connection attempts that [#redial] makes in the first seconds of an
+  /// outage. In a longer outage, only the regular retries with backoff continue.
   private static final int REDIALS = 8;
 
   private final EventLoop control;
@@ -41,7 +45,9 @@ final class ProxyConnections {
   private int failures;
   private boolean closed;
 
-  /// @param dialers in order of preference
+  /// Creates an instance that connects once [#start] is called.
+  ///
+  /// @param dialers the dialers, in order of preference
   ProxyConnections(
       EventLoop control, ClientOptions options, List<Dialer> dialers, StatusPublisher status) {
     this.control = control;
@@ -83,6 +89,8 @@ final class ProxyConnections {
             TimeUnit.NANOSECONDS);
   }
 
+  /// Races the dialers against each other, unless a connection exists or is being opened. Retries
+  /// with backoff if all of them fail.
   private void race() {
     if (closed || isDialing || !links.isEmpty()) {
       return;
@@ -146,8 +154,7 @@ final class ProxyConnections {
     requests.retryQueued();
   }
 
-  /// Retires connections with a less preferred HTTP version than the best one. They get no new
-  /// tunnels, and their existing tunnels migrate.
+  /// Retires the connections whose HTTP version is less preferred than that of the best connection.
   private void retireWorse() {
     ProxyLink best = links.getFirst().link;
     links.removeIf(
@@ -161,8 +168,8 @@ final class ProxyConnections {
     closeUnused();
   }
 
-  /// Closes retired connections that are unused. A suspect one is kept while there is no other,
-  /// since it may recover first.
+  /// Closes retired connections that are unused. A suspect connection is kept while there is no
+  /// active one, because it may recover before a replacement is established.
   void closeUnused() {
     retired.removeIf(
         linkState -> {
@@ -174,7 +181,8 @@ final class ProxyConnections {
         });
   }
 
-  /// Called when a connection closes or receives GOAWAY. After GOAWAY its tunnels continue.
+  /// Called when a connection closes or receives GOAWAY. After GOAWAY, the tunnels that are already
+  /// open on the connection keep working.
   private void onClosed(LinkState linkState, String why) {
     boolean wasActive = links.remove(linkState);
     retired.remove(linkState);
@@ -198,8 +206,9 @@ final class ProxyConnections {
     failures = 0;
   }
 
-  /// Marks an unresponsive connection as suspect, and starts replacing it. Tunnels migrate if they
-  /// can; TCP tunnels wait.
+  /// Retires an unresponsive connection as suspect, and opens a replacement if no active connection
+  /// remains. UDP tunnels and [MovableRequest]s migrate to the replacement. TCP tunnels cannot
+  /// migrate, and wait for the old connection to recover.
   private void suspect(LinkState linkState) {
     linkState.isSuspect = true;
     boolean _ = links.remove(linkState);
@@ -223,8 +232,9 @@ final class ProxyConnections {
     }
   }
 
-  /// Starts further attempts at short intervals. A restarting proxy loses the first Initial packet,
-  /// which QUIC retransmits only after one and then three seconds.
+  /// Starts up to `remainingAttempts` extra connection attempts at short intervals, until a
+  /// connection exists. This speeds up reconnecting to a proxy that is restarting: the first QUIC
+  /// Initial packet is lost, and QUIC retransmits it only after one second and again after three.
   private void redial(int times) {
     var _ =
         control.schedule(
@@ -275,7 +285,7 @@ final class ProxyConnections {
       } else if (linkState.isSuspect && !links.isEmpty()) {
         linkState.migrateTo(links.getFirst(), nowNs, silenceReason());
       }
-      // The proxy raises its stream limit without notice.
+      // Try the connection again, because no event reports a raised stream limit.
       linkState.isAtStreamLimit = false;
     }
     closeUnused();
@@ -289,6 +299,7 @@ final class ProxyConnections {
     return all;
   }
 
+  /// Updates the client's status with whether the proxy appears to ignore DATAGRAM capsules.
   private void checkCapsules() {
     if (!links.isEmpty()) {
       status.setCapsulesIgnored(tunnels.areCapsulesIgnored(System.nanoTime()));
@@ -322,8 +333,8 @@ final class ProxyConnections {
                 control);
   }
 
-  /// A connection with capacity for a stream. If there is none, opens another within the limit, and
-  /// returns empty.
+  /// Returns an active connection that has not reached its stream limit. If all have reached it,
+  /// returns empty and starts opening another connection, up to the configured maximum.
   Optional<LinkState> availableLink() {
     Optional<LinkState> found =
         links.stream().filter(linkState -> !linkState.isAtStreamLimit).findFirst();
@@ -338,7 +349,7 @@ final class ProxyConnections {
     return links.contains(linkState);
   }
 
-  /// Sends a request that is not a managed UDP tunnel. Thread-safe.
+  /// Sends a request other than that of a [ManagedTunnel]. Thread-safe.
   void request(RequestHead head, ResponseHandler handler) {
     control.execute(() -> requests.send(head, handler));
   }

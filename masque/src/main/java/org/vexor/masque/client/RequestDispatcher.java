@@ -12,12 +12,15 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
 
-/// Sends requests other than managed UDP tunnels. It retries those that the proxy did not process,
-/// and queues them for a limited time while no stream is available. Confined to the control loop.
+/// Sends the client's requests other than those of [ManagedTunnel]s. It retries requests that the
+/// proxy did not process, and queues requests for a limited time while no stream is available.
+/// Confined to the client's control event loop.
 final class RequestDispatcher {
+  /// How long a request is queued while all connections are at their stream limit.
   private static final long STREAM_WAIT_NS = Duration.ofSeconds(10).toNanos();
 
-  /// Without a connection a request fails sooner, allowing only for a quick reconnect.
+  /// How long a request is queued while there is no connection. This allows only for a quick
+  /// reconnect.
   private static final long CONNECTION_WAIT_NS = Duration.ofSeconds(2).toNanos();
 
   private static final int MAX_ATTEMPTS = 4;

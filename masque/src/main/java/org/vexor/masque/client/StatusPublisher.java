@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.vexor.masque.client.ClientStatus.Phase;
 import org.vexor.masque.http.HttpVersion;
 
-/// Publishes the [ClientStatus], and logs each change except closing. Written on the control loop;
-/// reads are thread-safe.
+/// Holds the [ClientStatus] and notifies listeners of changes. It logs each change of phase or HTTP
+/// version, except closing. Updates must run on the client's control event loop; reads are
+/// thread-safe.
 final class StatusPublisher {
   private static final System.Logger LOG = System.getLogger(StatusPublisher.class.getName());
 
@@ -39,6 +40,7 @@ final class StatusPublisher {
     listeners.add(listener);
   }
 
+  /// Records why a dialer failed, to explain a fallback to a less preferred HTTP version.
   void dialFailed(String dialerName, String why) {
     dialFailures.put(dialerName, why);
     if (status.phase() == Phase.DEGRADED && status.reason().isEmpty()) {

@@ -17,7 +17,8 @@ import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
 import org.vexor.packet.Endpoint;
 
-/// One request for a tunnel, and the flow that results. Confined to the stream's event loop.
+/// One attempt to open a [ManagedTunnel]: handles the proxy's response to the request, and then the
+/// events of the resulting [UdpFlow]. Confined to the stream's event loop.
 final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   private final ManagedTunnel tunnel;
   private final Outcome outcome;
@@ -27,16 +28,17 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
 
   /// Receives the attempt's result, on the stream's event loop.
   interface Outcome {
-    /// The flow is active.
+    /// Called when the proxy has accepted the request and the flow is active.
     void opened();
 
-    /// The proxy's response does not grant a tunnel.
+    /// Called when the proxy's response does not establish a tunnel.
     void refused(ResponseHead head);
 
-    /// There was no response.
+    /// Called when the request failed without a response.
     void failed(RequestFailure failure);
 
-    /// The flow ended, and not because the tunnel was closed or moved.
+    /// Called when the flow has ended unexpectedly, that is, not because the tunnel was closed or
+    /// migrated.
     void lost(FlowEnd end);
   }
 
@@ -65,7 +67,8 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
     return flow;
   }
 
-  /// Deactivates the previous flow on its event loop, and then activates the new one on its own.
+  /// Deactivates the previous flow on its event loop, and then activates the new flow on the new
+  /// flow's event loop.
   private void replace(UdpFlow previous, UdpFlow flow, ResponseHead head) {
     EventLoop loop = flow.stream().eventLoop();
     previous.stream()

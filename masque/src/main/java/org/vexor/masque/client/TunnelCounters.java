@@ -3,19 +3,20 @@ package org.vexor.masque.client;
 import java.util.Map;
 import org.vexor.masque.http.FlowDrop;
 
-/// A snapshot of a tunnel's payload counters. At rest, `offered` equals `sent` plus `queued` plus
-/// the outbound drops.
+/// A snapshot of a tunnel's payload counters. While no payload is being processed, `offered` equals
+/// `sent` plus `queued` plus the outbound drops.
 ///
-/// @param offered passed to [UdpTunnel#send]
-/// @param sent passed to the connection
-/// @param capsulesSent the part of `sent` that used capsules
-/// @param received delivered to the listener
-/// @param queued waiting in the tunnel's queue
-/// @param queueFull dropped because that queue was full
-/// @param notOpen dropped because the tunnel was closed, or not yet open with its initial queue
-///   full
-/// @param flow dropped on the connection, by reason
-/// @param opened how often the tunnel has opened
+/// @param offered payloads passed to [UdpTunnel#send]
+/// @param sent payloads passed to the connection
+/// @param capsulesSent those of the `sent` payloads that were sent as capsules rather than QUIC
+///   datagrams
+/// @param received payloads delivered to the listener
+/// @param queued payloads waiting in the tunnel's queue
+/// @param queueFull payloads dropped because the tunnel's queue was full
+/// @param notOpen payloads dropped because the tunnel was closed, or was not yet open and its
+///   initial queue was full
+/// @param flow payloads dropped by the request stream that carries the tunnel, by reason
+/// @param opened the number of times that the tunnel has opened
 public record TunnelCounters(
     long offered,
     long sent,

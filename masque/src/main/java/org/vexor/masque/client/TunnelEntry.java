@@ -2,26 +2,28 @@ package org.vexor.masque.client;
 
 import java.util.Optional;
 
-/// The control state of one tunnel. Confined to the control loop.
+/// The state that [TunnelOpener] holds for one tunnel. Confined to the client's control event loop.
 final class TunnelEntry {
   final ManagedTunnel tunnel;
 
-  /// The connection that carries it, or on which it is being opened.
+  /// The connection that carries the tunnel, or on which the tunnel is being opened.
   Optional<LinkState> link = Optional.empty();
 
-  /// Whether a response is pending.
+  /// Whether the tunnel's request is waiting for the proxy's response.
   boolean opening;
 
-  /// Consecutive refusals and losses, for the backoff.
+  /// The number of consecutive times that the tunnel was refused or lost, which determines the
+  /// retry backoff.
   int failures;
 
-  /// The `System.nanoTime` at which it last opened.
+  /// The `System.nanoTime` at which the tunnel last opened.
   long openedNs;
 
   TunnelEntry(ManagedTunnel tunnel) {
     this.tunnel = tunnel;
   }
 
+  /// Assigns the tunnel to another connection, and updates both connections' tunnel counts.
   void moveTo(LinkState next) {
     detach();
     link = Optional.of(next);
@@ -32,7 +34,7 @@ final class TunnelEntry {
     link.ifPresent(
         current -> {
           current.tunnels--;
-          // A stream has become available.
+          // The tunnel's stream is released, so the connection can take another.
           current.isAtStreamLimit = false;
         });
     link = Optional.empty();

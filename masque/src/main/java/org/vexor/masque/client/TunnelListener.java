@@ -2,23 +2,25 @@ package org.vexor.masque.client;
 
 import io.netty.buffer.ByteBuf;
 
-/// Receives a tunnel's payloads and state changes. Called on the event loop of its current
-/// connection, or for states also on the control loop; must not block.
+/// Receives a tunnel's payloads and state changes. Methods are called on the event loop of the
+/// tunnel's current connection, except that [#state] may also be called on the client's control
+/// event loop or by the thread that closes the tunnel. They must not block.
 public interface TunnelListener {
   /// Called with a UDP payload. It may be empty, and is valid only during the call.
   void payload(UdpTunnel tunnel, ByteBuf payload);
 
-  /// Called after a batch of payloads; the time to flush.
+  /// Called after each batch of payloads, so that the listener can flush its output.
   default void payloadsRead(UdpTunnel tunnel) {}
 
   /// Called when the tunnel's state changes.
   default void state(UdpTunnel tunnel, TunnelState state) {}
 
-  /// [UdpTunnel#maxPayloadBytes] has changed.
+  /// Called when [UdpTunnel#maxPayloadBytes] has changed.
   default void maxPayloadChanged(UdpTunnel tunnel) {}
 
-  /// An outbound payload was dropped because of its size.
+  /// Called when an outbound payload was dropped because it is too large.
   ///
-  /// @param largestBytes the current maximum
+  /// @param bytes the payload's size
+  /// @param largestBytes the current maximum payload size
   default void tooLarge(UdpTunnel tunnel, int bytes, int largestBytes) {}
 }

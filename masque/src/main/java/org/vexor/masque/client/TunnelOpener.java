@@ -18,10 +18,11 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.quic.cache.Backoff;
 
-/// Opens tunnels, reopens them with backoff, and moves them between connections. Confined to the
-/// control loop.
+/// Opens the client's UDP tunnels, reopens them with backoff, and migrates them between
+/// connections. Confined to the client's control event loop.
 final class TunnelOpener {
-  /// This many capsules without any response, for this long, suggest that the proxy ignores them.
+  /// The proxy is assumed to ignore capsules if a tunnel has sent at least this many, and has
+  /// received nothing within [#SILENCE_NS] of opening.
   private static final int MIN_UNANSWERED_CAPSULES = 3;
 
   private static final long SILENCE_NS = 5_000_000_000L;
@@ -81,7 +82,8 @@ final class TunnelOpener {
         head, new TunnelAttempt(entry.tunnel, new AttemptOutcome(entry, linkState)));
   }
 
-  /// Called for a new connection: opens the queued tunnels, and moves those on retired connections.
+  /// Called when a new connection is active. Opens the queued tunnels, and reopens those that are
+  /// not on an active connection.
   void onConnected() {
     List<TunnelEntry> all = new ArrayList<>(waiting);
     waiting.clear();
@@ -94,7 +96,7 @@ final class TunnelOpener {
     }
   }
 
-  /// Tries the first queued tunnel. Its success triggers the next.
+  /// Tries to open the first queued tunnel. When that tunnel has opened, the next one is tried.
   void openNextQueued() {
     waiting.stream().findFirst().ifPresent(this::open);
   }
@@ -108,18 +110,19 @@ final class TunnelOpener {
                 () -> open(entry), pause.pause(entry.failures).toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// Detaches a tunnel from its connection, which may free a stream for a queued one.
+  /// Detaches a tunnel from its connection, which may free a stream for a queued tunnel.
   private void detach(TunnelEntry entry) {
     entry.detach();
     connections.closeUnused();
     openNextQueued();
   }
 
-  /// Reports the tunnels of a silent connection as lost.
+  /// Reports the tunnels of an unresponsive connection as lost.
   void suspect(LinkState linkState, String why) {
     entriesOn(linkState).forEach(entry -> entry.tunnel.suspect(why));
   }
 
+  /// Reports the tunnels of a connection that responds again as open.
   void recover(LinkState linkState) {
     entriesOn(linkState).forEach(entry -> entry.tunnel.recover());
   }
@@ -210,8 +213,10 @@ final class TunnelOpener {
           });
     }
 
-    /// @param connection whether the connection failed; then there is no backoff, since
-    ///   reconnecting has its own
+    /// Reports the tunnel as lost and opens it again.
+    ///
+    /// @param connection whether the whole connection failed. In that case the tunnel does
+    ///   not back off, because reconnecting has its own backoff.
     private void reopen(String why, boolean connection) {
       if (!isRegistered(entry)) {
         return;
@@ -227,8 +232,9 @@ final class TunnelOpener {
     }
   }
 
-  /// Whether the proxy appears to ignore DATAGRAM capsules over HTTP/3. One target may be silent,
-  /// but such a proxy is silent on all tunnels.
+  /// Returns whether the proxy appears to ignore DATAGRAM capsules over HTTP/3. A single target may
+  /// simply not respond, so the result is false if any tunnel that uses capsules has received a
+  /// payload.
   boolean areCapsulesIgnored(long nowNs) {
     boolean isIgnored = false;
     for (TunnelEntry entry : entries.values()) {

@@ -9,10 +9,11 @@ import org.vexor.packet.Endpoint;
 public interface UdpTunnel extends AutoCloseable {
   UdpTarget target();
 
-  /// Sends a payload unreliably. A limited number are queued while the tunnel is not open.
+  /// Sends a payload without a delivery guarantee. While the tunnel is not open, a limited number
+  /// of payloads are queued.
   ///
-  /// @param payload released by the tunnel; may be empty
-  /// @return false if it was dropped, which is counted
+  /// @param payload the payload, which may be empty; the tunnel releases it
+  /// @return false if the payload was dropped; drops appear in [#counters]
   boolean send(ByteBuf payload);
 
   /// Whether [#send] would queue a payload now.
@@ -24,11 +25,13 @@ public interface UdpTunnel extends AutoCloseable {
 
   TunnelState state();
 
-  /// The public addresses of an open bound port; otherwise empty.
+  /// Returns the public addresses that the proxy assigned, if this tunnel is open and was created
+  /// by [MasqueClient#bind]. Otherwise returns an empty list.
   default List<Endpoint> publicAddresses() {
     return List.of();
   }
 
+  /// Returns a snapshot of the payload counters.
   TunnelCounters counters();
 
   /// Closes the tunnel, dropping queued payloads.

@@ -10,7 +10,7 @@ public enum DatagramFate {
   FINISHED,
   /// The request does not accept datagrams, so its stream must be aborted (RFC 9297 §2).
   NOT_ALLOWED,
-  /// Dropped, because the buffer for early datagrams is full.
+  /// Dropped, because the buffer for datagrams that arrive before their request is full.
   EARLY_FULL,
   /// Dropped, because its request did not arrive in time.
   EARLY_EXPIRED,

@@ -23,7 +23,7 @@ public final class DatagramHeader {
     return streamId >> 2;
   }
 
-  /// The encoded size of the header.
+  /// Returns the encoded size of the header in bytes.
   public static int lengthBytes(long quarterId, long contextId) {
     return Varint.length(quarterId) + Varint.length(contextId);
   }

@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 
 /// Receives the HTTP Datagrams of one request, on the connection's event loop.
 public interface DatagramReceiver {
-  /// Called with the bytes after the quarter stream ID. They may be empty, and are valid only
-  /// during the call.
+  /// Called with an HTTP Datagram's payload, which is everything after the quarter stream ID. The
+  /// buffer may be empty, and is valid only during the call.
   void datagram(ByteBuf httpDatagram);
 
-  /// Called after a batch of datagrams; the time to flush.
+  /// Called after each batch of datagrams, so that the receiver can flush its output.
   default void datagramsRead() {}
 }

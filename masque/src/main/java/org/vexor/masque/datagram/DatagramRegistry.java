@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 
-/// Dispatches a connection's HTTP Datagrams to their requests. Confined to the connection's event
-/// loop, except for [#total].
+/// Dispatches a connection's HTTP Datagrams to their requests, by quarter stream ID (RFC 9297
+/// §2.1). A datagram that arrives before its request is buffered briefly. Confined to the
+/// connection's event loop, except for [#total].
 public final class DatagramRegistry implements AutoCloseable {
-  /// How many finished requests are remembered; a datagram for an older one is buffered until it
-  /// expires. Streams can arrive out of order, so a low ID does not prove that a request has
-  /// finished.
+  /// The number of finished requests whose IDs are remembered, so that their late datagrams are
+  /// dropped at once. A datagram for an older request is buffered until it expires. The IDs are
+  /// stored individually because streams can arrive out of order, so a low ID does not prove that a
+  /// request has finished.
   private static final int MAX_FINISHED = 256;
 
   private final EarlyLimits limits;
@@ -40,7 +42,10 @@ public final class DatagramRegistry implements AutoCloseable {
     }
   }
 
-  /// @param clockNs a monotonic clock
+  /// Creates an empty registry.
+  ///
+  /// @param limits the limits on datagrams that arrive before their request
+  /// @param clockNs a monotonic clock, in nanoseconds
   public DatagramRegistry(EarlyLimits limits, LongSupplier clockNs) {
     this.limits = limits;
     this.clockNs = clockNs;
@@ -80,7 +85,8 @@ public final class DatagramRegistry implements AutoCloseable {
 
   /// Registers a request that does not accept datagrams.
   ///
-  /// @param abort aborts its stream if a datagram arrives, or already has (RFC 9297 §2)
+  /// @param abort aborts the request's stream; it is run if a datagram for the request arrives or
+  ///   is already buffered (RFC 9297 §2)
   public void refuse(long quarterId, Runnable abort) {
     open(quarterId, new Refusal(abort));
   }
@@ -96,7 +102,7 @@ public final class DatagramRegistry implements AutoCloseable {
 
   /// Dispatches the payload of a QUIC DATAGRAM frame.
   ///
-  /// @param datagram remains the caller's; it is copied if it must be buffered
+  /// @param datagram not released by this method; it is copied if it must be buffered
   public DatagramFate receive(ByteBuf datagram) {
     long quarterId = DatagramHeader.readQuarterId(datagram);
     if (quarterId == DatagramHeader.MALFORMED) {
@@ -116,7 +122,8 @@ public final class DatagramRegistry implements AutoCloseable {
     return DatagramFate.DELIVERED;
   }
 
-  /// Marks a receiver for [#readComplete]. Consecutive datagrams usually have the same one.
+  /// Adds a receiver to those that [#readComplete] notifies. Only the last entry is checked for a
+  /// duplicate, because consecutive datagrams usually have the same receiver.
   @SuppressWarnings("ReferenceEquality") // compares identity
   private void touch(DatagramReceiver receiver) {
     if (touched.isEmpty() || touched.getLast() != receiver) {
@@ -124,7 +131,8 @@ public final class DatagramRegistry implements AutoCloseable {
     }
   }
 
-  /// Ends a batch: notifies its receivers, and expires buffered datagrams.
+  /// Ends a batch of datagrams: notifies the receivers that got any, and drops expired datagrams
+  /// from the buffer.
   public void readComplete() {
     for (int i = 0; i < touched.size(); i++) {
       touched.get(i).datagramsRead();

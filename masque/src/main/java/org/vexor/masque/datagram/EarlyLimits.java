@@ -2,13 +2,14 @@ package org.vexor.masque.datagram;
 
 import java.time.Duration;
 
-/// Per-connection limits on datagrams that arrive before their request.
+/// Per-connection limits on buffering HTTP Datagrams that arrive before their request.
 ///
-/// @param datagrams maximum number
-/// @param bytes maximum total payload size
-/// @param age how long one is buffered; about a round trip (RFC 9297 §2.1)
+/// @param datagrams the maximum number of buffered datagrams
+/// @param bytes their maximum total payload size
+/// @param age how long a datagram is buffered; it should be about one round-trip time (RFC 9297
+///   §2.1)
 public record EarlyLimits(int datagrams, int bytes, Duration age) {
-  /// A few dozen full packets, for the round-trip time of a poor path.
+  /// Buffers up to 64 full-size packets for 500 ms, which is the round-trip time of a slow path.
   public static final EarlyLimits DEFAULT = new EarlyLimits(64, 64 * 1_500, Duration.ofMillis(500));
 
   /// Buffers nothing.

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Happy Eyeballs (RFC 8305 §5): starts an attempt for the next address every 250 ms, or as soon as
-/// one fails, until one succeeds. Thread-safe.
+/// Connects to one of several addresses with Happy Eyeballs (RFC 8305 §5). An attempt for the next
+/// address starts every 250 ms, or as soon as an attempt fails, until one succeeds. Thread-safe.
 ///
 /// @param <A> the address type
 /// @param <T> the result of an attempt
@@ -45,8 +45,8 @@ public final class AddressRace<A, T> {
     return race.result;
   }
 
-  /// Interleaves the address families (RFC 8305 §4), so that an unreachable family costs one
-  /// attempt.
+  /// Reorders addresses so that IPv4 and IPv6 alternate (RFC 8305 §4). An unreachable address
+  /// family then delays the other by only one attempt.
   public static <A> List<A> alternating(List<A> addresses, Predicate<A> isIpv4) {
     if (addresses.isEmpty()) {
       return addresses;
@@ -83,6 +83,7 @@ public final class AddressRace<A, T> {
         .execute(() -> nextAfter(sequence));
   }
 
+  /// Starts the next attempt, unless another has already started since attempt number `sequence`.
   private void nextAfter(int sequence) {
     boolean due;
     synchronized (this) {

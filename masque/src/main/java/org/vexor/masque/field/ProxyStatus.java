@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One proxy's member of the `Proxy-Status` field (RFC 9209).
+/// One proxy's entry (list member) in the `Proxy-Status` response field (RFC 9209).
 ///
 /// @param proxy the proxy's name
 /// @param error the error type; empty on success

@@ -22,7 +22,7 @@ public final class StructuredFields {
     this.text = text;
   }
 
-  /// Never escapes this class.
+  /// Signals a syntax error. The public methods catch it and return empty.
   private static final class Malformed extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -12,19 +12,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.relay.TcpRelay;
 
-/// The handshake phase of a local SOCKS or HTTP connection, until its tunnel is granted. Confined
-/// to the connection's event loop.
+/// The base class of the handlers for the handshake of a local SOCKS or HTTP client. A handler
+/// stays in the pipeline until the MASQUE proxy accepts the tunnel or the connection closes.
+/// Confined to the connection's event loop.
 abstract class FrontConnection extends ChannelInboundHandlerAdapter {
   static final String DECODER = "decoder";
   static final String ENCODER = "encoder";
 
-  /// The time for the client to send its request; the proxy's response has a separate timeout.
+  /// How long the client may take to send its request. The wait for the proxy's response has a
+  /// separate timeout.
   static final long REQUEST_TIMEOUT_SECONDS = 10;
 
   final SocksServices services;
   private @Nullable Future<?> requestTimeout;
 
-  /// Bytes that followed the request in the same read. Reading is paused until the response.
+  /// Bytes that followed the request in the same read. They are held until the proxy responds, and
+  /// no more are read meanwhile.
   private final Deque<ByteBuf> early = new ArrayDeque<>();
 
   FrontConnection(SocksServices services) {
@@ -101,7 +104,8 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     context.pipeline().remove(this);
   }
 
-  /// A half-close abandons a pending request, or ends a UDP association.
+  /// Closes the connection when the client shuts down its output. This abandons a pending request,
+  /// or ends a UDP association.
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {

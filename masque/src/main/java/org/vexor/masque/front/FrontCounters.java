@@ -5,14 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The traffic and error counters of a local listener. Thread-safe.
+/// The traffic and error counters of a local listener, such as [SocksFront]. "Out" is the direction
+/// from local applications to the proxy, and "in" is the reverse. Thread-safe.
 public final class FrontCounters {
   final LongAdder tunnelsOpened = new LongAdder();
   final LongAdder tunnelsClosed = new LongAdder();
   final LongAdder tunnelsRefused = new LongAdder();
   final LongAdder tunnelsEvicted = new LongAdder();
 
-  /// Evicted while the sender was still waiting for its first response.
+  /// Tunnels that were evicted while their sender was still waiting for its first response.
   final LongAdder tunnelsEvictedEarly = new LongAdder();
 
   final LongAdder payloadsOut = new LongAdder();
@@ -45,12 +46,14 @@ public final class FrontCounters {
     return payloadsIn.sum();
   }
 
-  /// Datagrams of new flows that were dropped because the table was full of tunnels in use.
+  /// Returns the number of datagrams that were dropped because they needed a new tunnel, while the
+  /// tunnel limit was reached and no tunnel could be evicted.
   public long tunnelsRefused() {
     return tunnelsRefused.sum();
   }
 
-  /// All counters by name; the names of gauges end in `_now`.
+  /// Returns the metrics by name. Names that end in `_now` are gauges, and the others are counters.
+  /// Some error counters are omitted while they are zero.
   public Map<String, Number> figures() {
     var figures = new LinkedHashMap<String, Number>();
     figures.put("tunnels_opened", tunnelsOpened.sum());

@@ -8,8 +8,8 @@ import java.time.Duration;
 /// @param connections maximum number of TCP connections
 /// @param idle the idle timeout of a UDP tunnel
 public record FrontLimits(int tunnels, int connections, Duration idle) {
-  /// Enough tunnels for the active peers of a gossip node, and the minimum NAT mapping timeout of
-  /// RFC 4787 §4.3.
+  /// The defaults: enough tunnels for the active peers of a Solana gossip node, and an idle timeout
+  /// equal to the minimum NAT mapping timeout of RFC 4787 §4.3.
   public static final FrontLimits DEFAULT = new FrontLimits(1_024, 1_024, Duration.ofMinutes(2));
 
   public FrontLimits {

@@ -13,7 +13,8 @@ import java.nio.charset.StandardCharsets;
 import org.vexor.masque.http1.Http1Connection;
 import org.vexor.masque.relay.TcpRelay;
 
-/// Serves an HTTP CONNECT request (RFC 9110 §9.3.6) on the SOCKS port.
+/// Serves an HTTP CONNECT request (RFC 9110 §9.3.6) that a local client sent to the port of a
+/// [SocksFront], by opening a TCP tunnel through the MASQUE proxy.
 final class HttpConnectHandler extends FrontConnection {
   private boolean requestReceived;
 
@@ -21,6 +22,7 @@ final class HttpConnectHandler extends FrontConnection {
     super(services);
   }
 
+  /// Installs the HTTP decoder and this handler on a new connection.
   static void begin(ChannelPipeline pipeline, SocksServices services) {
     pipeline
         .addLast(DECODER, new HttpRequestDecoder(Http1Connection.decoderConfig()))
@@ -39,7 +41,7 @@ final class HttpConnectHandler extends FrontConnection {
 
   private void request(ChannelHandlerContext context, HttpRequest request) {
     onRequestComplete(context);
-    // Bytes after the head leave the decoder unparsed.
+    // Bytes after the request head are tunnel data, and must not be parsed as HTTP.
     context.pipeline().remove(DECODER);
     String target = request.uri();
     if (request.decoderResult().isFailure() || !HttpRequests.isTarget(target)) {

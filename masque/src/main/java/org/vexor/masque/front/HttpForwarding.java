@@ -24,9 +24,10 @@ import org.vexor.masque.page.PageStream;
 import org.vexor.masque.page.PageUrl;
 import org.vexor.masque.relay.StreamRelay;
 
-/// Forwards one absolute-form HTTP request (RFC 9112 §3.2.2) from the SOCKS port through a CONNECT
-/// tunnel, and then closes the connection. Parsing and framing are the proxy's own:
-/// [Http1Connection] and [PageStream]. Confined to the channel's event loop.
+/// Forwards one absolute-form HTTP request (RFC 9112 §3.2.2), which a local client sent to the port
+/// of a [SocksFront], to the origin server through a CONNECT tunnel. The connection is closed
+/// afterwards. Parsing and framing are done by [Http1Connection] and [PageStream], as in the MASQUE
+/// proxy. Confined to the channel's event loop.
 final class HttpForwarding implements RequestHandler {
   /// How long an origin server may keep its connection open after a complete exchange.
   private static final long LINGER_SECONDS = 2;
@@ -49,6 +50,7 @@ final class HttpForwarding implements RequestHandler {
                 TimeUnit.SECONDS);
   }
 
+  /// Starts serving a forwarded request on a new connection.
   static void begin(Channel channel, SocksServices services) {
     Http1Connection.server(channel, new HttpForwarding(channel, services));
   }
@@ -75,7 +77,7 @@ final class HttpForwarding implements RequestHandler {
     var connect =
         new SocksConnect(
             channel, target, services.listener(), tunnel::onGranted, tunnel::onRefused);
-    // The stream has no listener before this method returns.
+    // Deferred, because the stream gets its listener only when this method returns.
     channel.eventLoop().execute(() -> services.client().connectTcp(target, connect));
     return upload;
   }
@@ -86,8 +88,8 @@ final class HttpForwarding implements RequestHandler {
     return Unheard.STREAM;
   }
 
-  /// The tunnel to the origin server. Until it is granted, reading is paused and the bytes of the
-  /// first read wait here.
+  /// The tunnel to the origin server. Until the proxy accepts it, reading from the client is
+  /// paused, and request bytes that were already read are buffered here.
   private final class Tunnel implements StreamListener {
     private final PageStream page;
     private final Queue<ByteBuf> early = new ArrayDeque<>();
@@ -99,7 +101,8 @@ final class HttpForwarding implements RequestHandler {
       this.page = page;
     }
 
-    /// Called on the event loop of `granted`.
+    /// Starts relaying after the proxy has accepted the tunnel. Called on the event loop of
+    /// `originStream`.
     private StreamListener onGranted(RequestStream granted) {
       var streamRelay = new StreamRelay(page, granted, (_, _, _, _) -> {});
       SocksConnect.runOn(channel.eventLoop(), () -> attach(granted, streamRelay.near()));

@@ -6,13 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/// Checks that CONNECT and forwarded requests on the local HTTP port have in common.
+/// Helpers that are shared by [HttpConnectHandler] and [HttpForwarding], which serve the HTTP
+/// requests of local clients.
 final class HttpRequests {
   static final String CHALLENGE = "Basic realm=\"vexor\"";
 
   private HttpRequests() {}
 
-  /// Whether a `Proxy-Authorization` value admits the client. Counts a failure.
+  /// Returns whether a `Proxy-Authorization` value has the required credentials, which is always
+  /// true if none are required. Each failure is counted.
   static boolean authenticate(SocksServices services, String authorization) {
     boolean isAdmitted =
         services.login().isEmpty()

@@ -14,7 +14,7 @@ import org.vexor.quic.DatagramTransport;
 
 /// Helpers for the UDP port to which local applications send.
 final class LocalPort {
-  /// Bounds the unsent replies at a few hundred full datagrams.
+  /// Limits the replies that are queued for sending to a few hundred full-size datagrams.
   static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
   private LocalPort() {}
@@ -34,13 +34,13 @@ final class LocalPort {
     return bootstrap.bind(address);
   }
 
-  @SuppressWarnings("unchecked") // DatagramTransport.withOption pairs them
+  @SuppressWarnings("unchecked") // withOption checked the value's type
   private static <T> void set(Bootstrap bootstrap, ChannelOption<T> option, Object value) {
     bootstrap.option(option, (T) value);
   }
 
-  /// Copies a received payload, because the original is valid only during the callback or holds one
-  /// of the engine's frames.
+  /// Copies a received payload so that it can be queued. The original either is valid only during
+  /// the callback, or occupies one of the packet engine's limited receive buffers.
   static ByteBuf copy(Channel channel, ByteBuf payload) {
     int length = payload.readableBytes();
     return channel

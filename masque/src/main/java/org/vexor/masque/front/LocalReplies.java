@@ -8,7 +8,8 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Sends a tunnel's datagrams back to the local sender. Runs on the client's event loop.
+/// Sends the datagrams that arrive through a tunnel back to the local application that uses the
+/// tunnel. Runs on the MASQUE client's event loop.
 class LocalReplies implements TunnelListener {
   private final Channel port;
   private final InetSocketAddress sender;
@@ -16,7 +17,10 @@ class LocalReplies implements TunnelListener {
   private final FrontCounters counters;
   private final FrontListener listener;
 
-  /// @param port the channel that replies are sent from
+  /// Creates the listener for one tunnel.
+  ///
+  /// @param port the local UDP channel from which replies are sent
+  /// @param sender the address of the local application, to which replies are sent
   LocalReplies(
       Channel port,
       InetSocketAddress sender,

@@ -22,8 +22,9 @@ final class OriginalTarget {
 
   private OriginalTarget() {}
 
-  /// With TPROXY it is the socket's local address; with REDIRECT, connection tracking has it. Empty
-  /// if the client connected to the listener itself.
+  /// Returns the original destination of an accepted connection, or empty if the client connected
+  /// directly to the listening socket. With TPROXY, the destination is the socket's local address.
+  /// With REDIRECT, it is read from the kernel's connection tracking.
   static Optional<InetSocketAddress> of(Channel accepted) {
     var local = (InetSocketAddress) accepted.localAddress();
     if (!local.equals(accepted.parent().localAddress())) {
@@ -48,7 +49,8 @@ final class OriginalTarget {
     }
   }
 
-  /// The port is at offset 2; the address at 4 in sockaddr_in, and at 8 in sockaddr_in6.
+  /// Decodes a `sockaddr_in` or `sockaddr_in6`. The port is at offset 2 in both. The address is at
+  /// offset 4 in the former and at offset 8 in the latter.
   private static InetSocketAddress read(ByteBuffer name, boolean ipv4) {
     byte[] address = new byte[ipv4 ? 4 : 16];
     name.get(ipv4 ? 4 : 8, address);

@@ -21,6 +21,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
     byte first = bytes.getByte(bytes.readerIndex());
     ChannelPipeline pipeline = context.pipeline();
+    // An HTTP method starts with a capital letter. Otherwise the SOCKS handlers stay in place.
     if (first >= 'A' && first <= 'Z') {
       if (bytes.readableBytes() < CONNECT.length()) {
         return;

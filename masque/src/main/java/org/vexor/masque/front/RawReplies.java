@@ -12,7 +12,8 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// Delivers replies to applications through one raw socket. Thread-safe.
+/// Delivers the UDP replies of a transparent proxy to local applications through one raw socket,
+/// which lets each reply carry the remote target as its source address. Thread-safe.
 final class RawReplies implements AutoCloseable {
   private final RawUdpSender socket;
   private final FrontCounters counters;
@@ -25,7 +26,7 @@ final class RawReplies implements AutoCloseable {
     this.listener = listener;
   }
 
-  /// Empty, with a warning, if raw sockets are not permitted.
+  /// Opens the raw socket. Logs a warning and returns empty if raw sockets are not permitted.
   static Optional<RawReplies> open(
       AddressFamily family, FrontCounters counters, FrontListener listener) {
     try {
@@ -40,7 +41,10 @@ final class RawReplies implements AutoCloseable {
     }
   }
 
-  /// The listener for one tunnel.
+  /// Returns a listener that delivers one tunnel's replies.
+  ///
+  /// @param from the source address of the replies, which is the application's original destination
+  /// @param to the application's address
   TunnelListener listener(UdpTarget target, Endpoint from, Endpoint to) {
     return new TunnelListener() {
       @Override
@@ -61,7 +65,8 @@ final class RawReplies implements AutoCloseable {
     };
   }
 
-  /// Contended only while tunnels move between the event loops of HTTP/3 and HTTP/2.
+  /// Sends one reply and returns whether that succeeded. The lock is contended only while tunnels
+  /// migrate between the event loops of HTTP/3 and HTTP/2.
   private synchronized boolean send(Endpoint from, Endpoint to, ByteBuf payload) {
     ByteBuffer bytes =
         payload.nioBufferCount() == 1

@@ -17,10 +17,11 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
 /// A SOCKS UDP association, which lasts as long as its TCP connection (RFC 1928 §7). It has one
-/// tunnel per client port and target. Confined to the UDP port's event loop.
+/// tunnel per pair of client port and target. Confined to the UDP port's event loop.
 ///
-/// Datagrams are accepted from the TCP connection's address. The port in the request is ignored,
-/// since many clients put their target's there.
+/// Datagrams are accepted from any port of the IP address that opened the TCP connection. The
+/// source port that the UDP ASSOCIATE request declares is ignored, because many clients put the
+/// target's port in that field.
 final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket> {
   private final SocksServices services;
   private final InetAddress client;
@@ -36,7 +37,8 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
   /// Binds the association's UDP port.
   ///
   /// @param control the client's TCP connection
-  /// @param outcome receives the port's address on its event loop; empty if binding failed
+  /// @param outcome called on the UDP port's event loop with the bound address, or with empty if
+  ///   binding failed
   static void open(
       SocksServices services, Channel control, Consumer<Optional<InetSocketAddress>> outcome) {
     var peer = (InetSocketAddress) control.remoteAddress();
@@ -101,7 +103,7 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
         LocalPort.copy(port, payload));
   }
 
-  /// An ICMP error for a reply.
+  /// Counts a reply as dropped. An exception here reports an ICMP error for a reply.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     services.counters().droppedIn.increment();

@@ -34,23 +34,32 @@ final class SocksConnect implements ResponseHandler {
   private final Function<RequestStream, StreamListener> onGranted;
   private final Consumer<Socks5CommandStatus> onRefused;
 
-  /// Exactly one method is called, on the channel's event loop.
+  /// Receives the result of the request. Exactly one method is called, on the event loop of the
+  /// local client's channel.
   interface Outcome {
-    /// The relay must be started after the client has been sent its response.
+    /// Called when the proxy has accepted the tunnel. The implementation must send the local client
+    /// its success response, and then start `relay`.
     void granted(TcpRelay relay);
 
+    /// Called when the tunnel could not be opened, with the SOCKS reply code for the cause.
     void refused(Socks5CommandStatus status);
   }
 
-  /// @param channel the local client, with auto-read disabled
+  /// Creates a handler that relays the tunnel directly to and from `channel`.
+  ///
+  /// @param channel the local client's connection, with auto-read disabled
   /// @param target `HOST:PORT`
-  /// @param listener notified of authentication failures at the proxy, which SOCKS cannot express
+  /// @param listener notified if authentication at the proxy fails, because SOCKS has no reply code
+  ///   for that
   SocksConnect(Channel channel, String target, FrontListener listener, Outcome outcome) {
     this(channel, target, listener, stream -> relay(stream, channel, outcome), outcome::refused);
   }
 
-  /// @param onGranted called on the stream's event loop
-  /// @param onRefused called on the channel's event loop
+  /// Creates a handler that passes the tunnel's stream to a callback.
+  ///
+  /// @param onGranted called on the stream's event loop if the proxy accepts the tunnel; returns
+  ///   the stream's listener
+  /// @param onRefused called on the channel's event loop if the tunnel cannot be opened
   SocksConnect(
       Channel channel,
       String target,
@@ -64,7 +73,7 @@ final class SocksConnect implements ResponseHandler {
     this.onRefused = onRefused;
   }
 
-  /// Runs a task on a loop: at once if this is its thread.
+  /// Runs `task` on `loop`, immediately if the caller is already on that loop.
   static void runOn(EventLoop loop, Runnable task) {
     if (loop.inEventLoop()) {
       task.run();

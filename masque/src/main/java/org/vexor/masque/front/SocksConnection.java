@@ -29,6 +29,8 @@ final class SocksConnection extends FrontConnection {
     super(services);
   }
 
+  /// Installs the SOCKS handlers on a new connection. [ProtocolDetector] replaces them if the
+  /// client turns out to use HTTP.
   static void begin(Channel channel, SocksServices services) {
     channel
         .pipeline()
@@ -128,7 +130,7 @@ final class SocksConnection extends FrontConnection {
                     : Socks5AddressType.IPv6,
                 port.getAddress().getHostAddress(),
                 port.getPort()));
-    // Read on, to notice when the connection closes.
+    // Resume reading, to detect when the client closes the connection and ends the association.
     context.channel().config().setAutoRead(true);
   }
 
@@ -161,7 +163,8 @@ final class SocksConnection extends FrontConnection {
             target, new SocksConnect(context.channel(), target, services.listener(), outcome));
   }
 
-  /// Whether a character may appear in a host; the proxy validates the rest.
+  /// Returns whether a character may appear in a host name or address. Any further validation is
+  /// left to the proxy.
   static boolean isHostCharacter(int c) {
     return c > ' ' && c <= '~' && "/?#@[]\\\"<>".indexOf(c) < 0;
   }

@@ -20,8 +20,9 @@ final class SocksDatagram {
 
   private SocksDatagram() {}
 
-  /// Consumes the header, leaving the payload readable. Empty if it is malformed or a fragment;
-  /// reassembly is optional.
+  /// Consumes the header and returns its target, leaving the payload readable. Returns empty if the
+  /// header is malformed or marks a fragment. Fragment reassembly is optional in RFC 1928, and is
+  /// not implemented.
   static Optional<UdpTarget> read(ByteBuf datagram) {
     if (datagram.readableBytes() < FIXED_BYTES + 1) {
       return Optional.empty();
@@ -54,7 +55,7 @@ final class SocksDatagram {
   private static Optional<UdpTarget> hostNameTarget(byte[] name, int port) {
     String host = new String(name, StandardCharsets.ISO_8859_1);
     return switch (UdpTarget.parse(host, Integer.toString(port))) {
-      // An address literal is the same target, and uses the same tunnel, in any spelling.
+      // Normalize an IP literal, so that all its spellings share one tunnel.
       case UdpTarget.Parsed.Valid(var target) ->
           Optional.of(target.address().map(address -> UdpTarget.of(address, port)).orElse(target));
       case UdpTarget.Parsed.Invalid _ -> Optional.empty();

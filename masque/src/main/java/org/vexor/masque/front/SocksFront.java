@@ -15,8 +15,9 @@ import java.util.Optional;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.quic.DatagramTransport;
 
-/// A SOCKS5 (RFC 1928) and HTTP proxy that tunnels TCP with CONNECT and UDP with CONNECT-UDP. It
-/// never resolves names itself. Thread-safe; do not call [#close] on an event loop.
+/// A local SOCKS5 (RFC 1928) and HTTP proxy that forwards traffic through a MASQUE proxy: TCP with
+/// CONNECT, and UDP with CONNECT-UDP. It leaves DNS resolution to the MASQUE proxy. Thread-safe; do
+/// not call [#close] on an event loop.
 public final class SocksFront implements AutoCloseable {
   private final FrontCounters counters = new FrontCounters();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -26,7 +27,8 @@ public final class SocksFront implements AutoCloseable {
   ///
   /// @param loops [io.netty.channel.nio.NioIoHandler] event loops, for TCP
   /// @param udp the transport for UDP associations
-  /// @param client not closed with this listener
+  /// @param client the MASQUE client, which [#close] does not close
+  /// @param listen the address to bind
   /// @param login the required credentials; empty disables authentication
   /// @throws IllegalStateException if the address cannot be bound
   public static SocksFront start(

@@ -6,7 +6,8 @@ import java.security.MessageDigest;
 /// The user name and password that SOCKS clients must present (RFC 1929). `toString` omits the
 /// password.
 public record SocksLogin(String user, String password) {
-  /// Compares both values in constant time.
+  /// Returns whether the given user name and password are correct. Both are compared in constant
+  /// time.
   boolean matches(String givenUser, String givenPassword) {
     boolean rightUser = equal(user, givenUser);
     boolean rightPassword = equal(password, givenPassword);

@@ -28,14 +28,17 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
   private final FrontCounters counters;
   private final FrontListener listener;
 
-  /// Bytes read before the proxy's response. Epoll reads them despite disabled auto-read if the
-  /// application half-closes at once.
+  /// Bytes that were read before the proxy's response. Although auto-read is disabled, Netty's
+  /// epoll transport reads pending bytes when the application shuts down its output.
   private final Deque<ByteBuf> early = new ArrayDeque<>();
 
   private boolean inputDone;
   private boolean relaying;
 
-  /// @param connection with auto-read disabled and half-closure allowed
+  /// Creates the handler for an intercepted connection.
+  ///
+  /// @param connection the connection, with auto-read disabled and half-closure allowed
+  /// @param target the connection's original destination
   TransparentConnection(
       Channel connection, UdpTarget target, FrontCounters counters, FrontListener listener) {
     this.connection = connection;
@@ -113,7 +116,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Runs on the stream's event loop.
+  /// Handles the proxy's response to the CONNECT request. Runs on the stream's event loop.
   private final class ProxyResponse implements ResponseHandler {
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {

@@ -55,10 +55,11 @@ public final class TransparentFront implements AutoCloseable {
             1, new DefaultThreadFactory("masque-transparent", true), LastingEpoll.newFactory());
   }
 
-  /// Binds the ports and starts serving, also over IPv6 if the host has it.
+  /// Binds the ports and starts serving, also over IPv6 if the host supports it.
   ///
-  /// @param client not closed with this listener
-  /// @throws IllegalStateException without Netty's epoll transport or CAP_NET_ADMIN
+  /// @param client the MASQUE client, which [#close] does not close
+  /// @throws IllegalStateException if the loopback interface is down, or Netty's epoll transport or
+  ///   CAP_NET_ADMIN is missing
   public static TransparentFront start(
       MasqueClient client, FrontLimits limits, FrontListener listener) {
     if (!isLoopbackUp()) {

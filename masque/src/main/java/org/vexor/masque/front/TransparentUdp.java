@@ -25,12 +25,14 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// Tunnels intercepted UDP datagrams, with one tunnel per pair of sender and original destination.
-/// Replies carry that destination as their source, through [RawReplies] or else a socket bound to
-/// it.
+/// Tunnels the UDP datagrams that TPROXY intercepts, with one tunnel per pair of sender and
+/// original destination. Each reply carries the original destination as its source address. Replies
+/// are sent through [RawReplies] or, if raw sockets are not permitted, through a socket that is
+/// bound to that address.
 ///
-/// Netty does not report the original destination of IPv6 datagrams, so a dedicated thread polls
-/// the socket. The datagrams are read on the event loop.
+/// The listening socket is not a Netty channel, because Netty does not report the original
+/// destination of IPv6 datagrams. A dedicated thread waits until the socket is readable, and the
+/// event loop then reads from it.
 final class TransparentUdp implements AutoCloseable {
   /// The maximum size of a datagram.
   private static final int MAX_DATAGRAM_BYTES = 1 << 16;
@@ -53,8 +55,11 @@ final class TransparentUdp implements AutoCloseable {
 
   private record Flow(InetSocketAddress sender, InetSocketAddress target) {}
 
-  /// @param address a loopback address
-  /// @throws org.vexor.linux.KernelException without CAP_NET_ADMIN, or if it cannot be bound
+  /// Binds an ephemeral port and starts receiving.
+  ///
+  /// @param address the loopback address to bind; its port is ignored
+  /// @throws org.vexor.linux.KernelException if CAP_NET_ADMIN is missing or the address cannot be
+  ///   bound
   TransparentUdp(
       Endpoint address,
       EventLoop loop,
@@ -92,7 +97,7 @@ final class TransparentUdp implements AutoCloseable {
       int _ = ready.add(wakeup.file(), PollSet.POLLIN);
       while (!closed) {
         if (ready.await(-1) > 0 && !closed) {
-          // One batch at a time, so that overload is queued and dropped in the kernel.
+          // Wait for each batch, so that under overload the kernel queues and drops datagrams.
           var _ = loop.submit(this::receive).awaitUninterruptibly();
         }
       }
@@ -108,7 +113,7 @@ final class TransparentUdp implements AutoCloseable {
       if (target.isEmpty()
           || Endpoint.of(target.get()).equals(localAddress)
           || target.get().getPort() == 0) {
-        counters.unexpectedSenders.increment(); // addressed to this port itself
+        counters.unexpectedSenders.increment(); // not intercepted, or sent to port 0
       } else {
         send(i, new Flow(sender(i), target.get()));
       }
@@ -166,7 +171,7 @@ final class TransparentUdp implements AutoCloseable {
     arena.close();
   }
 
-  /// Closes the reply socket with its tunnel.
+  /// Sends a tunnel's replies through a dedicated socket, which it closes when the tunnel closes.
   private final class SocketReplies extends LocalReplies {
     private final Channel port;
 

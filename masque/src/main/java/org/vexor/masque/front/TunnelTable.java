@@ -11,28 +11,33 @@ import java.util.function.Supplier;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 
-/// The UDP tunnels of a listener, by flow. Closes idle tunnels, and evicts the least recently used
-/// one when full: DNS resolvers use a new port for every query (RFC 5452 §9.2). Confined to one
-/// event loop.
+/// The UDP tunnels of a local listener, by flow. Confined to one event loop.
 ///
-/// @param <K> identifies a flow
+/// Idle tunnels are closed. When the table is full, the least recently used tunnel is evicted.
+/// Eviction is needed because DNS resolvers use a new source port, and thus a new tunnel, for every
+/// query (RFC 5452 §9.2).
+///
+/// @param <K> the key that identifies a flow, such as the sender's address
 final class TunnelTable<K> {
   private static final int SWEEPS_PER_IDLE_TIMEOUT = 4;
 
-  /// How long a sender is assumed to wait for its first response, as a resolver does.
+  /// How long a sender is assumed to wait for its first response; this is the usual timeout of a
+  /// DNS resolver. An eviction within this time is counted as early.
   private static final long RESPONSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
-  /// How long a new tunnel is protected from eviction after it opens. Without this, overload would
-  /// evict every flow before its response and nothing would be delivered.
+  /// How long a tunnel is protected from eviction after it opens, or after its latest use if it has
+  /// sent several datagrams. Without this grace period, overload would evict every tunnel before
+  /// its response arrives, and nothing would be delivered.
   private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Bounds the work per datagram when the table is full.
+  /// The maximum number of tunnels that one eviction examines, which bounds the work per datagram
+  /// when the table is full.
   private static final int MAX_CANDIDATES = 32;
 
   private final FrontLimits limits;
   private final FrontCounters counters;
 
-  /// In access order.
+  /// The tunnels, from least to most recently used.
   private final SequencedMap<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Future<?> sweeps;
@@ -40,7 +45,7 @@ final class TunnelTable<K> {
   private static final class Entry {
     private final UdpTunnel tunnel;
 
-    /// When the tunnel was last seen opening.
+    /// When the tunnel was last observed in the `Opening` state, which approximates when it opened.
     private long openingNs;
 
     private long usedNs;
@@ -52,8 +57,12 @@ final class TunnelTable<K> {
       openingNs = nowNs;
     }
 
-    /// Whether the flow awaits its first response, is in a continuing exchange, or mostly receives
-    /// and has received since the last check.
+    /// Returns whether the tunnel must not be evicted. That is the case if it:
+    ///
+    /// - is still opening;
+    /// - has received more datagrams than it sent, including some since the last check;
+    /// - opened within the grace period and has not yet received a response; or
+    /// - has sent several datagrams, and was used within the grace period.
     private boolean isInUse(long nowNs) {
       if (tunnel.state() instanceof TunnelState.Opening) {
         openingNs = nowNs;
@@ -64,7 +73,8 @@ final class TunnelTable<K> {
           || (sent > 1 && nowNs - usedNs < GRACE_NS);
     }
 
-    /// Whether datagrams have arrived since the last call, which counts as use.
+    /// Returns whether datagrams have arrived since the last call, and if so updates the time of
+    /// last use.
     private boolean pollReceived(long nowNs) {
       long before = received;
       received = tunnel.counters().received();

@@ -42,8 +42,9 @@ public final class UdpFront implements AutoCloseable {
 
   /// Binds the port and starts serving.
   ///
-  /// @param transport for the local port
-  /// @param client not closed with this listener
+  /// @param transport the transport for the local port
+  /// @param client the MASQUE client, which [#close] does not close
+  /// @param listen the address to bind
   /// @throws IllegalStateException if the address cannot be bound
   public static UdpFront start(
       DatagramTransport transport,
@@ -94,7 +95,8 @@ public final class UdpFront implements AutoCloseable {
       received(packet);
     }
 
-    /// An ICMP error for a reply concerns one sender, so the port stays open.
+    /// Counts a reply as dropped and keeps the port open. An exception here reports an ICMP error
+    /// for a reply, which concerns only one sender.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       counters.droppedIn.increment();

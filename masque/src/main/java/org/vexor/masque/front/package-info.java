@@ -1,9 +1,9 @@
-/// Local listeners ("fronts") that send applications' traffic through a proxy: [UdpFront],
+/// Local listeners ("fronts") that send applications' traffic through a MASQUE proxy: [UdpFront],
 /// [SocksFront] and [TransparentFront].
 ///
-/// TCP connections are limited, and UDP tunnels are closed when idle or evicted when their table is
-/// full. Every drop is counted, and only the proxy resolves names. Each port lives on one event
-/// loop; replies arrive on the client's.
+/// The number of TCP connections is limited. UDP tunnels are closed when idle, and evicted when
+/// their table is full. Every drop is counted, and only the proxy resolves host names. Each local
+/// port is served by one event loop, while replies arrive on the event loops of the MASQUE client.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.masque.front;

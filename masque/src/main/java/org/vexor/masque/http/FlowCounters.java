@@ -20,8 +20,10 @@ public final class FlowCounters {
   private final long[] counts = new long[FIRST_DROP + DROPS.length];
   private final FlowCounters[] parents;
 
-  /// @param parents aggregate counters that are updated too; they must belong to the same event
-  ///   loop
+  /// Creates counters that start at zero.
+  ///
+  /// @param parents aggregate counters to which every update is also applied; they must be written
+  ///   by the same event loop
   public FlowCounters(FlowCounters... parents) {
     this.parents = parents.clone();
   }
@@ -44,7 +46,7 @@ public final class FlowCounters {
     add(FIRST_DROP + reason.ordinal(), 1);
   }
 
-  /// Payloads queued as datagrams or capsules.
+  /// Returns the number of payloads that were queued for sending, as QUIC datagrams or as capsules.
   public long sent() {
     return get(SENT);
   }
@@ -53,7 +55,7 @@ public final class FlowCounters {
     return get(SENT_BYTES);
   }
 
-  /// The part of [#sent] that used capsules.
+  /// Returns how many of the [#sent()] payloads were sent as capsules.
   public long capsulesSent() {
     return get(CAPSULES_SENT);
   }
@@ -72,7 +74,7 @@ public final class FlowCounters {
     return get(FIRST_DROP + reason.ordinal());
   }
 
-  /// The drop counts that are not zero.
+  /// Returns the number of dropped payloads by reason, omitting reasons whose count is zero.
   public Map<FlowDrop, Long> drops() {
     var drops = new EnumMap<FlowDrop, Long>(FlowDrop.class);
     for (FlowDrop reason : DROPS) {

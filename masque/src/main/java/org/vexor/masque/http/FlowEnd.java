@@ -8,13 +8,13 @@ package org.vexor.masque.http;
 public record FlowEnd(Kind kind, long code, String text) {
   /// The cause of a tunnel's end.
   public enum Kind {
-    /// The peer closed it cleanly.
+    /// The peer closed the tunnel cleanly.
     FINISHED,
     /// The peer reset the stream.
     ABORTED,
     /// This side reset the stream because of malformed input.
     MALFORMED,
-    /// This side closed or aborted it.
+    /// This side closed or aborted the tunnel.
     LOCAL,
     /// The connection was lost.
     CONNECTION_LOST

@@ -19,7 +19,7 @@ public final class HeaderSections {
 
   private HeaderSections() {}
 
-  /// Writes a request.
+  /// Adds a request's pseudo-headers and fields to `headers`.
   ///
   /// @return `headers`
   public static <H extends Headers<CharSequence, CharSequence, ?>> H put(
@@ -35,7 +35,7 @@ public final class HeaderSections {
     return headers;
   }
 
-  /// Writes a response.
+  /// Adds a response's status and fields to `headers`.
   ///
   /// @return `headers`
   public static <H extends Headers<CharSequence, CharSequence, ?>> H put(

@@ -3,13 +3,16 @@ package org.vexor.masque.http;
 import java.util.Optional;
 import org.vexor.masque.field.CapsuleProtocol;
 
-/// The header section of a request.
+/// The header section of a request, independent of the HTTP version.
 ///
-/// @param method such as `CONNECT` or `GET`; an HTTP/1.1 Upgrade is represented as `CONNECT`
-/// @param protocol `:protocol` of an Extended CONNECT (RFC 8441 §4), or the Upgrade token
-/// @param scheme empty if absent
-/// @param authority the proxy's; for plain CONNECT and forwarded requests, the target's
-/// @param path with its query; empty for plain CONNECT
+/// @param method the method, such as `CONNECT` or `GET`; an HTTP/1.1 Upgrade is represented as
+///   `CONNECT`
+/// @param protocol the `:protocol` of an Extended CONNECT request (RFC 8441 §4), or the Upgrade
+///   token in HTTP/1.1
+/// @param scheme the URI scheme; an empty string if absent
+/// @param authority the host and port of the proxy or, for plain CONNECT and forwarded requests, of
+///   the target
+/// @param path the path, including the query; an empty string for plain CONNECT
 /// @param fields the regular header fields
 public record RequestHead(
     String method,
@@ -72,7 +75,8 @@ public record RequestHead(
     return name.equalsIgnoreCase(CONNECT_UDP) || name.equalsIgnoreCase(CONNECT_IP);
   }
 
-  /// Whether this is an `http` request to forward to an origin server (RFC 9112 §3.2.2).
+  /// Returns whether this is a request for an `http` URL, which the proxy forwards to the origin
+  /// server instead of opening a tunnel (RFC 9112 §3.2.2).
   public boolean isPage() {
     return !method.equals(CONNECT) && scheme.equalsIgnoreCase("http");
   }

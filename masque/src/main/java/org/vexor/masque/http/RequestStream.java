@@ -25,11 +25,12 @@ public interface RequestStream {
   /// Whether the write buffer is below its limit.
   boolean isWritable();
 
-  /// Sets the write buffer limit of [#isWritable], in bytes, to absorb bursts that would be
-  /// dropped.
+  /// Sets the write buffer limit in bytes, above which [#isWritable] returns false. A larger buffer
+  /// absorbs bursts of payloads that would otherwise be dropped.
   default void setRoom(int bytes) {}
 
-  /// Pauses or resumes reading; a pause lets flow control stop the peer.
+  /// Pauses or resumes reading. While reading is paused, flow control eventually stops the peer
+  /// from sending.
   void setReading(boolean reading);
 
   /// Flushes, and closes the sending direction.
@@ -38,15 +39,16 @@ public interface RequestStream {
   /// Resets the stream in both directions. Does nothing if it is closed.
   void abort(StreamError error);
 
-  /// Closes the receiving direction while queued data is still delivered. Call it after [#finish].
+  /// Closes the receiving direction without discarding outbound data that is still queued. Call it
+  /// after [#finish]. The default implementation aborts the whole stream instead.
   default void stopReceiving(StreamError error) {
     abort(error);
   }
 
   boolean isOpen();
 
-  /// Whether both sides have negotiated QUIC DATAGRAM frames. It can become true when the peer's
-  /// SETTINGS arrive.
+  /// Returns whether both sides have negotiated QUIC DATAGRAM frames. The result can change to true
+  /// when the peer's SETTINGS arrive.
   default boolean hasDatagrams() {
     return false;
   }
@@ -56,21 +58,25 @@ public interface RequestStream {
     return 0;
   }
 
-  /// Whether a datagram above [#maxDatagramBytes] is accepted anyway: during path MTU discovery it
-  /// is held briefly, and sent if it turns out to fit. Always false off the event loop.
+  /// Returns whether [#sendDatagram] would accept a datagram of this size although it exceeds
+  /// [#maxDatagramBytes]. During path MTU discovery, such a datagram is buffered briefly, and is
+  /// sent if the path turns out to carry it. Always false if called outside the event loop.
   default boolean holdsDatagram(int bytes) {
     return false;
   }
 
-  /// Starts delivering datagrams to `receiver`. Buffered ones are delivered during this call.
+  /// Starts delivering datagrams to `receiver`. Datagrams that arrived earlier and were buffered
+  /// are delivered during this call.
   default void acceptDatagrams(DatagramReceiver receiver) {}
 
   /// Makes any datagram for this request abort the stream.
   default void refuseDatagrams() {}
 
-  /// Sends an HTTP Datagram unreliably. It needs no flush, and requires [#hasDatagrams].
+  /// Sends an HTTP Datagram, without a delivery guarantee. [#hasDatagrams] must be true. No flush
+  /// is needed.
   ///
-  /// @param payload the bytes after the context ID; consumed if queued, and released by the caller
+  /// @param payload the bytes after the context ID. They are consumed if the datagram is queued.
+  ///   The caller must release the buffer.
   /// @return false if the queue is full or the datagram is too large
   default boolean sendDatagram(long contextId, ByteBuf payload) {
     return false;

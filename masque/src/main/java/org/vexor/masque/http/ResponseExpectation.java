@@ -4,10 +4,10 @@ import io.netty.util.concurrent.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A pending response. Ensures that its [ResponseHandler] is called exactly once, at the latest
-/// after a timeout. Confined to the stream's event loop.
+/// Tracks a request that awaits its response, and ensures that the request's [ResponseHandler] is
+/// called exactly once, at the latest after a timeout. Confined to the stream's event loop.
 public final class ResponseExpectation {
-  /// Longer than a proxy needs to resolve a name and connect.
+  /// The response timeout, which is longer than a proxy needs to resolve a name and connect.
   private static final long TIMEOUT_SECONDS = 30;
 
   private final ResponseHandler handler;
@@ -40,10 +40,10 @@ public final class ResponseExpectation {
     timeout.ifPresent(timer -> timer.cancel(false));
   }
 
-  /// Handles a header section.
+  /// Handles a received header section. Interim (1xx) responses are ignored.
   ///
-  /// @param head empty if it is not a valid response
-  /// @return the stream's listener; empty unless this was the final response
+  /// @param head the parsed response; empty if the header section is not a valid response
+  /// @return the stream's listener if this was the final response, otherwise empty
   public Optional<StreamListener> received(RequestStream stream, Optional<ResponseHead> head) {
     if (isDone || head.filter(ResponseHead::isInterim).isPresent()) {
       return Optional.empty();
@@ -58,7 +58,10 @@ public final class ResponseExpectation {
     return Optional.of(handler.response(stream, head.get()));
   }
 
-  /// Fails the request and aborts its stream, unless it has completed.
+  /// Fails the request and aborts its stream, unless the handler has already been called.
+  ///
+  /// @param code the peer's HTTP error code, or 0
+  /// @param how a human-readable cause
   public void ended(RequestStream stream, RequestFailure.Kind kind, long code, String how) {
     if (!isDone) {
       end();

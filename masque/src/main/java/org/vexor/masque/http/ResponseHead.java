@@ -6,9 +6,10 @@ import java.util.Set;
 import org.vexor.masque.field.CapsuleProtocol;
 import org.vexor.masque.field.ProxyStatus;
 
-/// The header section of a response.
+/// The header section of a response, independent of the HTTP version.
 ///
-/// @param status 200 stands for the 101 of an HTTP/1.1 Upgrade
+/// @param status the status code; a successful HTTP/1.1 Upgrade (101) is represented as 200
+/// @param fields the regular header fields
 public record ResponseHead(int status, FieldLines fields) {
   private static final int OK = 200;
   private static final int FIRST_REDIRECT = 300;
@@ -34,7 +35,8 @@ public record ResponseHead(int status, FieldLines fields) {
     return status < OK;
   }
 
-  /// Why this response cannot start the Capsule Protocol; empty if it can.
+  /// Returns the reason why this response is not allowed to start the Capsule Protocol (RFC 9297
+  /// §3.2), or empty if it is allowed.
   public Optional<String> capsuleObstacle() {
     if (WITHOUT_CAPSULES.contains(status)) {
       return Optional.of("status " + status + " is not allowed with the Capsule Protocol");
@@ -45,7 +47,7 @@ public record ResponseHead(int status, FieldLines fields) {
         .map(name -> "header field " + name + " is not allowed with the Capsule Protocol");
   }
 
-  /// The members of its `Proxy-Status` field.
+  /// Returns the parsed members of the `Proxy-Status` field.
   public List<ProxyStatus> proxyStatus() {
     return ProxyStatus.parse(fields.values(ProxyStatus.NAME));
   }

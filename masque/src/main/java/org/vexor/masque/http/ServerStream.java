@@ -7,6 +7,7 @@ public interface ServerStream extends RequestStream {
   /// @param last true to close the sending direction; false to keep the stream open
   void respond(ResponseHead head, boolean last);
 
-  /// Sends a 1xx response, if this stream supports them.
+  /// Sends an interim (1xx) response. Does nothing if this stream does not support interim
+  /// responses.
   default void interim(ResponseHead head) {}
 }

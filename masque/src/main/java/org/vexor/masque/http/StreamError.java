@@ -17,7 +17,7 @@ public enum StreamError {
   MESSAGE(0x10e, 0x1),
   /// The connection to the target failed.
   CONNECT(0x10f, 0xa),
-  /// A datagram for a request that does not accept them (RFC 9297 §2).
+  /// A datagram arrived for a request that does not accept datagrams (RFC 9297 §2).
   DATAGRAM(0x33, 0x1);
 
   private final int http3;

@@ -7,26 +7,29 @@ public interface StreamListener {
   /// Called with body bytes, which are valid only during the call unless retained.
   void data(ByteBuf bytes);
 
-  /// Called after a batch of data; the time to flush.
+  /// Called after each batch of data, so that the listener can flush its output.
   default void dataRead() {}
 
-  /// The peer closed its sending direction cleanly.
+  /// Called when the peer has closed its sending direction cleanly.
   void finished();
 
-  /// The peer reset the stream, with an error code of its HTTP version.
+  /// Called when the peer has reset the stream.
+  ///
+  /// @param code the error code, as defined by the stream's HTTP version
   void aborted(long code);
 
-  /// The peer stopped reading, but may still send. Detected by a later write.
+  /// Called when the peer has stopped reading (STOP_SENDING); it may still send. This is detected
+  /// only when a later write fails. The default implementation treats it as a reset.
   default void stopped() {
     aborted(StreamError.CANCELLED.http3());
   }
 
-  /// [RequestStream#isWritable] has become true again.
+  /// Called when [RequestStream#isWritable] has become true again.
   default void writable() {}
 
-  /// The maximum datagram size has changed.
+  /// Called when [RequestStream#maxDatagramBytes] has changed.
   default void maxDatagramChanged() {}
 
-  /// The stream is closed. Always called, and always last.
+  /// Called when the stream is closed. This is always the last call, and it is never omitted.
   void closed();
 }

@@ -9,14 +9,15 @@ import org.vexor.masque.capsule.Varint;
 import org.vexor.masque.datagram.DatagramHeader;
 import org.vexor.masque.datagram.DatagramReceiver;
 
-/// Carries UDP payloads on a granted request (RFC 9298 §5), for client and proxy. It sends QUIC
-/// DATAGRAM frames if they were negotiated and DATAGRAM capsules otherwise, and accepts both.
-/// Confined to the stream's event loop.
+/// Carries UDP payloads on the stream of an accepted CONNECT-UDP request (RFC 9298 §5), on both the
+/// client and the proxy. It sends QUIC DATAGRAM frames if they were negotiated and DATAGRAM
+/// capsules otherwise, and receives both. Confined to the stream's event loop.
 public final class UdpFlow implements StreamListener, DatagramReceiver {
   /// The maximum UDP payload: 65,535 less the 8-byte header.
   public static final int MAX_UDP_PAYLOAD_BYTES = 65_527;
 
-  /// The write buffer for capsules; it absorbs the burst of a slot's shreds.
+  /// The size of the write buffer for capsules. It is large enough for the burst of packets
+  /// (shreds) in which a Solana block is broadcast.
   private static final int WRITE_BUFFER_BYTES = 1 << 20;
 
   private final RequestStream stream;
@@ -43,7 +44,9 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     CLOSED
   }
 
-  /// @param counters updated on the stream's event loop
+  /// Creates a flow. The caller must make it the stream's listener, and then call [#open].
+  ///
+  /// @param counters the counters to update, which happens on the stream's event loop
   public UdpFlow(RequestStream stream, UdpFlowHandler handler, FlowCounters counters) {
     this.stream = stream;
     this.handler = handler;
@@ -54,26 +57,27 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
             stream.allocator(), new Capsules(), Varint.MAX_BYTES + MAX_UDP_PAYLOAD_BYTES);
   }
 
-  /// Starts receiving datagrams. Buffered ones are delivered during this call.
+  /// Starts receiving datagrams. Datagrams that arrived earlier and were buffered are delivered
+  /// during this call.
   public void open() {
     stream.acceptDatagrams(this);
   }
 
-  /// Replaces the default context ID 0, in both directions (RFC 9298 §4).
+  /// Sets the default context ID for sending and receiving, which is initially 0 (RFC 9298 §4).
   public void useContext(long id) {
     context = id;
   }
 
   /// Sends a payload in the default context.
   ///
-  /// @param payload consumed, and released by the caller
+  /// @param payload the payload, whose readable bytes are consumed; the caller must release it
   public Sent send(ByteBuf payload) {
     return send(context, payload);
   }
 
   /// Sends a payload in context `id`.
   ///
-  /// @param payload consumed, and released by the caller
+  /// @param payload the payload, whose readable bytes are consumed; the caller must release it
   public Sent send(long id, ByteBuf payload) {
     int length = payload.readableBytes();
     int contextBytes = Varint.length(id);

@@ -7,35 +7,38 @@ public interface UdpFlowHandler {
   /// Called with a UDP payload. It may be empty, and is valid only during the call.
   void payload(ByteBuf payload);
 
-  /// Called with a payload of another context (RFC 9298 §4), valid only during the call.
+  /// Called with a payload whose context ID is not the flow's default (RFC 9298 §4). The buffer is
+  /// valid only during the call.
   ///
   /// @return false if the context is unknown
   default boolean payload(long context, ByteBuf payload) {
     return false;
   }
 
-  /// Whether to deliver capsules of this type. Not asked about DATAGRAM capsules.
+  /// Returns whether capsules of this type are passed to [#capsule]. It is not called for DATAGRAM
+  /// capsules, which the flow handles itself.
   default boolean wantsCapsule(long type) {
     return false;
   }
 
-  /// Called with a wanted capsule.
+  /// Called with a capsule for whose type [#wantsCapsule] returned true.
   ///
-  /// @param value valid only during the call
-  /// @return false if it is malformed, which aborts the tunnel
+  /// @param value the capsule's value, valid only during the call
+  /// @return false if the capsule is malformed, which aborts the tunnel
   default boolean capsule(long type, ByteBuf value) {
     return true;
   }
 
-  /// Called after a batch of payloads; the time to flush.
+  /// Called after each batch of payloads, so that the handler can flush its output.
   default void payloadsRead() {}
 
-  /// Sending can resume after a [FlowDrop#SEND_QUEUE_FULL]. Only called when capsules are used.
+  /// Called when sending can resume after a [FlowDrop#SEND_QUEUE_FULL] drop. It is called only when
+  /// payloads are sent as capsules.
   default void writable() {}
 
-  /// [UdpFlow#maxPayloadBytes] has changed.
+  /// Called when [UdpFlow#maxPayloadBytes] has changed.
   default void maxPayloadChanged() {}
 
-  /// The tunnel has ended. Called once, and last.
+  /// Called once when the tunnel has ended. No other calls follow.
   void ended(FlowEnd end);
 }

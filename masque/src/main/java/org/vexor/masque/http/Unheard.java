@@ -2,7 +2,8 @@ package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
 
-/// A listener that ignores all events, as for a refused request.
+/// A no-op stream listener, for streams whose events are irrelevant, such as that of a refused
+/// request.
 public enum Unheard implements StreamListener {
   STREAM;
 

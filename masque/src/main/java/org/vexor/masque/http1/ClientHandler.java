@@ -25,6 +25,8 @@ final class ClientHandler extends TunnelHandler {
   private final RequestHead head;
   private final ResponseExpectation expectation;
   private Optional<HttpResponse> response = Optional.empty();
+
+  /// Tunnel data that arrived together with the response, before the stream had a listener.
   private ByteBuf earlyBytes = Unpooled.EMPTY_BUFFER;
 
   ClientHandler(
@@ -36,6 +38,7 @@ final class ClientHandler extends TunnelHandler {
     this.expectation = new ResponseExpectation(responses);
   }
 
+  /// Sends the request and starts the response timeout.
   void send() {
     var _ = stream.channel().write(Heads.of(head));
     var _ = stream.channel().writeAndFlush(new DefaultLastHttpContent());
@@ -52,7 +55,7 @@ final class ClientHandler extends TunnelHandler {
         if (response.isPresent() && !httpResponse.decoderResult().isSuccess()) {
           malformed("malformed HTTP response");
         } else if (response.isPresent() && !isTunnel(httpResponse)) {
-          // The body of a refusal is ignored.
+          // A refusal is reported at once, without waiting for its body.
           onResponse(Heads.response(httpResponse, head));
         }
       } else if (message instanceof LastHttpContent && response.isPresent()) {
@@ -70,6 +73,8 @@ final class ClientHandler extends TunnelHandler {
         : status >= FIRST_FINAL && status < 300;
   }
 
+  /// Passes the final response to the handler, and switches to tunnel mode if it is a success. An
+  /// empty argument means that the response to an Upgrade request was invalid.
   private void onResponse(Optional<ResponseHead> onResponse) {
     if (onResponse.isEmpty()) {
       malformed("the response to the Upgrade request does not switch protocols");
@@ -77,8 +82,8 @@ final class ClientHandler extends TunnelHandler {
     }
     boolean tunnel = onResponse.get().isSuccess();
     if (tunnel) {
-      // Before the listener can write. Removing the codec forwards the bytes that followed the
-      // response.
+      // Remove the codec before the listener can write tunnel data. Bytes that followed the
+      // response are then passed to onEarlyData.
       stream.channel().pipeline().remove(codec);
       if (head.protocol().isEmpty()) {
         stream.becomeTcpTunnel();

@@ -17,13 +17,15 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// The request body and the response of a forwarded HTTP request, after which the connection
-/// closes. Unlike a tunnel, it keeps the HTTP codec.
+/// The client-facing side of an HTTP/1.1 request that a proxy forwards to an origin server. It
+/// reads the request body, writes the response, and then closes the connection. Unlike a tunnel, it
+/// keeps the HTTP codec in the pipeline.
 final class ForwardedExchange {
-  /// No Content and Not Modified.
+  /// The statuses whose responses have no body: No Content and Not Modified.
   private static final Set<Integer> WITHOUT_BODY = Set.of(204, 304);
 
-  /// Lets a client that is still uploading read an early response, which a TCP reset could discard.
+  /// How long closing is delayed while the client is still sending its request. Closing at once
+  /// would cause a TCP reset, which could discard the response before the client has read it.
   private static final long LINGER_SECONDS = 2;
 
   private final Http1Stream stream;
@@ -37,8 +39,8 @@ final class ForwardedExchange {
     this.version = version;
   }
 
-  /// Handles a part of the request body. Anything after the request, such as a pipelined one, is
-  /// ignored.
+  /// Handles a part of the request body. Anything after the end of the request, such as a pipelined
+  /// request, is ignored.
   void received(Object message) {
     if (requestRead || !(message instanceof HttpContent part)) {
       return;
@@ -64,6 +66,8 @@ final class ForwardedExchange {
     }
   }
 
+  /// Writes an interim (1xx) response, unless the client uses HTTP/1.0, which does not support
+  /// them.
   void interim(ResponseHead head) {
     if (version.equals(HttpVersion.HTTP_1_1)) {
       var response =
@@ -99,7 +103,9 @@ final class ForwardedExchange {
     }
   }
 
-  /// Closes the connection once `sent` has completed and the request has been read.
+  /// Closes the connection once `finalWrite` has completed and the request has been read
+  /// completely. If the request is still incomplete after [#LINGER_SECONDS], the connection is
+  /// closed anyway.
   void closeAfter(ChannelFuture sent) {
     end = Optional.of(sent);
     if (requestRead) {

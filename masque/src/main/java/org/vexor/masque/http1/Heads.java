@@ -17,8 +17,9 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.page.PageUrl;
 
-/// Converts between Netty's HTTP/1.1 messages and version-independent heads. An Upgrade request
-/// corresponds to Extended CONNECT, and status 101 to 200.
+/// Converts between Netty's HTTP/1.1 messages and the version-independent [RequestHead] and
+/// [ResponseHead]. An Upgrade request corresponds to Extended CONNECT, and status 101 corresponds
+/// to 200.
 final class Heads {
   private static final int SWITCHING_PROTOCOLS = 101;
   private static final int OK = 200;
@@ -42,7 +43,8 @@ final class Heads {
     return request;
   }
 
-  /// Converts the response to a tunnel request. Empty if an Upgrade got a 2xx, or a 101 for another
+  /// Converts the response to a tunnel request. Returns empty if the request was an Upgrade, and
+  /// the response either has a 2xx status or is a 101 that does not switch to the requested
   /// protocol.
   static Optional<ResponseHead> response(HttpResponse response, RequestHead request) {
     int status = response.status().code();
@@ -69,7 +71,8 @@ final class Heads {
     FieldLines fields = fields(request.headers());
     Optional<String> host = fields.single("host");
     boolean connect = request.method().equals(HttpMethod.CONNECT);
-    // Many clients send proxy requests as HTTP/1.0, which needs no Host field (RFC 9112 §3.2).
+    // Many clients send proxy requests as HTTP/1.0. Only HTTP/1.1 requires a Host field (RFC 9112
+    // §3.2).
     Optional<PageUrl> page = PageUrl.parse(request.uri());
     boolean isHttp10 =
         (connect || page.isPresent()) && request.protocolVersion().equals(HttpVersion.HTTP_1_0);
@@ -114,7 +117,8 @@ final class Heads {
                 withoutConnectionFields(fields)));
   }
 
-  /// The first offered Upgrade protocol that is a tunnel protocol, or else the first.
+  /// Returns the first protocol in the `Upgrade` field that is a tunnel protocol or, if there is
+  /// none, the first protocol listed.
   private static Optional<String> protocol(FieldLines fields) {
     List<String> offered = elements(fields, Http1Connection.UPGRADE).toList();
     return offered.stream()
@@ -145,6 +149,9 @@ final class Heads {
         .filter(word -> !word.isEmpty());
   }
 
+  /// Converts a response. A successful response to an Upgrade request becomes a 101.
+  ///
+  /// @param protocol the protocol of the Upgrade request; empty for other requests
   static HttpResponse of(ResponseHead head, Optional<String> protocol) {
     boolean switching = protocol.isPresent() && head.isSuccess();
     int status = switching ? SWITCHING_PROTOCOLS : head.status();

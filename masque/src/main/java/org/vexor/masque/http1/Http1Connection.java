@@ -14,10 +14,11 @@ import org.vexor.masque.http.ResponseHandler;
 
 /// An HTTP/1.1 connection that carries a single request.
 public final class Http1Connection {
-  /// The name of the `Upgrade` field, and its token in `Connection`.
+  /// The name of the `Upgrade` field, which is also the token that announces it in `Connection`.
   static final String UPGRADE = "upgrade";
 
-  /// Above Netty's defaults, for long URLs and large cookies.
+  /// The maximum length of the request line. This and the header limit exceed Netty's defaults, to
+  /// allow long URLs and large cookies.
   private static final int MAX_LINE_BYTES = 16 << 10;
 
   private static final int MAX_HEADER_BYTES = 32 << 10;
@@ -39,7 +40,8 @@ public final class Http1Connection {
     channel.pipeline().addLast(codec, new ServerHandler(codec, channel, requests));
   }
 
-  /// The limits of a request head. Parsing is strict, which prevents request smuggling.
+  /// Returns the decoder configuration for requests: size limits, and strict parsing to prevent
+  /// request smuggling.
   public static HttpDecoderConfig decoderConfig() {
     return new HttpDecoderConfig()
         .setMaxInitialLineLength(MAX_LINE_BYTES)

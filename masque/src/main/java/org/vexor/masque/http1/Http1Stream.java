@@ -16,8 +16,9 @@ import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// An HTTP/1.1 connection as a request stream. A TCP tunnel can be half-closed with TLS
-/// `close_notify` (RFC 8446 §6.1); a capsule tunnel closes as soon as either side finishes.
+/// Presents an HTTP/1.1 connection as a request stream. A TCP tunnel (plain CONNECT) can be
+/// half-closed with TLS `close_notify` (RFC 8446 §6.1). A tunnel that carries capsules closes as
+/// soon as either side finishes.
 class Http1Stream implements RequestStream {
   private final Channel channel;
   private Optional<StreamListener> listener = Optional.empty();
@@ -41,14 +42,14 @@ class Http1Stream implements RequestStream {
     return listener;
   }
 
-  /// Enables half-closure.
+  /// Marks the stream as a TCP tunnel, whose two directions can be closed independently.
   final void becomeTcpTunnel() {
     allowsHalfClosure = true;
     // Otherwise Netty closes the channel on the FIN that follows the peer's close_notify.
     boolean _ = channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
   }
 
-  /// Called when the peer has closed its direction cleanly.
+  /// Called when the peer has closed its sending direction cleanly.
   final void onInputClosed() {
     receiving = false;
     if (!sending) {
@@ -134,14 +135,14 @@ class Http1Stream implements RequestStream {
     sending = false;
     ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
     if (channel.isOpen()) {
-      // A reset, so that a truncated message does not look complete.
+      // Close with a TCP reset, so that a truncated message does not look complete.
       boolean _ = channel.config().setOption(ChannelOption.SO_LINGER, 0);
     }
     // Closing from the TLS handler's context skips close_notify.
     var _ = tls == null || !channel.isOpen() ? channel.close() : tls.close();
   }
 
-  /// Does not wait for the peer's `close_notify`.
+  /// Closes the connection after the pending writes, without waiting for the peer's `close_notify`.
   @Override
   public final void stopReceiving(StreamError error) {
     receiving = false;

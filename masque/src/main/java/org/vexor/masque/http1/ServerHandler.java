@@ -25,7 +25,7 @@ final class ServerHandler extends TunnelHandler {
   private final RequestHandler requests;
   private Optional<HttpRequest> request = Optional.empty();
 
-  /// Empty if the request is malformed.
+  /// The converted request; empty until the request arrives, or if it is malformed.
   private Optional<RequestHead> head = Optional.empty();
 
   private boolean complete;
@@ -70,7 +70,8 @@ final class ServerHandler extends TunnelHandler {
     stream.listener(requests.request(stream, parsed));
   }
 
-  /// Closing in the middle of a forwarded request aborts it.
+  /// Handles the end of the client's input. A forwarded request that is still incomplete is
+  /// aborted.
   @Override
   void finished(StreamListener listener) {
     stream.forwarded.ifPresentOrElse(ForwardedExchange::finished, listener::finished);
@@ -88,13 +89,14 @@ final class ServerHandler extends TunnelHandler {
       return;
     }
     stream.protocol = head.get().protocol();
-    // Pause until the response, so that earlier bytes cannot be mistaken for tunnel data.
+    // Pause reading until the response is sent, so that bytes sent before it cannot be mistaken for
+    // tunnel data.
     stream.setReading(false);
     stream.listener(requests.request(stream, head.get()));
     stream.begin();
   }
 
-  /// Data before the response is a protocol violation.
+  /// Closes the connection, because sending data before the response is a protocol violation.
   @Override
   void onEarlyData(ByteBuf bytes) {
     bytes.release();
@@ -103,10 +105,10 @@ final class ServerHandler extends TunnelHandler {
 
   @Override
   void onClosedWithoutListener() {
-    // There was no request.
+    // No request was dispatched, so there is no listener to notify.
   }
 
-  /// The stream of a request that awaits its response, and of the tunnel after it.
+  /// The server's side of the request stream, which sends the response and then carries the tunnel.
   private static final class ResponseStream extends Http1Stream implements ServerStream {
     private final HttpServerCodec codec;
     private Optional<String> protocol = Optional.empty();
@@ -138,7 +140,7 @@ final class ServerHandler extends TunnelHandler {
       var _ = channel().write(response);
       var written = channel().writeAndFlush(new DefaultLastHttpContent());
       if (granted) {
-        // At once, because the next bytes written belong to the tunnel.
+        // Remove the codec at once, because the next bytes written belong to the tunnel.
         channel().pipeline().remove(codec);
         if (protocol.isEmpty()) {
           becomeTcpTunnel();

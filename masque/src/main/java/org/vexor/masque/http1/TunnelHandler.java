@@ -8,8 +8,8 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import org.vexor.masque.http.StreamListener;
 
-/// The last handler of a connection. It receives HTTP messages until the response, and tunnel data
-/// afterwards.
+/// The base class of the last handler in an HTTP/1.1 connection's pipeline. It receives decoded
+/// HTTP messages until a tunnel is established, and raw tunnel data afterwards.
 abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(TunnelHandler.class.getName());
 
@@ -43,7 +43,7 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Called when the peer has closed its direction cleanly.
+  /// Called when the peer has closed its sending direction cleanly.
   void finished(StreamListener listener) {
     listener.finished();
   }
@@ -57,7 +57,8 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
     context.fireChannelReadComplete();
   }
 
-  /// With TLS only `close_notify` ends the input: a bare FIN may be a truncation.
+  /// Detects the end of the peer's input. With TLS, only `close_notify` is a clean end. A TCP FIN
+  /// without it closes the connection, because the data may have been truncated.
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     boolean isEnd =

@@ -35,8 +35,9 @@ public final class Http2Connection {
   /// The initial connection window, which only WINDOW_UPDATE can enlarge (RFC 9113 §6.9.2).
   private static final int INITIAL_CONNECTION_WINDOW_BYTES = 65_535;
 
-  /// The rate limit on RST_STREAM frames. Browsers and crawlers reset hundreds of refused requests
-  /// at once, so Netty's default of 200 in 30 s would close all their tunnels.
+  /// The number of RST_STREAM frames that a client may send per [#RESET_WINDOW_SECONDS] before its
+  /// connection is closed. Browsers and crawlers reset hundreds of refused requests at once, and
+  /// would exceed Netty's default of 200 per 30 s.
   private static final int MAX_RESETS = 2_000;
 
   private static final int RESET_WINDOW_SECONDS = 10;
@@ -170,12 +171,14 @@ public final class Http2Connection {
             });
   }
 
-  /// The peer's first SETTINGS; fails if the connection closes earlier. Thread-safe.
+  /// Returns a stage that completes with the peer's first SETTINGS, or fails if the connection
+  /// closes before they arrive. Thread-safe.
   public CompletionStage<PeerSettings> settings() {
     return settings.minimalCompletionStage();
   }
 
-  /// Completes with the last stream ID of the peer's GOAWAY. Thread-safe.
+  /// Returns a stage that completes when the peer sends GOAWAY, with the last stream ID in that
+  /// frame. Thread-safe.
   public CompletionStage<Integer> goAway() {
     return goAway.minimalCompletionStage();
   }
@@ -252,7 +255,7 @@ public final class Http2Connection {
             // Netty acknowledges pings; an acknowledgement only updates lastReceivedNs.
           }
           default -> {
-            // Irrelevant to tunnels.
+            // Other frame types need no handling.
           }
         }
       } finally {

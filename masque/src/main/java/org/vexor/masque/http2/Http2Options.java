@@ -15,7 +15,8 @@ public record Http2Options(
     int maxHeaderBytes) {
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  /// The client's defaults; the window allows 100 Mbit/s at a round-trip time of 80 ms.
+  /// The client's defaults. The 1 MiB stream window allows 100 Mbit/s at a round-trip time of 80
+  /// ms.
   public static final Http2Options CLIENT =
       new Http2Options(false, 0, 1 << 20, 4 << 20, MAX_HEADER_BYTES);
 

@@ -117,7 +117,8 @@ final class Http2Stream implements ServerStream {
     }
   }
 
-  /// Sends RST_STREAM after the last frame (RFC 9113 §8.1).
+  /// Sends RST_STREAM once the END_STREAM frame has been written, which asks the peer to stop
+  /// sending without losing the data sent to it (RFC 9113 §8.1).
   @Override
   public void stopReceiving(StreamError error) {
     if (!reset && channel.isActive()) {

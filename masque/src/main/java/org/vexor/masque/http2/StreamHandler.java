@@ -41,7 +41,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
       @Override
       void onClosedWithoutListener(long code, String how) {
-        // There was no request.
+        // No request was received, so there is no listener to notify.
       }
     };
   }
@@ -63,7 +63,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
         expectation.begin(stream());
       }
 
-      // The request may be retried (RFC 9113 §6.8).
+      // The proxy has not processed the request, so it may be retried (RFC 9113 §6.8).
       @Override
       void onGoAway() {
         expectation.ended(
@@ -95,9 +95,12 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   abstract void headers(Http2HeadersFrame frame);
 
   /// Called if the stream ends before it has a listener.
+  ///
+  /// @param code the peer's HTTP/2 error code, or 0
+  /// @param how a human-readable cause
   abstract void onClosedWithoutListener(long code, String how);
 
-  /// Called if the peer's GOAWAY excludes this request.
+  /// Called if the peer's GOAWAY indicates that this request will not be processed.
   void onGoAway() {}
 
   @Override
@@ -116,7 +119,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
           }
         }
         case Http2HeadersFrame headers -> {
-          // Later sections are trailers, which are ignored.
+          // Once the stream has a listener, a header section is a trailer and is ignored.
           if (stream.listener().isEmpty()) {
             headers(headers);
           }
@@ -126,7 +129,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
         }
         case Http2ResetFrame reset -> aborted(reset.errorCode());
         default -> {
-          // Irrelevant to tunnels.
+          // Other frame types need no handling.
         }
       }
     } finally {

@@ -34,7 +34,7 @@ final class ClientStreamHandler extends StreamHandler {
 
   @Override
   void headers(Http3HeadersFrame frame) {
-    // Later sections are trailers, which are ignored.
+    // Once the stream has a listener, a header section is a trailer and is ignored.
     if (stream().listener().isEmpty()) {
       expectation
           .received(stream(), HeaderSections.response(frame.headers()))
@@ -42,7 +42,8 @@ final class ClientStreamHandler extends StreamHandler {
     }
   }
 
-  /// The proxy's GOAWAY excludes this request, which may be retried (RFC 9114 §5.2).
+  /// Fails the request because the proxy's GOAWAY indicates that it will not be processed. The
+  /// request may be retried on another connection (RFC 9114 §5.2).
   void onGoAway() {
     expectation.ended(
         stream(), RequestFailure.Kind.CONNECTION, 0, "the proxy accepts no new requests (GOAWAY)");

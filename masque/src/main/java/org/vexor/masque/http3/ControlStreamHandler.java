@@ -24,7 +24,7 @@ final class ControlStreamHandler extends ChannelInboundHandlerAdapter {
             connection.settingsReceived(PeerSettings.of(settings.settings()));
         case Http3GoAwayFrame goAway -> connection.goAwayReceived(goAway.id());
         default -> {
-          // Irrelevant to tunnels.
+          // Other frame types need no handling.
         }
       }
     } finally {
@@ -32,8 +32,8 @@ final class ControlStreamHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// On an invalid setting Netty's parser throws and loses its place, but leaves the connection
-  /// open.
+  /// Closes the connection if the peer sent an invalid setting. In that case Netty's parser throws
+  /// and can no longer find the frame boundaries, but Netty leaves the connection open.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause.getCause() instanceof IllegalArgumentException) {

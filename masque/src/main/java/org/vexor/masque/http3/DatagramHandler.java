@@ -11,7 +11,8 @@ import org.vexor.masque.datagram.DatagramRegistry;
 import org.vexor.quic.QuicConnection;
 import org.vexor.quic.direct.DatagramSink;
 
-/// Passes a connection's QUIC DATAGRAM frames to its registry, and path changes to its streams.
+/// Passes an HTTP/3 connection's QUIC DATAGRAM frames to its [DatagramRegistry], and notifies the
+/// connection's streams when a path change may have altered the maximum datagram size.
 final class DatagramHandler extends ChannelInboundHandlerAdapter implements DatagramSink {
   private final Http3Connection connection;
   private final DatagramRegistry registry;
@@ -35,8 +36,8 @@ final class DatagramHandler extends ChannelInboundHandlerAdapter implements Data
     registry.readComplete();
   }
 
-  /// Tolerates unidirectional streams that are reset before their type is sent: peers use them as
-  /// pings.
+  /// Adds a handler to each new unidirectional stream that closes it quietly if it is reset. Peers
+  /// ping by opening such a stream and resetting it before sending the stream type.
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof QuicStreamChannel stream

@@ -44,13 +44,15 @@ public final class Http3Connection {
 
   private static final int NO_ERROR = 0x100;
 
-  /// A reserved frame type (RFC 9114 §7.2.8), used as a ping because Netty has none: the peer
-  /// ignores it, but QUIC must acknowledge it. Netty writes only reserved types from 0x40.
+  /// A reserved HTTP/3 frame type (RFC 9114 §7.2.8), which [#ping] sends because Netty cannot send
+  /// a QUIC PING. The peer ignores the frame, but must acknowledge its packet. This is the second
+  /// reserved type, 0x40, because Netty refuses to write lower ones.
   private static final long RESERVED_FRAME = 0x1f + 0x21;
 
   private static final int RESERVED_FRAME_BYTES = 3;
 
-  /// A reserved stream type, which the peer must discard (RFC 9114 §6.2.3), as a two-byte varint.
+  /// A reserved stream type (RFC 9114 §6.2.3), encoded as a two-byte varint. The peer must discard
+  /// streams of this type, so they can carry MTU probes.
   private static final byte[] RESERVED_STREAM = {0x40, 0x21};
 
   private final QuicConnection quic;
@@ -61,7 +63,10 @@ public final class Http3Connection {
   private final LongObjectMap<Http3Stream> streams = new LongObjectHashMap<>();
   private final StreamReaper reaper;
   private volatile boolean datagramsAgreed;
+
+  /// On a server, the ID that follows the highest request stream ID seen so far. GOAWAY carries it.
   private long nextRequestId;
+
   private volatile int openStreams;
 
   private Http3Connection(QuicConnection quic, Http3Options options) {
@@ -77,7 +82,7 @@ public final class Http3Connection {
     return connection;
   }
 
-  /// The client application for a [org.vexor.quic.ConnectRequest].
+  /// Returns the HTTP/3 client application to use in a [org.vexor.quic.ConnectRequest].
   ///
   /// @param opened receives each connection before its handshake
   public static Application client(Http3Options options, Consumer<Http3Connection> opened) {
@@ -211,6 +216,7 @@ public final class Http3Connection {
     settings.complete(peer);
   }
 
+  /// Handles the peer's GOAWAY by failing the pending requests whose stream ID is `id` or higher.
   void goAwayReceived(long id) {
     goAway.complete(id);
     for (Http3Stream stream : List.copyOf(streams.values())) {
@@ -220,17 +226,20 @@ public final class Http3Connection {
     }
   }
 
-  /// The peer's SETTINGS; fails if the connection closes earlier. Thread-safe.
+  /// Returns a stage that completes with the peer's SETTINGS, or fails if the connection closes
+  /// before they arrive. Thread-safe.
   public CompletionStage<PeerSettings> settings() {
     return settings.minimalCompletionStage();
   }
 
-  /// Completes with the first unprocessed stream ID of the peer's GOAWAY. Thread-safe.
+  /// Returns a stage that completes when the peer sends GOAWAY, with the first stream ID that the
+  /// peer will not process. Thread-safe.
   public CompletionStage<Long> goAway() {
     return goAway.minimalCompletionStage();
   }
 
-  /// Sends a server's GOAWAY (RFC 9114 §5.2). Thread-safe.
+  /// Sends GOAWAY, so that the client opens no further requests (RFC 9114 §5.2). For servers only.
+  /// Thread-safe.
   public void refuseFurtherRequests() {
     quic.channel()
         .eventLoop()
@@ -259,13 +268,15 @@ public final class Http3Connection {
                     control.writeAndFlush(
                         new DefaultHttp3UnknownFrame(RESERVED_FRAME, Unpooled.EMPTY_BUFFER));
               } else {
-                // There is no flow control credit, as when the peer has paused its downloads.
+                // The control stream has no flow control credit, as when the peer has stopped
+                // reading. Open and reset a stream instead, which needs no credit for data.
                 AbandonedStream.send(quic.channel());
               }
             });
   }
 
-  /// Starts [QuicConnection#watchSilence] once the peer's SETTINGS have arrived. Thread-safe.
+  /// Starts liveness monitoring ([QuicConnection#watchSilence]) and MTU black hole detection, once
+  /// the peer's SETTINGS have arrived. Thread-safe.
   public void watchSilence(SilenceTimes times) {
     var _ =
         settings.thenAccept(
@@ -286,7 +297,8 @@ public final class Http3Connection {
     return quic;
   }
 
-  /// The dispatcher of its datagrams, whose counters are thread-safe.
+  /// Returns the registry that dispatches this connection's datagrams. Only its counters are
+  /// thread-safe.
   public DatagramRegistry registry() {
     return registry;
   }

@@ -6,7 +6,7 @@ import org.vexor.masque.datagram.EarlyLimits;
 ///
 /// @param datagrams whether to offer HTTP Datagrams; capsules are used otherwise
 /// @param extendedConnect whether a server offers Extended CONNECT
-/// @param early limits on datagrams that precede their request
+/// @param early the limits on buffering datagrams that arrive before their request
 /// @param maxHeaderBytes the maximum size of a header section
 public record Http3Options(
     boolean datagrams, boolean extendedConnect, EarlyLimits early, int maxHeaderBytes) {

@@ -22,7 +22,7 @@ import org.vexor.masque.http.StreamListener;
 
 /// An HTTP/3 request stream, client or server.
 final class Http3Stream implements ServerStream {
-  /// An empty DATA frame: type 0, length 0 (RFC 9114 §7.2.1).
+  /// The size of an empty DATA frame, which consists of type 0 and length 0 (RFC 9114 §7.2.1).
   private static final int EMPTY_DATA_BYTES = 2;
 
   private final Http3Connection connection;
@@ -30,7 +30,7 @@ final class Http3Stream implements ServerStream {
   private final long quarterId;
   private final int quarterIdBytes;
 
-  /// The datagram header of UDP payloads.
+  /// The encoded datagram header for UDP payloads: the quarter stream ID and context ID 0.
   private final byte[] udpPrefix;
 
   private Optional<StreamListener> listener = Optional.empty();
@@ -125,9 +125,10 @@ final class Http3Stream implements ServerStream {
   public void finish() {
     if (sending) {
       sending = false;
-      // The FIN is deferred, because Netty 4.2.18 sometimes loses one that is written while it
-      // reads the peer's. It is sent as a write, because a shutdown would overtake queued data. It
-      // carries an empty DATA frame, because one bare FIN in a few hundred goes unnoticed.
+      // This works around three problems. The FIN is sent in a separate task, because Netty 4.2.18
+      // sometimes loses a FIN that is written while it reads the peer's FIN. It is sent with a
+      // write, because a shutdown call would overtake queued data. It accompanies an empty DATA
+      // frame, because the peer misses about one in a few hundred FINs that carry no data.
       channel
           .eventLoop()
           .execute(
@@ -170,6 +171,7 @@ final class Http3Stream implements ServerStream {
     }
   }
 
+  /// Hands the channel to the [StreamReaper] for closing, once both directions are closed.
   private void reapIfClosed() {
     if (!sending && !receiving && !isReaped) {
       isReaped = true;
@@ -222,6 +224,8 @@ final class Http3Stream implements ServerStream {
     return sending && connection.quic().sendDatagram(prefix, payload);
   }
 
+  /// Fails a client's pending request, because the peer's GOAWAY indicates that it will not be
+  /// processed.
   void onGoAway() {
     ClientStreamHandler request = channel.pipeline().get(ClientStreamHandler.class);
     if (request != null) {

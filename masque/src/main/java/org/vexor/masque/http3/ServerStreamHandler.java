@@ -15,7 +15,7 @@ final class ServerStreamHandler extends StreamHandler {
 
   @Override
   void headers(Http3HeadersFrame frame) {
-    // Later sections are trailers, which are ignored.
+    // Once the stream has a listener, a header section is a trailer and is ignored.
     if (stream().listener().isEmpty()) {
       stream().listener(requests.request(stream(), HeaderSections.request(frame.headers())));
     }
@@ -23,6 +23,6 @@ final class ServerStreamHandler extends StreamHandler {
 
   @Override
   void onClosedWithoutListener(long code, String how) {
-    // There was no request.
+    // No request was received, so there is no listener to notify.
   }
 }

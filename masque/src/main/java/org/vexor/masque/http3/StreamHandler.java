@@ -30,6 +30,9 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
   abstract void headers(Http3HeadersFrame frame);
 
   /// Called if the stream ends before it has a listener.
+  ///
+  /// @param code the peer's HTTP/3 error code, or 0
+  /// @param how a human-readable cause
   abstract void onClosedWithoutListener(long code, String how);
 
   @Override

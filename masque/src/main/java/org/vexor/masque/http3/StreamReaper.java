@@ -5,11 +5,13 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.vexor.quic.QuicConnection;
 
-/// Closes the channels of finished streams once quiche has freed their state. Netty does not always
-/// notice that, and would keep the channels for the life of the connection. Confined to its event
-/// loop.
+/// Closes the Netty channels of finished QUIC streams. A channel is closed only after quiche, the
+/// native QUIC library under Netty, has freed the stream's state. Netty does not always notice when
+/// that happens, and would then keep the channel for the life of the connection. Confined to the
+/// connection's event loop.
 final class StreamReaper {
-  /// More than one per new stream, so that the queue shrinks.
+  /// The number of queued streams that [#reap] checks. It is greater than one, so that streams
+  /// leave the queue faster than new streams are opened.
   private static final int CHECKS_PER_STREAM = 3;
 
   private final QuicConnection quic;
@@ -19,14 +21,15 @@ final class StreamReaper {
     this.quic = quic;
   }
 
-  /// Adds a stream that is closed in both directions.
+  /// Closes the channel of a stream that has finished in both directions, or queues it if quiche
+  /// still holds the stream's state.
   void add(QuicStreamChannel done) {
     if (!quic.closeForgotten(done)) {
       waiting.add(done);
     }
   }
 
-  /// Checks a few queued streams; called for each new stream.
+  /// Tries again to close a few of the queued streams. Called whenever a new stream opens.
   void reap() {
     for (int left = Math.min(CHECKS_PER_STREAM, waiting.size()); left > 0; left--) {
       add(waiting.remove());

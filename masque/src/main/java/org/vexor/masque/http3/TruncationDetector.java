@@ -6,15 +6,17 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 
-/// Tracks the frame boundaries of a request stream, to detect a truncated last frame. Netty accepts
-/// one, so a partial transfer would look complete; RFC 9114 §7.1 makes it a connection error.
+/// Tracks the HTTP/3 frame boundaries of a request stream, and closes the connection if the stream
+/// ends inside a frame, as RFC 9114 §7.1 requires. Netty accepts such a truncated frame, so a
+/// partial transfer would look complete.
 final class TruncationDetector extends ChannelInboundHandlerAdapter {
   private static final int PREFIX_SHIFT = 6;
   private static final int FIRST_BITS = 0x3f;
 
   private final Http3Connection connection;
 
-  /// The remaining bytes of the current varint: a frame's type, then its length.
+  /// The number of bytes that are missing from the varint being read, which is either a frame's
+  /// type or its length.
   private int varintBytesLeft;
 
   private boolean typeRead;

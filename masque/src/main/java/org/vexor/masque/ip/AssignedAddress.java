@@ -8,17 +8,20 @@ import org.vexor.packet.Endpoint;
 
 /// An address or prefix in an ADDRESS_ASSIGN or ADDRESS_REQUEST capsule (RFC 9484 §4.7.1).
 ///
-/// @param requestId the request that it belongs to; 0 for an unsolicited assignment
+/// @param requestId the ID that pairs an assignment with its request; 0 for an unsolicited
+///   assignment
+/// @param network the address and its prefix length
 public record AssignedAddress(long requestId, Network network) {
   private static final int IPV4_BITS = 32;
   private static final int IPV6_BITS = 128;
 
-  /// Whether the address is all zeros: no preference in a request, a rejection in an assignment.
+  /// Returns whether the address is all zeros. In a request, this means that any address is
+  /// acceptable. In an assignment, it means that the request is rejected.
   public boolean isNone() {
     return network.high() == 0 && (network.low() == 0 || network.low() == Endpoint.ipv4Low(0));
   }
 
-  /// The assignment that rejects this request.
+  /// Returns the all-zero assignment that rejects this request.
   public AssignedAddress refused() {
     boolean ipv4 = Endpoint.isIpv4(network.high(), network.low());
     return new AssignedAddress(

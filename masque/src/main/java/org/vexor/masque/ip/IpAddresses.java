@@ -3,7 +3,8 @@ package org.vexor.masque.ip;
 import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
-/// Reads and writes the 4-byte and 16-byte addresses in capsules.
+/// Reads and writes the 4-byte and 16-byte addresses in CONNECT-IP capsules. In memory, an address
+/// is the upper and lower 64 bits (`high` and `low`) of its IPv6 or IPv4-mapped form.
 final class IpAddresses {
   private IpAddresses() {}
 
@@ -34,8 +35,8 @@ final class IpAddresses {
     return version == 4 ? Endpoint.ipv4Low(in.getInt(index)) : in.getLong(index + Long.BYTES);
   }
 
-  /// Whether an IPv6 address is IPv4-mapped. That is invalid on the wire, and would be taken for
-  /// IPv4 here.
+  /// Returns whether an address that was declared as IPv6 is IPv4-mapped. Such an address is
+  /// invalid on the wire, and in memory it could not be distinguished from an IPv4 address.
   static boolean isMappedIpv4(int version, long high, long low) {
     return version == 6 && Endpoint.isIpv4(high, low);
   }

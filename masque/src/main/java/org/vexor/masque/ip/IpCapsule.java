@@ -11,10 +11,10 @@ import org.vexor.masque.capsule.CapsuleWriter;
 /// The control capsules of CONNECT-IP (RFC 9484 §4.7). An assignment or advertisement replaces the
 /// previous one completely.
 public sealed interface IpCapsule {
-  /// The maximum size of a value; enough for a few thousand addresses.
+  /// The maximum size of a capsule's value, which is enough for a few thousand addresses.
   int MAX_VALUE_BYTES = 1 << 16;
 
-  /// ADDRESS_ASSIGN: the receiver's addresses.
+  /// ADDRESS_ASSIGN: the addresses that the sender assigns to the receiver.
   record AddressAssign(List<AssignedAddress> addresses) implements IpCapsule {
     static final long TYPE = 0x01;
 
@@ -67,7 +67,8 @@ public sealed interface IpCapsule {
       ranges = List.copyOf(ranges);
     }
 
-    /// Sorts ranges into the required order, and merges those of one protocol that overlap.
+    /// Creates an advertisement from ranges in any order. It sorts them as RFC 9484 requires, and
+    /// merges overlapping ranges of the same protocol.
     public static RouteAdvertisement of(List<IpRange> ranges) {
       var joined = new ArrayList<IpRange>();
       for (IpRange next : ranges.stream().sorted().toList()) {
@@ -92,8 +93,8 @@ public sealed interface IpCapsule {
       ranges.forEach(each -> each.write(out));
     }
 
-    /// Ranges must be sorted and must not overlap within a protocol; protocol 0 counts as every
-    /// protocol.
+    /// Returns whether the ranges are sorted, and no two ranges of the same protocol overlap. A
+    /// range with protocol 0 applies to every protocol.
     private boolean isValid() {
       for (int i = 1; i < ranges.size(); i++) {
         IpRange last = ranges.get(i - 1);
@@ -111,8 +112,10 @@ public sealed interface IpCapsule {
     }
   }
 
+  /// Returns the capsule type code.
   long type();
 
+  /// Writes the capsule's value, without its type and length.
   void writeValue(ByteBuf out);
 
   /// Encodes the capsule into a buffer that the caller must release.
@@ -129,13 +132,14 @@ public sealed interface IpCapsule {
     }
   }
 
-  /// Whether this capsule type is one of the three.
+  /// Returns whether `type` is the capsule type of [AddressAssign], [AddressRequest] or
+  /// [RouteAdvertisement].
   static boolean isKnown(long type) {
     return type >= AddressAssign.TYPE && type <= RouteAdvertisement.TYPE;
   }
 
-  /// Parses the value of a capsule for which [#isKnown] holds. Empty if it is malformed, which must
-  /// abort the stream.
+  /// Parses the value of a capsule for whose type [#isKnown] is true. Returns empty if the value is
+  /// malformed, in which case the caller must abort the stream.
   static Optional<IpCapsule> read(long type, ByteBuf value) {
     if (type == RouteAdvertisement.TYPE) {
       return ranges(value)

@@ -10,14 +10,17 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.UdpFlow;
 
-/// The packets and control capsules of a CONNECT-IP stream (RFC 9484 §4.7, §6), for client and
-/// proxy. Packets are framed like UDP payloads. Confined to the stream's event loop.
+/// The packets and control capsules of a CONNECT-IP stream (RFC 9484 §4.7, §6), on both the client
+/// and the proxy. IP packets are framed like UDP payloads, so a [UdpFlow] carries them. Confined to
+/// the stream's event loop.
 public final class IpFlow implements StreamListener {
   private final UdpFlow packets;
   private final IpFlowHandler handler;
   private final CapsuleParser capsules;
 
-  /// @param counters updated on the stream's event loop
+  /// Creates a flow. The caller must make it the stream's listener.
+  ///
+  /// @param counters the counters to update, which happens on the stream's event loop
   public IpFlow(RequestStream stream, IpFlowHandler handler, FlowCounters counters) {
     this.handler = handler;
     packets = new UdpFlow(stream, handler, counters);
@@ -39,7 +42,8 @@ public final class IpFlow implements StreamListener {
 
   @Override
   public void data(ByteBuf bytes) {
-    // Control capsules first, since they govern the packets that follow.
+    // The bytes are parsed twice: first for control capsules, whose addresses and routes apply to
+    // the packets, and then for DATAGRAM capsules.
     if (packets.isOpen() && !capsules.parse(bytes.duplicate())) {
       packets.abort(StreamError.MESSAGE, "a malformed address or route capsule");
     }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// An inclusive address range of a ROUTE_ADVERTISEMENT (RFC 9484 §4.7.3). Addresses are encoded as
-/// in [Endpoint].
+/// An inclusive address range of a ROUTE_ADVERTISEMENT (RFC 9484 §4.7.3). As in [Endpoint], an
+/// address is the upper (`high`) and lower (`low`) 64 bits of its IPv6 or IPv4-mapped form.
 ///
 /// @param protocol the permitted IP protocol, or 0 for all; ICMP is always permitted
 public record IpRange(long startHigh, long startLow, long endHigh, long endLow, int protocol)
@@ -42,6 +42,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return within == 0 ? 0 : -1L << (Long.SIZE - within);
   }
 
+  /// Compares two addresses as unsigned 128-bit numbers.
   static int compare(long high, long low, long otherHigh, long otherLow) {
     int byHigh = Long.compareUnsigned(high, otherHigh);
     return byHigh != 0 ? byHigh : Long.compareUnsigned(low, otherLow);
@@ -56,7 +57,8 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return compare(startHigh, startLow, high, low) <= 0 && compare(high, low, endHigh, endLow) <= 0;
   }
 
-  /// Orders as a capsule requires: by IP version, protocol and start address.
+  /// Compares by IP version, then protocol, then start address, which is the order that a
+  /// ROUTE_ADVERTISEMENT requires.
   @Override
   public int compareTo(IpRange other) {
     if (isIpv4() != other.isIpv4()) {
@@ -74,7 +76,8 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
         && compare(other.startHigh, other.startLow, endHigh, endLow) <= 0;
   }
 
-  /// The intersection, with this range's protocol.
+  /// Returns the intersection with `other`, or empty if the ranges do not overlap. The result has
+  /// this range's protocol.
   public Optional<IpRange> within(IpRange other) {
     if (!overlaps(other)) {
       return Optional.empty();
@@ -90,7 +93,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
             protocol));
   }
 
-  /// The union with an overlapping range that does not start earlier.
+  /// Returns the union with `other`, which must overlap this range and must not start before it.
   IpRange union(IpRange other) {
     return compare(endHigh, endLow, other.endHigh, other.endLow) >= 0
         ? this

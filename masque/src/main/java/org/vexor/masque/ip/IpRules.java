@@ -19,7 +19,7 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
     routes = List.copyOf(routes);
   }
 
-  /// The verdict on a packet.
+  /// The result of checking a packet with [#judge].
   public enum Judgement {
     ALLOWED,
     /// The source address is not assigned to the sender.
@@ -43,7 +43,8 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
         routes.stream().filter(IpRange::isIpv4).toList());
   }
 
-  /// Checks an outbound packet, without allocating. Link-local destinations have no route.
+  /// Checks a packet that the holder of the assigned addresses sends. A link-local destination
+  /// counts as having no route. Does not allocate.
   public Judgement judge(IpHeader packet) {
     if (!isAssigned(packet.sourceHigh(), packet.sourceLow())) {
       return Judgement.BAD_SOURCE;
@@ -53,14 +54,15 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
         : Judgement.NO_ROUTE;
   }
 
-  /// Checks an inbound packet: it must go to an assigned address and come from an advertised route.
-  /// ICMP may come from any router.
+  /// Returns whether a packet may be delivered to the holder of the assigned addresses. It must be
+  /// addressed to one of them, and must come from an advertised route unless it is ICMP, which any
+  /// router may send.
   public boolean admits(IpHeader packet) {
     return isAssigned(packet.targetHigh(), packet.targetLow())
         && (packet.isIcmp() || hasRoute(packet, packet.sourceHigh(), packet.sourceLow()));
   }
 
-  /// Whether an address is assigned.
+  /// Returns whether the address with these upper and lower 64 bits is assigned.
   public boolean isAssigned(long high, long low) {
     for (int i = 0; i < sources.size(); i++) {
       if (sources.get(i).contains(high, low)) {
@@ -70,7 +72,8 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
     return false;
   }
 
-  /// ICMP is permitted on a route of any protocol (RFC 9484 §4.6).
+  /// Returns whether a route covers the address and permits the packet's protocol. Every route
+  /// permits ICMP (RFC 9484 §4.6).
   private boolean hasRoute(IpHeader packet, long high, long low) {
     for (int i = 0; i < routes.size(); i++) {
       IpRange route = routes.get(i);

@@ -7,12 +7,13 @@ import java.util.stream.Stream;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UdpTarget;
 
-/// The scope of a CONNECT-IP request (RFC 9484 §4.6): optionally one host or network, and one IP
-/// protocol.
+/// The scope of a CONNECT-IP request (RFC 9484 §4.6), which can restrict the tunnel to one host or
+/// network, and to one IP protocol. If `host` and `network` are both empty, all destinations are in
+/// scope.
 ///
-/// @param host a name for the proxy to resolve
-/// @param network empty with `host`, and for all destinations
-/// @param protocol 0 for all
+/// @param host the target host name, which the proxy resolves
+/// @param network the target network; empty if `host` is present
+/// @param protocol the IP protocol number, or 0 for all protocols
 public record IpScope(Optional<String> host, Optional<Network> network, int protocol) {
   /// All destinations and protocols.
   public static final IpScope ALL = new IpScope(Optional.empty(), Optional.empty(), 0);
@@ -22,7 +23,8 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
   private static final String ANY = "*";
   private static final int MAX_DIGITS = 3;
 
-  /// Parses decoded template variables; empty if they are malformed.
+  /// Parses the percent-decoded variables of a URI template, and returns empty if they are
+  /// malformed.
   public static Optional<IpScope> of(Map<String, String> values) {
     String target = values.getOrDefault(TARGET, ANY);
     int protocol = protocol(values.getOrDefault(PROTOCOL, ANY));
@@ -36,12 +38,13 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
       return network(target)
           .map(each -> new IpScope(Optional.empty(), Optional.of(each), protocol));
     }
-    // Any port will do to validate the name.
+    // Only the host name is validated; port 1 is a placeholder.
     return UdpTarget.parse(target, "1") instanceof UdpTarget.Parsed.Valid
         ? Optional.of(new IpScope(Optional.of(target), Optional.empty(), protocol))
         : Optional.empty();
   }
 
+  /// Parses the `ipproto` variable. Returns 0 for the wildcard, and -1 if the text is invalid.
   private static int protocol(String text) {
     if (text.equals(ANY)) {
       return 0;
@@ -51,7 +54,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
             && text.length() <= MAX_DIGITS
             && text.chars().allMatch(c -> c >= '0' && c <= '9');
     int value = number ? Integer.parseInt(text) : -1;
-    // Protocol 0 is an IPv6 extension header, which cannot be a scope.
+    // Protocol number 0 denotes an IPv6 extension header, so it is not a valid scope.
     return value > 0 && value <= 0xff ? value : -1;
   }
 

@@ -10,7 +10,8 @@ public final class Ipv6Room {
   /// The minimum MTU of IPv6.
   public static final int LEAST_BYTES = 1_280;
 
-  /// The time that path MTU discovery takes in Vexor's QUIC.
+  /// The default time to allow for path MTU discovery, which the `org.vexor.quic` implementation
+  /// completes within this time.
   public static final Duration PATH_KNOWN = Duration.ofSeconds(10);
 
   private final UdpFlow packets;
@@ -19,9 +20,12 @@ public final class Ipv6Room {
   private boolean fits = true;
   private boolean checkScheduled;
 
-  /// @param discoveryTime the time allowed for MTU discovery on a new path, which is presumed
-  ///   sufficient until then
-  /// @param changed called when the result changes
+  /// Creates a tracker that initially presumes the MTU to be sufficient.
+  ///
+  /// @param packets the flow that carries the tunnel's packets
+  /// @param discoveryTime the delay between a path change and the check, which allows path MTU
+  ///   discovery to complete
+  /// @param changed called when the result of [#isThere] changes
   public Ipv6Room(UdpFlow packets, Duration discoveryTime, Runnable changed) {
     this.packets = packets;
     this.discoveryTime = discoveryTime;
@@ -48,6 +52,7 @@ public final class Ipv6Room {
     }
   }
 
+  /// Returns whether the MTU was sufficient for IPv6 at the last check, or true before the first.
   public boolean isThere() {
     return fits;
   }

@@ -10,14 +10,16 @@ import org.vexor.masque.dial.AddressRace;
 
 /// A proxy's host and port. The name is resolved for each connection attempt.
 ///
-/// @param host a name, or an address without brackets
+/// @param host a host name, or an IP address without brackets
+/// @param resolver resolves `host`
 public record Destination(String host, int port, ProxyResolver resolver) {
-  /// With the system resolver.
+  /// Creates a destination that uses the system resolver.
   public Destination(String host, int port) {
     this(host, port, ProxyResolver.SYSTEM);
   }
 
-  /// Resolves the host on a virtual thread, and interleaves the address families.
+  /// Resolves the host on a virtual thread, and orders the addresses so that IPv4 and IPv6
+  /// alternate. The stage fails with [DialException] if the name does not resolve.
   CompletionStage<List<InetAddress>> resolve() {
     var result = new CompletableFuture<List<InetAddress>>();
     var _ =

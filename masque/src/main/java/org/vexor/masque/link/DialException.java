@@ -18,7 +18,7 @@ public final class DialException extends RuntimeException {
     CONNECTION,
     /// The QUIC or TLS handshake, including verification of the proxy's identity.
     HANDSHAKE,
-    /// The proxy's SETTINGS, which are missing or lack a required feature.
+    /// Waiting for the proxy's SETTINGS, which did not arrive or lack a required feature.
     SETTINGS
   }
 
@@ -41,7 +41,7 @@ public final class DialException extends RuntimeException {
     return cause;
   }
 
-  /// The step of a failure that is or wraps a [DialException]; otherwise empty.
+  /// Returns the step that failed if `failure` is or wraps a [DialException], otherwise empty.
   public static Optional<Stage> stage(Throwable failure) {
     return cause(failure) instanceof DialException dial
         ? Optional.of(dial.stage)

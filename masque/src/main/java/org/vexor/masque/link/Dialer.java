@@ -5,15 +5,15 @@ import java.util.concurrent.CompletionStage;
 
 /// Connects to a proxy over one transport.
 public interface Dialer {
-  /// The HTTP versions that it uses, for messages.
+  /// Returns a name for use in messages, which lists the HTTP versions that this dialer can use.
   String name();
 
-  /// Does the slow one-time setup, such as loading keys and binding ports. A failure here recurs,
-  /// and is reported, in [#dial].
+  /// Performs slow one-time setup in advance, such as loading keys and binding ports. Callers may
+  /// ignore a failure, because [#dial] then fails in the same way.
   default CompletionStage<Void> prepare() {
     return CompletableFuture.completedStage(null);
   }
 
-  /// Connects. Fails with [DialException].
+  /// Connects to the proxy. The stage fails with [DialException] if that is not possible.
   CompletionStage<ProxyLink> dial();
 }

@@ -13,10 +13,11 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http1.Http1Connection;
 import org.vexor.quic.Turns;
 
-/// A link over HTTP/1.1, with one connection per request. It closes when a connection attempt
-/// fails.
+/// A [ProxyLink] over HTTP/1.1, which opens one connection per request. The link counts as closed
+/// as soon as one connection attempt fails.
 final class Http1Link implements ProxyLink {
-  /// The limit on concurrent handshakes; hundreds at once would all time out on a busy host.
+  /// The limit on concurrent handshakes. Hundreds of simultaneous handshakes would all time out on
+  /// a busy host.
   static final int MAX_CONCURRENT_DIALS = 32;
 
   private final Supplier<CompletionStage<Channel>> dials;
@@ -24,7 +25,10 @@ final class Http1Link implements ProxyLink {
   private final Turns turns;
   private final CompletableFuture<String> closed = new CompletableFuture<>();
 
-  /// @param first an established, unused connection
+  /// Creates a link.
+  ///
+  /// @param first an established connection, which is used for the first request
+  /// @param dials opens another connection on each call
   Http1Link(Channel first, Supplier<CompletionStage<Channel>> dials) {
     this.dials = dials;
     this.unused = new AtomicReference<>(first);
@@ -72,7 +76,8 @@ final class Http1Link implements ProxyLink {
     return closed.minimalCompletionStage();
   }
 
-  /// Not probed, since each tunnel has its own connection.
+  /// Sends no probe and always reports the proxy as alive, because there is no shared connection to
+  /// test.
   @Override
   public long probe(long nowNs) {
     return 0;

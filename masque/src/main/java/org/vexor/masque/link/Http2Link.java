@@ -5,7 +5,7 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http2.Http2Connection;
 
-/// A link over HTTP/2.
+/// A [ProxyLink] over one HTTP/2 connection.
 final class Http2Link extends MultiplexedLink {
   private final Http2Connection connection;
 
@@ -17,7 +17,7 @@ final class Http2Link extends MultiplexedLink {
     this.connection = connection;
   }
 
-  /// Starts watching for the end of the connection.
+  /// Arranges for [#closed] to complete when the connection closes, and returns this link.
   Http2Link watch() {
     connection.channel().closeFuture().addListener(_ -> onClosed("the connection was closed"));
     return this;
@@ -36,8 +36,8 @@ final class Http2Link extends MultiplexedLink {
   @Override
   public long probe(long nowNs) {
     connection.ping();
-    // A PING can wait long behind an upload on a slow link, so progress of the send queue also
-    // counts as liveness.
+    // On a slow link, a PING can be queued behind an upload for a long time. A change in the size
+    // of the send queue therefore also counts as a sign of liveness.
     long waiting = connection.waitingBytes();
     if (waiting != waitingBytes) {
       waitingBytes = waiting;

@@ -16,15 +16,20 @@ import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.QuicClient;
 import org.vexor.quic.QuicConnection;
 
-/// Connects over QUIC, racing the proxy's addresses.
+/// Connects to a proxy over HTTP/3. If the proxy has several addresses, they are raced with Happy
+/// Eyeballs.
 public final class Http3Dialer implements Dialer {
   private final Destination destination;
   private final Function<InetAddress, QuicClient> clients;
   private final Http3Options options;
   private final Duration timeout;
 
-  /// @param clients returns the endpoint for an address's family; may block to bind it
-  /// @param timeout for the handshake, and again for the proxy's SETTINGS
+  /// Creates a dialer.
+  ///
+  /// @param clients returns the QUIC endpoint for an address's family; it may block to bind the
+  ///   endpoint
+  /// @param timeout the timeout for the handshake, and separately for the arrival of the proxy's
+  ///   SETTINGS
   public Http3Dialer(
       Destination destination,
       Function<InetAddress, QuicClient> clients,
@@ -102,7 +107,7 @@ public final class Http3Dialer implements Dialer {
             : DialException.reason(cause));
   }
 
-  /// Waits for SETTINGS that offer Extended CONNECT.
+  /// Waits for the proxy's SETTINGS, and fails unless they offer Extended CONNECT.
   private CompletionStage<ProxyLink> awaitSettings(Http3Connection connection) {
     var result = new CompletableFuture<ProxyLink>();
     var settingsTimeout =
@@ -121,7 +126,8 @@ public final class Http3Dialer implements Dialer {
                 },
                 timeout.toNanos(),
                 TimeUnit.NANOSECONDS);
-    // In TLS 1.3 a rejected client certificate is reported only after the handshake.
+    // A close at this point counts as a handshake failure, because in TLS 1.3 the client learns
+    // only after its handshake that its certificate was rejected.
     var _ =
         connection
             .quic()

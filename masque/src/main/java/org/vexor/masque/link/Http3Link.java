@@ -7,13 +7,15 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http3.Http3Connection;
 import org.vexor.quic.silence.SilenceTimes;
 
-/// A link over HTTP/3.
+/// A [ProxyLink] over one HTTP/3 connection.
 final class Http3Link extends MultiplexedLink {
-  /// ICMP port unreachable reveals a killed proxy, where the backend reports it; [#probe] detects
-  /// other silence.
+  /// The timing of QUIC's own liveness monitoring. It detects a killed proxy quickly through ICMP
+  /// port unreachable, if the packet backend reports that. A proxy that is merely unresponsive is
+  /// detected sooner through [#probe].
   private static final SilenceTimes SILENCE = SilenceTimes.lostAfter(Duration.ofSeconds(30));
 
-  /// A one-byte quarter stream ID and a one-byte context ID.
+  /// The size of a datagram's header on a new connection: a one-byte quarter stream ID and a
+  /// one-byte context ID.
   private static final int HEADER_BYTES = 2;
 
   private final Http3Connection connection;
@@ -26,7 +28,8 @@ final class Http3Link extends MultiplexedLink {
     this.connection = connection;
   }
 
-  /// Starts watching for the end of the connection.
+  /// Starts liveness monitoring, arranges for [#closed] to complete when the connection closes, and
+  /// returns this link.
   Http3Link watch() {
     var _ = connection.quic().execute(() -> connection.watchSilence(SILENCE));
     var _ = connection.quic().closed().thenAccept(reason -> onClosed(reason.toString()));

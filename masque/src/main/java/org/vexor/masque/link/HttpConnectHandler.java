@@ -21,8 +21,11 @@ final class HttpConnectHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private final ChannelHandler next;
   private final CompletableFuture<?> dial;
 
-  /// @param next for a protocol in which the client sends first
-  /// @param dial fails if the tunnel is not established
+  /// Creates a handler that sends CONNECT once the channel is active.
+  ///
+  /// @param next the handler that replaces this one. Its protocol must be one in which the client
+  ///   sends first, such as TLS, because bytes that follow the response are discarded.
+  /// @param dial completed exceptionally if the tunnel cannot be established
   HttpConnectHandler(
       HttpProxy proxy,
       Target target,

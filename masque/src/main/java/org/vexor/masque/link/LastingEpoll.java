@@ -9,11 +9,11 @@ import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
-/// Netty's epoll handler, with a workaround for half-closed connections.
+/// Wraps Netty's epoll I/O handler to work around a bug with half-closed connections.
 ///
-/// Netty 4.2.18 to 4.2.22 removes a channel without interest ops from the epoll set, and fails to
-/// add it again when a write blocks. The peer then sees a clean close in the middle of a response.
-/// This class registers such a channel again.
+/// Netty 4.2.18 to 4.2.22 removes a channel from the epoll set when it has no interest ops, and
+/// fails to add it again when a later write blocks. The peer then sees a clean close in the middle
+/// of a response. This class registers such a channel again.
 public final class LastingEpoll implements IoHandler {
   private final IoHandler epoll;
 
@@ -21,6 +21,7 @@ public final class LastingEpoll implements IoHandler {
     this.epoll = epoll;
   }
 
+  /// Returns a factory to use in place of [EpollIoHandler#newFactory()].
   public static IoHandlerFactory newFactory() {
     IoHandlerFactory netty = EpollIoHandler.newFactory();
     return executor -> new LastingEpoll(netty.newHandler(executor));
@@ -61,7 +62,8 @@ public final class LastingEpoll implements IoHandler {
     return epoll.isCompatible(type);
   }
 
-  /// Confined to the event loop, except for [#cancel].
+  /// A registration that renews its underlying Netty registration when that has been cancelled for
+  /// lack of interest ops. Confined to the event loop, except for [#cancel].
   private final class RenewableRegistration implements IoRegistration {
     private final IoHandle handle;
     private volatile IoRegistration netty;

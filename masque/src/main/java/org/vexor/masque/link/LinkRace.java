@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Races several dialers, giving each a head start over the next. Confined to the executor's
-/// thread.
+/// Races several dialers against each other to obtain a connection (link) to the proxy. Each dialer
+/// gets a head start over the next. Confined to the executor's thread.
 public final class LinkRace {
   private final ScheduledExecutorService executor;
   private final List<Dialer> dialers;
@@ -21,22 +21,26 @@ public final class LinkRace {
 
   /// Receives the results, on the executor's thread.
   public interface Outcome {
-    /// The first link that was established.
+    /// Called with the first link that is established.
     void won(ProxyLink link);
 
-    /// A later link with a better HTTP version.
+    /// Called with a link that is established after the first, and has a more preferred HTTP
+    /// version.
     void better(ProxyLink link);
 
-    /// All dialers failed.
+    /// Called when all dialers have failed.
     void lost(String why);
 
-    /// One dialer failed.
+    /// Called for each dialer that fails.
     default void failed(Dialer dialer, String why) {}
   }
 
-  /// @param executor single-threaded
-  /// @param dialers in order of preference
-  /// @param headStart measured from when a dialer is prepared
+  /// Creates a race that begins with [#start].
+  ///
+  /// @param executor a single-threaded executor
+  /// @param dialers the dialers, in order of preference
+  /// @param headStart how long each dialer runs before the next starts, measured from when its
+  ///   [Dialer#prepare] completes
   public LinkRace(
       ScheduledExecutorService executor,
       List<Dialer> dialers,
@@ -58,7 +62,8 @@ public final class LinkRace {
       return;
     }
     Dialer dialer = dialers.get(started++);
-    // The head start begins after the local setup, which says nothing about the network.
+    // Time spent on local setup does not count towards the head start, because it does not indicate
+    // a network problem.
     var _ = dialer.prepare().whenCompleteAsync((_, _) -> dial(dialer), executor);
   }
 

@@ -28,7 +28,10 @@ public final class MarkedSockets implements AutoCloseable {
   private final int mark;
   private final EventLoopGroup loops;
 
-  /// @throws IllegalStateException if sockets cannot be marked
+  /// Starts the event loop for sockets that carry `mark`.
+  ///
+  /// @throws IllegalStateException if Netty's epoll transport is unavailable, or SO_MARK cannot be
+  ///   set
   public MarkedSockets(int mark) {
     if (!Epoll.isAvailable()) {
       throw new IllegalStateException(

@@ -3,7 +3,8 @@ package org.vexor.masque.link;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// A link whose requests share one connection. It ends when that closes, or on GOAWAY.
+/// The base class of links whose requests share one HTTP/2 or HTTP/3 connection. The link ends when
+/// that connection closes or the proxy sends GOAWAY.
 abstract class MultiplexedLink implements ProxyLink {
   private final CompletableFuture<String> closed = new CompletableFuture<>();
   private final Runnable closeConnection;

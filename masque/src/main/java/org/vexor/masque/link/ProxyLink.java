@@ -13,21 +13,23 @@ public interface ProxyLink {
   /// Sends a request; the handler is called on the stream's event loop.
   void request(RequestHead head, ResponseHandler handler);
 
-  /// Completes with a reason when the link closes or accepts no new requests.
+  /// Returns a stage that completes, with a human-readable reason, when the link closes or stops
+  /// accepting new requests.
   CompletionStage<String> closed();
 
   /// Sends a liveness probe.
   ///
-  /// @param nowNs from `System.nanoTime`
-  /// @return nanoseconds since the last sign of liveness
+  /// @param nowNs the current `System.nanoTime`
+  /// @return the nanoseconds since the proxy last showed activity on this link
   long probe(long nowNs);
 
-  /// The number of streams that [#close] would end; may be slightly stale.
+  /// Returns the number of open streams, which [#close] would end. The value may be slightly stale.
   default int openStreams() {
     return 0;
   }
 
-  /// The current maximum UDP payload of its tunnels, which follows the path MTU.
+  /// Returns the current maximum UDP payload size of a tunnel on this link, which follows the path
+  /// MTU.
   default int maxPayloadBytes() {
     return UdpFlow.MAX_UDP_PAYLOAD_BYTES;
   }

@@ -21,17 +21,20 @@ public final class QuicEndpoints implements AutoCloseable {
   private Optional<QuicClient> ipv6 = Optional.empty();
   private boolean closed;
 
-  /// @param transport closed by the caller, after these endpoints
-  /// @param tls its ALPN protocol is replaced by `h3`
+  /// Creates an instance without binding anything yet.
+  ///
+  /// @param transport the UDP transport, which the caller must close after this object
+  /// @param tls the TLS options, whose ALPN protocols are replaced by `h3`
   public QuicEndpoints(DatagramTransport transport, TlsOptions tls, EndpointOptions options) {
     this.transport = transport;
     this.tls = tls.withApplicationProtocols(List.of(HttpVersion.HTTP_3.alpn()));
     this.options = options;
   }
 
-  /// The endpoint for an address's family. May block to bind it.
+  /// Returns the endpoint for the address family of `address`. The first call for a family blocks
+  /// to bind it.
   ///
-  /// @throws IllegalStateException if it cannot be bound, or this is closed
+  /// @throws IllegalStateException if the endpoint cannot be bound, or this object is closed
   public synchronized QuicClient of(InetAddress address) {
     if (closed) {
       throw new IllegalStateException("the client was closed");

@@ -33,8 +33,9 @@ import org.vexor.masque.http2.Http2Options;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Connects over TLS and TCP, racing the proxy's addresses; ALPN selects HTTP/2 or HTTP/1.1. If
-/// HTTP/2 lacks Extended CONNECT, it reconnects with HTTP/1.1.
+/// Connects to a proxy with TLS over TCP. If the proxy has several addresses, they are raced with
+/// Happy Eyeballs. ALPN selects HTTP/2 or HTTP/1.1. If the proxy selects HTTP/2 but does not offer
+/// Extended CONNECT, the dialer reconnects with HTTP/1.1.
 public final class TcpDialer implements Dialer, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(TcpDialer.class.getName());
 
@@ -51,8 +52,11 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   private Optional<TcpTlsContext> preferred = Optional.empty();
 
+  /// Creates a dialer.
+  ///
   /// @param versions HTTP/2, HTTP/1.1 or both, in order of preference
-  /// @param timeout applies separately to the connection, the handshake and the proxy's SETTINGS
+  /// @param timeout applies separately to the TCP connection, the TLS handshake and the proxy's
+  ///   SETTINGS
   public TcpDialer(
       Destination destination,
       TcpTransport transport,
@@ -67,7 +71,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     channels = new DefaultChannelGroup(transport.loops().next(), true);
   }
 
-  /// Created lazily: the JDK's first TLS context is slow, and is not needed while HTTP/3 works.
+  /// Returns the TLS context that offers all enabled versions. It is created lazily, because
+  /// creating the JDK's first TLS context is slow and is unnecessary while HTTP/3 works.
   private synchronized TcpTlsContext preferred() {
     TcpTlsContext created = preferred.orElseGet(() -> context(versions));
     preferred = Optional.of(created);
@@ -109,11 +114,14 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     var _ = link.thenAccept(created -> created.close("another address connected first"));
   }
 
-  /// Connects directly, or through the HTTP proxy that the [Connector] selects.
+  /// Connects and completes the TLS handshake, either directly or through the HTTP proxy that the
+  /// [Connector] selects.
   ///
-  /// @param context called off the event loops, since creating the first one is slow
-  /// @param ready sets up the pipeline on the event loop, before the proxy's first bytes are read
-  /// @param surplus closes the result of an address that lost the race
+  /// @param context supplies the TLS context; it is called outside the event loops, because
+  ///   creating the first context is slow
+  /// @param ready called on the event loop after the handshake, to set up the pipeline before the
+  ///   proxy's first bytes are read
+  /// @param surplus closes the result of an attempt that succeeded after another address had won
   private <T> CompletionStage<T> connect(
       Supplier<TcpTlsContext> context, Function<Channel, T> ready, Consumer<T> surplus) {
     return CompletableFuture.supplyAsync(this::route, Thread::startVirtualThread)
@@ -223,8 +231,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     }
   }
 
-  /// Closes the channel on a TLS error, which is reported through the handshake future or the
-  /// closure.
+  /// Closes the channel on a TLS error. The error need not be propagated, because the dial fails
+  /// through the handshake future or through the closed channel.
   private static final class TlsFailures extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
@@ -233,7 +241,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     }
   }
 
-  /// Called on the channel's event loop.
+  /// Creates the link for the HTTP version that ALPN selected. Called on the channel's event loop.
   private CompletionStage<ProxyLink> link(Channel channel) {
     String chosen = channel.pipeline().get(SslHandler.class).applicationProtocol();
     if (HttpVersion.HTTP_2.alpn().equals(chosen)) {

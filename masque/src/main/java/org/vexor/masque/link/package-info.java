@@ -1,9 +1,9 @@
 /// Connections ("links") to a proxy. Start with [LinkRace], which runs on one thread and races
-/// [Http3Dialer] against [TcpDialer]. The first usable link wins, and a better one that arrives
-/// later is reported too.
+/// [Http3Dialer] against [TcpDialer]. The first usable link wins. A link with a more preferred HTTP
+/// version is also reported if it is established later.
 ///
-/// A link is usable once the proxy's SETTINGS offer Extended CONNECT, or for HTTP/1.1 after the TLS
-/// handshake. Every attempt has a timeout, and surplus links are closed.
+/// A link is usable once the proxy's SETTINGS offer Extended CONNECT or, for HTTP/1.1, after the
+/// TLS handshake. Every attempt has a timeout, and links that are not needed are closed.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.masque.link;

@@ -10,7 +10,8 @@ import java.util.Set;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 
-/// Validates and serializes the head of a forwarded HTTP request.
+/// Validates and serializes the head (request line and header fields) of an HTTP request that a
+/// proxy forwards to an origin server.
 public final class OriginHead {
   private static final String CONTENT_LENGTH = "content-length";
   private static final String TRANSFER_ENCODING = "transfer-encoding";
@@ -22,8 +23,9 @@ public final class OriginHead {
 
   private OriginHead() {}
 
-  /// Removes hop-by-hop and `Proxy-` fields. `Content-Length` stays even if `Connection` lists it,
-  /// or the body would be read as another request.
+  /// Returns the fields without hop-by-hop and `Proxy-` fields. `Content-Length` is kept even if
+  /// `Connection` lists it, because the origin server would otherwise parse the body as another
+  /// request.
   public static FieldLines endToEnd(FieldLines fields) {
     var named = new HashSet<String>();
     for (String line : fields.values("connection")) {
@@ -43,9 +45,9 @@ public final class OriginHead {
     return via.isEmpty() ? fields : fields.with("via", via);
   }
 
-  /// Serializes an HTTP/1.1 request head with `Connection: close`.
+  /// Serializes an HTTP/1.1 request head, adding `Host` and `Connection: close`.
   ///
-  /// @param fields without `Host` and `Connection`
+  /// @param fields the header fields, which must not include `Host` or `Connection`
   public static String text(String method, PageUrl url, FieldLines fields) {
     var text = new StringBuilder(method).append(' ').append(url.path());
     text.append(" HTTP/1.1\r\nHost: ").append(url.authority());
@@ -68,8 +70,9 @@ public final class OriginHead {
     return text.append("\r\nConnection: close\r\n\r\n").toString();
   }
 
-  /// Why a request must not be forwarded: its framing is ambiguous, or it has characters that allow
-  /// injection (RFC 9112 §6.3, §11.2). Does not check the authority.
+  /// Returns the reason why a request must not be forwarded, or empty if it may be. A request is
+  /// rejected if its framing is ambiguous, or it contains characters that allow injection (RFC 9112
+  /// §6.3, §11.2). The authority is not checked.
   public static Optional<String> obstacle(RequestHead head) {
     List<String> lengths = head.fields().values(CONTENT_LENGTH);
     List<String> codings = head.fields().values(TRANSFER_ENCODING);

@@ -9,8 +9,9 @@ import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.StreamListener;
 
-/// Encodes a forwarded request as HTTP/1.1, with its declared length or chunked. Confined to the
-/// stream's event loop.
+/// Encodes a forwarded request as HTTP/1.1 for the origin server. The body is sent with its
+/// declared `Content-Length`, or otherwise with chunked encoding. Confined to the stream's event
+/// loop.
 final class OriginRequest {
   private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
 
@@ -31,6 +32,8 @@ final class OriginRequest {
     CHUNKED
   }
 
+  /// Creates an encoder for one request.
+  ///
   /// @param head a request that has passed the checks of [OriginHead#obstacle]
   /// @param via the proxy's entry in the `Via` field
   /// @param origin receives the encoded bytes
@@ -40,7 +43,8 @@ final class OriginRequest {
     this.origin = origin;
   }
 
-  /// Sends the head if the framing is already known.
+  /// Sends the request head if its fields determine how the body is framed. Otherwise the head is
+  /// sent with the first body bytes, or at the end of the request.
   void begin() {
     Optional<String> length = head.fields().single("content-length");
     if (length.isPresent()) {
@@ -55,6 +59,7 @@ final class OriginRequest {
     begin(Body.CHUNKED, "transfer-encoding", "chunked");
   }
 
+  /// Sends the request head, with the additional field `name: value` unless `name` is empty.
   private void begin(Body framing, String name, String value) {
     body = framing;
     FieldLines fields = OriginHead.withVia(OriginHead.endToEnd(head.fields()), via);
@@ -91,7 +96,7 @@ final class OriginRequest {
 
   /// Ends the body. Idempotent.
   ///
-  /// @return false if it is shorter than declared
+  /// @return false if the body is shorter than its declared length
   boolean finish() {
     if (!done && body == Body.UNKNOWN) {
       boolean needsContentLength = METHODS_WITH_BODY.contains(head.method());

@@ -18,7 +18,8 @@ final class OriginResponse implements AutoCloseable {
   private static final int FIRST_FINAL = 200;
   private static final int SWITCHING_PROTOCOLS = 101;
 
-  /// Generous, for many cookies and long security policies.
+  /// The maximum size of the status line and of the header section. It is large, to allow many
+  /// cookies and long Content-Security-Policy fields.
   private static final int MAX_HEAD_BYTES = 64 << 10;
 
   private static final int MAX_CHUNK_BYTES = 64 << 10;
@@ -33,19 +34,21 @@ final class OriginResponse implements AutoCloseable {
     /// Called for a 1xx response.
     void interim(ResponseHead head);
 
-    /// Called with the final response's end-to-end fields.
+    /// Called with the head of the final response, without its hop-by-hop fields.
     void head(ResponseHead head);
 
     /// Called with body bytes, which the callee must release.
     void body(ByteBuf bytes);
 
-    /// The last call for a complete response.
+    /// Called when the response is complete. No other calls follow.
     void complete();
 
-    /// The last call for a malformed or truncated response.
+    /// Called if the response is malformed or truncated. No other calls follow.
     void malformed();
   }
 
+  /// Creates a decoder for one response.
+  ///
   /// @param isHeadRequest whether the request was HEAD, whose response never has a body
   OriginResponse(boolean isHeadRequest, Reader reader) {
     this.reader = reader;
@@ -73,7 +76,7 @@ final class OriginResponse implements AutoCloseable {
     drain();
   }
 
-  /// Signals that the origin has closed its direction.
+  /// Signals that the origin server has closed its sending direction.
   void end() {
     if (!isDone) {
       boolean _ = decoder.finish();
@@ -123,7 +126,7 @@ final class OriginResponse implements AutoCloseable {
     var head =
         new ResponseHead(status, OriginHead.endToEnd(FieldLines.of(response.headers().entries())));
     if (status == SWITCHING_PROTOCOLS) {
-      isDone(false); // no upgrade was requested
+      isDone(false); // invalid, because no upgrade was requested
     } else if (interim) {
       reader.interim(head);
     } else {
@@ -131,6 +134,7 @@ final class OriginResponse implements AutoCloseable {
     }
   }
 
+  /// Stops decoding, and reports the response as complete or as malformed.
   private void isDone(boolean isComplete) {
     isDone = true;
     if (isComplete) {

@@ -15,9 +15,12 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
 
-/// Adapts a forwarded HTTP request to a TCP tunnel. The tunnel sees a client that sends one
-/// HTTP/1.1 request through it, and what it writes back is parsed as the response. Confined to the
-/// stream's event loop.
+/// Forwards a plain HTTP request (a request for a web page) to an origin server over a TCP tunnel.
+/// Confined to the stream's event loop.
+///
+/// The tunnel uses this object in place of the client's stream. It receives the request from this
+/// object encoded as HTTP/1.1. The bytes that it writes to this object are parsed as the origin's
+/// response, which is then sent to the client.
 public final class PageStream implements ServerStream {
   private final ServerStream client;
   private final RequestHead head;
@@ -30,10 +33,12 @@ public final class PageStream implements ServerStream {
   private boolean responded;
   private boolean isDone;
 
-  /// @param client the stream of the request
+  /// Creates an adapter for one request.
+  ///
+  /// @param client the client's request stream
   /// @param head a request that has passed the checks of [OriginHead#obstacle]
   /// @param proxy the proxy's name in `Proxy-Status`
-  /// @param via its entry in the `Via` field; empty for none
+  /// @param via the proxy's entry in the `Via` field; empty for none
   /// @param status receives the response's status code
   public PageStream(
       ServerStream client, RequestHead head, String proxy, String via, IntConsumer status) {
@@ -63,7 +68,8 @@ public final class PageStream implements ServerStream {
       isDone = true;
       client.respond(received, true);
     }
-    // A granted tunnel is not reported to the client, who awaits the origin's response.
+    // The tunnel's success response is not passed on, because the client expects the origin
+    // server's response.
   }
 
   /// Receives bytes from the origin server.
@@ -89,7 +95,7 @@ public final class PageStream implements ServerStream {
 
   @Override
   public void stopReceiving(StreamError error) {
-    // The end of the response determines how the client's stream ends.
+    // Ignored: the client's stream ends when the response is complete or fails.
   }
 
   private void broken(String why) {
@@ -112,7 +118,8 @@ public final class PageStream implements ServerStream {
         true);
   }
 
-  /// Deferred, because the tunnel is not reentrant.
+  /// Tells the tunnel that both directions are finished. This runs as a separate task, because the
+  /// caller is inside a call from the tunnel, which is not reentrant.
   private void endTunnel() {
     client
         .eventLoop()
@@ -159,7 +166,7 @@ public final class PageStream implements ServerStream {
     }
   }
 
-  /// Listens to the client's stream.
+  /// Passes the request body and the events of the client's stream on to the tunnel.
   private final class Upload implements StreamListener {
     private final OriginRequest request;
 

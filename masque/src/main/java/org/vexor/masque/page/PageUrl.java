@@ -2,10 +2,11 @@ package org.vexor.masque.page;
 
 import java.util.Optional;
 
-/// An absolute-form `http` request target (RFC 9112 §3.2.2).
+/// An absolute-form `http` request target (RFC 9112 §3.2.2), as a client sends it to a forward
+/// proxy.
 ///
 /// @param authority `HOST` or `HOST:PORT`, without user information
-/// @param path with its query
+/// @param path the path, including the query
 public record PageUrl(String authority, String path) {
   private static final String SCHEME = "http://";
 

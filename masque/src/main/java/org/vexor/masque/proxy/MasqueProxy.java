@@ -50,19 +50,22 @@ import org.vexor.quic.silence.SilenceTimes;
 
 /// A running MASQUE proxy. Thread-safe, but must not be called from its own event loops.
 public final class MasqueProxy implements AutoCloseable {
-  /// About 900 full packets. A larger buffer delays acknowledgements and stalls the congestion
-  /// windows: with 4 MiB, a proxy at twice its capacity added a third of a second and returned only
-  /// half the traffic.
+  /// The receive buffer of the HTTP/3 socket, which holds about 900 full-size packets. A larger
+  /// buffer delays acknowledgements under overload, which stalls congestion control. Measured at
+  /// twice the proxy's capacity, a 4 MiB buffer added a third of a second of latency, and only half
+  /// of the traffic came back.
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
   private static final int SEND_BUFFER_BYTES = 4 << 20;
   private static final int MAX_HANDSHAKES = 1_000;
 
-  /// Allows two lost flights at a round-trip time of 0.6 s: QUIC retransmits after 1 s, and after
-  /// another 2 s (RFC 9002 §6.2).
+  /// Long enough for a handshake to survive two losses at a round-trip time of 0.6 s. QUIC
+  /// retransmits after 1 s, and again after another 2 s (RFC 9002 §6.2).
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
+  /// The shutdown timeout of the event loops, and the polling interval of [#drain].
   private static final long QUIET_MS = 100;
+
   private static final int PORT_ATTEMPTS = 8;
   private static final System.Logger LOG = System.getLogger(MasqueProxy.class.getName());
 
@@ -133,7 +136,7 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Starts a proxy with optional CONNECT-IP.
   ///
-  /// @param packets closed with the proxy
+  /// @param packets the CONNECT-IP configuration, whose port is closed with the proxy
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
@@ -147,7 +150,8 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Starts a proxy with optional CONNECT-IP and bound UDP.
   ///
-  /// @param packets closed with the proxy
+  /// @param packets the CONNECT-IP configuration, whose port is closed with the proxy
+  /// @param ports the bound UDP configuration
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
@@ -162,7 +166,9 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Starts a proxy with optional CONNECT-IP, bound UDP and an upstream proxy.
   ///
-  /// @param packets closed with the proxy
+  /// @param packets the CONNECT-IP configuration, whose port is closed with the proxy
+  /// @param ports the bound UDP configuration
+  /// @param upstream another proxy through which UDP and TCP tunnels reach their targets
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
@@ -173,7 +179,8 @@ public final class MasqueProxy implements AutoCloseable {
       Optional<IpService> packets,
       Optional<BindService> ports,
       Optional<Upstream> upstream) {
-    // The ephemeral UDP port may be taken on TCP; then try another.
+    // UDP and TCP share one port number. The ephemeral port that UDP gets may be in use for TCP, in
+    // which case another attempt is made.
     boolean anyPort = options.listen().getPort() == 0;
     for (int attempt = 1; anyPort && attempt < PORT_ATTEMPTS; attempt++) {
       try {
@@ -192,7 +199,8 @@ public final class MasqueProxy implements AutoCloseable {
             .withOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
             .withOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
             .withOption(PacketChannelConfig.UNFRAGMENTED, true);
-    // AF_XDP reports no ICMP errors, so there a vanished client times out instead.
+    // ICMP errors reveal at once that a client has exited. AF_XDP does not report them, so with
+    // that backend the client's connection times out instead.
     if (sockets.all().stream()
         .noneMatch(each -> each.engine().report().backend() == Backend.AF_XDP)) {
       transport = transport.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
@@ -212,7 +220,7 @@ public final class MasqueProxy implements AutoCloseable {
         application);
   }
 
-  /// Binds the same port number as UDP.
+  /// Binds the TCP listener, to the same port number as the HTTP/3 listener if there is one.
   private StreamFront bindTcp(ProxyLimits limits) {
     InetSocketAddress address = quic.map(QuicServer::localAddress).orElse(options.listen());
     return new StreamFront(address, tcpLoops, options.tls(), limits, this::requests);
@@ -252,15 +260,16 @@ public final class MasqueProxy implements AutoCloseable {
     return gate.settings();
   }
 
-  /// Applies new settings. Open tunnels continue unless their credentials are revoked or their
-  /// destination is now denied.
+  /// Applies new settings. Open tunnels continue unless their credentials are revoked, their tunnel
+  /// type is disabled or their destination is now denied.
   public void settings(ProxySettings changed) {
     gate.settings(changed);
   }
 
-  /// Like [#settings(ProxySettings)].
+  /// Applies new settings, like [#settings(ProxySettings)].
   ///
-  /// @return the number of closed tunnels for each client that lost access
+  /// @return for each client whose credentials were revoked, the number of its tunnels that were
+  ///   closed
   public Map<String, Integer> change(ProxySettings changed) {
     return gate.change(changed);
   }
@@ -269,7 +278,7 @@ public final class MasqueProxy implements AutoCloseable {
     return dispatcher.counters();
   }
 
-  /// Sockets and event loops, for their counters.
+  /// Returns the packet event loops and their sockets, for monitoring.
   public TargetSockets sockets() {
     return sockets;
   }
@@ -279,7 +288,7 @@ public final class MasqueProxy implements AutoCloseable {
     return tcpLoops;
   }
 
-  /// Admission control, with the open and pending tunnels of each client.
+  /// Returns the admission control, which also counts the open and pending tunnels.
   public Gatekeeper gate() {
     return gate;
   }

@@ -11,14 +11,15 @@ import org.vexor.quic.tls.TlsOptions;
 
 /// The options of a proxy that are fixed at start-up.
 ///
-/// @param name its name in `Proxy-Status`, and for loop detection in `Via`
-/// @param listen the address for both UDP and TCP; port 0 selects an ephemeral one
-/// @param tls its certificate, and the verification of client certificates
-/// @param cores the number of packet event loops, each with an engine
+/// @param name the proxy's name in `Proxy-Status` fields, and in `Via` fields for loop detection
+/// @param listen the address for both UDP and TCP; port 0 selects an ephemeral port
+/// @param tls the proxy's certificate, and how client certificates are verified
+/// @param cores the number of packet event loops, each of which has its own packet engine
 /// @param http3 whether to serve HTTP/3 on UDP
 /// @param tcp whether to serve HTTP/2 and HTTP/1.1 on TCP
-/// @param quic the options of client connections
-/// @param packets the backend of the HTTP/3 port; target sockets always use the kernel
+/// @param quic the QUIC options for connections from clients
+/// @param packets selects the packet I/O backend of the HTTP/3 port; traffic to targets always uses
+///   kernel sockets
 public record ProxyOptions(
     String name,
     InetSocketAddress listen,
@@ -28,27 +29,33 @@ public record ProxyOptions(
     boolean tcp,
     EndpointOptions quic,
     Selection packets) {
-  /// The receive window of a stream, as for HTTP/2. There is no connection-level limit, which
-  /// streams to slow targets would exhaust for all others.
+  /// The receive window of each stream, the same as for HTTP/2. The connection-level window is
+  /// unlimited, because streams to slow targets would otherwise use it up and block all other
+  /// streams.
   private static final long STREAM_WINDOW_BYTES = 1 << 20;
 
-  /// The largest UDP payload on Ethernet with IPv6, so that tunnels carry full QUIC packets
-  /// (Firefox sends 1,252 bytes, Chrome 1,350). It is probed within the first round trip; narrower
-  /// paths use less.
+  /// The maximum QUIC packet size, which is the largest UDP payload on Ethernet with IPv6. It lets
+  /// tunnels carry full-size QUIC packets of other applications (Firefox sends 1,252 bytes, Chrome
+  /// 1,350). This size is probed in the first round trip, and paths with a lower MTU use smaller
+  /// packets.
   public static final int PACKET_BYTES = 1_452;
 
-  /// Each frame holds any QUIC packet on Ethernet. Few are needed, since QUIC releases each at once
-  /// and bursts wait in the socket buffers.
+  /// The packet engine's sizes. Each packet buffer (frame) holds any QUIC packet on Ethernet. Few
+  /// buffers are needed, because QUIC releases each one immediately and bursts wait in the socket
+  /// buffers.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 2_048, 1_024);
 
-  /// Tunnels end with their connection, and must survive two idle minutes (RFC 9298 §3.1).
+  /// The QUIC idle timeout. Tunnels end with their connection, and RFC 9298 §3.1 requires them to
+  /// survive two idle minutes.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  /// A few duty cycles' worth in each direction. Under overload a longer queue would delay every
-  /// datagram instead of dropping some.
+  /// The length of the QUIC datagram queue in each direction, which is enough for a few event loop
+  /// iterations. Under overload, a longer queue would delay every datagram instead of dropping
+  /// some.
   private static final int DATAGRAM_QUEUE = 512;
 
-  /// The control stream, two QPACK streams, and reserved (GREASE) streams.
+  /// The number of unidirectional streams that a client may open: the HTTP/3 control stream, two
+  /// QPACK streams, and a margin for reserved (GREASE) streams.
   private static final int UNIDIRECTIONAL_STREAMS = 16;
 
   public ProxyOptions {
@@ -70,7 +77,7 @@ public record ProxyOptions(
     }
   }
 
-  /// Options for a proxy on kernel sockets.
+  /// Creates options for a proxy that uses kernel UDP sockets.
   public ProxyOptions(
       String name,
       InetSocketAddress listen,
@@ -82,14 +89,15 @@ public record ProxyOptions(
     this(name, listen, tls, cores, http3, tcp, quic, packets(Endpoint.of(listen), Wanted.UDP));
   }
 
-  /// A backend selection with buffers sized for a proxy.
+  /// Returns a value for the `packets` option, with buffers sized for a proxy.
   ///
-  /// @param wanted with [Wanted#AUTO], each core gets the best backend that is still available
+  /// @param wanted the requested backend; with [Wanted#AUTO], each core gets the best backend that
+  ///   is still available
   public static Selection packets(Endpoint listen, Wanted wanted) {
     return Selection.automatic(listen).withWanted(wanted).withEngine(ENGINE);
   }
 
-  /// The default options of client connections.
+  /// Returns the default QUIC options for connections from clients.
   public static EndpointOptions quic(int streamsPerConnection) {
     return EndpointOptions.DEFAULT
         .withIdleTimeout(IDLE_TIMEOUT)

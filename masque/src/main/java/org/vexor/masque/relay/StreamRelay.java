@@ -14,6 +14,9 @@ public final class StreamRelay {
   private final Side far;
   private final TcpRelay.Outcome outcome;
 
+  /// Creates a relay. The caller must attach [#near()] and [#far()] to the streams as their
+  /// listeners.
+  ///
   /// @param near the client's stream; `outcome` is called on its event loop
   /// @param far the stream towards the target
   public StreamRelay(RequestStream near, RequestStream far, TcpRelay.Outcome outcome) {
@@ -34,13 +37,14 @@ public final class StreamRelay {
     return far;
   }
 
-  /// One of the streams. Its fields are confined to that stream's event loop.
+  /// The listener and state of one of the two streams. Its fields are confined to that stream's
+  /// event loop.
   private final class Side implements StreamListener {
     private final RequestStream stream;
     private final boolean isNear;
     private Optional<Side> other = Optional.empty();
 
-    /// Whether the other side is paused until this stream is writable.
+    /// Whether reading from the other stream is paused until this stream is writable again.
     private boolean isFull;
 
     /// Whether this stream's peer has stopped reading.

@@ -14,9 +14,9 @@ import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// Relays a tunnel between a request stream and a TCP connection. Its state is confined to the
-/// stream's event loop. The connection may be on another, and reads its next batch only after the
-/// last was handed over.
+/// Relays the bytes of a tunnel between a request stream and a TCP connection. Its state is
+/// confined to the stream's event loop. The connection may run on a different event loop. The next
+/// batch is read from the connection only after the previous batch has been written to the stream.
 public final class TcpRelay implements StreamListener {
   private final RequestStream stream;
   private final Channel connection;
@@ -30,7 +30,7 @@ public final class TcpRelay implements StreamListener {
   private long toConnection;
   private long toStream;
 
-  /// Notified once, on the stream's event loop.
+  /// Notified once when the tunnel ends, on the stream's event loop.
   public interface Outcome {
     /// Called when the tunnel has ended and its connection is closing.
     ///
@@ -39,8 +39,11 @@ public final class TcpRelay implements StreamListener {
     void over(String how, boolean byConnection, long toConnectionBytes, long toStreamBytes);
   }
 
-  /// @param connection with auto-read disabled and half-closure allowed; closed with the tunnel
-  /// @param lost the error that aborts the stream if the connection fails
+  /// Creates a relay. The caller must make it the stream's listener, and call [#begin].
+  ///
+  /// @param connection the TCP connection, with auto-read disabled and half-closure allowed; it is
+  ///   closed with the tunnel
+  /// @param lost the error with which the stream is aborted if the connection fails
   public TcpRelay(RequestStream stream, Channel connection, StreamError lost, Outcome outcome) {
     this.stream = stream;
     this.connection = connection;
@@ -116,7 +119,7 @@ public final class TcpRelay implements StreamListener {
 
   /// Closes the connection after its pending writes.
   private void finish(String how) {
-    // An event loop that shuts down closes its channels.
+    // An event loop that is shutting down closes its channels itself.
     if (!connection.eventLoop().isShuttingDown()) {
       var _ =
           connection.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
@@ -132,8 +135,8 @@ public final class TcpRelay implements StreamListener {
     }
   }
 
-  /// The stream's peer has stopped reading. Its data is still delivered, and the connection's is
-  /// discarded.
+  /// Called when the stream's peer has stopped reading. Data from the stream is still written to
+  /// the connection, but data from the connection is discarded from now on.
   @Override
   public void stopped() {
     stopped = true;
@@ -148,7 +151,8 @@ public final class TcpRelay implements StreamListener {
       return;
     }
     if (streamDone) {
-      // All data is delivered; a peer that keeps sending gets a reset.
+      // The stream's data is complete, so close cleanly. If the TCP peer keeps sending, it gets a
+      // reset.
       finish("closed");
     } else {
       reset("closed");
@@ -157,7 +161,8 @@ public final class TcpRelay implements StreamListener {
 
   /// Resets the connection, so that its peer sees the failure.
   private void reset(String how) {
-    // On the connection's loop, because setting an option on a closed channel throws.
+    // Reset on the connection's event loop, so that the channel cannot close concurrently. Setting
+    // an option on a closed channel throws.
     if (connection.eventLoop().inEventLoop()) {
       resetConnection();
     } else if (!connection.eventLoop().isShuttingDown()) {
@@ -214,7 +219,7 @@ public final class TcpRelay implements StreamListener {
       return;
     }
     if (connectionDone) {
-      // The connection's data is complete, and must still be delivered.
+      // Do not abort: the data from the connection is complete, and must still be delivered.
       stream.stopReceiving(lost);
     } else {
       stream.abort(lost);
@@ -222,7 +227,8 @@ public final class TcpRelay implements StreamListener {
     end(how, true);
   }
 
-  /// Runs on the connection's event loop.
+  /// Hands the connection's events over to the stream's event loop. Runs on the connection's event
+  /// loop.
   private final class ConnectionSide extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {

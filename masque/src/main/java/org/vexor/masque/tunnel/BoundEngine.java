@@ -25,16 +25,17 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
 
-/// A packet engine whose ports are public UDP ports of a proxy (bound UDP). Any peer can send to
-/// them. The proxy chooses the address, which [PacketPort#localEndpoint] returns. Engines may share
-/// a client, which the caller closes.
+/// A packet engine whose ports are public UDP ports on a MASQUE proxy (bound UDP), so that any peer
+/// can send to them. The proxy chooses each port's address, which [PacketPort#localEndpoint]
+/// returns. Several engines may share one [MasqueClient], which the caller must close.
 public final class BoundEngine implements PacketEngine {
 
   private static final System.Logger LOG = System.getLogger(BoundEngine.class.getName());
   private static final long FIRST_WARNING_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(60);
 
-  /// The only status that is retried: the proxy is full or draining.
+  /// The status with which a full or draining proxy refuses a request. After any other refusal,
+  /// [#open] fails at once instead of waiting for a retry.
   private static final int BUSY = 503;
 
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -44,7 +45,7 @@ public final class BoundEngine implements PacketEngine {
   private final Duration bindTimeout;
   private final ReceiveQueue queue;
 
-  /// A view of the receive ring, for parsing peer headers in place.
+  /// A view of the receive queue's memory, for parsing peer headers without copying.
   private final ByteBuf window;
 
   private final PeerHeader header = new PeerHeader();
@@ -54,6 +55,9 @@ public final class BoundEngine implements PacketEngine {
   private long nextId;
   private boolean closed;
 
+  /// Creates an engine with no open ports.
+  ///
+  /// @param bounds only its receive queue capacity applies to this engine
   /// @param bindTimeout how long [#open] waits for the proxy to allocate a port
   public BoundEngine(
       MasqueClient client, EngineOptions options, TunnelOptions bounds, Duration bindTimeout) {
@@ -203,6 +207,7 @@ public final class BoundEngine implements PacketEngine {
     return counters;
   }
 
+  /// Called by a port when it has closed.
   void closed(BoundPort port) {
     ports.remove(port);
   }

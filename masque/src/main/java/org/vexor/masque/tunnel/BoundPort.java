@@ -15,7 +15,8 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
-/// A port of a [BoundEngine].
+/// A port of a [BoundEngine]. It sends and receives through one bound UDP tunnel, which holds a
+/// public port on the proxy.
 final class BoundPort extends RingPort {
   private final BoundEngine engine;
   private final long id;
@@ -27,7 +28,10 @@ final class BoundPort extends RingPort {
 
   private volatile Endpoint lastEndpoint;
 
-  /// @param tunnel must be open
+  /// Creates a port.
+  ///
+  /// @param id identifies the tunnel's payloads in the engine's receive queue
+  /// @param tunnel a tunnel that is already open
   BoundPort(
       BoundEngine engine,
       EngineOptions options,
@@ -48,7 +52,8 @@ final class BoundPort extends RingPort {
     return id;
   }
 
-  /// The public address; the last known one while the tunnel is lost.
+  /// Returns the public address on the proxy. While the tunnel is down, returns the last known
+  /// address.
   @Override
   public Endpoint localEndpoint() {
     List<Endpoint> now = tunnel.publicAddresses();
@@ -69,7 +74,8 @@ final class BoundPort extends RingPort {
     int sent = 0;
     while (ring.size() > 0) {
       if (tunnel.maxPayloadBytes() > 0 && !tunnel.isWritable()) {
-        // Back-pressure: the rest stays queued until the next flush.
+        // The tunnel is open but its queue is full, so the remaining datagrams wait for the next
+        // flush.
         return sent;
       }
       if (send(ring.slot(0))) {

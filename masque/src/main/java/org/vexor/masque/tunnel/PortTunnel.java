@@ -8,8 +8,9 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// A port's tunnel to one destination. The listener methods run on the client's event loops, all
-/// others on the engine's thread.
+/// The UDP tunnel from one [TunnelPort] to one destination, whose address is held as its upper
+/// (`high`) and lower (`low`) 64 bits. The listener methods run on the MASQUE client's event loops,
+/// and all other methods on the packet engine's thread.
 final class PortTunnel implements TunnelListener {
   private final long id;
   private final TunnelPort owner;
@@ -92,7 +93,7 @@ final class PortTunnel implements TunnelListener {
     return nowNs - usedNs > idleNs;
   }
 
-  /// Returns and clears the flag that the proxy has refused the tunnel.
+  /// Returns whether the proxy has refused the tunnel since the last call.
   boolean takeRefused() {
     boolean wasRefused = refused;
     if (wasRefused) {

@@ -13,9 +13,12 @@ import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.FrameLedger;
 
-/// The receive path of an engine: an MPSC ring from the client's event loops to the engine's
-/// thread, and the frames in which that thread lends payloads to handlers. A ring entry is a tunnel
-/// ID followed by the payload. Methods are for the engine's thread unless marked thread-safe.
+/// The receive path of a tunneled packet engine. Methods must be called on the engine's thread
+/// unless they are marked thread-safe.
+///
+/// The MASQUE client's event loops append entries to a ring buffer, each consisting of a tunnel ID
+/// and a payload. The engine's thread drains the ring, and copies each payload into a fixed-size
+/// buffer (a frame), which it lends to the port's datagram handler.
 final class ReceiveQueue {
   private static final int ID_BYTES = Long.BYTES;
   private static final int MAX_BATCH = 256;
@@ -36,12 +39,15 @@ final class ReceiveQueue {
   interface Handler {
     /// Handles one payload.
     ///
-    /// @param offset of the payload in [ReceiveQueue#memory]
+    /// @param offset the payload's offset in [ReceiveQueue#memory]
     /// @return false if the tunnel is closed
     boolean onPayload(long tunnelId, int offset, int length);
   }
 
-  /// @param engineCounters count the drops that belong to no port
+  /// Creates an empty queue.
+  ///
+  /// @param ringBytes the capacity of the ring buffer, a power of two
+  /// @param engineCounters receives the counts of drops that cannot be attributed to a port
   ReceiveQueue(
       EngineOptions options, int ringBytes, TrafficCounters engineCounters, Handler handler) {
     this.handler = handler;
@@ -76,8 +82,8 @@ final class ReceiveQueue {
     ring.commit(at, ID_BYTES + length);
   }
 
-  /// Passes a batch to the handler, and returns its size. An exception of the handler propagates
-  /// after its entry has been consumed.
+  /// Passes a batch of payloads to the handler, and returns their number. If the handler throws,
+  /// the exception propagates after the payload has been removed from the ring.
   int drain() {
     ledger.reclaim();
     long uncounted = overflows.get() - drops.dropped(DropReason.RECEIVE_BUFFER_FULL);
@@ -112,11 +118,12 @@ final class ReceiveQueue {
     return datagram;
   }
 
+  /// Frees the frame from the last [#lend] call, unless the datagram handler has retained it.
   void endLoan() {
     ledger.give(lentFrame);
   }
 
-  /// Returns a frame that a handler retained. Thread-safe.
+  /// Frees a frame that a datagram handler retained beyond its callback. Thread-safe.
   void release(long frame) {
     ledger.release(Math.toIntExact(frame));
   }
@@ -126,7 +133,7 @@ final class ReceiveQueue {
     ring.signal();
   }
 
-  /// Ends the current or the next [#await]. Thread-safe.
+  /// Makes the current or the next call of [#await] return. Thread-safe.
   void wakeup() {
     ring.wakeup();
   }

@@ -23,10 +23,10 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
 
-/// A packet engine that sends through a proxy, with one CONNECT-UDP tunnel per destination. Engines
-/// may share a client, which the caller closes.
+/// A packet engine that sends through a MASQUE proxy, with one CONNECT-UDP tunnel per port and
+/// destination. Several engines may share one [MasqueClient], which the caller must close.
 ///
-/// A datagram counts as sent once its tunnel has accepted it; later drops are in
+/// A datagram counts as sent once its tunnel has accepted it. Later drops are counted in
 /// [org.vexor.masque.client.TunnelCounters].
 public final class TunnelEngine implements PacketEngine {
 
@@ -87,7 +87,9 @@ public final class TunnelEngine implements PacketEngine {
     throw new PortException("port not opened: all port numbers of this tunnel engine are in use");
   }
 
-  /// Opens a tunnel for a port; null at the tunnel limit or for port 0.
+  /// Opens a tunnel from `port` to a destination, given as the upper and lower 64 bits of its
+  /// address and its port number. Returns null if the tunnel limit is reached or the port number is
+  /// 0.
   @Nullable PortTunnel openTunnel(TunnelPort port, long high, long low, int number) {
     if (tunnels.size() >= bounds.tunnels() || number == 0) {
       return null;
@@ -99,6 +101,7 @@ public final class TunnelEngine implements PacketEngine {
     return tunnel;
   }
 
+  /// Returns the `System.nanoTime` at the start of the latest [#doWork] call.
   long nowNs() {
     return nowNs;
   }
@@ -155,7 +158,7 @@ public final class TunnelEngine implements PacketEngine {
 
   @Override
   public void await(long timeoutNs) {
-    // Maintenance is also due without traffic.
+    // Limit the wait, so that maintenance also runs when there is no traffic.
     queue.await(tunnels.isEmpty() ? timeoutNs : Math.min(timeoutNs, MAINTENANCE_INTERVAL_NS));
   }
 
@@ -194,6 +197,7 @@ public final class TunnelEngine implements PacketEngine {
     return counters;
   }
 
+  /// Called by a port when it has closed. Frees its port number and closes its tunnels.
   void closed(TunnelPort port) {
     ports.remove(port);
     numbers.remove(port.localEndpoint().port());

@@ -6,11 +6,12 @@ import java.time.Duration;
 ///
 /// @param tunnels the maximum number of tunnels over all ports; datagrams to further destinations
 ///   are dropped
-/// @param idle the idle timeout of a tunnel; proxies should keep one for at least two minutes (RFC
-///   9298 §3.1)
-/// @param arrivalBytes the capacity of the receive queue, a power of two
+/// @param idle how long an unused tunnel stays open; for comparison, a proxy should keep an idle
+///   tunnel for at least two minutes (RFC 9298 §3.1)
+/// @param arrivalBytes the capacity of the receive queue in bytes, a power of two
 public record TunnelOptions(int tunnels, Duration idle, int arrivalBytes) {
-  /// 1,024 tunnels, two minutes, and a queue for about 2,800 full packets.
+  /// The defaults: 1,024 tunnels, an idle timeout of two minutes, and a receive queue for about
+  /// 2,800 full-size packets.
   public static final TunnelOptions DEFAULT =
       new TunnelOptions(1_024, Duration.ofMinutes(2), 4 << 20);
 

@@ -14,7 +14,8 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
-/// A port of a [TunnelEngine]. Its port number is meaningful only within the engine.
+/// A port of a [TunnelEngine], which sends each datagram through the tunnel to its destination. The
+/// port number is meaningful only within the engine; no socket is bound to it.
 final class TunnelPort extends RingPort {
   private final TunnelEngine engine;
   private final Endpoint local;
@@ -56,7 +57,8 @@ final class TunnelPort extends RingPort {
       int slot = ring.slot(0);
       PortTunnel to = tunnel(ring.high(slot), ring.low(slot), ring.port(slot));
       if (to != null && to.tunnel().maxPayloadBytes() > 0 && !to.tunnel().isWritable()) {
-        // Back-pressure: the rest stays queued until the next flush.
+        // The tunnel is open but its queue is full, so the remaining datagrams wait for the next
+        // flush.
         return sent;
       }
       if (to != null && send(to, slot)) {

@@ -2,8 +2,9 @@ package org.vexor.masque.tunnel;
 
 import org.jspecify.annotations.Nullable;
 
-/// A port's tunnels by destination, in an open-addressing hash table so that a lookup does not
-/// allocate. Not thread-safe.
+/// Maps a port's destinations to their tunnels. A destination is the upper (`high`) and lower
+/// (`low`) 64 bits of an address, and a port number. This is an open-addressing hash table, so that
+/// a lookup does not allocate. Not thread-safe.
 final class TunnelTable {
   private static final int INITIAL_CAPACITY = 16;
 

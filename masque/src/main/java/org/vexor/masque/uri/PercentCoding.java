@@ -23,8 +23,8 @@ final class PercentCoding {
         || c == '~';
   }
 
-  /// Whether a character may appear unencoded: unreserved, or the wildcard `*` of CONNECT-IP (RFC
-  /// 9484 §4.6).
+  /// Returns whether a character is accepted without percent-encoding. This holds for unreserved
+  /// characters, and for the wildcard `*` of CONNECT-IP (RFC 9484 §4.6).
   static boolean isPlain(char c) {
     return isUnreserved(c) || c == '*';
   }
@@ -42,7 +42,8 @@ final class PercentCoding {
     return encoded.toString();
   }
 
-  /// Decodes one level; empty for an invalid escape, character or UTF-8 sequence.
+  /// Decodes percent escapes once. Returns empty if an escape, a character or the resulting UTF-8
+  /// is invalid.
   static Optional<String> decode(String encoded) {
     ByteBuffer bytes = ByteBuffer.allocate(encoded.length());
     for (int i = 0; i < encoded.length(); i++) {

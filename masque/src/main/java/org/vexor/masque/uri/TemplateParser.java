@@ -7,9 +7,9 @@ import java.util.List;
 final class TemplateParser {
   private TemplateParser() {}
 
-  /// Parses the path and query, which start at `from`.
+  /// Parses the path and query of a template, which start at index `from` of `text`.
   ///
-  /// @throws IllegalArgumentException if an expression is not allowed
+  /// @throws IllegalArgumentException if an expression is malformed or unsupported
   static List<TemplatePart> parse(String text, int from) {
     var parts = new ArrayList<TemplatePart>();
     int at = from;

@@ -10,10 +10,12 @@ sealed interface TemplatePart {
 
   List<String> variables();
 
+  /// Appends this part to `path`, substituting the percent-encoded `values` for its variables.
   void expand(StringBuilder path, Map<String, String> values);
 
-  /// Matches this part against `path` at index `at`.
+  /// Matches this part against `path`, starting at index `at`.
   ///
+  /// @param encoded receives the values of the matched variables, still percent-encoded
   /// @return the index after the match, or [#NO_MATCH]
   int match(String path, int at, Map<String, String> encoded);
 
@@ -35,8 +37,9 @@ sealed interface TemplatePart {
     }
   }
 
-  /// `{a}` or `{a,b}`: comma-separated values. Undefined variables are omitted (RFC 6570 §3.2.1),
-  /// so a match may bind fewer.
+  /// A simple expression, `{a}` or `{a,b}`, which expands to comma-separated values. Undefined
+  /// variables are omitted (RFC 6570 §3.2.1), so a match may yield values for only some of the
+  /// variables.
   record Simple(List<String> variables) implements TemplatePart {
     @Override
     public void expand(StringBuilder path, Map<String, String> values) {
@@ -67,8 +70,10 @@ sealed interface TemplatePart {
     }
   }
 
-  /// `{?a,b}` or `{&a,b}`: `a=1&b=2`, omitting undefined variables. Matches them in any order, each
-  /// at most once.
+  /// A query expression, `{?a,b}` or `{&a,b}`, which expands to `?a=1&b=2` or `&a=1&b=2` and omits
+  /// undefined variables. A match accepts the variables in any order, each at most once.
+  ///
+  /// @param first the operator, `?` or `&`
   record Query(char first, List<String> variables) implements TemplatePart {
     @Override
     public void expand(StringBuilder path, Map<String, String> values) {

@@ -8,10 +8,10 @@ import java.util.Optional;
 
 /// The destination of a tunnel: an IP address or host name, and a port.
 ///
-/// @param host as in a URI, but without brackets
-/// @param address present if the host is a literal; names are never resolved here. An IPv4-mapped
-///   address becomes IPv4
-/// @param port 1 to 65535
+/// @param host the host as in a URI, but without brackets around an IPv6 address
+/// @param address the parsed address if `host` is an IP literal; empty for a host name, which this
+///   class never resolves. An IPv4-mapped address is converted to IPv4.
+/// @param port the port, from 1 to 65535
 public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   private static final int MAX_NAME_LENGTH = 253;
   private static final int MAX_LABEL_LENGTH = 63;
@@ -32,12 +32,15 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
 
     /// An invalid target.
     ///
-    /// @param reason safe to return to the client
+    /// @param reason a description of the error that is safe to return to the client
     record Invalid(String reason) implements Parsed {}
   }
 
-  /// Parses decoded template variables (RFC 9298 §3): dotted-decimal IPv4, IPv6 without a zone, or
-  /// a host name; and a decimal port.
+  /// Parses the percent-decoded `target_host` and `target_port` variables of a URI template (RFC
+  /// 9298 §3).
+  ///
+  /// @param host a dotted-decimal IPv4 address, an IPv6 address without a zone, or a host name
+  /// @param port a decimal port number
   public static Parsed parse(String host, String port) {
     int number = portNumber(port);
     if (number < 0) {
@@ -112,8 +115,9 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
         : new Parsed.Valid(new UdpTarget(host, Optional.of(address(bytes)), port));
   }
 
-  /// Whether a system resolver could take the host for an address, as it does `127.1` and
-  /// `0x7f000001`.
+  /// Returns whether the host's last label is numeric. The system resolver may interpret such a
+  /// host as an IPv4 address, as it does `127.1` and `0x7f000001`, so it must not be accepted as a
+  /// name.
   private static boolean endsInNumber(String host) {
     String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
     String last = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
@@ -183,7 +187,7 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
     }
   }
 
-  /// `HOST:PORT`, `[V6]:PORT`.
+  /// Returns `HOST:PORT`, with brackets around an IPv6 address.
   @Override
   public String toString() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

@@ -11,10 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The URI template of a proxy, such as
-/// `https://proxy.example:4443/.well-known/masque/udp/{target_host}/{target_port}/`.
+/// `https://proxy.example:4443/.well-known/masque/udp/{target_host}/{target_port}/`. Immutable.
 ///
-/// An absolute RFC 6570 template with simple and query expressions in the path and query only (RFC
-/// 9298 §2). Unknown variables are undefined. Immutable.
+/// It must be an absolute RFC 6570 template that uses only simple and query expressions, and only
+/// in the path and query (RFC 9298 §2). A variable for which no value is supplied is omitted on
+/// expansion.
 public final class UriTemplate {
   /// The variable for the target's host.
   public static final String TARGET_HOST = "target_host";
@@ -30,7 +31,8 @@ public final class UriTemplate {
   private static final String SCHEME = "https";
   private static final String START = SCHEME + "://";
 
-  /// Matches the authority. Container names have underscores, which RFC 3986 §3.2.2 allows.
+  /// Matches the authority. It accepts underscores, which RFC 3986 §3.2.2 allows and which occur in
+  /// the host names of containers.
   private static final Pattern AUTHORITY =
       Pattern.compile(
           "(?:\\[(?<address>[0-9A-Fa-f:.]+)]|(?<name>[\\w.~-]+))(?::(?<port>\\d{0,5}))?");
@@ -127,7 +129,7 @@ public final class UriTemplate {
     return new UriTemplate(requiredVariables, text, host, port, authority, parts);
   }
 
-  /// Schemes are case-insensitive (RFC 3986 §3.1).
+  /// Returns whether the text starts with `https://`, in any case (RFC 3986 §3.1).
   private static boolean isHttps(String text) {
     return text.regionMatches(true, 0, START, 0, START.length());
   }
@@ -141,6 +143,7 @@ public final class UriTemplate {
     return text.replaceFirst("^((?i)https://)?.*@", "$1***@");
   }
 
+  /// Creates the exception for an invalid template, with any password masked.
   static IllegalArgumentException invalid(String text, String why) {
     return new IllegalArgumentException(
         "'"
@@ -196,8 +199,9 @@ public final class UriTemplate {
     return values.keySet().containsAll(requiredVariables) ? Optional.of(values) : Optional.empty();
   }
 
-  /// Greedy, without backtracking: a literal after an expression must start with a character that
-  /// no value contains.
+  /// Matches the whole path, and stores the percent-encoded variables in `values`. Matching is
+  /// greedy and does not backtrack, so a literal that follows an expression must start with a
+  /// character that cannot occur in a value.
   private boolean match(String path, Map<String, String> values) {
     int at = 0;
     for (TemplatePart part : parts) {

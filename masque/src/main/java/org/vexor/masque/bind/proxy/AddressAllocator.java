@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Assigns clients to the proxy's public addresses. Thread-safe.
+/// Assigns each bound UDP client one of the proxy's public addresses, so that all ports of a client
+/// share an address. Thread-safe.
 final class AddressAllocator {
   private final List<BindAddress> addresses;
   private final Map<String, Lease> leases = new HashMap<>();
@@ -24,8 +25,8 @@ final class AddressAllocator {
     this.addresses = addresses;
   }
 
-  /// Returns the address for a new port: the client's current one, or else the one with the fewest
-  /// clients.
+  /// Returns the address on which to bind a new port for `client`: the address that it already
+  /// uses, or else the address with the fewest clients. Each call must be paired with [#release].
   synchronized BindAddress acquire(String client) {
     Lease lease =
         leases.computeIfAbsent(
@@ -41,6 +42,8 @@ final class AddressAllocator {
     return leases.values().stream().filter(lease -> lease.address.equals(address)).count();
   }
 
+  /// Records that a port of `client` has closed. The client's address is unassigned with its last
+  /// port.
   synchronized void release(String client) {
     Lease lease = Objects.requireNonNull(leases.get(client));
     lease.ports--;

@@ -4,10 +4,11 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/// An address on which the proxy offers bound ports.
+/// An address on which the proxy binds public UDP ports for its clients.
 ///
 /// @param local the address of the host's interface
-/// @param announced the public address, which differs behind a one-to-one NAT
+/// @param announced the public address that is advertised to clients; it differs from `local`
+///   behind a one-to-one NAT
 public record BindAddress(InetAddress local, InetAddress announced) {
   /// Parses `ADDRESS`, or `LOCAL=PUBLIC` behind a NAT.
   ///

@@ -30,9 +30,11 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
-/// The proxy's service for bound UDP requests. Thread-safe.
+/// The proxy's service for bound UDP requests, with which a client obtains a public UDP port. It
+/// allocates the ports and tracks those that are open. Thread-safe.
 public final class BindDesk implements TunnelService {
-  /// Other processes may hold ports of the range.
+  /// The number of ports that are tried for one request. Binding can fail because other processes
+  /// hold ports of the configured range.
   private static final int MAX_BIND_ATTEMPTS = 32;
 
   private final Gatekeeper gate;
@@ -41,8 +43,9 @@ public final class BindDesk implements TunnelService {
   private final BindService service;
   private final AtomicInteger nextPort = new AtomicInteger();
 
-  /// The open bound ports, by public and by local address. Clients may always reach each other
-  /// through them.
+  /// Maps the public address of each open bound port to its local address; `publicByLocal` is the
+  /// inverse. Datagrams to these ports bypass access control, so that clients can always reach each
+  /// other.
   private final Map<Endpoint, Endpoint> localByPublic = new ConcurrentHashMap<>();
 
   private final Map<Endpoint, Endpoint> publicByLocal = new ConcurrentHashMap<>();
@@ -54,14 +57,16 @@ public final class BindDesk implements TunnelService {
     this.addresses = new AddressAllocator(service.addresses());
   }
 
-  /// Whether a request is for bound UDP with a wildcard target. One that names a target gets an
-  /// ordinary tunnel.
+  /// Returns whether this service handles a request: it must ask for bound UDP, with a wildcard as
+  /// its target host or port. A request that names a specific target gets an ordinary UDP tunnel
+  /// instead.
   @Override
   public boolean takes(RequestHead head) {
     return BoundRequest.isOne(head)
         && target(head.path()).filter(values -> values.contains(BoundRequest.ANY)).isPresent();
   }
 
+  /// Returns the target host and port in `path`, or empty if the path matches no URI template.
   private Optional<List<String>> target(String path) {
     return gate.settings().templates().stream()
         .flatMap(template -> template.match(path).stream())
@@ -97,7 +102,7 @@ public final class BindDesk implements TunnelService {
       return Unheard.STREAM;
     }
     var tunnel = new BindSession(this, stream, session);
-    // The listener is attached when this returns; the tunnel must not begin earlier.
+    // Deferred, because the stream gets its listener only when this method returns.
     stream.eventLoop().execute(tunnel::begin);
     return tunnel.listener();
   }
@@ -110,8 +115,8 @@ public final class BindDesk implements TunnelService {
         : openInRange(loop, local, listener, 1);
   }
 
-  /// Allocates in rotation, so that a closed port does not get a new client while peers still send
-  /// to it.
+  /// Opens the next free port of the range. Ports are allocated round-robin, so that a closed port
+  /// is not given to a new client while the previous client's peers still send to it.
   private CompletionStage<PublicPort> openInRange(
       EventLoop loop, InetAddress local, PublicPort.Listener listener, int attempt) {
     int size = service.maxPort() - service.minPort();
@@ -142,21 +147,25 @@ public final class BindDesk implements TunnelService {
     return addresses;
   }
 
+  /// Registers an open bound port under its local and its advertised (public) address.
   void add(Endpoint local, Endpoint advertised) {
     localByPublic.put(advertised, local);
     publicByLocal.put(local, advertised);
   }
 
+  /// Unregisters a bound port that has closed.
   void remove(Endpoint local) {
     localByPublic.remove(publicByLocal.remove(local));
   }
 
-  /// The local form of a client's port given in either form; null for any other peer.
+  /// Returns the local address of the bound port whose public or local address is `peer`, or null
+  /// if `peer` is not a bound port of this proxy.
   @Nullable Endpoint localPort(Endpoint peer) {
     return publicByLocal.containsKey(peer) ? peer : localByPublic.get(peer);
   }
 
-  /// The public form of a client's local port; null for any other peer.
+  /// Returns the public address of the bound port whose local address is `peer`, or null if `peer`
+  /// is not a bound port of this proxy.
   @Nullable Endpoint publicPort(Endpoint peer) {
     return publicByLocal.get(peer);
   }

@@ -2,10 +2,12 @@ package org.vexor.masque.bind.proxy;
 
 import java.util.List;
 
-/// The configuration of bound UDP on a proxy.
+/// The configuration of bound UDP, with which a proxy gives its clients public UDP ports.
 ///
-/// @param addresses clients are spread over them, because turbine admits one node per IP address
-/// @param minPort the first port to allocate; 0, with `maxPort` 0, for ephemeral ports
+/// @param addresses the addresses to bind. Clients are spread over them, because Solana's turbine
+///   protocol admits only one node per IP address.
+/// @param minPort the first port to allocate; set both `minPort` and `maxPort` to 0 to use
+///   ephemeral ports
 /// @param maxPort the end of the range, exclusive
 public record BindService(List<BindAddress> addresses, int minPort, int maxPort) {
   public BindService {
@@ -18,7 +20,7 @@ public record BindService(List<BindAddress> addresses, int minPort, int maxPort)
     }
   }
 
-  /// With ephemeral ports.
+  /// Creates a configuration that uses ephemeral ports.
   public BindService(List<BindAddress> addresses) {
     this(addresses, 0, 0);
   }

@@ -28,14 +28,21 @@ import org.vexor.masque.proxy.tunnel.Session;
 import org.vexor.masque.proxy.tunnel.TunnelDrop;
 import org.vexor.packet.Endpoint;
 
-/// One bound port and its request stream. Confined to the stream's event loop.
+/// The proxy's side of one bound UDP request: relays datagrams between the client's request stream
+/// and a public UDP port. Confined to the stream's event loop.
+///
+/// Each datagram on the stream belongs to a context that the client registered. A compressed
+/// context stands for one remote peer. In the uncompressed context, each datagram names its peer in
+/// a [PeerHeader].
 final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// The maximum number of compressed contexts.
   private static final int MAX_CONTEXTS = 1_024;
 
-  /// Responses to COMPRESSION_ASSIGN that may be queued while the stream is not writable.
+  /// The maximum number of responses to COMPRESSION_ASSIGN that may be queued while the stream is
+  /// not writable.
   private static final int MAX_BLOCKED_RESPONSES = 1_024;
 
+  /// The number of access control decisions that are cached.
   private static final int CACHED_VERDICTS = 4_096;
 
   private static final long NO_CONTEXT = -1;
@@ -52,7 +59,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private final Map<Endpoint, Long> contexts = new HashMap<>();
   private int blockedResponses;
 
-  /// The ID of the uncompressed context.
+  /// The ID of the uncompressed context, or [#NO_CONTEXT] if none is registered.
   private long uncompressedContext = NO_CONTEXT;
 
   private Optional<PublicPort> port = Optional.empty();
@@ -73,6 +80,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     return flow;
   }
 
+  /// Binds the port and then responds to the request.
   void begin() {
     if (isClosed) {
       return;
@@ -125,7 +133,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     return capsule.isPresent()
         && switch (capsule.get()) {
           case BindCapsule.Assign assign -> assign(assign);
-          // The proxy never registers a context.
+          // The proxy never registers a context, so an acknowledgement is a protocol error.
           case BindCapsule.Ack _ -> false;
           case BindCapsule.Close close -> {
             closeContext(close.context());
@@ -134,6 +142,9 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
         };
   }
 
+  /// Handles COMPRESSION_ASSIGN by accepting or rejecting the context.
+  ///
+  /// @return false if the capsule violates the protocol or the stream was aborted
   private boolean assign(BindCapsule.Assign request) {
     long context = request.context();
     boolean even = context != 0 && (context & 1) == 0;
@@ -177,7 +188,8 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
   }
 
-  /// Where datagrams for a peer are sent; null if the peer is denied or of the other IP version.
+  /// Returns the address to which datagrams for `peer` are sent, or null if the peer has port 0, is
+  /// denied by access control, or has another IP version than the bound port.
   private @Nullable Endpoint route(Endpoint peer) {
     if (peer.port() == 0 || peer.isIpv4() != (address.local() instanceof Inet4Address)) {
       return null;
@@ -189,7 +201,8 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     return filter.allows(peer.high(), peer.low(), peer.port(), System.nanoTime()) ? peer : null;
   }
 
-  /// Context 0 belongs to a tunnel's fixed target, which bound UDP does not have.
+  /// Aborts the stream. This method receives datagrams with context ID 0, which is reserved for a
+  /// tunnel's fixed target, and bound UDP has no such target.
   @Override
   public void payload(ByteBuf payload) {
     flow.abort(StreamError.MESSAGE, "a datagram with context ID 0 on a tunnel without a target");
@@ -229,7 +242,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
       return;
     }
     filter.received(header.high(), header.low());
-    // Other clients of this proxy are known by their public address.
+    // If the sender is another bound port of this proxy, report its public address.
     Endpoint translated = behindNat ? service.publicPort(header.endpoint()) : null;
     Long context =
         contexts.isEmpty()

@@ -1,13 +1,14 @@
-/// The proxy's side of bound UDP.
+/// The proxy's side of bound UDP, which gives a client a public UDP port for exchanging datagrams
+/// with any peer.
 ///
 /// ```
 /// client ◀─ UdpFlow ─ BindSession ─ PublicPort ◀─▶ any peer
 ///                        │ BindDesk allocates the port, AddressAllocator the address
 /// ```
 ///
-/// Invariants: access control applies to each datagram that a client sends; a peer reaches a client
-/// only through a context that covers it; all ports of a client share one address. Entry point:
-/// [BindDesk].
+/// Access control applies to each datagram that a client sends. A peer reaches a client only if the
+/// client has registered the uncompressed context, or a compressed context for that peer. All ports
+/// of a client share one address. The entry point is [BindDesk].
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.masque.bind.proxy;

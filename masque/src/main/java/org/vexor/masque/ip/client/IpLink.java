@@ -31,16 +31,19 @@ import org.vexor.masque.ip.port.PacketQueue;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// One CONNECT-IP request of an [IpTunnel]. Confined to the stream's event loop unless noted.
+/// One CONNECT-IP request of an [IpTunnel], which creates a new instance for each reconnection. It
+/// negotiates addresses and routes with the proxy, and relays packets between the request stream
+/// and the local [IpPort]. Confined to the stream's event loop unless noted.
 final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consumer {
-  /// The size that every IPv4 host must accept (RFC 791 §3.1).
+  /// The packet size that every IPv4 host must accept (RFC 791 §3.1).
   private static final int MIN_IPV4_MTU = 576;
 
   /// The MTU of Ethernet.
   private static final int MAX_MTU = 1_500;
 
-  /// How long to wait for an address assignment. Most proxies send one unsolicited, and
-  /// connect-ip-go 0.1.0 cannot handle an ADDRESS_REQUEST capsule.
+  /// How long to wait for an ADDRESS_ASSIGN capsule. The client sends its first ADDRESS_REQUEST
+  /// only after this time, because most proxies assign addresses unprompted, and the connect-ip-go
+  /// 0.1.0 proxy fails when it receives that capsule.
   private static final long ASSIGNMENT_WAIT_MS = 500;
 
   private static final List<AssignedAddress> ANY_ADDRESSES =
@@ -58,16 +61,18 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private volatile Optional<IpFlow> flow = Optional.empty();
   private Optional<Ipv6Room> ipv6Mtu = Optional.empty();
 
-  /// Everything that the proxy assigned and advertised.
+  /// All addresses that the proxy assigned and all routes that it advertised.
   private IpRules advertisedRules = IpRules.NONE;
 
-  /// The usable part: without IPv6 if the MTU is too small.
+  /// The rules in effect. They equal `advertisedRules`, except that IPv6 is removed if the MTU is
+  /// too small for it.
   private IpRules rules = IpRules.NONE;
 
-  /// The proxy's assignment, held back while a request for the previous addresses is pending.
+  /// Addresses that the proxy assigned, but that are not applied yet because the client has
+  /// requested its previous addresses instead.
   private List<Network> offered = List.of();
 
-  /// Whether this request has had an assignment.
+  /// Whether the proxy has assigned any address on this stream.
   private boolean wasAssigned;
 
   private boolean up;
@@ -123,7 +128,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// Requests the previous addresses, so that open connections survive a reconnect.
+  /// Requests the addresses that the tunnel had before it reconnected, so that the host's open
+  /// connections survive. If the proxy does not respond in time, the offered addresses are applied.
   private void requestPrevious(List<Network> before) {
     var requests = new ArrayList<AssignedAddress>();
     before.forEach(
@@ -176,7 +182,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
         configure();
       }
       case IpCapsule.AddressRequest request ->
-          // A client assigns no addresses to the proxy.
+          // Reject the request, because a client assigns no addresses to the proxy.
           flow.ifPresent(
               each ->
                   each.send(
@@ -185,7 +191,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// Reports the configuration once there are addresses and routes, and on every later change.
+  /// Recomputes the rules in effect, and reports the configuration to the listener. Reporting
+  /// starts once there are both addresses and routes.
   private void configure() {
     rules =
         ipv6Mtu.isEmpty() || ipv6Mtu.get().isThere()
@@ -273,7 +280,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// Returns an ICMP error from the packet's destination address, since no router lies in between.
+  /// Drops a packet from the host, and sends the host an ICMP error. The error's source is the
+  /// packet's destination address, because the client has no router address of its own.
   private void sendIcmpError(ByteBuf packet, IcmpError error, int mtu) {
     tunnel.dropped.increment();
     // Before the proxy has sent its configuration, an error would break connections needlessly.
@@ -307,7 +315,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     run(packets -> packets.abort(StreamError.CANCELLED, why));
   }
 
-  /// Thread-safe.
+  /// Closes the stream cleanly. Thread-safe.
   void close() {
     run(UdpFlow::close);
   }

@@ -45,10 +45,10 @@ public final class IpTunnel implements AutoCloseable {
     this.listener = listener;
   }
 
-  /// Starts opening a tunnel; the port reads on a thread of its own.
+  /// Starts opening a tunnel. Packets are read from `port` on a dedicated thread.
   ///
   /// @param template the proxy's CONNECT-IP template; its host is ignored
-  /// @param port closed by the caller, after this tunnel
+  /// @param port the local packet source and sink, which the caller must close after this tunnel
   public static IpTunnel open(
       MasqueClient client,
       UriTemplate template,
@@ -58,10 +58,12 @@ public final class IpTunnel implements AutoCloseable {
     return open(client, Optional.empty(), template, scope, port, listener);
   }
 
-  /// Starts opening a tunnel; the port reads on the HTTP/3 event loop if it can.
+  /// Starts opening a tunnel. If possible, packets are read from `port` on the HTTP/3 event loop of
+  /// `proxy`, which avoids a thread handoff.
   ///
   /// @param template the proxy's CONNECT-IP template; its host is ignored
-  /// @param port closed by the caller, after this tunnel and before `proxy`
+  /// @param port the local packet source and sink, which the caller must close after this tunnel
+  ///   and before `proxy`
   public static IpTunnel open(
       ProxyClient proxy,
       UriTemplate template,
@@ -102,7 +104,8 @@ public final class IpTunnel implements AutoCloseable {
     if (closed) {
       return;
     }
-    // The client itself reports connection failures.
+    // Without a connection, poll until there is one. The listener is not notified, because
+    // MasqueClient reports connection failures itself.
     if (client.status().version().isEmpty()) {
       schedule(INITIAL_BACKOFF, this::connect);
     } else {
@@ -120,15 +123,16 @@ public final class IpTunnel implements AutoCloseable {
     previousAddresses = addresses;
   }
 
-  /// Returns the previous addresses only once, because connect-ip-go 0.1.0 closes a tunnel that
-  /// requests them.
+  /// Returns the addresses that the tunnel had before it was lost, and clears them. They are thus
+  /// requested in only one attempt, because the connect-ip-go 0.1.0 proxy closes a tunnel on such a
+  /// request.
   List<Network> takePreviousAddresses() {
     List<Network> last = previousAddresses;
     previousAddresses = List.of();
     return last;
   }
 
-  /// Called when a request is granted.
+  /// Called when the proxy has accepted a CONNECT-IP request.
   void onOpen(IpLink opened) {
     link = Optional.of(opened);
     if (closed) {

@@ -1,8 +1,9 @@
 /// The CONNECT-IP client (RFC 9484).
 ///
-/// Start with [IpTunnel], which is thread-safe. It opens an `IpLink` per request, and reports each
-/// [IpConfiguration] to the owner of the interface. Only packets between assigned addresses and
-/// advertised routes pass, in either direction.
+/// Start with [IpTunnel], which is thread-safe. It creates an `IpLink` for each CONNECT-IP request,
+/// and reports each [IpConfiguration] to an [IpTunnelListener], which configures the network
+/// interface. In both directions, only packets between the assigned addresses and the advertised
+/// routes are relayed.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip.client;

@@ -6,8 +6,10 @@ import io.netty.buffer.ByteBuf;
 final class Checksum {
   private Checksum() {}
 
-  /// The one's complement sum of 16-bit words, with an odd byte padded. At most 64 KiB, so that it
-  /// cannot overflow.
+  /// Returns the one's complement sum of the 16-bit words in a range. An odd final byte is padded
+  /// with zero.
+  ///
+  /// @param length at most 64 KiB, so that the sum cannot overflow
   static int sum(ByteBuf bytes, int from, int length) {
     int sum = 0;
     int end = from + (length & ~1);
@@ -22,7 +24,7 @@ final class Checksum {
     return (once & 0xffff) + (once >>> 16);
   }
 
-  /// The checksum field for a sum that was computed with that field zero.
+  /// Returns the value for a checksum field, given the sum of the data with that field set to zero.
   static int of(int sum) {
     return ~fold(sum) & 0xffff;
   }

@@ -9,12 +9,17 @@ public final class ErrorLimit {
 
   private final TokenBucket bucket;
 
-  /// @param nowNs from `System.nanoTime`
+  /// Creates a rate limit with a full burst allowance.
+  ///
+  /// @param nowNs the current `System.nanoTime`
   public ErrorLimit(long nowNs) {
     bucket = new TokenBucket(PER_SECOND, BURST, nowNs);
   }
 
-  /// Takes a permit: 100 a second, with a burst of 50.
+  /// Tries to acquire a permit for one ICMP message. The limit is 100 per second, with a burst of
+  /// 50.
+  ///
+  /// @return whether the message may be sent
   public boolean take(long nowNs) {
     return bucket.tryTake(1, nowNs);
   }

@@ -4,13 +4,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.vexor.packet.Endpoint;
 
-/// The ICMP and ICMPv6 errors that a tunnel generates (RFC 792, RFC 4443, RFC 9484 §7.2.1).
+/// The ICMP and ICMPv6 errors that a tunnel generates (RFC 792, RFC 4443, RFC 9484 §7.2.1). Each
+/// constant holds the type and code for IPv4, followed by those for IPv6.
 public enum IcmpError {
   HOP_LIMIT(11, 0, 3, 0),
   NO_ROUTE(3, 0, 1, 0),
   PROHIBITED(3, 13, 1, 1),
 
-  /// ICMP for IPv4 has no such code, and uses "administratively prohibited".
+  /// The source address failed ingress filtering. ICMP for IPv4 has no code for this, so
+  /// "administratively prohibited" is used.
   BAD_SOURCE(3, 13, 1, 5),
   TOO_BIG(3, 4, 2, 0);
 
@@ -36,8 +38,9 @@ public enum IcmpError {
     this.code6 = (byte) code6;
   }
 
-  /// Whether a packet may trigger an error. ICMP errors, non-initial fragments, and multicast or
-  /// broadcast packets must not (RFC 1122 §3.2.2, RFC 4443 §2.4).
+  /// Returns whether an ICMP error may be sent in response to a packet. It must not be sent for
+  /// another ICMP error, a non-initial fragment, a multicast or broadcast packet, or an invalid
+  /// source address (RFC 1122 §3.2.2, RFC 4443 §2.4).
   public static boolean isAllowed(ByteBuf packet, IpHeader header) {
     if (header.isLaterFragment() || isInvalidSource(header.sourceHigh(), header.sourceLow())) {
       return false;
@@ -52,7 +55,8 @@ public enum IcmpError {
       return false;
     }
     int type = packet.getUnsignedByte(packet.readerIndex() + header.payloadOffset());
-    // ICMPv6 types from 128 are informational; ICMP's query types are listed.
+    // Only informational messages may trigger an error. In IPv4 these are echo (0, 8), timestamp,
+    // information and address mask (13 to 18), and extended echo (42, 43).
     return header.isIpv4()
         ? type == 0 || type == 8 || (type >= 13 && type <= 18) || type == 42 || type == 43
         : type >= 128;
@@ -69,11 +73,13 @@ public enum IcmpError {
         || (high == 0 && (low == 0 || low == Endpoint.ipv4Low(0)));
   }
 
-  /// Builds the ICMP error packet.
+  /// Builds the IP packet that reports this error to the sender of `packet`.
   ///
   /// @param packet the offending packet, which is not modified
-  /// @param header as read from `packet`
-  /// @param fromHigh with `fromLow`, the error's source address, of the same IP version
+  /// @param header the parsed header of `packet`
+  /// @param fromHigh the upper 64 bits of the error's source address, which must have the IP
+  ///   version of `packet`
+  /// @param fromLow the lower 64 bits of that address
   /// @param mtu the next-hop MTU for [#TOO_BIG], otherwise 0
   /// @return a buffer that the caller must release
   public ByteBuf about(

@@ -3,8 +3,10 @@ package org.vexor.masque.ip.packet;
 import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
-/// A reusable parser for IPv4 and IPv6 headers. An address is two longs, with IPv4 mapped. Does not
-/// allocate. Not thread-safe.
+/// A reusable parser for IPv4 and IPv6 headers. The accessors describe the packet that was last
+/// passed to [#read]. An address is exposed as the upper (`High`) and lower (`Low`) 64 bits of its
+/// IPv6 or IPv4-mapped form, and `target` means the destination address. Does not allocate. Not
+/// thread-safe.
 public final class IpHeader {
   /// The protocol number of ICMP.
   public static final int ICMP = 1;
@@ -14,6 +16,8 @@ public final class IpHeader {
 
   private static final int IPV4_MIN_BYTES = 20;
   private static final int IPV6_BYTES = 40;
+
+  // The Next Header values of the IPv6 extension headers.
   private static final int HOP_BY_HOP = 0;
   private static final int ROUTING = 43;
   private static final int FRAGMENT = 44;
@@ -23,14 +27,16 @@ public final class IpHeader {
   private static final int HOST_IDENTITY = 139;
   private static final int SHIM = 140;
 
-  /// 169.254.0.0/16 and 224.0.0.0/24.
+  /// The prefix 169.254.0.0/16.
   private static final long LINK_LOCAL_IPV4 = 0xa9fe_0000L;
 
+  /// The prefix 224.0.0.0/24.
   private static final long LINK_LOCAL_MULTICAST_IPV4 = 0xe000_0000L;
 
-  /// fe80::/10, and the multicast scope up to which a group is link-local (RFC 4291 §2.7).
+  /// The first 10 bits of a link-local IPv6 address (fe80::/10).
   private static final long LINK_LOCAL_IPV6 = 0xfe80 >>> 6;
 
+  /// The link-local multicast scope. Lower values are narrower scopes (RFC 4291 §2.7).
   private static final int LINK_SCOPE = 2;
 
   private boolean ipv4;
@@ -103,11 +109,12 @@ public final class IpHeader {
               !laterFragment;
           default -> false;
         };
-    // A mapped address is invalid on the wire, and would be taken for IPv4 here.
+    // An IPv4-mapped address is invalid on the wire, and would be mistaken for IPv4.
     return !Endpoint.isIpv4(sourceHigh, sourceLow) && !Endpoint.isIpv4(targetHigh, targetLow);
   }
 
-  /// Skips the extension headers (RFC 9484 §4.8). A truncated one becomes the packet's protocol.
+  /// Skips the IPv6 extension headers (RFC 9484 §4.8). If one is truncated, its type is left as the
+  /// packet's protocol.
   private void skipExtensionHeaders(ByteBuf packet, int at, int first) {
     protocol = first;
     payloadOffset = IPV6_BYTES;
@@ -179,7 +186,7 @@ public final class IpHeader {
     return protocol;
   }
 
-  /// The offset of that protocol's header in the packet.
+  /// Returns the offset in the packet at which the header of [#protocol()] starts.
   public int payloadOffset() {
     return payloadOffset;
   }
@@ -203,7 +210,8 @@ public final class IpHeader {
     return protocol == (ipv4 ? ICMP : ICMPV6);
   }
 
-  /// Whether the IPv6 header chain ends beyond the packet, hiding the protocol (RFC 7112).
+  /// Returns whether the IPv6 extension headers extend beyond the end of the packet, so that the
+  /// transport protocol is unknown (RFC 7112).
   public boolean hasTruncatedHeaders() {
     return truncated;
   }

@@ -21,9 +21,9 @@ public final class Ipv4Fragmenter {
 
   private Ipv4Fragmenter() {}
 
-  /// Splits a packet if it exceeds the MTU and may be fragmented.
+  /// Splits a packet if it is IPv4, exceeds the MTU and may be fragmented.
   ///
-  /// @param header as read from `packet`
+  /// @param header the parsed header of `packet`
   /// @param fragments receives each fragment, which is valid only during the call
   /// @return false if the packet was not split
   public static boolean split(
@@ -61,6 +61,8 @@ public final class Ipv4Fragmenter {
     return true;
   }
 
+  /// Overwrites with no-ops the IP options that belong only in the first fragment, which are those
+  /// without the "copied" flag.
   private static void clearUncopiedOptions(ByteBuf header, int end) {
     int at = FIXED_HEADER_BYTES;
     while (at + 1 < end && header.getByte(at) != END_OF_OPTIONS) {

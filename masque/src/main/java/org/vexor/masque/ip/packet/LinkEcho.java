@@ -3,8 +3,8 @@ package org.vexor.masque.ip.packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
-/// Answers the link-local ICMPv6 echo with which a peer verifies that 1,280-byte packets pass.
-/// Without a reply it closes the tunnel (RFC 9484 §7.2).
+/// Answers the link-local ICMPv6 echo request with which a CONNECT-IP peer verifies that the tunnel
+/// carries 1,280-byte packets. A peer that gets no reply closes the tunnel (RFC 9484 §7.2).
 public final class LinkEcho {
   private static final int REQUEST = 128;
   private static final int REPLY = 129;
@@ -12,12 +12,12 @@ public final class LinkEcho {
   private static final int ICMP_BYTES = 8;
   private static final int HOP_LIMIT = 64;
 
-  /// ff02::1, all nodes, and ff02::2, all routers.
+  /// The upper 64 bits of the multicast addresses ff02::1 (all nodes) and ff02::2 (all routers).
   private static final long GROUP_HIGH = 0xff02L << 48;
 
   private LinkEcho() {}
 
-  /// Whether a packet is such an echo request.
+  /// Returns whether a packet is an ICMPv6 echo request to all nodes or all routers on the link.
   public static boolean isAsked(ByteBuf packet, IpHeader header) {
     return !header.isIpv4()
         && header.targetHigh() == GROUP_HIGH
@@ -30,7 +30,8 @@ public final class LinkEcho {
 
   /// Builds the echo reply.
   ///
-  /// @param fromHigh with `fromLow`, the reply's source address
+  /// @param fromHigh the upper 64 bits of the reply's source address
+  /// @param fromLow the lower 64 bits of that address
   /// @return a buffer of the request's size, which the caller must release
   public static ByteBuf answer(
       ByteBufAllocator allocator, ByteBuf packet, IpHeader header, long fromHigh, long fromLow) {

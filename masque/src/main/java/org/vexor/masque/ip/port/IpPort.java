@@ -6,7 +6,8 @@ import org.vexor.packet.EngineThread;
 
 /// The local source and sink of tunneled IP packets: a TUN interface, or a user-space stack.
 public interface IpPort extends AutoCloseable {
-  /// Receives packets, on the port's thread or an engine's.
+  /// Receives the packets that the port reads. Called on the port's own thread, or on the thread
+  /// that was passed to [#start].
   interface Receiver {
     /// Called with a complete IP packet, which is valid only during the call.
     void packet(ByteBuf packet);
@@ -14,7 +15,8 @@ public interface IpPort extends AutoCloseable {
 
   /// Starts delivering packets. Call it once.
   ///
-  /// @param tunnels the thread that all tunnels share, if any; reading there avoids a handoff
+  /// @param tunnels the packet engine thread on which all tunnels run, if they share one.
+  ///   Reading the port on that thread avoids a thread handoff for each packet.
   void start(Receiver receiver, Optional<EngineThread> tunnels);
 
   /// Writes a packet, or drops it. Thread-safe.

@@ -8,9 +8,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
-/// A bounded MPSC queue that delivers packets to an event loop in batches.
+/// A bounded queue that accepts packets from any thread, and delivers them in batches on one event
+/// loop.
 public final class PacketQueue {
-  /// A few milliseconds of a fast link; a longer queue would only add delay.
+  /// The capacity in packets, which is a few milliseconds of traffic on a fast link. A longer queue
+  /// would only add latency.
   private static final int CAPACITY = 1_024;
 
   private final EventLoop loop;
@@ -28,18 +30,21 @@ public final class PacketQueue {
     /// Called with a packet, which is valid only during the call.
     void packet(ByteBuf packet);
 
-    /// Called after a batch; the time to flush.
+    /// Called after each batch of packets, so that the consumer can flush its output.
     void packetsRead();
   }
 
-  /// @param drops counts the packets that find the queue full or closed
+  /// Creates a queue that calls `consumer` on `loop`.
+  ///
+  /// @param drops incremented for each packet that is dropped because the queue is full or closed
   public PacketQueue(EventLoop loop, Consumer consumer, LongAdder drops) {
     this.loop = loop;
     this.consumer = consumer;
     this.drops = drops;
   }
 
-  /// Queues a copy of a packet, or drops it. On the event loop itself it is delivered at once.
+  /// Queues a copy of a packet, or drops it if the queue is full or closed. If called on the event
+  /// loop, it delivers the packet immediately instead.
   public void add(ByteBuf packet) {
     if (loop.inEventLoop() && !closed) {
       consumer.packet(packet);
@@ -65,7 +70,8 @@ public final class PacketQueue {
   }
 
   private void drain() {
-    // Before polling, so that a packet added after the last poll schedules another drain.
+    // Clear the flag before polling, so that a packet added after the last poll schedules another
+    // drain.
     scheduled.set(false);
     for (int i = 0; i < CAPACITY; i++) {
       ByteBuf next = queue.poll();
@@ -87,7 +93,7 @@ public final class PacketQueue {
     }
   }
 
-  /// Discards queued and later packets. Thread-safe.
+  /// Discards the queued packets and all that are added later. Thread-safe.
   public void close() {
     closed = true;
     if (scheduled.compareAndSet(false, true) && !loop.isShuttingDown()) {

@@ -17,12 +17,14 @@ import org.vexor.packet.Companion;
 import org.vexor.packet.EngineThread;
 import org.vexor.packet.PacketEngine;
 
-/// An [IpPort] on a TUN interface, read on the tunnels' thread or a dedicated one.
+/// An [IpPort] on a TUN interface. The interface is read on the packet engine thread that runs the
+/// tunnels if possible, and otherwise on a dedicated thread.
 public final class TunPort implements IpPort {
   /// The maximum size of an IP packet.
   private static final int PACKET_BYTES = 1 << 16;
 
-  /// Packets per read batch, so that network input is not starved.
+  /// The maximum number of packets per read batch, so that a shared thread also gets to process
+  /// network input.
   private static final int MAX_BATCH = 64;
 
   private static final System.Logger LOG = System.getLogger(TunPort.class.getName());
@@ -32,7 +34,7 @@ public final class TunPort implements IpPort {
   private volatile boolean closed;
   private volatile Runnable stop = () -> {};
 
-  /// @param device closed with this port
+  /// Creates a port that takes ownership of `device`, and closes it in [#close].
   public TunPort(TunDevice device) {
     this.device = device;
   }
@@ -76,6 +78,7 @@ public final class TunPort implements IpPort {
     }
   }
 
+  /// Registers a reader with the engine, or starts a dedicated thread if the engine cannot poll it.
   private void startOn(EngineThread tunnels, Receiver receiver) {
     PacketEngine engine = tunnels.engine();
     var reader = new Reader(receiver, engine::leave);
@@ -115,7 +118,8 @@ public final class TunPort implements IpPort {
     }
   }
 
-  /// Packets that the kernel rejected.
+  /// Returns the number of packets that the kernel rejected when they were written to the
+  /// interface.
   public long refused() {
     return refused.sum();
   }
@@ -134,7 +138,7 @@ public final class TunPort implements IpPort {
     try {
       stop.run();
     } catch (RejectedExecutionException _) {
-      // The tunnels' thread has stopped, and with it the reader.
+      // The engine thread has already stopped, so nothing reads the device any more.
     }
     device.close();
   }

@@ -29,12 +29,12 @@ public final class IpCounters {
     return drops(reason).sum();
   }
 
-  /// Tunnels opened in total.
+  /// Returns the total number of tunnels that have been opened.
   public long opened() {
     return opened.sum();
   }
 
-  /// Tunnels that are open now.
+  /// Returns the number of tunnels that are currently open.
   public long open() {
     return opened.sum() - closed.sum();
   }

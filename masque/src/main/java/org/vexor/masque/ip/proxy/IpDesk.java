@@ -38,10 +38,13 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   private final IpCounters counters = new IpCounters();
   private final Map<String, Integer> leasesByClient = new HashMap<>();
 
-  /// Indexed by lease number.
+  /// The session that holds each lease, indexed by lease number. Index 0 is always empty, and is
+  /// the number of any address outside the pool.
   private final AtomicReferenceArray<Optional<IpSession>> sessions;
 
-  /// @param resolver for requests whose scope is a host name
+  /// Creates the service. Call [#start] before it handles requests.
+  ///
+  /// @param resolver resolves the target of a request whose scope is a host name
   public IpDesk(Gatekeeper gate, IpService service, HostResolver resolver) {
     this.gate = gate;
     this.service = service;
@@ -54,7 +57,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
 
   /// Starts reading packets from the egress port, [IpService#port]. Call it once.
   ///
-  /// @param tunnels the thread that all tunnels share, if any
+  /// @param tunnels the packet engine thread on which all tunnels run, if they share one
   public void start(Optional<EngineThread> tunnels) {
     var header = new IpHeader();
     service.port().start(packet -> onEgressPacket(packet, header), tunnels);
@@ -89,7 +92,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     }
     session.target(scope.get().values().getOrDefault("target", "*"));
     var tunnel = new IpSession(this, stream, session);
-    // The listener is attached when this returns; the tunnel must not begin earlier.
+    // Deferred, because the stream gets its listener only when this method returns.
     stream.eventLoop().execute(() -> openAndResolve(tunnel, stream, scope.get()));
     return tunnel.listener();
   }
@@ -103,6 +106,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
 
   private void openAndResolve(IpSession session, ServerStream stream, IpScope scope) {
     session.open();
+    // Without a host name there is nothing to resolve, and Busy is an unused placeholder.
     CompletionStage<Resolution> resolved =
         scope
             .host()
@@ -113,7 +117,8 @@ public final class IpDesk implements TunnelService, AutoCloseable {
             resolution -> stream.eventLoop().execute(() -> session.onResolved(scope, resolution)));
   }
 
-  /// The resolved addresses, as host routes.
+  /// Returns the resolved addresses as single-address networks, or an empty list if resolution
+  /// failed.
   static List<Network> hosts(Resolution resolution) {
     return resolution instanceof Resolution.Addresses resolved
         ? resolved.addresses().stream()
@@ -142,11 +147,12 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     return session.isPresent();
   }
 
+  /// Returns whether a client holds the maximum number of leases.
   synchronized boolean isAtQuota(String client) {
     return leasesByClient.getOrDefault(client, 0) >= service.pool().perClient();
   }
 
-  /// Assigns addresses; empty if the pool or the client's quota is exhausted.
+  /// Leases addresses to a session. Returns empty if the pool or the client's quota is exhausted.
   synchronized Optional<IpPool.Lease> assign(IpSession session) {
     Optional<IpPool.Lease> lease =
         isAtQuota(session.owner()) ? Optional.empty() : service.pool().lend(session.owner());
@@ -157,10 +163,11 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     return lease;
   }
 
-  /// Moves a tunnel to the address that it requests, if that is free or held by a silent tunnel of
-  /// the same client, as it is after roaming.
+  /// Changes a session's lease to the address that the client requests. The address must be free,
+  /// or be held by an unresponsive session of the same client, which happens when the client has
+  /// reconnected from another network.
   ///
-  /// @return empty if the tunnel keeps its address
+  /// @return the new lease, or empty if the session keeps its current lease
   synchronized Optional<IpPool.Lease> move(IpPool.Lease old, Network wanted, IpSession session) {
     int number = service.pool().number(wanted.high(), wanted.low());
     if (number == old.number() || !holds(session, old)) {
@@ -187,6 +194,8 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     return sessions.get(lease.number()).equals(Optional.of(session));
   }
 
+  /// Ends a session's lease. The addresses return to the pool unless another session has taken them
+  /// over.
   synchronized void release(IpPool.Lease lease, IpSession session) {
     leasesByClient.computeIfPresent(session.owner(), (_, count) -> count == 1 ? null : count - 1);
     if (holds(session, lease)) {

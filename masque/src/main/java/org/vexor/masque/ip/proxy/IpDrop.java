@@ -10,22 +10,23 @@ public enum IpDrop {
   BAD_SOURCE,
   /// No advertised route matches.
   NO_ROUTE,
-  /// The access policy denies it.
+  /// The destination is denied by access control, or the packet's protocol is disabled.
   PROHIBITED,
   /// The hop limit expired.
   HOP_LIMIT,
   /// The client's rate limit is exceeded.
   RATE,
-  /// It exceeds the MTU of the client's tunnel.
+  /// The packet exceeds the MTU of the client's tunnel.
   TOO_BIG,
   /// No client holds the destination address.
   NOBODY,
   /// A queue towards the client is full.
   QUEUE_FULL,
-  /// The destination has never responded, and the `unanswered` limit is reached.
+  /// The destination has never responded, and the client has reached the limit on packets to such
+  /// destinations (`ProxyLimits.unanswered`).
   UNANSWERED;
 
-  /// The name in metrics.
+  /// Returns the label of this reason in metrics, which is its name in lower case.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -25,12 +25,17 @@ final class IpForwarder implements PacketQueue.Consumer {
   private static final int TCP = 6;
   private static final int UDP = 17;
   private static final int PORT_BYTES = 4;
+
+  /// The number of access control decisions that are cached.
   private static final int CACHED_VERDICTS = 256;
 
   private final IpDesk service;
   private final IpFlow flow;
   private final Session session;
+
+  /// The parsed header of the packet that is currently being processed.
   private final IpHeader header = new IpHeader();
+
   private final PeerFilter filter;
   private final Consumer<ByteBuf> fragments = this::toClient;
   private final ErrorLimit errors = new ErrorLimit(System.nanoTime());
@@ -44,7 +49,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     filter = new PeerFilter(session, CACHED_VERDICTS);
   }
 
-  /// Replaces the addresses and routes.
+  /// Sets the client's assigned addresses and the routes advertised to it.
   void setRules(IpRules now) {
     rules = now;
   }
@@ -78,6 +83,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     }
   }
 
+  /// Returns whether any packet from the client has been forwarded.
   boolean hasForwarded() {
     return forwarded;
   }
@@ -91,14 +97,15 @@ final class IpForwarder implements PacketQueue.Consumer {
       port = PeerFilter.FRAGMENT;
     } else if (header.protocol() == TCP || header.protocol() == UDP) {
       if (packet.readableBytes() < header.payloadOffset() + PORT_BYTES) {
-        return false; // a tiny fragment would hide its port (RFC 1858)
+        return false; // a tiny fragment could hide its port (RFC 1858)
       }
       port = packet.getUnsignedShort(packet.readerIndex() + header.payloadOffset() + Short.BYTES);
     }
     return filter.allows(header.targetHigh(), header.targetLow(), port, nowNs);
   }
 
-  /// A proxy that is restricted to one transport carries only that and ICMP.
+  /// Returns whether the packet's protocol is enabled. If the proxy is restricted to TCP or to UDP,
+  /// it forwards only that protocol and ICMP. Otherwise it forwards all protocols.
   private boolean isTransportEnabled() {
     Set<Transport> offered = session.settings().transports();
     return switch (header.protocol()) {
@@ -112,13 +119,16 @@ final class IpForwarder implements PacketQueue.Consumer {
     service.counters().drops(reason).increment();
   }
 
-  /// Whether it is ICMP for the proxy's own tunnel address, which may be pinged.
+  /// Returns whether the current packet is ICMP addressed to the proxy's own address in the tunnel.
+  /// Clients may ping that address regardless of access control.
   private boolean isForProxy() {
     return header.isIcmp()
         && service.service().pool().own().stream()
             .anyMatch(each -> each.contains(header.targetHigh(), header.targetLow()));
   }
 
+  /// Forwards a packet from the client to the egress port or, if its destination is in the address
+  /// pool, directly to the tunnel of that client.
   private void forward(ByteBuf packet, long nowNs) {
     forwarded = true;
     service.counters().fromClients.increment();
@@ -135,7 +145,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     }
   }
 
-  /// The proxy's tunnel address of the packet's IP version.
+  /// Returns the proxy's own address in the tunnel that has the IP version of the current packet.
   private Optional<Network> proxyAddress() {
     return service.service().pool().own().stream()
         .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == header.isIpv4())
@@ -172,8 +182,9 @@ final class IpForwarder implements PacketQueue.Consumer {
     }
   }
 
-  /// Sends Packet Too Big from the client's address, because the kernel rejects inbound packets
-  /// with a local source.
+  /// Drops a packet that exceeds the tunnel's MTU, and sends ICMP Packet Too Big to its sender. The
+  /// error's source is the client's address, because the kernel would reject an inbound packet that
+  /// has the proxy's own address as its source.
   private void sendTooBig(ByteBuf packet) {
     drop(IpDrop.TOO_BIG);
     if (IcmpError.isAllowed(packet, header) && errors.take(System.nanoTime())) {

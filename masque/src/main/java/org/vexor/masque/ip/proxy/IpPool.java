@@ -9,15 +9,21 @@ import java.util.Optional;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// The addresses that a proxy leases to clients. A lease has one address from each network, at the
-/// same offset. Offset 1 is the proxy's. Thread-safe.
+/// The addresses that a proxy leases to its CONNECT-IP clients. Thread-safe.
+///
+/// The pool has at most one IPv4 and one IPv6 network. A lease consists of one address from each,
+/// at the same offset from the start of the network; this offset is the lease number. The addresses
+/// at offset 1 belong to the proxy. A released lease stays reserved for its client until the pool
+/// has no other addresses left.
 public final class IpPool {
-  /// Bounds the pool, since each lease has a table slot.
+  /// The maximum number of addresses that are used from a network, because the proxy allocates a
+  /// table with one entry per lease number.
   private static final int MAX_SIZE = 1 << 16;
 
   private static final int ADDRESS_BITS = 128;
 
-  /// Offset 0 is the network address, and 1 the proxy's.
+  /// The lowest offset that is leased. Offset 0 is the network address, and offset 1 is the proxy's
+  /// address.
   private static final int FIRST_OFFSET = 2;
 
   private final List<Network> networks;
@@ -27,11 +33,12 @@ public final class IpPool {
   /// Released leases, oldest first.
   private final Deque<ReleasedLease> free = new ArrayDeque<>();
 
-  /// Offsets that are leased, or released and remembered for their client.
+  /// The offsets that are leased, or are released but still reserved for their last client.
   private final BitSet allocated = new BitSet();
 
+  /// A lease that is reserved for the client that last held it.
+  ///
   /// @param number the offset in each network
-  /// @param lastClient its last holder
   private record ReleasedLease(int number, String lastClient) {}
 
   /// A client's addresses.
@@ -44,16 +51,18 @@ public final class IpPool {
     }
   }
 
-  /// @param networks at most one per IP version, each with at least four addresses
-  /// @throws IllegalArgumentException otherwise
+  /// Creates a pool without a per-client quota.
+  ///
+  /// @param networks at most one network per IP version, each with at least four addresses
+  /// @throws IllegalArgumentException if `networks` is empty or breaks these rules
   public IpPool(List<Network> networks) {
     this(networks, MAX_SIZE);
   }
 
-  /// A pool with a quota.
+  /// Creates a pool with a per-client quota.
   ///
-  /// @param perClient maximum number of leases of one client; 0 for a quarter of the pool, but at
-  ///   least two, which a roaming client needs
+  /// @param perClient the maximum number of leases per client. 0 selects a quarter of the pool, but
+  ///   at least two, because a client that changes networks briefly holds two leases.
   public IpPool(List<Network> networks, int perClient) {
     if (perClient < 0) {
       throw new IllegalArgumentException(
@@ -83,10 +92,10 @@ public final class IpPool {
     return Endpoint.isIpv4(network.high(), network.low());
   }
 
-  /// Leases addresses, preferring the client's previous ones.
+  /// Leases addresses to a client, preferring those that it held before.
   ///
-  /// @param client a name or address that is stable across reconnects
-  /// @return empty if the pool is exhausted
+  /// @param client the client's name or address, which must be stable across reconnects
+  /// @return the lease, or empty if the pool is exhausted
   public synchronized Optional<Lease> lend(String client) {
     Optional<ReleasedLease> last =
         free.stream()
@@ -96,7 +105,7 @@ public final class IpPool {
       boolean _ = free.remove(last.get());
       return Optional.of(lease(last.get().number()));
     }
-    // Unused offsets first, so that returning clients find theirs free.
+    // Prefer offsets that are not reserved, so that returning clients get their previous addresses.
     int next = allocated.nextClearBit(FIRST_OFFSET);
     if (next <= highest) {
       allocated.set(next);
@@ -106,9 +115,11 @@ public final class IpPool {
     return oldest == null ? Optional.empty() : Optional.of(lease(oldest.number()));
   }
 
-  /// Leases a specific address, as a client requests after a proxy restart.
+  /// Leases the specific address that a client requests, such as the one it held before the proxy
+  /// restarted.
   ///
-  /// @return empty if it is outside the pool, in use, or remembered for another client
+  /// @return the lease, or empty if the address is outside the pool, in use, or reserved for
+  ///   another client
   synchronized Optional<Lease> lend(String client, long high, long low) {
     int number = number(high, low);
     if (number == 0 || (allocated.get(number) && !free.remove(new ReleasedLease(number, client)))) {
@@ -118,15 +129,17 @@ public final class IpPool {
     return Optional.of(lease(number));
   }
 
-  /// Releases a lease without remembering its client.
+  /// Releases a lease without reserving it for its client.
   synchronized void discard(Lease lease) {
     allocated.clear(lease.number());
   }
 
+  /// Returns the maximum number of leases per client.
   int perClient() {
     return perClient;
   }
 
+  /// Returns the lease with this number, without marking it as allocated.
   Lease lease(int number) {
     return new Lease(number, addressesAt(number));
   }
@@ -138,7 +151,7 @@ public final class IpPool {
     return addresses;
   }
 
-  /// Releases a lease, and remembers its client.
+  /// Releases a lease, and reserves it for `client` in case it reconnects.
   public synchronized void giveBack(Lease lease, String client) {
     free.add(new ReleasedLease(lease.number(), client));
   }
@@ -153,7 +166,8 @@ public final class IpPool {
     return networks;
   }
 
-  /// The offset of an address; 0 if it cannot be leased.
+  /// Returns the lease number of the address with these upper and lower 64 bits, or 0 if the
+  /// address is not one that the pool leases.
   int number(long high, long low) {
     for (Network each : networks) {
       if (high == each.high() && each.contains(high, low)) {
@@ -164,7 +178,7 @@ public final class IpPool {
     return 0;
   }
 
-  /// One above the highest [#number].
+  /// Returns the length of an array that can be indexed by every lease number.
   int tableSize() {
     return highest + 1;
   }

@@ -9,11 +9,13 @@ import org.vexor.masque.uri.UriTemplate;
 
 /// The configuration of a proxy's CONNECT-IP service.
 ///
-/// @param templates the URI templates that it serves; their hosts are ignored
-/// @param pool the clients' addresses
-/// @param routes advertised to clients
-/// @param port the egress; closed with the proxy
-/// @param pathKnown the time allowed for path MTU discovery
+/// @param templates the URI templates that the service accepts; their hosts are ignored
+/// @param pool the addresses that are leased to clients
+/// @param routes the routes that are advertised to clients
+/// @param port the interface through which the clients' packets leave and replies arrive; it is
+///   closed with the proxy
+/// @param pathKnown the time allowed for path MTU discovery, after which a tunnel whose MTU is too
+///   small for IPv6 loses its IPv6 address
 public record IpService(
     List<UriTemplate> templates,
     IpPool pool,
@@ -25,7 +27,7 @@ public record IpService(
     routes = List.copyOf(routes);
   }
 
-  /// Allows [Ipv6Room#PATH_KNOWN] for path MTU discovery.
+  /// Creates a configuration with the default time for path MTU discovery, [Ipv6Room#PATH_KNOWN].
   public IpService(List<UriTemplate> templates, IpPool pool, List<IpRange> routes, IpPort port) {
     this(templates, pool, routes, port, Ipv6Room.PATH_KNOWN);
   }

@@ -32,7 +32,8 @@ import org.vexor.packet.Endpoint;
 /// The proxy's side of one CONNECT-IP request (RFC 9484): its lease, routes and capsules. Confined
 /// to the stream's event loop unless noted.
 final class IpSession implements IpFlowHandler {
-  /// Idle time after which a new tunnel of the same client may take over the address.
+  /// How long a tunnel must have received no packet before a new tunnel of the same client may take
+  /// over its address.
   private static final long SILENT_NS = 1_000_000_000;
 
   private final IpDesk service;
@@ -64,14 +65,16 @@ final class IpSession implements IpFlowHandler {
     return flow;
   }
 
-  /// Starts accepting datagrams; those that precede the response are dropped.
+  /// Starts accepting datagrams. Those that arrive before the request is granted are dropped.
   void open() {
     if (!isClosed) {
       flow.packets().open();
     }
   }
 
-  /// Grants or refuses the request, once a host name in its scope has been resolved.
+  /// Grants or refuses the request.
+  ///
+  /// @param answer the DNS result for the scope's host name; ignored if the scope has none
   void onResolved(IpScope scope, Resolution answer) {
     if (isClosed) {
       return;
@@ -116,7 +119,10 @@ final class IpSession implements IpFlowHandler {
     flow.send(IpCapsule.RouteAdvertisement.of(forwarder.rules().routes()));
   }
 
-  /// @param answers the responses to an ADDRESS_REQUEST
+  /// Applies the current rules, and sends ADDRESS_ASSIGN with all of the client's addresses.
+  ///
+  /// @param answers the entries that respond to an ADDRESS_REQUEST; empty for an unsolicited
+  ///   assignment
   private void assign(List<AssignedAddress> answers) {
     forwarder.setRules(rules());
     var all = new ArrayList<>(answers);
@@ -140,7 +146,8 @@ final class IpSession implements IpFlowHandler {
     ipv6Mtu.pathChanged();
   }
 
-  /// Withdraws IPv6 while the MTU is too small for it, and ends a tunnel that has nothing else.
+  /// Withdraws or restores IPv6 according to the MTU. An IPv6-only tunnel whose MTU is too small is
+  /// aborted.
   private void onMtuChanged() {
     if (rules().sources().isEmpty()) {
       flow.packets()
@@ -152,10 +159,12 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void capsule(IpCapsule capsule) {
-    // The client's own addresses and routes are ignored: it is a single host, or a NAT.
+    // Addresses that the client assigns and routes that it advertises are ignored, because the
+    // client is treated as a single host or a NAT.
     if (capsule instanceof IpCapsule.AddressRequest request && lease.isPresent()) {
       List<AssignedAddress> requested = request.addresses();
-      // An address that was used is never exchanged, so the access log accounts for all traffic.
+      // The lease can change only until the first packet is forwarded. The access log records the
+      // final lease, so it then accounts for all traffic.
       requested.stream()
           .filter(each -> !each.isNone() && !forwarder.hasForwarded())
           .flatMap(each -> service.move(lease.get(), each.network(), this).stream())
@@ -167,8 +176,8 @@ final class IpSession implements IpFlowHandler {
     }
   }
 
-  /// A client gets its leased address of each IP version, whichever it requests; further requests
-  /// are rejected.
+  /// Returns the response to one requested address: the client's leased address of the same IP
+  /// version, or a rejection if it has none or that address is already in `answered`.
   private AssignedAddress answer(AssignedAddress requested, List<AssignedAddress> answered) {
     return rules().sources().stream()
         .filter(each -> isIpv4(each) == isIpv4(requested.network()))
@@ -212,7 +221,7 @@ final class IpSession implements IpFlowHandler {
     session.over(end.toString(), counters.receivedBytes(), counters.sentBytes());
   }
 
-  /// The client's authenticated name or address. Thread-safe.
+  /// Returns the client's authenticated name, or its address without authentication. Thread-safe.
   String owner() {
     return owner;
   }

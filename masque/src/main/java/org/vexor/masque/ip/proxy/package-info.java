@@ -1,9 +1,9 @@
 /// The CONNECT-IP proxy (RFC 9484). Start with [IpDesk], configured by an [IpService].
 ///
-/// Each request has an `IpSession`, with a lease from the [IpPool], and an `IpForwarder`; both run
-/// on the stream's event loop. Packets go to the kernel or straight to another client, under the
-/// same access policy as CONNECT-UDP. An address has one holder at a time, and is released however
-/// its tunnel ends.
+/// Each request has an `IpSession`, which holds a lease from the [IpPool], and an `IpForwarder`;
+/// both run on the stream's event loop. Packets are forwarded to the kernel or directly to another
+/// client, subject to the same access control as CONNECT-UDP. An address is leased to one tunnel at
+/// a time, and is released whenever that tunnel ends.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip.proxy;

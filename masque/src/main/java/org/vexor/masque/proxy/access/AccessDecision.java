@@ -4,7 +4,7 @@ package org.vexor.masque.proxy.access;
 public sealed interface AccessDecision {
   /// The client is admitted.
   ///
-  /// @param name identifies it in quotas and logs; empty without authentication
+  /// @param name the client's name in quotas and logs; empty if authentication is disabled
   record Granted(String name) implements AccessDecision {}
 
   /// The client presented no credentials.

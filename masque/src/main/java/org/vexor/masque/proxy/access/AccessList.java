@@ -14,6 +14,7 @@ import org.vexor.quic.tls.PeerIdentity;
 
 /// The credentials that a proxy accepts. Immutable.
 public final class AccessList {
+  /// The header fields that can carry credentials, in order of precedence.
   static final List<String> FIELDS = List.of("proxy-authorization", "authorization");
 
   /// The maximum length of an authorization field.
@@ -23,7 +24,8 @@ public final class AccessList {
   private final boolean trustsClientCa;
   private final List<Credential> credentials;
 
-  /// Client names by the digest of their public key. Keys are not secret, and may number thousands.
+  /// Maps the digest of a public key to its client's name. Unlike secrets, keys are looked up in a
+  /// hash map: they need no constant-time comparison, and there may be thousands.
   private final Map<String, String> keys = new HashMap<>();
 
   private AccessList(boolean open, boolean trustsClientCa, List<Credential> credentials) {
@@ -35,7 +37,8 @@ public final class AccessList {
         .forEach(each -> keys.put(each.digest(), each.name()));
   }
 
-  /// Disables authentication. For loopback listeners only.
+  /// Returns a list that admits every client without authentication. Use it only for a proxy that
+  /// listens on loopback.
   public static AccessList everybody() {
     return new AccessList(true, false, List.of());
   }
@@ -44,8 +47,8 @@ public final class AccessList {
   ///
   /// @param trustsClientCa whether a client certificate that TLS verified against a CA is
   ///   sufficient
-  /// @throws IllegalArgumentException for a malformed line; the message has its number and no
-  ///   secret
+  /// @throws IllegalArgumentException if a line is malformed; the message contains the line number,
+  ///   but never the secret
   public static AccessList parse(List<String> lines, boolean trustsClientCa) {
     var credentials = new ArrayList<Credential>();
     for (int i = 0; i < lines.size(); i++) {
@@ -73,7 +76,8 @@ public final class AccessList {
     return credentials.size();
   }
 
-  /// Authenticates a request.
+  /// Authenticates a request by the client's TLS certificate or, failing that, by its header
+  /// fields.
   public AccessDecision judge(FieldLines fields, PeerIdentity peer) {
     if (open) {
       return new AccessDecision.Granted("");
@@ -133,8 +137,8 @@ public final class AccessList {
     }
   }
 
-  /// The name of the matching credential. Always compares all of them, so that timing reveals
-  /// nothing.
+  /// Returns the name of the credential that matches, if any. All credentials are always compared,
+  /// so that the response time does not reveal which one matched.
   private Optional<String> find(CredentialLine.Kind kind, Optional<String> name, byte[] secret) {
     byte[] digest = Credential.sha256(secret);
     Optional<String> found = Optional.empty();

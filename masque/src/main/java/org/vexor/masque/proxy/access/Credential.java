@@ -16,8 +16,9 @@ final class Credential {
   private static final String HASH_PREFIX = "sha256:";
   private static final int KEY_HEX_DIGITS = 64;
 
-  /// Hashes in the formats of crypt(3), htpasswd and LDAP. Taken as a password, the hash itself
-  /// would admit a client.
+  /// Matches password hashes in the unsupported formats of crypt(3), htpasswd and LDAP. These are
+  /// rejected, because a hash would otherwise be treated as a plain password, and anyone who knew
+  /// the hash could log in.
   private static final Pattern OTHER_HASH =
       Pattern.compile(
           "\\$(apr1|1|2[abxy]?|5|6|7|g?y|md5|sha1|scrypt|pbkdf2[\\w-]*|argon2\\w+)\\$\\S{20,}"
@@ -27,7 +28,8 @@ final class Credential {
   private final Kind kind;
   private final String name;
 
-  /// The SHA-256 of the secret, so that all secrets compare at the same length.
+  /// The SHA-256 of the secret. Comparing digests takes the same time regardless of the secrets'
+  /// lengths.
   private final byte[] digest;
 
   private Credential(Kind kind, String name, byte[] digest) {
@@ -36,8 +38,9 @@ final class Credential {
     this.digest = digest;
   }
 
-  /// Converts a line. A password is accepted with and without a trailing comment, which older
-  /// releases took for a part of it.
+  /// Returns the credentials that a line defines. If a plain password is followed by a comment, it
+  /// yields two: with and without the comment, because older releases treated the comment as part
+  /// of the password.
   ///
   /// @throws IllegalArgumentException if the secret is malformed; the message does not contain it
   static List<Credential> of(CredentialLine line) {
@@ -119,7 +122,8 @@ final class Credential {
     return name;
   }
 
-  /// Compares in constant time.
+  /// Returns whether the kind and digest equal this credential's. The digests are compared in
+  /// constant time.
   boolean matches(Kind otherKind, byte[] otherDigest) {
     boolean same = MessageDigest.isEqual(digest, otherDigest);
     return same && kind == otherKind;

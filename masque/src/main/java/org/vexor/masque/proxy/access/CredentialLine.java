@@ -9,16 +9,18 @@ import java.util.regex.Pattern;
 /// A line of a credentials file, for proxy and client: `KIND NAME SECRET # comment`. `toString`
 /// omits the secret.
 ///
-/// @param secret the rest of the line without its comment; may contain spaces
-/// @param whole the secret including the comment, in case that is part of a password
+/// @param secret the rest of the line after the name, without the comment; it may contain spaces
+/// @param whole the rest of the line including the comment, because text that looks like a comment
+///   may be part of a password
 public record CredentialLine(Kind kind, String name, String secret, String whole) {
-  /// Includes Unicode spaces, which come with text copied from web pages.
+  /// Matches whitespace, including the Unicode spaces that appear in text copied from web pages.
   private static final String SPACES = "[\\h\\s]+";
 
   private static final Pattern SURROUNDING_SPACES =
       Pattern.compile("^" + SPACES + "|" + SPACES + "$");
 
-  /// A `#` starts a comment only if it stands alone; inside a word it belongs to the password.
+  /// Matches a trailing comment. A `#` starts a comment only if it is a word of its own; otherwise
+  /// it is part of the secret.
   private static final Pattern COMMENT = Pattern.compile("(?:^|[\\h\\s])#(?:[\\h\\s].*)?$");
 
   /// The authentication method.

@@ -4,13 +4,16 @@ import java.util.List;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// The credentials that a client presented, kept to authenticate it again after a reload. Contains
-/// secrets; never print it.
+/// The credentials that a client presented with a request. They are kept so that the client can be
+/// authenticated again when the access list is reloaded. Contains secrets, and must never be
+/// logged.
 public final class Proof {
   private final FieldLines credentials;
   private final PeerIdentity peer;
 
-  /// @param fields the request's fields, of which only the credentials are kept
+  /// Captures the credentials of a request.
+  ///
+  /// @param fields the request's header fields, of which only the authorization fields are kept
   /// @param peer the client's TLS identity
   public Proof(FieldLines fields, PeerIdentity peer) {
     FieldLines kept = FieldLines.EMPTY;
@@ -24,7 +27,7 @@ public final class Proof {
     this.peer = peer;
   }
 
-  /// Whether this list still admits the client.
+  /// Returns whether the given access list accepts these credentials.
   public boolean holds(AccessList now) {
     return now.judge(credentials, peer) instanceof AccessDecision.Granted;
   }

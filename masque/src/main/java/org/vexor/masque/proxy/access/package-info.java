@@ -1,6 +1,5 @@
 /// Client authentication by `Proxy-Authorization`, `Authorization` or TLS certificate. Start with
-///
-/// [AccessList], which is immutable and read from a file with one credential per line:
+/// [AccessList], which is immutable and is read from a file with one credential per line:
 ///
 /// ```
 /// # kind   name    secret

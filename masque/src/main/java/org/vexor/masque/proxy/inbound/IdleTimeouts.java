@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http2.Http2Connection;
 
-/// Idle timeouts for TCP connections without tunnels, which count against the connection limit.
-/// Connections with tunnels rely on TCP keepalive.
+/// Closes idle TCP connections that carry no tunnel, because they count against the connection
+/// limit. Connections with tunnels have no such timeout; TCP keepalive detects if their client is
+/// down.
 final class IdleTimeouts {
   private IdleTimeouts() {}
 
@@ -39,7 +40,8 @@ final class IdleTimeouts {
     return timer;
   }
 
-  /// Closes an HTTP/2 connection that has no streams and receives nothing for too long.
+  /// Closes an HTTP/2 connection once it has no open streams and has received nothing for
+  /// `timeout`.
   static void closeWhenIdle(Http2Connection connection, Duration timeout) {
     Channel channel = connection.channel();
     Future<?> checks =

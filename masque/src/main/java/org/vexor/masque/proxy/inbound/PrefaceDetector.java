@@ -9,8 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/// Detects by the connection preface (RFC 9113 §3.4) whether a client that negotiated HTTP/2 really
-/// uses it. Go's net/http offers `h2` to a proxy, and then sends an HTTP/1.1 CONNECT.
+/// Checks whether a client that negotiated HTTP/2 through ALPN really uses it, by looking for the
+/// connection preface (RFC 9113 §3.4). This is needed because Go's net/http offers `h2` to a proxy,
+/// and then sends an HTTP/1.1 CONNECT.
 final class PrefaceDetector extends ByteToMessageDecoder {
   private static final String PREFACE_START = "PRI";
 
@@ -18,10 +19,10 @@ final class PrefaceDetector extends ByteToMessageDecoder {
   private final Runnable http2;
   private final Runnable http1;
 
-  /// Runs `http2` or `http1` on the event loop, to install the handlers that then receive all
-  /// bytes.
+  /// Creates a detector that runs either `installHttp2` or `installHttp1` on the event loop. The
+  /// handlers that this task installs then receive all bytes, including those already read.
   ///
-  /// @param timeout the timeout for the first bytes
+  /// @param timeout how long to wait for the first bytes before closing the channel
   PrefaceDetector(Channel channel, Duration timeout, Runnable http2, Runnable http1) {
     this.http2 = http2;
     this.http1 = http1;

@@ -44,20 +44,22 @@ public final class StreamFront implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StreamFront.class.getName());
   private static final int BACKLOG = 1_024;
 
-  /// Matches the clients' handshake timeout. In TLS 1.3 a client considers the handshake complete
-  /// before the server does.
+  /// The TLS handshake timeout, which matches that of the client. It must not be shorter, because
+  /// in TLS 1.3 a client considers the handshake complete before the server does.
   private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
 
   private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
-  /// Detects a dead host or an expired NAT mapping within two minutes.
+  /// The TCP keepalive settings, which detect a dead host or an expired NAT mapping within two
+  /// minutes.
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE =
       Map.of(
           ExtendedSocketOptions.TCP_KEEPIDLE, 60,
           ExtendedSocketOptions.TCP_KEEPINTERVAL, 15,
           ExtendedSocketOptions.TCP_KEEPCOUNT, 4);
 
-  /// Bounds the output queued for a slow client, beyond which its datagrams are dropped.
+  /// Limits the output that is queued for a slow client. Datagrams for the client are dropped while
+  /// the limit is exceeded.
   private static final WriteBufferWaterMark WRITE_MARKS =
       new WriteBufferWaterMark(128 << 10, 512 << 10);
 
@@ -153,7 +155,7 @@ public final class StreamFront implements AutoCloseable {
     }
   }
 
-  /// Installs the negotiated protocol after the TLS handshake.
+  /// Installs the handlers for the negotiated HTTP version once the TLS handshake has succeeded.
   private final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private final SslHandler handshake;
 

@@ -2,8 +2,9 @@ package org.vexor.masque.proxy.limit;
 
 import org.vexor.base.TokenBucket;
 
-/// The rate limit of one client: token buckets for datagrams and bytes, each holding one second's
-/// worth. Shared by all its tunnels. Thread-safe; takes no lock when there is no limit.
+/// The rate limit of one client, shared by all its tunnels. It consists of one token bucket for
+/// datagrams and one for bytes, each with a capacity of one second of traffic. A rate of 0 means no
+/// limit. Thread-safe; [#take] does not lock if there is no limit.
 public final class Allowance {
   private static final double NANOS = 1e9;
 
@@ -13,7 +14,8 @@ public final class Allowance {
   private TokenBucket datagrams = bucket(0);
   private TokenBucket bytes = bucket(0);
 
-  /// The latest time that any thread has passed in.
+  /// The latest timestamp that any caller has supplied. The buckets use it so that time never goes
+  /// backwards when threads race.
   private long latestNs = Long.MIN_VALUE;
 
   Allowance(long datagramsPerSecond, long bytesPerSecond) {
@@ -34,9 +36,10 @@ public final class Allowance {
     return new TokenBucket((double) perSecond, (double) perSecond, 0);
   }
 
-  /// Takes the tokens for one datagram, if they are available.
+  /// Takes the tokens for one datagram of `length` bytes, if they are available.
   ///
-  /// @param nowNs monotonic
+  /// @param nowNs the current `System.nanoTime`
+  /// @return false if the datagram exceeds the rate limit
   public boolean take(int length, long nowNs) {
     if (!limited) {
       return true;
@@ -54,10 +57,11 @@ public final class Allowance {
     }
   }
 
-  /// Charges stream bytes, which cannot be dropped; the bucket may go into debt. Streams pause
-  /// until it is half full, so that they do not starve the client's datagrams.
+  /// Takes the tokens for `length` bytes of a TCP stream. Stream data cannot be dropped, so the
+  /// byte bucket may become negative. The stream must then pause until the bucket is half full,
+  /// which leaves tokens for the client's datagrams.
   ///
-  /// @return nanoseconds for which the stream must pause
+  /// @return the nanoseconds for which the stream must pause; 0 if the bucket is at least half full
   public synchronized long charge(int length, long nowNs) {
     if (bytesPerSecond == 0) {
       return 0;
@@ -67,6 +71,7 @@ public final class Allowance {
     return (long) Math.max(0, (0.5 - bytes.available(latestNs) / bytesPerSecond) * NANOS);
   }
 
+  /// Returns whether both buckets are full, so that this object is equivalent to a new one.
   synchronized boolean isFull(long nowNs) {
     latestNs = Math.max(latestNs, nowNs);
     return (datagramsPerSecond == 0 || datagrams.available(latestNs) >= datagramsPerSecond)

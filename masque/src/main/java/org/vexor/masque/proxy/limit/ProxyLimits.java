@@ -2,23 +2,26 @@ package org.vexor.masque.proxy.limit;
 
 import java.time.Duration;
 
-/// The limits of a proxy.
+/// The limits and timeouts of a proxy.
 ///
-/// @param tunnels open tunnels of all types
-/// @param tunnelsPerClient open tunnels of one client
-/// @param streamsPerConnection concurrent requests on one connection
-/// @param connections HTTP connections in total
-/// @param connectionsPerAddress HTTP connections from one address
-/// @param datagramsPerSecond a client's rate limit, both directions together; 0 for none
-/// @param bytesPerSecond likewise, in bytes
-/// @param unanswered datagrams that may be sent to a target before its first response, which limits
-///   floods; 0 for no limit
-/// @param earlyDatagrams buffered per tunnel while its target is resolved
-/// @param lookUps concurrent DNS lookups
+/// @param tunnels the maximum number of open tunnels of all types
+/// @param tunnelsPerClient the maximum number of open tunnels of one client
+/// @param streamsPerConnection the maximum number of concurrent requests on one connection
+/// @param connections the maximum number of HTTP connections
+/// @param connectionsPerAddress the maximum number of HTTP connections from one IP address
+/// @param datagramsPerSecond each client's datagram rate limit, for both directions together; 0 for
+///   no limit
+/// @param bytesPerSecond each client's byte rate limit, for both directions together; 0 for no
+///   limit
+/// @param unanswered the maximum number of datagrams that a tunnel may send to a target before the
+///   target first responds, which keeps the proxy from being used for floods; 0 for no limit
+/// @param earlyDatagrams the maximum number of datagrams that are buffered per tunnel while its
+///   target is being resolved
+/// @param lookUps the maximum number of concurrent DNS lookups
 /// @param lookUpTime the DNS timeout
 /// @param connectTime the TCP connect timeout
-/// @param silenceTime how long a client may leave probes unacknowledged; ICMP port unreachable
-///   disconnects it at once
+/// @param silenceTime how long an HTTP/3 client may leave liveness probes unacknowledged before it
+///   is disconnected; an ICMP port unreachable error disconnects it at once
 /// @param idleTime the idle timeout of a UDP tunnel; at least two minutes (RFC 9298 §3.1)
 public record ProxyLimits(
     int tunnels,
@@ -38,7 +41,7 @@ public record ProxyLimits(
   private static final Duration MIN_IDLE = Duration.ofMinutes(2);
   private static final Duration MIN_SILENCE = Duration.ofSeconds(1);
 
-  /// Sized for a home or a small company: 10,000 tunnels.
+  /// The defaults, which suit a home or a small company: 10,000 tunnels, and no rate limits.
   public static final ProxyLimits DEFAULT =
       new ProxyLimits(
           10_000,

@@ -15,15 +15,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.vexor.masque.proxy.access.Proof;
 
-/// Enforces the total and per-client tunnel quotas. Thread-safe; it locks, but only when a tunnel
-/// opens or closes.
+/// Enforces the total and per-client limits on the number of tunnels. Each admitted tunnel holds a
+/// permit, called a [Place]. Thread-safe; the lock is not taken per datagram.
 public final class TunnelLedger {
   private static final int IPV6_NETWORK_BYTES = 8;
 
   private final Map<String, ClientState> clientStates = new HashMap<>();
   private final Set<Place> places = new HashSet<>();
 
-  /// Buckets of clients without tunnels, oldest first, so that reconnecting does not refill them.
+  /// The rate limit state of clients whose last tunnel has closed, oldest first. It is kept until
+  /// the token buckets have refilled, so that a client cannot reset its rate limit by reconnecting.
   private final SequencedMap<String, Allowance> refilling = new LinkedHashMap<>();
 
   private ProxyLimits limits;
@@ -45,6 +46,8 @@ public final class TunnelLedger {
   /// The result of requesting a tunnel.
   public sealed interface Outcome {
     /// The tunnel is within the quotas.
+    ///
+    /// @param place the tunnel's permit, which must be closed when the tunnel ends
     record Admitted(Place place) implements Outcome {}
 
     /// The proxy's limit is reached.
@@ -54,9 +57,10 @@ public final class TunnelLedger {
     record ClientFull() implements Outcome {}
   }
 
-  /// The key for a client's quota: its name, or else its IPv4 address or IPv6 /64.
+  /// Returns the key that identifies a client for quotas: its authenticated name or, without one,
+  /// its IPv4 address or IPv6 /64 prefix.
   ///
-  /// @param name empty without authentication
+  /// @param name the authenticated name; empty without authentication
   public static String client(String name, InetAddress address) {
     if (!name.isEmpty()) {
       return "user " + name;
@@ -67,7 +71,8 @@ public final class TunnelLedger {
         : "address " + address.getHostAddress();
   }
 
-  /// Applies new limits. Rate limits affect open tunnels too; quotas only new ones.
+  /// Applies new limits. The rate limits also apply to open tunnels, while the tunnel quotas apply
+  /// only to new tunnels.
   public synchronized void limits(ProxyLimits changed) {
     limits = changed;
     clientStates
@@ -77,13 +82,15 @@ public final class TunnelLedger {
                 each.allowance.setRates(changed.datagramsPerSecond(), changed.bytesPerSecond()));
   }
 
+  /// Requests a permit for a tunnel that has no credentials, and so cannot be revoked.
   public synchronized Outcome open(String client) {
     return open(client, Optional.empty());
   }
 
-  /// Requests a tunnel for an authenticated client.
+  /// Requests a permit for a tunnel of an authenticated client.
   ///
-  /// @param proof its credentials, which [#revoke] checks again
+  /// @param client the key from [#client]
+  /// @param proof the client's credentials, which [#revoke] checks again
   public synchronized Outcome open(String client, Proof proof) {
     return open(client, Optional.of(proof));
   }
@@ -106,9 +113,10 @@ public final class TunnelLedger {
     return new Outcome.Admitted(place);
   }
 
-  /// Ends the tunnels whose credentials fail the check.
+  /// Ends the tunnels whose credentials fail the given check, and runs the [Place#onReload] task of
+  /// all others.
   ///
-  /// @return their number for each client
+  /// @return the number of ended tunnels for each affected client
   public Map<String, Integer> revoke(Predicate<Proof> holds) {
     Set<Place> open;
     synchronized (this) {
@@ -148,7 +156,7 @@ public final class TunnelLedger {
     return tunnels;
   }
 
-  /// Clients that have a tunnel.
+  /// Returns the number of clients that have at least one tunnel.
   public synchronized int clients() {
     return clientStates.size();
   }
@@ -169,8 +177,8 @@ public final class TunnelLedger {
       this.proof = proof;
     }
 
-    /// Sets the task that ends the tunnel if its credentials are revoked. It runs at most once, on
-    /// any thread.
+    /// Sets the task that ends the tunnel if its credentials are revoked. The task runs at most
+    /// once, on any thread. It runs immediately if the credentials are already revoked.
     public void endBy(Runnable task) {
       synchronized (TunnelLedger.this) {
         if (!revoked) {
@@ -181,7 +189,8 @@ public final class TunnelLedger {
       task.run();
     }
 
-    /// Sets the task that runs, on any thread, after each reload that does not revoke the tunnel.
+    /// Sets the task that runs after each reload of the settings that does not revoke this tunnel's
+    /// credentials. It may run on any thread.
     public void onReload(Runnable task) {
       onReload = task;
     }
@@ -202,6 +211,7 @@ public final class TunnelLedger {
       task.ifPresent(Runnable::run);
     }
 
+    /// Returns the rate limit that all tunnels of this client share.
     public Allowance allowance() {
       return state.allowance;
     }

@@ -4,7 +4,8 @@ import java.util.HashSet;
 import java.util.Set;
 import org.vexor.packet.TrafficCounters;
 
-/// The traffic of one loop's bound UDP ports, including those that are closed. Thread-safe.
+/// Sums the traffic counters of one event loop's bound UDP ports, including ports that have since
+/// closed. Thread-safe.
 final class BoundPortCounters {
   private final Set<TrafficCounters> open = new HashSet<>();
   private final TrafficCounters closed = new TrafficCounters();

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
-/// A target socket on another event loop than its stream. Payloads are copied and passed as tasks,
-/// with a bound in each direction.
+/// Lets a request stream use a target socket that runs on a different event loop. Payloads are
+/// copied and handed over as event loop tasks, and are dropped if too many are pending.
 final class CrossLoopSocket implements TargetSocket {
-  /// The maximum number of pending payloads per direction; more than one TCP window delivers at
-  /// once.
+  /// The maximum number of pending payloads per direction. It exceeds the number of payloads that
+  /// arrive at once in one TCP window.
   private static final int MAX_PENDING = 512;
 
   private final EventLoop streamLoop;
@@ -25,7 +25,8 @@ final class CrossLoopSocket implements TargetSocket {
   private final AtomicInteger pendingOut = new AtomicInteger();
   private final AtomicInteger pendingIn = new AtomicInteger();
 
-  /// Confined to the socket's loop.
+  /// The actual socket; null until it is opened and after it is closed. Confined to the socket's
+  /// event loop.
   private @Nullable TargetSocket socket;
 
   private volatile boolean closed;
@@ -38,6 +39,7 @@ final class CrossLoopSocket implements TargetSocket {
     this.drops = drops;
   }
 
+  /// Opens a socket on the event loop of `sockets`. The stage completes on `streamLoop`.
   static CompletionStage<TargetSocket> open(
       EventLoop streamLoop,
       LoopSockets sockets,
@@ -60,19 +62,20 @@ final class CrossLoopSocket implements TargetSocket {
     return result;
   }
 
-  /// A bridge without a socket yet. The caller creates one with [#socketListener] as its listener,
-  /// and passes it to [#socket].
+  /// Creates an instance that has no underlying socket yet. The caller must create one with
+  /// [#socketListener] as its listener, and pass it to [#socket].
   static CrossLoopSocket between(
       EventLoop streamLoop, EventLoop socketLoop, TargetListener listener, LongAdder drops) {
     return new CrossLoopSocket(streamLoop, socketLoop, listener, drops);
   }
 
-  /// The listener for the socket, called on the socket's loop.
+  /// Returns the listener to attach to the underlying socket. It must be called on the socket's
+  /// event loop.
   TargetListener socketListener() {
     return new SocketListener();
   }
 
-  /// Sets the socket. Call it on the socket's loop.
+  /// Sets the underlying socket. Call it on the socket's event loop.
   void socket(TargetSocket opened) {
     socket = opened;
   }
@@ -127,7 +130,8 @@ final class CrossLoopSocket implements TargetSocket {
     socketLoop.execute(this::closeSocket);
   }
 
-  /// Runs on the socket's loop.
+  /// Hands the underlying socket's events over to the stream's event loop. Runs on the socket's
+  /// event loop.
   private final class SocketListener implements TargetListener {
     @Override
     public void received(ByteBuf payload) {

@@ -8,11 +8,13 @@ import org.vexor.packet.connected.ConnectedSockets;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
-/// The packet I/O of one event loop.
+/// The packet I/O of one of the proxy's event loops.
 ///
-/// @param engine serves the client-facing ports, and drives `sockets`
-/// @param sockets the kernel sockets towards targets
+/// @param engine the packet engine, which serves the client-facing ports and also polls `sockets`
+/// @param sockets the kernel UDP sockets that are connected to targets
 record LoopEngine(PacketEngine engine, ConnectedSockets sockets) {
+  /// Opens a packet engine on the selected backend, together with its target sockets.
+  ///
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   static LoopEngine open(Selection selection) {
     List<ConnectedSockets> created = new ArrayList<>();

@@ -19,7 +19,9 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// A bound UDP port on a packet loop, used by a stream on that loop or another.
+/// A public UDP port for bound UDP. The port runs on one of the proxy's packet event loops. The
+/// request stream that uses it may run on the same loop or on another, in which case datagrams pass
+/// through a bounded queue in each direction.
 final class LoopPort implements PublicPort {
   private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
@@ -31,7 +33,8 @@ final class LoopPort implements PublicPort {
   private final PeerHeader header = new PeerHeader();
   private Endpoint local;
 
-  /// Confined to the packet loop.
+  /// The underlying port; null until it is opened and after it is closed. Confined to the packet
+  /// event loop.
   private @Nullable PacketPort port;
 
   private boolean batchReadScheduled;
@@ -97,7 +100,8 @@ final class LoopPort implements PublicPort {
     return local;
   }
 
-  /// Called on the packet loop.
+  /// Prefixes a received datagram with its source address, and passes it to the listener. Called on
+  /// the packet event loop.
   private void received(Datagram datagram) {
     int length = datagram.length();
     ByteBuf framed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + length);
@@ -138,7 +142,7 @@ final class LoopPort implements PublicPort {
     boolean _ = framed.release();
   }
 
-  /// Called on the packet loop.
+  /// Copies a datagram into the port's send queue. Called on the packet event loop.
   private void transmit(ByteBuf payload, long high, long low, int number) {
     PacketPort open = port;
     if (open == null) {
@@ -159,7 +163,8 @@ final class LoopPort implements PublicPort {
     }
   }
 
-  /// From another loop this does nothing, since the queue flushes after each batch.
+  /// Flushes the port if called on the packet event loop. Otherwise it does nothing, because the
+  /// outbound queue flushes the port after each batch.
   @Override
   public void flush() {
     if (inPacketLoop()) {

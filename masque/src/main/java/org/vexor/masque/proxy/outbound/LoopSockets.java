@@ -14,14 +14,16 @@ import org.vexor.packet.connected.ConnectedSocket;
 import org.vexor.packet.connected.ConnectedSockets;
 import org.vexor.packet.connected.PeerHandler;
 
-/// The engine and target sockets of one packet loop. Confined to that loop unless noted.
+/// The packet engine of one of the proxy's event loops, and the UDP sockets to targets that run on
+/// it. Confined to that event loop unless noted.
 public final class LoopSockets {
   final BoundPortCounters boundPorts = new BoundPortCounters();
 
   private final PacketEngine engine;
   private final ConnectedSockets sockets;
 
-  /// A reusable view of the current received payload.
+  /// A reusable view of the sockets' receive memory, whose indices are set to each received
+  /// payload.
   private final ByteBuf window;
 
   private @Nullable EventLoop loop;
@@ -32,6 +34,7 @@ public final class LoopSockets {
     this.window = Unpooled.wrappedBuffer(sockets.memory());
   }
 
+  /// Sets the event loop, which is created only after this object.
   void loop(EventLoop own) {
     loop = own;
   }
@@ -59,7 +62,8 @@ public final class LoopSockets {
     return sockets;
   }
 
-  /// The traffic with targets so far, of connected sockets and bound ports. Thread-safe.
+  /// Returns the total traffic exchanged with targets, over both connected sockets and bound ports.
+  /// Thread-safe.
   public TrafficCounters targetTraffic() {
     return TrafficCounters.sumOf(List.of(sockets.counters(), boundPorts.snapshot()));
   }
@@ -109,7 +113,7 @@ public final class LoopSockets {
       boolean _ = socket.send(bytes);
     }
 
-    /// Flushes the datagrams of all sockets of this loop together.
+    /// Flushes the queued datagrams of all sockets on this event loop, not only of this socket.
     @Override
     public void flush() {
       int _ = sockets.flush();

@@ -3,7 +3,8 @@ package org.vexor.masque.proxy.outbound;
 import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
-/// An unconnected UDP port of the proxy, for bound UDP. Confined to the event loop that opened it.
+/// An unconnected UDP port that the proxy binds for a client (bound UDP), and that can exchange
+/// datagrams with any peer. Confined to the event loop that opened it.
 public interface PublicPort extends AutoCloseable {
   /// The bound address.
   Endpoint local();
@@ -21,13 +22,13 @@ public interface PublicPort extends AutoCloseable {
 
   /// Receives datagrams, on the event loop that opened the port.
   interface Listener {
-    /// Called with a datagram.
+    /// Called with a received datagram.
     ///
-    /// @param headed its source as a [org.vexor.masque.bind.PeerHeader], then the payload; valid
-    ///   only during the call
+    /// @param headed the datagram's source address as a [org.vexor.masque.bind.PeerHeader],
+    ///   followed by its payload; valid only during the call
     void received(ByteBuf headed);
 
-    /// Called after a batch; the time to flush.
+    /// Called after each batch of datagrams, so that the listener can flush its output.
     void batchRead();
   }
 }

@@ -7,11 +7,11 @@ public interface TargetListener {
   /// Called with a datagram, which is valid only during the call.
   void received(ByteBuf payload);
 
-  /// Called after a batch; the time to flush.
+  /// Called after each batch of datagrams, so that the listener can flush its output.
   void batchRead();
 
-  /// Called with the error of an earlier datagram.
+  /// Called when the socket reports an error for a datagram that was sent earlier.
   ///
-  /// @param errno ECONNREFUSED if the target's port is closed
+  /// @param errno the Linux error number, such as ECONNREFUSED if the target's port is closed
   void failed(int errno);
 }

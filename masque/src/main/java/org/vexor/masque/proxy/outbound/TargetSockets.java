@@ -21,8 +21,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.Selection;
 
-/// The proxy's packet event loops. Each has an engine for the client-facing ports and the target
-/// sockets. Thread-safe.
+/// Owns the proxy's packet event loops, and opens UDP sockets to targets on them. Each loop has a
+/// packet engine that serves both the client-facing ports and the target sockets. Thread-safe.
 public final class TargetSockets {
   private final EventLoopGroup loops;
   private final Map<Object, LoopSockets> byLoop = new ConcurrentHashMap<>();
@@ -31,9 +31,9 @@ public final class TargetSockets {
   private final AtomicInteger next = new AtomicInteger();
   private final LongAdder handOverDrops = new LongAdder();
 
-  /// Starts the loops.
+  /// Starts the event loops.
   ///
-  /// @param packets the backend of each loop's engine
+  /// @param packets selects the backend of each loop's packet engine
   /// @throws PortException if the requested backend is unavailable
   public TargetSockets(int loopCount, ThreadFactory threads, Selection packets) {
     IoHandlerFactory factory =
@@ -58,17 +58,18 @@ public final class TargetSockets {
     return loops;
   }
 
-  /// The sockets of a packet loop; empty for any other loop.
+  /// Returns the sockets of `loop`, or empty if it is not one of the packet event loops.
   public Optional<LoopSockets> on(EventLoop loop) {
     return Optional.ofNullable(byLoop.get(loop));
   }
 
-  /// The aggregate counters of the tunnels on `loop`, which may be any loop.
+  /// Returns the aggregate payload counters of the tunnels that run on `loop`, which need not be a
+  /// packet event loop.
   public FlowCounters flows(EventLoop loop) {
     return flows.computeIfAbsent(loop, _ -> new FlowCounters());
   }
 
-  /// The aggregate counters of every loop that has had a tunnel.
+  /// Returns the aggregate payload counters of each event loop that has had a tunnel.
   public List<FlowCounters> flows() {
     return List.copyOf(flows.values());
   }
@@ -83,8 +84,11 @@ public final class TargetSockets {
     return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
   }
 
-  /// Opens a socket for a stream. Call it on the stream's `loop`, where the stage completes or
-  /// fails with [PortException].
+  /// Opens a socket that is connected to `target`. The socket runs on `loop` if that is a packet
+  /// event loop, and otherwise on one chosen round-robin.
+  ///
+  /// @param loop the event loop of the request stream, on which this method must be called
+  /// @return a stage that completes on `loop`, or fails with [PortException]
   public CompletionStage<TargetSocket> open(
       EventLoop loop, Endpoint target, TargetListener listener) {
     LoopSockets local = byLoop.get(loop);

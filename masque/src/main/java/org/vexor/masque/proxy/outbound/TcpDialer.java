@@ -20,15 +20,16 @@ import org.vexor.packet.Endpoint;
 public final class TcpDialer {
   private final EventLoopGroup loops;
 
-  /// @param loops NIO event loops
+  /// Creates a dialer whose connections run on `loops`, which must be NIO event loops.
   public TcpDialer(EventLoopGroup loops) {
     this.loops = loops;
   }
 
-  /// Races the addresses, and returns the first connection, with auto-read disabled and
-  /// half-closure allowed. The stage fails with the last attempt's error.
+  /// Connects to one of a target's addresses with Happy Eyeballs. The stage completes with the
+  /// first connection that succeeds, which has auto-read disabled and half-closure allowed. If all
+  /// attempts fail, it fails with the last error.
   ///
-  /// @param handlers creates a handler for each attempt
+  /// @param handlers creates a channel handler for each attempt
   public CompletionStage<Channel> dial(
       List<Endpoint> targets, Duration timeout, Supplier<ChannelHandler> handlers) {
     return AddressRace.run(
@@ -46,7 +47,8 @@ public final class TcpDialer {
         .channel(NioSocketChannel.class)
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
-        // A target that stopped reading may have sent a response.
+        // Stay open after a failed write, because a target that has stopped reading may have sent a
+        // response that must still be read.
         .option(ChannelOption.AUTO_CLOSE, false)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)

@@ -29,7 +29,8 @@ public final class Upstream {
   private final MasqueClient client;
   private final LongAdder drops = new LongAdder();
 
-  /// @param client connected to the upstream proxy; closed by the caller
+  /// Creates an instance that opens tunnels with `client`, which is connected to the upstream
+  /// proxy. The caller remains responsible for closing it.
   public Upstream(MasqueClient client) {
     this.client = client;
   }
@@ -45,7 +46,7 @@ public final class Upstream {
       this.head = head;
     }
 
-    /// Its response.
+    /// Returns the upstream proxy's response.
     public ResponseHead head() {
       return head;
     }

@@ -1,9 +1,9 @@
 /// The proxy's connections to targets: connected UDP sockets, bound ports, TCP, or an upstream
 /// proxy. Start with [TargetSockets].
 ///
-/// A UDP socket lives on one packet loop. An HTTP/3 stream shares that loop; streams of TCP
-/// connections reach it through bounded queues. Listeners are called on the loop that opened the
-/// socket, and never after it is closed.
+/// Each UDP socket runs on one packet event loop. An HTTP/3 stream runs on the same loop as its
+/// socket, while HTTP/2 and HTTP/1.1 streams reach their socket through bounded queues. Listeners
+/// are called on the event loop that opened the socket, and never after the socket is closed.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.outbound;

@@ -9,7 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.vexor.packet.Endpoint;
 
-/// Destination access control. Immutable.
+/// Decides which destinations the proxy's clients may reach. Deny rules are checked first, then
+/// allow rules. A destination that matches neither is allowed, unless it is in a special-purpose
+/// range (such as private or loopback) or is one of the proxy's own addresses. Immutable.
+///
+/// Parameters named `high` and `low` are the upper and lower 64 bits of an IPv6 or IPv4-mapped
+/// address.
 public final class AddressPolicy {
   private static final Verdict ALLOWED = new Verdict.Allowed();
 
@@ -17,10 +22,12 @@ public final class AddressPolicy {
   private final List<Rule> deny;
   private final OwnAddresses own;
 
-  /// @param allow exceptions to what is denied by default
-  /// @param deny takes precedence over everything
-  /// @param own the proxy's addresses, which are denied by default because local services trust
-  ///   them
+  /// Creates a policy.
+  ///
+  /// @param allow destinations to allow although they are denied by default
+  /// @param deny destinations to deny; these take precedence over `allow`
+  /// @param own the proxy's addresses, which are denied by default because local services often
+  ///   trust connections from their own host
   public AddressPolicy(List<Rule> allow, List<Rule> deny, OwnAddresses own) {
     this.allow = List.copyOf(allow);
     this.deny = List.copyOf(deny);
@@ -32,9 +39,10 @@ public final class AddressPolicy {
     this(allow, deny, OwnAddresses.fixed(own));
   }
 
-  /// The current addresses of this host's interfaces.
+  /// Returns the current addresses of this host's interfaces.
   ///
-  /// @throws IllegalStateException if they cannot be listed, which would leave them unprotected
+  /// @throws IllegalStateException if they cannot be listed, because the policy could then not deny
+  ///   access to them
   public static Set<InetAddress> ownAddresses() {
     try {
       var all = new HashSet<InetAddress>();
@@ -57,14 +65,16 @@ public final class AddressPolicy {
     return deny.stream().anyMatch(rule -> rule.matchesEveryHost(port));
   }
 
-  /// Whether a non-initial fragment, which carries no port, may go to an address: it may if the
-  /// address is allowed on some port. The first fragment is checked with its port.
+  /// Returns whether a non-initial IP fragment may be sent to an address. Such a fragment carries
+  /// no port, so it is allowed if the address is allowed on any port. The packet's first fragment
+  /// is still checked with its port.
   public boolean allowsFragment(long high, long low) {
     return denial(high, low, 0).isEmpty()
         || (!matches(deny, high, low, 0)
             && allow.stream().anyMatch(rule -> rule.hasAddress(high, low)));
   }
 
+  /// Returns the reason why a destination is denied, or empty if it is allowed.
   private Optional<String> denial(long high, long low, int port) {
     List<EmbeddedIpv4> embedded = EmbeddedIpv4.in(high, low);
     if (matches(deny, high, low, port)
@@ -83,6 +93,7 @@ public final class AddressPolicy {
     return range;
   }
 
+  /// Returns the reason why an address is denied by default, or empty if it is not.
   private Optional<String> special(long high, long low) {
     Optional<String> range = SpecialRange.of(high, low);
     return range.isEmpty() && own.contains(new Endpoint(high, low, 0))

@@ -6,8 +6,8 @@ import org.vexor.packet.Endpoint;
 
 /// An IPv4 address that is embedded in an IPv6 address by a transition mechanism.
 ///
-/// @param form the mechanism's name
-/// @param low the IPv4 address, encoded as in [Endpoint]
+/// @param form the mechanism's name, such as `NAT64`
+/// @param low the lower 64 bits of the address in IPv4-mapped form, as in [Endpoint]
 record EmbeddedIpv4(String form, long low) {
   private static final Network COMPATIBLE = Network.parse("::/96");
   private static final Network TRANSLATED = Network.parse("::ffff:0:0:0/96");
@@ -16,12 +16,14 @@ record EmbeddedIpv4(String form, long low) {
   private static final Network SIX_TO_FOUR = Network.parse("2002::/16");
   private static final Network TEREDO = Network.parse("2001::/32");
 
-  /// The interface identifier of ISATAP (RFC 5214 §6.1) without its universal/local bit.
+  /// The upper 32 bits of an ISATAP interface identifier (RFC 5214 §6.1), without the
+  /// universal/local bit.
   private static final int ISATAP = 0x00005efe;
 
   private static final int UNIVERSAL_BIT = 0x0200_0000;
 
-  /// All embedded addresses; none for an IPv4 address.
+  /// Returns all IPv4 addresses that are embedded in the IPv6 address with these upper and lower 64
+  /// bits. The list is empty for an IPv4 address.
   static List<EmbeddedIpv4> in(long high, long low) {
     if (Endpoint.isIpv4(high, low)) {
       return List.of();

@@ -4,16 +4,19 @@ import java.util.regex.Pattern;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.Subnet;
 
-/// An IP network, encoded as in [Endpoint]: IPv4 is mapped into IPv6.
+/// An IP network (CIDR block). As in [Endpoint], IPv4 addresses are stored in IPv4-mapped IPv6
+/// form.
 ///
-/// @param high the upper half of the address
-/// @param low the lower half
-/// @param prefixBits the prefix length, out of 128
+/// @param high the upper 64 bits of the address
+/// @param low the lower 64 bits of the address
+/// @param prefixBits the prefix length within the 128 bits; for IPv4, this is the usual length plus
+///   96
 public record Network(long high, long low, int prefixBits) {
   private static final int MAPPED_BITS = 96;
   private static final int BITS = 128;
 
-  /// Four decimal numbers without leading zeros, which some parsers read as octal; or IPv6.
+  /// Matches an IPv6 address, or an IPv4 address of exactly four decimal numbers. Leading zeros are
+  /// not allowed, because some parsers read them as octal.
   private static final Pattern STRICT_LITERAL =
       Pattern.compile(
           "(?:(?:0|[1-9]\\d*)\\.){3}(?:0|[1-9]\\d*)|\\[?[\\p{XDigit}.]*:[\\p{XDigit}:.]*]?");
@@ -50,12 +53,13 @@ public record Network(long high, long low, int prefixBits) {
     return (high & ~mask(prefixBits, 0)) != 0 || (low & ~mask(prefixBits, 64)) != 0;
   }
 
+  /// Returns whether the address with these upper and lower 64 bits is in this network.
   public boolean contains(long otherHigh, long otherLow) {
     return ((high ^ otherHigh) & mask(prefixBits, 0)) == 0
         && ((low ^ otherLow) & mask(prefixBits, 64)) == 0;
   }
 
-  /// The mask of the 64-bit half that starts at bit `from`.
+  /// Returns the part of the network mask that covers the 64 bits starting at bit `from`.
   private static long mask(int prefixBits, int from) {
     int bits = Math.clamp(prefixBits - from, 0, 64);
     return bits == 0 ? 0 : -1L << (64 - bits);

@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.vexor.packet.Endpoint;
 
-/// The current addresses of this host, which change with temporary IPv6 addresses, DHCP and
-/// failover. Thread-safe.
+/// Tracks the IP addresses of this host. They can change at run time, through temporary IPv6
+/// addresses, DHCP or failover. Thread-safe.
 public final class OwnAddresses {
-  /// The cache lifetime. Listing the interfaces takes about 0.1 ms.
+  /// How long the list of addresses is cached. Listing the interfaces takes about 0.1 ms.
   private static final long CACHE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Supplier<Set<InetAddress>> source;
@@ -20,22 +20,25 @@ public final class OwnAddresses {
 
   private record Snapshot(Set<Endpoint> addresses, long atNs) {}
 
+  /// Creates an instance and reads the addresses once.
+  ///
   /// @param source lists the addresses, or throws IllegalStateException
-  /// @param clockNs a monotonic clock
+  /// @param clockNs a monotonic clock, in nanoseconds
   OwnAddresses(Supplier<Set<InetAddress>> source, LongSupplier clockNs) {
     this.source = source;
     this.clockNs = clockNs;
     snapshot = read();
   }
 
-  /// Follows this host's interfaces.
+  /// Returns an instance that tracks this host's interfaces.
   ///
-  /// @throws IllegalStateException if they cannot be listed, which would leave them unprotected
+  /// @throws IllegalStateException if their addresses cannot be listed, because access to them
+  ///   could then not be denied
   public static OwnAddresses ofHost() {
     return new OwnAddresses(AddressPolicy::ownAddresses, System::nanoTime);
   }
 
-  /// A constant set.
+  /// Returns an instance whose addresses never change.
   static OwnAddresses fixed(Set<InetAddress> addresses) {
     return new OwnAddresses(() -> addresses, () -> 0);
   }

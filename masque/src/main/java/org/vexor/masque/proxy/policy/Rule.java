@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The networks and ports of an allow or deny rule.
+/// The networks and ports that an allow or deny rule matches. Parameters named `high` and `low` are
+/// the upper and lower 64 bits of an IPv6 or IPv4-mapped address.
 ///
-/// @param networks one network, or the default routes of both IP versions
-/// @param ports empty for all
+/// @param networks one network or, for the wildcard `*`, both `0.0.0.0/0` and `::/0`
+/// @param ports the port ranges; an empty list matches all ports
 public record Rule(List<Network> networks, List<Ports> ports) {
   private static final String ANY = "*";
   private static final List<Network> EVERYWHERE =

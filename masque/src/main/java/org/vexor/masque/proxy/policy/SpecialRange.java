@@ -30,10 +30,12 @@ enum SpecialRange {
   /// The range from which IANA allocates global IPv6 addresses.
   private static final Network GLOBAL_UNICAST = Network.parse("2000::/3");
 
-  /// The NAT64 well-known prefix (RFC 6052), which is checked by its embedded IPv4 address.
+  /// The NAT64 well-known prefix (RFC 6052). Its addresses are not treated as special, because
+  /// [AddressPolicy] checks the IPv4 address that they embed.
   private static final Network TRANSLATION = Network.parse("64:ff9b::/96");
 
-  /// Teredo lies within the protocol assignments, but is checked by its embedded IPv4 addresses.
+  /// The Teredo prefix. Although it lies within [#PROTOCOLS], its addresses are not treated as
+  /// special, because [AddressPolicy] checks the IPv4 addresses that they embed.
   private static final Network TEREDO = Network.parse("2001::/32");
 
   private final String label;
@@ -46,7 +48,8 @@ enum SpecialRange {
     this.networks = Arrays.stream(networks).map(Network::parse).toList();
   }
 
-  /// The name of the range that contains an address; empty for global unicast.
+  /// Returns the label of the range that contains the address with these upper and lower 64 bits,
+  /// or empty for a global unicast address.
   static Optional<String> of(long high, long low) {
     boolean ipv4 = Endpoint.isIpv4(high, low);
     if (!ipv4 && (TEREDO.contains(high, low) || TRANSLATION.contains(high, low))) {

@@ -2,11 +2,12 @@ package org.vexor.masque.proxy.policy;
 
 /// The result of checking a destination.
 public sealed interface Verdict {
-  /// It is allowed.
+  /// The destination is allowed.
   record Allowed() implements Verdict {}
 
-  /// It is denied.
+  /// The destination is denied.
   ///
-  /// @param why safe to return to the client: it names a kind of range, never the operator's rule
+  /// @param why the reason. It is safe to return to the client, because it names only a category of
+  ///   addresses and never reveals the operator's rules.
   record Denied(String why) implements Verdict {}
 }

@@ -24,7 +24,8 @@ import org.vexor.quic.tls.PeerIdentity;
 /// Admission control: authenticates and validates a request head, and reserves its quota.
 /// Thread-safe.
 public final class Gatekeeper {
-  /// Fields that the Capsule Protocol forbids (RFC 9297 §3.2).
+  /// The header fields that a request must not have if it uses the Capsule Protocol (RFC 9297
+  /// §3.2).
   private static final Set<String> CONTENT_FIELDS =
       Set.of("content-length", "content-type", "transfer-encoding");
 
@@ -35,13 +36,16 @@ public final class Gatekeeper {
 
   private final String proxy;
 
-  /// The name in `Via`, made unique to this process.
+  /// The name that this proxy adds to `Via`. A random suffix distinguishes it from other proxies
+  /// with the same name.
   private final String pseudonym;
 
   private final TunnelLedger ledger;
   private volatile ProxySettings settings;
   private volatile boolean draining;
 
+  /// Creates a gatekeeper with no open tunnels.
+  ///
   /// @param proxy the proxy's name in `Proxy-Status` and `Via`
   public Gatekeeper(String proxy, ProxySettings settings) {
     this.proxy = proxy;
@@ -53,6 +57,8 @@ public final class Gatekeeper {
   /// The decision on a request for one target.
   public sealed interface Decision {
     /// The request is admitted.
+    ///
+    /// @param wanted the parsed request, with its quota permit
     record Admitted(Wanted wanted) implements Decision {}
 
     /// The request is refused.
@@ -71,6 +77,7 @@ public final class Gatekeeper {
     record Refused(Refusal refusal) implements IpDecision {}
   }
 
+  /// Returns the proxy's name, as used in `Proxy-Status`.
   public String proxy() {
     return proxy;
   }
@@ -82,6 +89,7 @@ public final class Gatekeeper {
     return hops;
   }
 
+  /// Returns the ledger that counts tunnels against the quotas.
   public TunnelLedger ledger() {
     return ledger;
   }
@@ -90,13 +98,15 @@ public final class Gatekeeper {
     return settings;
   }
 
+  /// Applies new settings, like [#change].
   public void settings(ProxySettings changed) {
     var _ = change(changed);
   }
 
-  /// Applies new settings, and ends the tunnels of clients that lost access.
+  /// Applies new settings, and ends the tunnels of clients whose credentials are no longer
+  /// accepted.
   ///
-  /// @return their number for each client
+  /// @return the number of ended tunnels for each such client
   public Map<String, Integer> change(ProxySettings changed) {
     settings = changed;
     ledger.limits(changed.limits());
@@ -114,6 +124,7 @@ public final class Gatekeeper {
 
   /// Arranges for a tunnel to be aborted when its credentials are revoked.
   ///
+  /// @param place the tunnel's quota permit
   /// @param listener notified as if the client had reset the stream
   public static void endWithCredentials(
       TunnelLedger.Place place, ServerStream stream, StreamListener listener) {
@@ -128,7 +139,7 @@ public final class Gatekeeper {
                     }));
   }
 
-  /// Decides on a request, and reserves quota if it is admitted.
+  /// Admits or refuses a request for a single target, and reserves quota if it is admitted.
   ///
   /// @param peer the client's TLS identity
   public Decision judge(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
@@ -168,7 +179,7 @@ public final class Gatekeeper {
     };
   }
 
-  /// The checks that apply to all request types.
+  /// Applies the checks that all request types share, and returns the refusal if one fails.
   private Optional<Refusal> refusal(RequestHead head, AccessDecision access) {
     if (draining) {
       return Optional.of(Refusal.of(RefusalReason.DRAINING, "the proxy is shutting down"));
@@ -231,8 +242,9 @@ public final class Gatekeeper {
     };
   }
 
-  /// Why a tunnel request's content is invalid. Libraries send CONNECT with `Content-Length: 0`,
-  /// which is no content (RFC 9110 §8.6).
+  /// Returns an error message if a tunnel request declares content, which it must not.
+  /// `Content-Length: 0` is tolerated on plain CONNECT, because some libraries send it and it
+  /// declares no content (RFC 9110 §8.6).
   private static Optional<String> contentError(RequestHead head) {
     boolean hasContent =
         head.isConnectTcp()
@@ -243,9 +255,11 @@ public final class Gatekeeper {
     return hasContent ? Optional.of("a tunnel request must not have content") : Optional.empty();
   }
 
-  /// Whether a `Via` line (`protocol name, protocol name (comment)`) lists this proxy.
+  /// Returns whether a `Via` field value lists this proxy. Each comma-separated entry has the form
+  /// `protocol name`, optionally followed by a comment.
   private boolean listsThisProxy(String via) {
     for (String hop : via.split(",", -1)) {
+      // The words of the entry; the second is the name of a proxy.
       String[] reason = hop.strip().split("\\s+", -1);
       if (reason.length > 1
           && (reason[1].equalsIgnoreCase(proxy) || reason[1].equalsIgnoreCase(pseudonym))) {

@@ -7,11 +7,14 @@ import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.uri.UriTemplate;
 
-/// The settings that can be reloaded. Immutable. Credentials, access control and rate limits also
-/// apply to open tunnels.
+/// The proxy's settings that can be reloaded at run time. Changes to credentials, access control
+/// and rate limits also apply to open tunnels. Immutable.
 ///
 /// @param templates the CONNECT-UDP templates; their hosts are ignored
 /// @param transports the enabled tunnel types
+/// @param access the credentials that the proxy accepts
+/// @param policy the destinations that clients may reach
+/// @param limits the quotas, rate limits and timeouts
 /// @param logTargets whether the access log includes targets
 public record ProxySettings(
     List<UriTemplate> templates,

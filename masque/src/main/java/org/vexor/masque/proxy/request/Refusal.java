@@ -17,8 +17,9 @@ public record Refusal(RefusalReason reason, String details, Optional<String> rco
     return new Refusal(reason, details, Optional.empty());
   }
 
-  /// Translates an upstream proxy's refusal. Its 407 becomes an internal error, since it does not
-  /// concern the client.
+  /// Converts an upstream proxy's error response into the refusal for this proxy's client. An
+  /// upstream 407 becomes an internal error, because it concerns this proxy's credentials and not
+  /// the client's.
   public static Refusal of(ResponseHead upstream) {
     for (ProxyStatus member : upstream.proxyStatus()) {
       Optional<ProxyError> error = member.error().flatMap(ProxyError::of);

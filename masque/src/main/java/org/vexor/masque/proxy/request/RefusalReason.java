@@ -41,7 +41,8 @@ public enum RefusalReason {
     return error;
   }
 
-  /// The name in metrics.
+  /// Returns the label of this reason in metrics and the access log, which is its name in lower
+  /// case.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -14,13 +14,17 @@ import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// Resolves a target to the addresses that access control allows. A name is resolved once, so the
-/// checked addresses are the ones used, which prevents DNS rebinding. Thread-safe.
+/// Resolves a tunnel's target to those of its addresses that access control allows. A name is
+/// resolved only once, and the tunnel uses exactly the addresses that were checked, which prevents
+/// DNS rebinding attacks. Thread-safe.
 public final class TargetFinder {
   private final HostResolver resolver;
   private final Predicate<Endpoint> isListenAddress;
 
-  /// @param isListenAddress whether the proxy itself listens on an address
+  /// Creates a finder.
+  ///
+  /// @param isListenAddress tests whether the proxy itself listens on an address; such a target is
+  ///   refused as a loop
   public TargetFinder(HostResolver resolver, Predicate<Endpoint> isListenAddress) {
     this.resolver = resolver;
     this.isListenAddress = isListenAddress;
@@ -50,7 +54,10 @@ public final class TargetFinder {
         .thenApply(resolution -> checkAccess(resolution, target, policy));
   }
 
-  /// Checks a target that an upstream proxy connects to: an address fully, a name by its port.
+  /// Checks a target without resolving it, as is needed when an upstream proxy connects to it. An
+  /// IP address is checked fully, and a host name only by its port.
+  ///
+  /// @return the refusal, or empty if the target is allowed
   public Optional<Refusal> judgeUnresolved(UdpTarget target, AddressPolicy policy) {
     if (policy.deniesPort(target.port())) {
       return Optional.of(

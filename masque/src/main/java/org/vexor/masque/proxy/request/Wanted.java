@@ -3,14 +3,14 @@ package org.vexor.masque.proxy.request;
 import org.vexor.masque.proxy.limit.TunnelLedger;
 import org.vexor.masque.uri.UdpTarget;
 
-/// An admitted request for one target.
+/// A request for a tunnel to one target, after the proxy has admitted it.
 ///
-/// @param transport the protocol towards the target
-/// @param client the authenticated name; empty without authentication
-/// @param place the quota permit, to be closed when the tunnel ends
+/// @param transport the protocol that the proxy uses to reach the target
+/// @param client the client's authenticated name; empty without authentication
+/// @param place the tunnel's quota permit, which must be closed when the tunnel ends
 public record Wanted(
     Transport transport, UdpTarget target, String client, TunnelLedger.Place place) {
-  /// The protocol towards a target.
+  /// The protocol that the proxy uses to reach a target.
   public enum Transport {
     UDP,
     TCP

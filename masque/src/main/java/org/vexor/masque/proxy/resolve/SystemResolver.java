@@ -12,19 +12,24 @@ import java.util.concurrent.TimeUnit;
 /// Resolves with the system resolver, including its hosts file and cache, on one virtual thread per
 /// lookup.
 public final class SystemResolver implements HostResolver {
-  /// The gai_strerror texts of EAI_AGAIN, EAI_FAIL and EAI_SYSTEM; the JDK exposes no error code.
+  /// Parts of the `gai_strerror` messages for EAI_AGAIN, EAI_FAIL and EAI_SYSTEM. Failures are
+  /// classified by message, because the JDK does not expose the error code.
   private static final List<String> FAILURES =
       List.of("Temporary failure", "Non-recoverable failure", "System error");
 
-  /// The texts of EAI_NODATA and EAI_ADDRFAMILY: the name exists, but has no address.
+  /// Parts of the messages for EAI_NODATA and EAI_ADDRFAMILY, which mean that the name exists but
+  /// has no address.
   private static final List<String> WITHOUT_ADDRESS =
       List.of("No address associated", "Address family for hostname");
 
   private final Semaphore permits;
   private final Duration timeout;
 
+  /// Creates a resolver.
+  ///
   /// @param timeout the timeout of a lookup
-  /// @param maxConcurrent the maximum number of concurrent lookups; more are refused
+  /// @param maxConcurrent the maximum number of concurrent lookups; further lookups yield
+  ///   [Resolution.Busy]
   public SystemResolver(Duration timeout, int maxConcurrent) {
     this.timeout = timeout;
     this.permits = new Semaphore(maxConcurrent);
@@ -60,9 +65,9 @@ public final class SystemResolver implements HostResolver {
     }
   }
 
-  /// Classifies a failure.
+  /// Classifies a failed lookup.
   ///
-  /// @param message of the JDK's exception, which includes the C library's
+  /// @param message the message of the JDK's exception, which includes the C library's error text
   static Resolution classify(String message) {
     if (FAILURES.stream().anyMatch(message::contains)) {
       return new Resolution.Failed(message);

@@ -7,5 +7,6 @@ public interface AccessLog {
   /// Discards all records.
   AccessLog NONE = _ -> {};
 
+  /// Called once for each request, when it has been refused or its tunnel has ended.
   void ended(TunnelRecord record);
 }

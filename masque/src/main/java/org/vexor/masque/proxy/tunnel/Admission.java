@@ -11,8 +11,10 @@ import org.vexor.masque.proxy.request.Gatekeeper;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// Admits requests: each is counted, checked by the [Gatekeeper], and then refused and logged, or
-/// given a [Session]. Thread-safe; each request runs on its stream's event loop.
+/// The first step for every request that the proxy receives. It counts the request and has the
+/// [Gatekeeper] check it. A refused request gets its error response and an access log record; an
+/// admitted request gets a [Session]. Thread-safe; each request is handled on its stream's event
+/// loop.
 public final class Admission {
   private final Gatekeeper gate;
   private final AccessLog log;
@@ -23,7 +25,10 @@ public final class Admission {
     this.log = log;
   }
 
-  /// Admits a request for a service.
+  /// Checks a CONNECT-IP or bound UDP request and, if it is admitted, has `service` open the
+  /// tunnel.
+  ///
+  /// @return the listener for the stream
   public StreamListener admit(
       ServerStream stream, RequestHead head, Client client, TunnelService service) {
     counters.addRequest(stream.version());
@@ -36,7 +41,10 @@ public final class Admission {
     };
   }
 
-  /// Admits a request for a single target.
+  /// Checks a request for a single target and, if it is admitted, calls `openTunnel` with the
+  /// parsed request and its session.
+  ///
+  /// @return the listener for the stream
   StreamListener admitTarget(
       ServerStream stream,
       RequestHead head,

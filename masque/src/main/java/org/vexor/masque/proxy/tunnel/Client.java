@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.function.Supplier;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// The peer of a connection. Queried per request, because a QUIC address can change and the
-/// handshake may be incomplete when the connection is set up.
+/// The address and TLS identity of the client on one connection. Both are suppliers that are
+/// evaluated for each request, because a QUIC client's address can change, and the handshake may be
+/// incomplete when this object is created.
 public record Client(Supplier<InetSocketAddress> address, Supplier<PeerIdentity> identity) {}

@@ -17,8 +17,9 @@ import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.TargetFinder;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// Dispatches the requests of all connections and HTTP versions to their tunnel types. Thread-safe;
-/// each request runs on its stream's event loop.
+/// The proxy's request dispatcher. It admits the requests of all connections and HTTP versions, and
+/// opens the matching type of tunnel for each. Thread-safe; each request is handled on its stream's
+/// event loop.
 public final class FrontDesk {
   private final Gatekeeper gate;
   private final TargetFinder finder;
@@ -36,7 +37,9 @@ public final class FrontDesk {
     this(gate, finder, sockets, dialer, log, Optional.empty());
   }
 
-  /// @param upstream if present, all targets are reached through it
+  /// Creates a dispatcher.
+  ///
+  /// @param upstream if present, another proxy through which all UDP and TCP targets are reached
   public FrontDesk(
       Gatekeeper gate,
       TargetFinder finder,
@@ -57,7 +60,8 @@ public final class FrontDesk {
     return requests(client, List.of());
   }
 
-  /// As [#requests(Client)], with services for further tunnel types.
+  /// Returns the request handler for one connection, with additional services for tunnel types such
+  /// as CONNECT-IP and bound UDP.
   public RequestHandler requests(Client client, List<TunnelService> services) {
     return (stream, head) -> {
       for (TunnelService service : services) {
@@ -77,7 +81,7 @@ public final class FrontDesk {
     List<String> via = upstream.isPresent() ? gate.via(head) : List.of();
     if (wanted.transport() == Wanted.Transport.UDP) {
       var tunnel = new UdpTunnel(this, stream, session, wanted, via);
-      // The listener is attached when this returns; the tunnel must not begin earlier.
+      // Deferred, because the stream gets its listener only when this method returns.
       stream.eventLoop().execute(tunnel::begin);
       return tunnel.listener();
     }
@@ -97,7 +101,7 @@ public final class FrontDesk {
     return tunnel;
   }
 
-  /// Resolves and checks the target of an admitted request, and calls `then` on `loop`.
+  /// Resolves and checks the target of an admitted request, and then calls `callback` on `loop`.
   void find(Wanted wanted, EventLoop loop, Consumer<TargetFinder.Found> then) {
     var _ =
         finder
@@ -112,7 +116,8 @@ public final class FrontDesk {
                 });
   }
 
-  /// Checks a target that will be reached through the upstream proxy.
+  /// Checks a target that will be reached through the upstream proxy, and returns the refusal if it
+  /// is denied.
   Optional<Refusal> refusal(Wanted wanted) {
     return finder.judgeUnresolved(wanted.target(), gate.settings().policy());
   }

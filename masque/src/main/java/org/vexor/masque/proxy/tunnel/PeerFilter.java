@@ -7,17 +7,22 @@ import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.proxy.policy.Verdict;
 import org.vexor.packet.Endpoint;
 
-/// Access control and the `unanswered` limit for a tunnel with many peers. Verdicts are cached
-/// until the next reload, for one second at most. Not thread-safe.
+/// Filters the destinations of a tunnel that can send to many peers (CONNECT-IP or bound UDP). Not
+/// thread-safe.
+///
+/// It applies access control, whose decisions it caches until the settings are reloaded, for at
+/// most one second. It also limits the datagrams sent to a peer that has never responded
+/// (`ProxyLimits.unanswered`). Parameters named `high` and `low` are the upper and lower 64 bits of
+/// an IPv6 or IPv4-mapped address.
 public final class PeerFilter {
-  /// The port of a non-initial IP fragment.
+  /// The value to pass as the port of a non-initial IP fragment, which carries no port.
   public static final int FRAGMENT = -1;
 
-  /// The golden ratio, for Fibonacci hashing.
+  /// 2^64 divided by the golden ratio, the multiplier for Fibonacci hashing.
   private static final long MIXER = 0x9e3779b97f4a7c15L;
 
-  /// How long a verdict is cached. It expires because the host's own addresses, which are denied,
-  /// change without a reload.
+  /// How long a decision is cached. Decisions must expire because the host's own addresses, which
+  /// are denied, can change without a reload.
   private static final long VERDICT_NS = 1_000_000_000;
 
   private static final int MAX_PEERS = 16_384;
@@ -27,7 +32,8 @@ public final class PeerFilter {
   private final @Nullable Entry[] verdicts;
   private final long seed = ThreadLocalRandom.current().nextLong();
 
-  /// Datagrams sent to each address that has not responded, by the hash of the address.
+  /// The number of datagrams sent to each peer, or [#ANSWERED] once the peer has responded. The key
+  /// is the hash of the peer's address. The map is cleared when it reaches [#MAX_PEERS] entries.
   private final Long2LongHashMap unanswered = new Long2LongHashMap(0);
 
   private static final class Entry {
@@ -39,7 +45,9 @@ public final class PeerFilter {
     private boolean allowed;
   }
 
-  /// @param cacheSize number of cached verdicts
+  /// Creates a filter that uses the current settings of `session`.
+  ///
+  /// @param cacheSize the number of access control decisions to cache
   public PeerFilter(Session session, int cacheSize) {
     this.session = session;
     verdicts = new Entry[cacheSize];
@@ -79,9 +87,9 @@ public final class PeerFilter {
     return entry.allowed;
   }
 
-  /// Counts a datagram to an address.
+  /// Counts a datagram that is about to be sent to a peer, and returns whether it may be sent.
   ///
-  /// @return false if the address has never responded and the limit is reached
+  /// @return false if the peer has never responded and the limit is reached
   public boolean maySend(long high, long low) {
     int limit = session.settings().limits().unanswered();
     if (limit == 0) {
@@ -98,7 +106,7 @@ public final class PeerFilter {
     return sent < limit;
   }
 
-  /// Records a datagram from an address.
+  /// Records that a peer has responded, which lifts the limit for it.
   public void received(long high, long low) {
     if (!unanswered.isEmpty()) {
       long _ = unanswered.replace(hash(high, low), ANSWERED);

@@ -9,7 +9,7 @@ import org.vexor.masque.proxy.request.Wanted;
 
 /// The proxy's request and drop counters. Thread-safe.
 ///
-/// requests = granted + refused + abandoned + pending
+/// Every request is eventually counted as exactly one of granted, refused or abandoned.
 public final class ProxyCounters {
   private final Map<HttpVersion, LongAdder> requests = adders(HttpVersion.class);
   private final Map<TunnelKind, LongAdder> granted = adders(TunnelKind.class);
@@ -76,22 +76,22 @@ public final class ProxyCounters {
     return of(requests, version).sum();
   }
 
-  /// Tunnels opened since the start.
+  /// Returns the total number of UDP or TCP tunnels that have been opened.
   public long granted(Wanted.Transport transport) {
     return granted(TunnelKind.of(transport));
   }
 
-  /// Tunnels opened since the start.
+  /// Returns the total number of tunnels of this kind that have been opened.
   public long granted(TunnelKind kind) {
     return of(granted, kind).sum();
   }
 
-  /// Tunnels open now.
+  /// Returns the number of UDP or TCP tunnels that are currently open.
   public long open(Wanted.Transport transport) {
     return open(TunnelKind.of(transport));
   }
 
-  /// Tunnels open now.
+  /// Returns the number of tunnels of this kind that are currently open.
   public long open(TunnelKind kind) {
     return granted(kind) - of(ended, kind).sum();
   }

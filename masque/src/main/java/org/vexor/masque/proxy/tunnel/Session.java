@@ -19,8 +19,9 @@ import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// An admitted request of any tunnel type: its quota, rate limit, revocation, metrics and access
-/// log record. Confined to the stream's event loop.
+/// The bookkeeping for one admitted request of any tunnel type. It holds the quota permit and rate
+/// limit, aborts the tunnel if a settings reload revokes its access, and updates the metrics and
+/// the access log. Confined to the stream's event loop.
 public final class Session {
   private static final int GRANTED = 200;
 
@@ -35,7 +36,10 @@ public final class Session {
   private Predicate<AddressPolicy> permitted = _ -> true;
   private Optional<String> target = Optional.empty();
   private List<String> assigned = List.of();
+
+  /// The status of the proxy's response; 0 until the request is granted or refused.
   private int status;
+
   private int originStatus;
   private boolean denied;
   private boolean over;
@@ -55,6 +59,7 @@ public final class Session {
     this.place = place;
   }
 
+  /// Creates the tunnel's listener with `open`, and subscribes to revocations and reloads.
   StreamListener start(Function<Session, StreamListener> open) {
     listener = open.apply(this);
     Gatekeeper.endWithCredentials(place, stream, listener);
@@ -62,13 +67,14 @@ public final class Session {
     return listener;
   }
 
+  /// Aborts the tunnel if the reloaded settings disable its type or deny its destination.
   private void recheck() {
     ProxySettings now = settings();
     boolean isEnabled =
         switch (kind) {
           case UDP, BIND -> now.transports().contains(Wanted.Transport.UDP);
           case TCP -> now.transports().contains(Wanted.Transport.TCP);
-          case IP -> true; // checked for each packet
+          case IP -> true; // IP tunnels check each packet instead
         };
     if (!over && !(isEnabled && permitted.test(now.policy()))) {
       denied = true;
@@ -77,12 +83,14 @@ public final class Session {
     }
   }
 
-  /// Closes the tunnel when a reloaded policy fails this check.
+  /// Sets the check that is applied to the new policy after each reload. The tunnel is aborted if
+  /// the check fails.
   void setPolicyCheck(Predicate<AddressPolicy> check) {
     permitted = check;
   }
 
-  /// Closes the tunnel when a reloaded policy denies this destination.
+  /// Records the tunnel's destination, so that the tunnel is aborted if a reloaded policy denies
+  /// it.
   void connectedTo(InetAddress address, int port) {
     setPolicyCheck(policy -> policy.judge(address, port) instanceof Verdict.Allowed);
   }
@@ -92,14 +100,14 @@ public final class Session {
     return admission.gate().settings();
   }
 
-  /// The authenticated name, or the client's address on a proxy without authentication.
+  /// Returns the client's authenticated name or, on a proxy without authentication, its IP address.
   public String owner() {
     return user.isEmpty() ? client.getHostString() : user;
   }
 
-  /// Charges one datagram, in either direction, to the client's rate limit.
+  /// Charges one datagram of `length` bytes, in either direction, to the client's rate limit.
   ///
-  /// @return false if it must be dropped
+  /// @return false if the limit is exceeded and the datagram must be dropped
   public boolean withinRate(int length) {
     return !place.allowance().isLimited() || place.allowance().take(length, System.nanoTime());
   }
@@ -138,7 +146,9 @@ public final class Session {
     stream.respond(refusal.response(admission.gate().proxy()), true);
   }
 
-  /// Releases the quota and writes the access log record. Idempotent.
+  /// Ends the session: releases the quota permit and writes the access log record. Idempotent.
+  ///
+  /// @param how how the tunnel ended, for the access log
   public void over(String how, long toTargetBytes, long toClientBytes) {
     if (over) {
       return;

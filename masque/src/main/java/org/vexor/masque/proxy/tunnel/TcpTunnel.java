@@ -31,8 +31,8 @@ import org.vexor.masque.relay.StreamRelay;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.packet.Endpoint;
 
-/// A plain CONNECT request (RFC 9110 §9.3.6): resolves and connects to its target, and then
-/// delegates to a relay. Confined to the stream's event loop.
+/// The proxy's side of a plain CONNECT request (RFC 9110 §9.3.6). It resolves the target, connects
+/// to it, and then passes all stream events to a relay. Confined to the stream's event loop.
 final class TcpTunnel implements StreamListener {
   private final FrontDesk dispatcher;
   private final ThrottledStream stream;
@@ -40,13 +40,17 @@ final class TcpTunnel implements StreamListener {
   private final Wanted request;
   private final List<String> via;
 
-  /// Data that arrived with the request. Reading is paused until the response.
+  /// Data that the client sent before the response. There is little, because reading is paused
+  /// until then.
   private final Queue<ByteBuf> early = new ArrayDeque<>(0);
 
+  /// Whether the client closed its sending direction during the setup phase.
   private boolean finishedEarly;
+
+  /// Whether the setup phase is over, because the request was granted, refused or abandoned.
   private boolean over;
 
-  /// Replaced by the relay once the tunnel is granted.
+  /// The relay to the target; a no-op listener until the tunnel is granted.
   private StreamListener relay = Unheard.STREAM;
 
   TcpTunnel(
@@ -62,6 +66,7 @@ final class TcpTunnel implements StreamListener {
     this.session = session;
   }
 
+  /// Starts connecting to the target, either directly or through the upstream proxy.
   void begin() {
     stream.setReading(false);
     if (dispatcher.upstream().isPresent()) {
@@ -166,6 +171,7 @@ final class TcpTunnel implements StreamListener {
     }
   }
 
+  /// Returns the refusal for a failure to connect to the target or to the upstream proxy.
   static Refusal refusal(Throwable failure) {
     return switch (failure) {
       case Upstream.RefusedException refused -> Refusal.of(refused.head());
@@ -223,6 +229,7 @@ final class TcpTunnel implements StreamListener {
     stream.setReading(true);
   }
 
+  /// Updates the counters and ends the session when the relay has ended.
   private void over(String how, boolean byTarget, long toTarget, long toClient) {
     if (byTarget) {
       dispatcher.counters().addEndedByTarget();
@@ -231,7 +238,7 @@ final class TcpTunnel implements StreamListener {
     session.over(how, toTarget, toClient);
   }
 
-  /// Leaves the connecting state, and releases the early data.
+  /// Ends the setup phase, and releases the buffered early data.
   private void endPending() {
     over = true;
     early.forEach(ByteBuf::release);

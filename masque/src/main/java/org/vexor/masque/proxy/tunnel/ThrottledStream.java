@@ -19,6 +19,8 @@ final class ThrottledStream implements ServerStream {
   private final Pause writes;
   private boolean reading = true;
 
+  /// Wraps `stream`, charging its traffic to `allowance`.
+  ///
   /// @param writable called when writing may resume after a pause
   ThrottledStream(ServerStream stream, Allowance allowance, Runnable writable) {
     this.stream = stream;
@@ -33,7 +35,7 @@ final class ThrottledStream implements ServerStream {
             });
   }
 
-  /// Charges bytes that the client sent.
+  /// Charges bytes that the client sent to the rate limit, and pauses reading if necessary.
   void received(int length) {
     reads.charge(length);
     if (reads.active) {

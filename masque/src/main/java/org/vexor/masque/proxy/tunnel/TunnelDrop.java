@@ -4,22 +4,24 @@ import java.util.Locale;
 
 /// Why the proxy dropped a datagram.
 public enum TunnelDrop {
-  /// It arrived before the target was connected, and the buffer was full.
+  /// The datagram arrived before the tunnel's socket was open, and could not be buffered.
   EARLY_FULL,
-  /// It was buffered for a tunnel that was then refused or closed.
+  /// The datagram was buffered for a tunnel that was then refused or closed.
   EARLY_UNUSED,
   /// The client's rate limit is exceeded.
   RATE,
-  /// The target has never responded, and the `unanswered` limit is reached.
+  /// The target has never responded, and the tunnel has reached the limit on datagrams to such a
+  /// target (`ProxyLimits.unanswered`).
   UNANSWERED,
-  /// It exceeds the path MTU towards the target.
+  /// The datagram exceeds the MTU of the path to the target.
   TOO_LARGE,
-  /// Sent from a bound port to a destination that access control denies.
+  /// The datagram was to be sent from a bound UDP port to a destination that access control denies.
   PROHIBITED,
-  /// Received on a bound port from a peer for which the client has no context.
+  /// The datagram arrived on a bound UDP port from a peer for which the client has registered no
+  /// context ID.
   NO_CONTEXT;
 
-  /// The name in metrics.
+  /// Returns the label of this reason in metrics, which is its name in lower case.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

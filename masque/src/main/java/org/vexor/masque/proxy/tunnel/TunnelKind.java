@@ -10,7 +10,7 @@ public enum TunnelKind {
   TCP,
   /// CONNECT-IP.
   IP,
-  /// Bound UDP.
+  /// Bound UDP: a public port on the proxy that exchanges datagrams with any peer.
   BIND;
 
   static TunnelKind of(Wanted.Transport transport) {

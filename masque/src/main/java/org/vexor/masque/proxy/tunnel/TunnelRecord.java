@@ -11,12 +11,12 @@ import org.vexor.masque.http.HttpVersion;
 /// @param kind `udp`, `tcp`, `ip` or `bind`; empty if the request was not admitted
 /// @param client the client's address
 /// @param user the authenticated name; empty without authentication
-/// @param target present only if logging of targets is enabled
-/// @param status the response status; 0 without a response
-/// @param end how the tunnel ended
+/// @param target the requested target; present only if logging of targets is enabled
+/// @param status the response status; 0 if no response was sent
+/// @param end how the tunnel ended, or why the request was refused
 /// @param toTargetBytes payload bytes sent to the target
 /// @param toClientBytes payload bytes sent to the client
-/// @param durationNs since the request
+/// @param durationNs the time from the request to the end of the tunnel
 /// @param assigned the addresses of an IP tunnel, or the public address and port of bound UDP
 public record TunnelRecord(
     HttpVersion version,

@@ -4,13 +4,18 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 
-/// Serves admitted requests that have no single target. Thread-safe.
+/// Serves one type of tunnel that has no single target, such as CONNECT-IP or bound UDP.
+/// Thread-safe.
 public interface TunnelService {
+  /// Returns the type under which this service's tunnels appear in metrics and the access log.
   TunnelKind kind();
 
   /// Whether this service handles the request.
   boolean takes(RequestHead head);
 
-  /// Opens the tunnel, on the stream's event loop. The service must refuse or end `session`.
+  /// Opens the tunnel for an admitted request. Called on the stream's event loop. The service must
+  /// eventually call [Session#refuse] or [Session#over].
+  ///
+  /// @return the listener for the stream
   StreamListener open(ServerStream stream, RequestHead head, Session session);
 }

@@ -41,7 +41,10 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   private final ProxyLimits limits;
 
   private final UdpFlow flow;
+
+  /// Payloads from the client that arrived before the socket to the target was open.
   private final Queue<ByteBuf> early = new ArrayDeque<>(0);
+
   private @Nullable TargetSocket socket;
   private @Nullable Future<?> idleCheck;
   private long datagramsAtLastCheck;
@@ -68,6 +71,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     return flow;
   }
 
+  /// Starts opening the path to the target, either a socket or a tunnel through the upstream proxy.
   void begin() {
     if (isClosed) {
       return;
@@ -107,7 +111,8 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     }
   }
 
-  /// Uses the first address that has a route, since UDP has no handshake to test one with.
+  /// Opens a socket to the first address for which that succeeds. The addresses are not raced,
+  /// because UDP has no handshake that would show which of them works.
   private void open(Iterator<Endpoint> addresses) {
     Endpoint next = addresses.next();
     var _ =

@@ -1,8 +1,9 @@
-/// The proxy's tunnels, from admission to their end. Start with [FrontDesk]; each tunnel has a
-/// [Session], and runs on its stream's event loop.
+/// The proxy's tunnels, from the admission of a request until the tunnel ends. Start with
+/// [FrontDesk], the request dispatcher. Each tunnel has a [Session], and runs on its stream's event
+/// loop.
 ///
 /// A tunnel's socket, quota and stream are released together. Every datagram is forwarded or
-/// counted as dropped, and a slow client delays only itself.
+/// counted as dropped, and a slow client does not delay other clients.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.tunnel;
