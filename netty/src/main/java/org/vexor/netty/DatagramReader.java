@@ -14,19 +14,25 @@ import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 
-/// Delivers a port's datagrams to the channel pipeline with Netty's read semantics: a series of
-/// `channelRead` calls followed by `channelReadComplete`, and nothing without `read()` while
-/// auto-read is off. Confined to the event loop, except for the counters.
+/// Delivers the datagrams that a port receives to its channel's pipeline. It follows Netty's read
+/// semantics: a read loop is a series of `channelRead` calls followed by one `channelReadComplete`,
+/// and while auto-read is off, datagrams are queued until `read()` is called. Confined to the event
+/// loop, except for the drop counters.
 final class DatagramReader implements DatagramHandler {
-  /// Maximum number of datagrams queued while auto-read is off; further ones are dropped. This is a
-  /// quarter of an engine's default frames, so that the loop's other channels are not starved.
+  /// The maximum number of datagrams queued while auto-read is off; further ones are dropped. Each
+  /// queued datagram can hold one of the engine's receive buffers, so the limit is a quarter of
+  /// their default number, which leaves the rest for the event loop's other channels.
   static final int MAX_QUEUED = 1024;
 
   private final PacketDatagramChannel channel;
   private final ArrayDeque<DatagramPacket> queued = new ArrayDeque<>();
   private final Runnable drain = this::drain;
   private InetSocketAddress local = new InetSocketAddress(0);
+
+  /// The last result of [#recipient], cached with the two halves of its 128-bit IP address so that
+  /// consecutive datagrams to the same address allocate nothing.
   private InetSocketAddress target = local;
+
   private long targetHigh;
   private long targetLow;
   private boolean alwaysReportBoundAddress;
@@ -42,10 +48,10 @@ final class DatagramReader implements DatagramHandler {
     this.channel = channel;
   }
 
-  /// Sets the bound address.
+  /// Sets the address to which the channel is bound.
   ///
-  /// @param always whether to report it as the recipient even if a datagram's destination address
-  ///   is known
+  /// @param always whether to report this address as the recipient of every datagram, even if the
+  ///   datagram's actual destination address is known
   void local(InetSocketAddress address, boolean always) {
     local = address;
     alwaysReportBoundAddress = always;
@@ -53,7 +59,7 @@ final class DatagramReader implements DatagramHandler {
     targetLow = 0;
   }
 
-  /// Restricts delivery to datagrams from one peer, or lifts the restriction if empty.
+  /// Restricts delivery to datagrams from `connectedPeer`. An empty value lifts the restriction.
   void peer(Optional<Endpoint> connectedPeer) {
     peer = connectedPeer;
   }
@@ -70,7 +76,7 @@ final class DatagramReader implements DatagramHandler {
   }
 
   @Override
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes the counters.
   public void onDatagram(PacketPort port, Datagram datagram) {
     if (peer.isPresent() && !isFrom(peer.get(), datagram)) {
       droppedFromOthers++;
@@ -88,8 +94,9 @@ final class DatagramReader implements DatagramHandler {
     }
   }
 
-  /// As with a kernel socket, the error is reported by the next read or write, whichever comes
-  /// first.
+  /// Reports an ICMP port unreachable error from the connected peer. As with a kernel socket, it is
+  /// reported to the pipeline at once if the channel is reading, and otherwise fails the next
+  /// write.
   @Override
   public void onPeerRefused(PacketPort port) {
     if (reading()) {
@@ -105,7 +112,8 @@ final class DatagramReader implements DatagramHandler {
     channel.pipeline().fireUserEventTriggered(new UndeliveredDatagram(to.toSocketAddress(), copy));
   }
 
-  /// Returns and clears the pending port unreachable error, which fails the next write.
+  /// Returns and clears the port unreachable error that has not been reported yet, if any. The
+  /// caller fails the next write with it.
   Optional<PortUnreachableException> takePendingError() {
     if (!peerRefused) {
       return Optional.empty();
@@ -125,6 +133,8 @@ final class DatagramReader implements DatagramHandler {
         && peer.high() == datagram.sourceHigh();
   }
 
+  /// Wraps a datagram's buffer in a packet, or copies the payload if the engine is too short of
+  /// buffers to lend this one.
   private DatagramPacket message(Datagram datagram) {
     PacketLoop loop = channel.loop();
     InetSocketAddress sender =
@@ -139,8 +149,9 @@ final class DatagramReader implements DatagramHandler {
     return new DatagramPacket(copy, recipient(datagram), sender);
   }
 
-  /// Returns the datagram's destination address, which tells a wildcard-bound channel on a
-  /// multihomed host which address was used.
+  /// Returns the recipient to report for a datagram. That is its destination address if known, so
+  /// that a channel bound to the wildcard address learns which local address the sender used.
+  /// Otherwise it is the bound address.
   private InetSocketAddress recipient(Datagram datagram) {
     long high = datagram.targetHigh();
     long low = datagram.targetLow();
@@ -155,7 +166,7 @@ final class DatagramReader implements DatagramHandler {
     return target;
   }
 
-  /// Handles `read()`.
+  /// Handles `Channel.read()`: requests one read, and schedules the delivery of queued datagrams.
   void beginRead() {
     readPending = true;
     if (!queued.isEmpty() && !drainScheduled) {
@@ -194,14 +205,14 @@ final class DatagramReader implements DatagramHandler {
     handle.attemptedBytesRead(length);
     handle.lastBytesRead(length);
     channel.pipeline().fireChannelRead(message);
-    // The handle ends the read loop at its message limit, or after each message without auto-read.
+    // The handle ends a read loop at its message limit or, with auto-read off, after one message.
     if (inReadLoop && !handle.continueReading(UncheckedBooleanSupplier.TRUE_SUPPLIER)) {
       completeRead();
     }
   }
 
-  /// Returns the handle that limits messages per read loop. All of Netty's allocators return an
-  /// extended one.
+  /// Returns the allocator handle, which limits the messages per read loop. The cast is safe
+  /// because all of Netty's allocators create an `ExtendedHandle`.
   private ExtendedHandle handle() {
     return (ExtendedHandle) channel.unsafe().recvBufAllocHandle();
   }

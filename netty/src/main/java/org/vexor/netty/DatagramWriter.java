@@ -21,12 +21,13 @@ final class DatagramWriter {
   enum Outcome {
     /// All flushed messages were written.
     DONE,
-    /// The port is full; the remaining messages wait until it is writable.
+    /// The port's send queue is full; the remaining messages wait until it has space again.
     FULL,
-    /// The per-call message limit was reached, and more remain.
+    /// The message limit of this call was reached, and more messages remain.
     LIMIT
   }
 
+  /// The source address that leaves the choice to the port.
   private static final Endpoint ANY = new Endpoint(0, 0, 0);
 
   private final PacketDatagramChannel channel;
@@ -34,22 +35,23 @@ final class DatagramWriter {
 
   private final ReservationByteBuf sendBuffer = new ReservationByteBuf();
 
-  /// Bytes of the current message already written as earlier segments.
+  /// For a `SegmentedDatagramPacket`, which is sent as several datagrams: the number of its bytes
+  /// that have been written so far.
   private int writtenBytes;
 
   DatagramWriter(PacketDatagramChannel channel) {
     this.channel = channel;
   }
 
-  /// Sets the destination of messages without a recipient.
+  /// Sets the connected peer, which is the destination of messages that have no recipient.
   void peer(Optional<Endpoint> to) {
     peer = to;
   }
 
   /// Writes flushed messages, and fails the promise of each one that cannot be sent.
   ///
-  /// @param limit maximum number of messages
-  /// @param pendingError if present, fails the first message
+  /// @param limit the maximum number of messages to write
+  /// @param pendingError if present, the first message fails with this error instead of being sent
   Outcome write(ChannelOutboundBuffer in, int limit, Optional<? extends IOException> pendingError) {
     Optional<? extends IOException> error = pendingError;
     for (int taken = 0; taken < limit; taken++) {
@@ -75,6 +77,9 @@ final class DatagramWriter {
     return in.isEmpty() ? Outcome.DONE : Outcome.LIMIT;
   }
 
+  /// Queues a message on the port.
+  ///
+  /// @return false if the port is full, in which case the message must be retried later
   private boolean commit(Object message) throws IOException {
     if (message instanceof AddressedEnvelope<?, ?> envelope) {
       // The channel's filterOutboundMessage guarantees these types.
@@ -92,8 +97,8 @@ final class DatagramWriter {
         || commit((ByteBuf) message, Integer.MAX_VALUE, peer(), ANY);
   }
 
-  /// Returns the source address that a message requests, or [#ANY]. It takes effect only if it is a
-  /// local address.
+  /// Returns the source address that a message requests through its sender, or [#ANY] if it
+  /// requests none. The port uses a requested address only if it belongs to this host.
   private Endpoint source(@Nullable InetSocketAddress sender) {
     return sender == null || sender.isUnresolved() || sender.getAddress().isAnyLocalAddress()
         ? ANY
@@ -104,6 +109,10 @@ final class DatagramWriter {
     return peer.orElseThrow(NotYetConnectedException::new);
   }
 
+  /// Queues `content` on the port as datagrams of at most `segmentBytes` each, resuming at
+  /// [#writtenBytes].
+  ///
+  /// @return false if the port is full
   private boolean commit(ByteBuf content, int segmentBytes, Endpoint to, Endpoint source)
       throws IOException {
     PacketPort port = channel.portTo(to);
@@ -130,6 +139,7 @@ final class DatagramWriter {
     return true;
   }
 
+  /// Reserves send space. If the port is full, flushes it and tries once more.
   private static long reserve(PacketPort port, int bytes) {
     long offset = port.reserve(bytes);
     return offset == PacketPort.FULL && port.flush() > 0 ? port.reserve(bytes) : offset;

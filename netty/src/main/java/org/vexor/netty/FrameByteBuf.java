@@ -7,8 +7,8 @@ import io.netty.util.ResourceLeakTracker;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 
-/// A buffer over a retained engine frame, which is returned on the last release. Its capacity is
-/// the datagram's length and cannot grow.
+/// A `ByteBuf` over a frame, which is one of a packet engine's receive buffers. The last release
+/// returns the frame to the engine. The capacity is the datagram's length and cannot grow.
 final class FrameByteBuf extends SegmentByteBuf {
   private static final ResourceLeakDetector<ByteBuf> LEAKS =
       ResourceLeakDetectorFactory.instance().newResourceLeakDetector(ByteBuf.class);
@@ -17,13 +17,15 @@ final class FrameByteBuf extends SegmentByteBuf {
   private @Nullable ResourceLeakTracker<ByteBuf> leak;
   private long frame;
 
-  /// Creates an unused buffer with a reference count of 0.
+  /// Creates a buffer that wraps nothing and has a reference count of 0 until [#init] is called.
   FrameByteBuf() {
     setRefCnt(0);
   }
 
-  /// Reinitializes this as the content of `message`, with one reference and the whole datagram
-  /// readable.
+  /// Reinitializes this buffer as the content of `message`, with one reference and the whole
+  /// datagram readable.
+  ///
+  /// @param retained the frame handle that [Datagram#retain] returned
   void init(FramePacket message, Datagram datagram, long retained) {
     packet = message;
     frame = retained;

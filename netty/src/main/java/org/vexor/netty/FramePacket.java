@@ -10,13 +10,13 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 
-/// A pooled `DatagramPacket` whose content is an engine frame.
+/// A pooled `DatagramPacket` whose content is a frame, one of a packet engine's receive buffers.
 ///
-/// It is recycled once its content is deallocated *and* the packet itself has been released, as
-/// `SimpleChannelInboundHandler` does. A handler that releases or writes only the content may still
-/// read the sender and recipient, so such a packet is left to the garbage collector and its buffer
-/// gets a new one. Apart from a new sender's address, that is the only allocation on the receive
-/// path.
+/// The packet is recycled when its content is deallocated, provided that the packet itself has been
+/// released, as `SimpleChannelInboundHandler` does. A handler that releases or writes only the
+/// content may still read the packet's sender and recipient afterwards. Such a packet is therefore
+/// left to the garbage collector, and a new packet is allocated for the recycled buffer. Nothing
+/// else is allocated on the receive path, except for the address of a new sender.
 final class FramePacket extends DatagramPacket {
   private static final InetSocketAddress PLACEHOLDER =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -36,7 +36,8 @@ final class FramePacket extends DatagramPacket {
   private InetSocketAddress sender = PLACEHOLDER;
   private @Nullable FramePacket next;
 
-  /// The reference count of the packet itself, excluding operations on its content.
+  /// The number of references to the packet itself. Unlike [#refCnt], it does not change when the
+  /// content is retained or released directly.
   private volatile int holds;
 
   FramePacket(FramePool pool, FrameByteBuf content) {
@@ -47,6 +48,8 @@ final class FramePacket extends DatagramPacket {
   }
 
   /// Reinitializes this packet for a received datagram.
+  ///
+  /// @param frame the handle that [Datagram#retain] returned
   void init(Datagram datagram, long frame, InetSocketAddress to, InetSocketAddress from) {
     recipient = to;
     sender = from;
@@ -54,7 +57,8 @@ final class FramePacket extends DatagramPacket {
     content.init(this, datagram, frame);
   }
 
-  /// Returns the frame and recycles the packet once its content is deallocated.
+  /// Called when the content is deallocated. Returns the frame to the engine, and recycles this
+  /// packet or, if it is still referenced, only its buffer.
   void contentReleased(long frame) {
     pool.release(frame);
     if (holds <= 0) {
@@ -65,10 +69,12 @@ final class FramePacket extends DatagramPacket {
     }
   }
 
+  /// Links this packet to the next one in the pool's stack of returned packets.
   void next(@Nullable FramePacket packet) {
     next = packet;
   }
 
+  /// Unlinks and returns the next packet in the pool's stack of returned packets.
   @Nullable FramePacket takeNext() {
     FramePacket taken = next;
     next = null;
@@ -114,7 +120,7 @@ final class FramePacket extends DatagramPacket {
 
   @Override
   public boolean release(int decrement) {
-    // Decrement first: deallocating the content reads this count.
+    // Update holds first: releasing the content may call contentReleased, which reads holds.
     int _ = (int) HOLDS.getAndAdd(this, -decrement);
     return content.release(decrement);
   }

@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.PacketEngine;
 
-/// Recycles the [FramePacket]s of one event loop. It never holds more packets than the engine has
-/// frames.
+/// Recycles the [FramePacket]s of one event loop. The pool never holds more packets than the engine
+/// has frames (receive buffers).
 ///
-/// Only the event loop borrows, but any thread may return a packet. Other threads push onto a
-/// lock-free stack that the loop detaches as a whole, which avoids the ABA problem.
+/// Only the event loop borrows packets, but any thread may return one. Other threads push packets
+/// onto a lock-free stack. The event loop removes that whole stack at once, which avoids the ABA
+/// problem.
 final class FramePool {
   private static final VarHandle RETURNED;
 
@@ -30,6 +31,8 @@ final class FramePool {
   private final ThreadAwareExecutor executor;
   private final ArrayDeque<FramePacket> free = new ArrayDeque<>();
   private final FrameByteBuf releasedBuffer = new FrameByteBuf();
+
+  /// The top of the stack of packets that other threads have returned.
   private volatile @Nullable FramePacket returned;
 
   FramePool(PacketEngine engine, ThreadAwareExecutor executor) {
@@ -52,7 +55,8 @@ final class FramePool {
     engine.release(frame);
   }
 
-  /// Returns a deallocated placeholder, for a packet whose own buffer has been recycled.
+  /// Returns a buffer whose reference count is always 0. A packet that is still referenced after
+  /// its own buffer was recycled uses this one as its content.
   FrameByteBuf releasedBuffer() {
     return releasedBuffer;
   }

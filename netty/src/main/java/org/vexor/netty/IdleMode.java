@@ -2,13 +2,13 @@ package org.vexor.netty;
 
 /// The idle strategy of an event loop.
 public enum IdleMode {
-  /// Blocks until a datagram, task or timer is ready. The first datagram after a pause pays for a
-  /// thread wakeup, some tens of microseconds.
+  /// Blocks until a datagram, task or timer is ready. The first datagram after a pause is delayed
+  /// by the thread's wakeup, which takes some tens of microseconds.
   BLOCK,
-  /// Like [#BLOCK], with interrupt moderation: after an iteration that handled a partial batch, the
-  /// loop sleeps for the shortest time possible (about 50 µs), so that the next batch is larger.
-  /// Sparse traffic is not delayed.
+  /// Like [#BLOCK], with the equivalent of a NIC's interrupt moderation: after an iteration that
+  /// handled several datagrams but less than a full batch, the loop sleeps for the shortest time
+  /// possible (about 50 µs), so that the next batch is larger. Sparse traffic is not delayed.
   MODERATE,
-  /// Spins on a core, for the lowest latency.
+  /// Never sleeps. This gives the lowest latency, and occupies a CPU core.
   BUSY_POLL
 }

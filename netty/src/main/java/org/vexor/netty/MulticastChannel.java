@@ -11,8 +11,9 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import org.jspecify.annotations.Nullable;
 
-/// Reduces the multicast overloads of Netty's `DatagramChannel` to [#membership], and narrows the
-/// address types.
+/// A base class that implements the many `joinGroup` and `leaveGroup` overloads of Netty's
+/// `DatagramChannel` in terms of one method, [#membership]. Source-specific multicast and `block`
+/// are not supported. It also narrows the channel's addresses to `InetSocketAddress`.
 abstract class MulticastChannel extends AbstractChannel implements DatagramChannel {
   private static final String SOURCE_SPECIFIC_UNSUPPORTED =
       "source-specific multicast is not supported; filter by sender in a handler";
@@ -21,9 +22,9 @@ abstract class MulticastChannel extends AbstractChannel implements DatagramChann
     super(null);
   }
 
-  /// Joins or leaves a group on an interface.
+  /// Joins or leaves a multicast group on a network interface. Called on the event loop.
   ///
-  /// @throws IOException if the port is closed or the operation fails
+  /// @throws IOException if the channel is not bound or the operation fails
   abstract void membership(InetAddress group, NetworkInterface networkInterface, boolean join)
       throws IOException;
 

@@ -34,11 +34,12 @@ import org.vexor.packet.PortSetting;
 /// frames, so the engine determines their size.
 public final class PacketChannelConfig extends DefaultChannelConfig
     implements DatagramChannelConfig {
-  /// Fires an [UndeliveredDatagram] event for each ICMP port unreachable error.
+  /// If true, the channel fires an [UndeliveredDatagram] event for each ICMP port unreachable
+  /// error.
   public static final ChannelOption<Boolean> REPORT_UNDELIVERED =
       ChannelOption.valueOf(PacketChannelConfig.class, "REPORT_UNDELIVERED");
 
-  /// Forbids IP fragmentation; see [PortSetting#UNFRAGMENTED].
+  /// If true, sent datagrams are never fragmented by IP; see [PortSetting#UNFRAGMENTED].
   public static final ChannelOption<Boolean> UNFRAGMENTED =
       ChannelOption.valueOf(PacketChannelConfig.class, "UNFRAGMENTED");
 
@@ -46,6 +47,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   public static final ChannelOption<Integer> SO_MARK =
       ChannelOption.valueOf(PacketChannelConfig.class, "SO_MARK");
 
+  /// Supplies the default buffer sizes. Its address is not used.
   private static final PortOptions DEFAULTS = PortOptions.bind(Endpoint.loopback(0));
 
   private record Option(Supplier<@Nullable Object> get, Consumer<Object> set) {}
@@ -60,7 +62,8 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   private volatile boolean activeOnRegistration;
   private volatile @Nullable NetworkInterface networkInterface;
 
-  @SuppressWarnings({"deprecation", "this-escape"}) // ACTIVE_ON_REGISTRATION has no replacement.
+  // DATAGRAM_CHANNEL_ACTIVE_ON_REGISTRATION is deprecated, but has no replacement.
+  @SuppressWarnings({"deprecation", "this-escape"})
   PacketChannelConfig(PacketDatagramChannel channel) {
     super(channel, new FixedRecvByteBufAllocator(2048));
     socket = channel;
@@ -89,13 +92,13 @@ public final class PacketChannelConfig extends DefaultChannelConfig
         this::setActiveOnRegistration);
   }
 
-  @SuppressWarnings("unchecked") // An option only carries values of its own type.
+  @SuppressWarnings("unchecked") // A ChannelOption<T> only carries values of type T.
   private <T> void option(
       ChannelOption<T> option, Supplier<? extends @Nullable T> get, Consumer<T> set) {
     options.put(option, new Option(get::get, value -> set.accept((T) value)));
   }
 
-  /// Returns the options for binding a port to `at`.
+  /// Returns the options with which to open a port that is bound to `localEndpoint`.
   PortOptions portOptions(Endpoint at) {
     return new PortOptions(at, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress);
   }
@@ -116,6 +119,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
     return "the backend of port " + port.localEndpoint() + " does not support " + setting;
   }
 
+  /// Applies a setting to the port if the channel is bound, and stores it for [#apply].
   private synchronized void set(PortSetting setting, int value) {
     socket
         .port()
@@ -157,7 +161,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   }
 
   @Override
-  @SuppressWarnings({"unchecked", "NullAway"}) // Netty's contract is null for an unset option.
+  @SuppressWarnings({"unchecked", "NullAway"}) // Netty expects null for an unset option.
   public <T> T getOption(ChannelOption<T> option) {
     Option known = options.get(option);
     return known == null ? super.getOption(option) : (T) known.get().get();

@@ -35,25 +35,23 @@ import org.vexor.packet.PortOptions;
 
 /// A Netty datagram channel on a [PacketPort], for event loops of a [PacketIoHandler].
 ///
-/// `bind` opens the port. `connect` sets the default destination and filters by sender. On an
-/// unbound channel it first binds the wildcard address of the peer's family, as does the first
-/// write with `DATAGRAM_CHANNEL_ACTIVE_ON_REGISTRATION`. Ports are not dual-stack: `::` does not
-/// receive IPv4. Moving to another event loop reopens the port, and datagrams that arrive meanwhile
-/// are lost.
-///
-/// Netty's usual threading rules apply.
+/// `bind` opens the port. `connect` sets the default destination and filters by sender. An unbound
+/// channel binds the wildcard address of the peer's family when it connects or, with
+/// `DATAGRAM_CHANNEL_ACTIVE_ON_REGISTRATION`, first writes. Ports are not dual-stack: `::` does not
+/// receive IPv4. Moving the channel to another event loop reopens its port, and datagrams that
+/// arrive meanwhile are lost. Netty's usual threading rules apply.
 public final class PacketDatagramChannel extends MulticastChannel {
-  /// Supplies [#report] while the channel is registered. Child channels can read it from
-  /// `parent()`.
+  /// The attribute that supplies [#report] while the channel is registered. It lets child channels,
+  /// such as QUIC connections, get the report from their `parent()`.
   public static final AttributeKey<Supplier<BackendReport>> BACKEND_REPORT =
       AttributeKey.valueOf(PacketDatagramChannel.class, "BACKEND_REPORT");
 
-  /// If set before binding, the recipient of each received message is the bound address, even a
-  /// wildcard. A QUIC client needs this to identify its path.
+  /// Set this to true before binding to report the bound address, even a wildcard, as the recipient
+  /// of every datagram. A QUIC client needs that to match datagrams to its network path.
   public static final AttributeKey<Boolean> NAMES_ITSELF =
       AttributeKey.valueOf(PacketDatagramChannel.class, "NAMES_ITSELF");
 
-  /// Supports disconnect, and reads up to 64 datagrams per loop, which is an engine's batch size.
+  /// Supports disconnect, and allows 64 datagrams, an engine's batch size, per read loop.
   private static final ChannelMetadata METADATA = new ChannelMetadata(true, 64);
 
   private final PacketChannelConfig config = new PacketChannelConfig(this);
@@ -62,7 +60,8 @@ public final class PacketDatagramChannel extends MulticastChannel {
   private final PortWriter portWriter = new PortWriter(this);
   private volatile Optional<PacketRegistration> registration = Optional.empty();
 
-  /// Cancels through Netty's wrapper, so that the event loop's registration count stays correct.
+  /// Cancels the registration through Netty's wrapper of it, which keeps the event loop's count of
+  /// registrations correct.
   private Optional<Runnable> cancellation = Optional.empty();
 
   private volatile Optional<PacketPort> port = Optional.empty();
@@ -70,7 +69,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
   private volatile Optional<InetSocketAddress> remote = Optional.empty();
   private volatile boolean open = true;
 
-  /// The backend in use; empty while the channel is not registered. Thread-safe.
+  /// Describes the I/O backend in use; empty while the channel is not registered. Thread-safe.
   public Optional<BackendReport> report() {
     return registration.map(on -> on.loop().engine().report());
   }
@@ -90,7 +89,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
     return reader.droppedFromOthers();
   }
 
-  /// The number of datagrams dropped while auto-read was off. Thread-safe.
+  /// The number of datagrams dropped because the read queue was full (auto-read off). Thread-safe.
   public long droppedUnread() {
     return reader.droppedUnread();
   }
@@ -104,7 +103,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
     return registration().loop();
   }
 
-  /// The port for sending to `peer`; binds implicitly if the channel allows it.
+  /// Returns the port, first binding the wildcard address of `peer`'s family if there is none.
   PacketPort portTo(Endpoint peer) throws IOException {
     if (port.isEmpty()) {
       open(peer.anyLocal());

@@ -2,12 +2,13 @@ package org.vexor.netty;
 
 import io.netty.channel.IoEvent;
 
-/// The events that the loop dispatches to a channel.
+/// The events that an event loop dispatches to a channel.
 enum PacketIoEvent implements IoEvent {
-  /// The engine has finished delivering datagrams; fire `channelReadComplete`.
+  /// The engine has finished delivering datagrams, so the channel should fire
+  /// `channelReadComplete`.
   READ_COMPLETE,
-  /// Flush the datagrams committed to the port.
+  /// The channel should send the datagrams that are queued on its port.
   FLUSH,
-  /// Retry the writes that found the port full.
+  /// The channel should retry the writes that failed because its port's send queue was full.
   WRITABLE
 }

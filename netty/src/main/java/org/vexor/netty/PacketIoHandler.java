@@ -16,20 +16,22 @@ import org.vexor.packet.select.Selection;
 
 /// A Netty `IoHandler` that owns and drives one [PacketEngine].
 ///
-/// The thread that constructs the event loop group opens the engine, so failures surface there.
-/// Ownership passes to the event loop when it first runs.
+/// The engine is opened by the thread that constructs the event loop group, so a failure to open it
+/// is thrown to that thread. The event loop takes over the engine when it first runs.
 public final class PacketIoHandler implements IoHandler {
   private static final System.Logger LOG = System.getLogger(PacketIoHandler.class.getName());
 
-  /// Pause after an engine failure, so that a persistent one does not spin a core. Netty's own
-  /// transports pause as long.
+  /// The pause after an engine failure, so that a persistent failure does not occupy a CPU core.
+  /// Netty's own transports pause for the same time.
   private static final long FAILURE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// [IdleMode#MODERATE] sleeps after an iteration whose work count is at least this and below
-  /// [#MODERATION_MAX_WORK]. From that maximum on, more datagrams are probably waiting. A forwarded
-  /// datagram counts twice.
+  /// With [IdleMode#MODERATE], the loop sleeps after an iteration that handled at least this many
+  /// datagrams and events, but fewer than [#MODERATION_MAX_WORK]. A datagram that is received and
+  /// sent on counts twice.
   private static final int MODERATION_MIN_WORK = 8;
 
+  /// After an iteration with this much work, more datagrams are probably waiting, so the loop does
+  /// not sleep.
   private static final int MODERATION_MAX_WORK = 256;
 
   /// The shortest possible sleep; Linux adds its timer slack of 50 µs.
@@ -46,15 +48,15 @@ public final class PacketIoHandler implements IoHandler {
     this.idleMode = idleMode;
   }
 
-  /// Creates event loops that sleep when idle.
+  /// Returns a factory for event loops that sleep when idle.
   ///
-  /// @param engines opens one engine per event loop; its exceptions, such as [PortException], fail
-  ///   the construction of the group
+  /// @param engines opens one engine per event loop; if it throws, for example a [PortException],
+  ///   the construction of the event loop group fails
   public static IoHandlerFactory newFactory(Supplier<? extends PacketEngine> engines) {
     return newFactory(engines, IdleMode.BLOCK);
   }
 
-  /// Creates event loops with the given idle strategy.
+  /// Returns a factory for event loops with the given idle strategy.
   ///
   /// @param engines opens one engine per event loop
   public static IoHandlerFactory newFactory(
@@ -62,8 +64,9 @@ public final class PacketIoHandler implements IoHandler {
     return executor -> new PacketIoHandler(engines.get(), executor, idleMode);
   }
 
-  /// Creates event loops that sleep when idle, each with an engine for `selection`. Engines cannot
-  /// share a NIC queue, so several AF_XDP loops need a supplier that assigns different queues.
+  /// Returns a factory for event loops that sleep when idle, each with an engine on the backend
+  /// that `selection` chooses. Engines cannot share a NIC queue, so for several AF_XDP loops use
+  /// the overload with a supplier, and give each engine different queues.
   public static IoHandlerFactory newFactory(Selection selection) {
     return newFactory(() -> PacketEngines.open(selection));
   }
@@ -119,7 +122,7 @@ public final class PacketIoHandler implements IoHandler {
 
   @Override
   public void destroy() {
-    // Netty skips this step if the loop terminates between iterations.
+    // Netty does not call prepareToDestroy if the loop terminates between iterations.
     prepareToDestroy();
     loop.engine().close();
   }

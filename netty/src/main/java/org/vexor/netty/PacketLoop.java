@@ -15,6 +15,8 @@ final class PacketLoop {
   private final List<PacketRegistration> pendingReadCompletes = new ArrayList<>();
   private final List<PacketRegistration> pendingFlushes = new ArrayList<>();
   private List<PacketRegistration> blockedWrites = new ArrayList<>();
+
+  /// An empty list that is swapped with [#blockedWrites] during a retry, to avoid an allocation.
   private List<PacketRegistration> spareBlockedWrites = new ArrayList<>();
 
   PacketLoop(PacketEngine engine, ThreadAwareExecutor executor) {
@@ -61,7 +63,8 @@ final class PacketLoop {
     blockedWrites.add(registration);
   }
 
-  /// Runs one iteration: flushes what tasks have written, polls the engine and dispatches events.
+  /// Runs one iteration: flushes what the event loop's tasks have written, polls the engine and
+  /// dispatches events.
   ///
   /// @return the engine's work count plus the number of events that made progress
   int runOnce() {
@@ -69,7 +72,7 @@ final class PacketLoop {
     int work = engine.doWork();
     dispatched += dispatch(pendingReadCompletes, PacketIoEvent.READ_COMPLETE);
     dispatched += resumeWrites();
-    // Flush what handlers wrote during the last two steps.
+    // Flush again, because handlers may have written during the reads and the resumed writes.
     return dispatched + work + dispatch(pendingFlushes, PacketIoEvent.FLUSH);
   }
 
@@ -83,7 +86,7 @@ final class PacketLoop {
   }
 
   private static int dispatch(List<PacketRegistration> targets, PacketIoEvent event) {
-    // A handler may close its channel or append to the list.
+    // No iterator, because a handler may append to the list while it is being processed.
     int dispatched = 0;
     while (dispatched < targets.size()) {
       targets.get(dispatched++).dispatch(event);

@@ -60,7 +60,8 @@ final class PacketRegistration implements IoRegistration {
     }
   }
 
-  /// Returns this registration, which lets a channel get past the event loop's wrapper.
+  /// Returns this registration. Netty's event loop gives a channel only a wrapper of its
+  /// registration, so the channel calls this method to reach the registration itself.
   @Override
   @SuppressWarnings({
     "unchecked",

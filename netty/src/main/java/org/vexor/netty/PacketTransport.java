@@ -11,6 +11,7 @@ import org.vexor.packet.select.PacketEngines;
 public final class PacketTransport {
   private PacketTransport() {}
 
+  /// Holds the result of the check, which runs on first use.
   private static final class Availability {
     static final Optional<String> REASON = probe();
 

@@ -7,7 +7,8 @@ import org.vexor.packet.Endpoint;
 /// A direct-mapped cache of conversions between [Endpoint] and `InetSocketAddress`, so that
 /// datagrams from or to a recent peer allocate nothing. Confined to the event loop.
 final class PeerTable {
-  /// A collision only costs an allocation.
+  /// The base 2 logarithm of the capacity. When two peers map to the same entry, one evicts the
+  /// other, which only costs an allocation.
   private static final int INDEX_BITS = 12;
 
   private static final int CAPACITY = 1 << INDEX_BITS;
@@ -21,7 +22,8 @@ final class PeerTable {
     }
   }
 
-  /// Returns the socket address for the fields of an [Endpoint].
+  /// Returns the socket address for an IP address and port. `high` and `low` are the two halves of
+  /// the 128-bit IP address, as in [Endpoint].
   InetSocketAddress address(long high, long low, int port) {
     int index = index(Long.hashCode(high * 31 + low) * 31 + port);
     Peer peer = byEndpoint[index];
@@ -45,7 +47,8 @@ final class PeerTable {
   }
 
   private static int index(int hash) {
-    // Fibonacci hashing spreads adjacent addresses and ports.
+    // Multiply by 2^32 divided by the golden ratio (Fibonacci hashing), which spreads adjacent
+    // addresses and ports over the table.
     return (hash * 0x9E3779B9) >>> (Integer.SIZE - INDEX_BITS);
   }
 }

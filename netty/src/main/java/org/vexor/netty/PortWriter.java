@@ -5,7 +5,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 
 /// Writes datagrams directly into a channel's send buffers, bypassing its pipeline and outbound
-/// queue, for producers that fill native memory. Confined to the event loop.
+/// queue. It is meant for code that produces datagrams in native memory. Confined to the event
+/// loop.
 ///
 /// Call [#begin], then [#reserve] and either [#commit] or [#cancel] for each datagram, then [#end].
 /// The datagrams are sent in the current loop iteration, after messages that were flushed earlier.
@@ -19,11 +20,11 @@ public final class PortWriter {
     this.channel = channel;
   }
 
-  /// Flushes the channel and returns whether direct writes are possible. They are not if messages
-  /// remain queued, which they would overtake, or if the channel has no open port with native
-  /// buffers that are large enough.
+  /// Flushes the channel's queued messages and checks whether direct writes are possible.
   ///
   /// @param lengthBytes the maximum length of the datagrams to be written
+  /// @return false if messages are still queued, since direct writes would overtake them, or if the
+  ///   channel has no open port whose send buffers are native and large enough
   public boolean begin(int lengthBytes) {
     if (hasQueuedMessages()) {
       var _ = channel.flush();

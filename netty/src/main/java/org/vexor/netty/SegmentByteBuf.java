@@ -17,7 +17,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.GatheringByteChannel;
 import java.nio.channels.ScatteringByteChannel;
 
-/// A reusable `ByteBuf` view of a range of native memory.
+/// A reusable `ByteBuf` view of a range of a native `MemorySegment`.
 ///
 /// Netty checks each access against the buffer's bounds, and the segment checks its own bounds and
 /// lifetime. Plain reads, writes and copies do not allocate.
@@ -32,11 +32,11 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   private MemorySegment memory = MemorySegment.NULL;
   private long base;
 
-  /// A view of the whole segment, or of the range if the segment exceeds 2 GiB. Its position and
-  /// limit never change.
+  /// A view of the whole segment or, if the segment is too large for a `ByteBuffer`, of this
+  /// buffer's range. Its position and limit never change.
   private ByteBuffer view = ByteBuffer.allocate(0);
 
-  /// A duplicate of [#view] for [#internalNioBuffer].
+  /// A duplicate of [#view] whose position and limit [#internalNioBuffer] may change.
   private ByteBuffer scratch = view;
 
   /// The offset of this buffer in [#view].
@@ -52,7 +52,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   protected final void wrap(MemorySegment segment, long offset, int length) {
     boolean fitsOneView = segment.byteSize() <= Integer.MAX_VALUE;
     if (!fitsOneView || !segment.equals(memory)) {
-      // Reuse the view while the segment is the same and fits in a ByteBuffer.
+      // Create a new view only if the segment has changed or is too large for one ByteBuffer.
       view = (fitsOneView ? segment : segment.asSlice(offset, length)).asByteBuffer();
       scratch = view.duplicate();
       memory = segment;
@@ -91,7 +91,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // Netty's contract is null if nothing is wrapped.
+  @SuppressWarnings("NullAway") // Netty expects null if no other buffer is wrapped.
   public final ByteBuf unwrap() {
     return null;
   }
@@ -326,7 +326,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
     return view.slice(viewBase + index, length);
   }
 
-  /// Returns a shared buffer, as Netty's contract allows. Not thread-safe.
+  /// Returns the same `ByteBuffer` on every call, as Netty's contract allows. Not thread-safe.
   @Override
   public final ByteBuffer internalNioBuffer(int index, int length) {
     checkIndex(index, length);

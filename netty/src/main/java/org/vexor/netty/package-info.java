@@ -10,17 +10,18 @@
 /// **Threading.** Each event loop owns one engine and its ports. Buffers may be released on any
 /// thread.
 ///
-/// **Receiving.** A message wraps the engine's frame without copying, and its last release returns
-/// the frame. If the engine is short of frames, the payload is copied into a buffer from the
-/// channel's allocator. With auto-read off, up to [DatagramReader#MAX_QUEUED] datagrams are queued
-/// for `read()`; further ones are dropped and counted.
+/// **Receiving.** A message wraps a frame, one of the engine's receive buffers, without copying it.
+/// The message's last release returns the frame to the engine, exactly once. If the engine is short
+/// of frames, the payload is copied into a buffer from the channel's allocator. With auto-read off,
+/// up to [DatagramReader#MAX_QUEUED] datagrams are queued for `read()`; further ones are dropped
+/// and counted.
 ///
-/// **Sending.** The payload is copied once, into the port's send segment. A write succeeds when the
-/// engine accepts the datagram; later drops appear in the port's counters. A full port applies
-/// backpressure through `isWritable`. All flushes of one event loop iteration or task share their
-/// system calls.
+/// **Sending.** The payload is copied once, into the port's send buffer. A write succeeds when the
+/// engine accepts the datagram; later drops appear in the port's counters. A port whose send queue
+/// is full applies backpressure through `isWritable`. The flushes of one event loop iteration or
+/// task are combined, to save system calls.
 ///
-/// Each frame is released exactly once. See [FramePacket] for the only per-packet allocation.
+/// **Allocation.** Datagrams normally cause no allocation; [FramePacket] describes the exception.
 @NullMarked
 @API(status = API.Status.STABLE)
 package org.vexor.netty;

@@ -27,7 +27,8 @@ final class AllocationTest {
   private static final int BURST = 32;
   private static final int ROUND = 20_000;
 
-  /// The JDK's foreign calls allocate until they are compiled, so the best round counts.
+  /// The JDK's foreign function calls allocate until the JIT has compiled them, so the test runs up
+  /// to this many rounds and uses the lowest result.
   private static final int MAX_ROUNDS = 30;
 
   /// Less than one object per hundred datagrams.
@@ -64,7 +65,8 @@ final class AllocationTest {
 
           @Override
           public void channelReadComplete(ChannelHandlerContext context) {
-            // Reply once per read loop with the count, so that the sender can track progress.
+            // Reply once per read loop with the number of datagrams received, so that the sender
+            // can track progress.
             total.setInt(0, received);
             received = 0;
             Object _ = context.writeAndFlush(total.retain(), context.voidPromise());
@@ -97,6 +99,10 @@ final class AllocationTest {
     assertTrue(bytes <= MAX_BYTES_PER_DATAGRAM, () -> what + ": " + bytes + " B for each datagram");
   }
 
+  /// Returns the bytes that the event loop allocates per datagram when it runs `handler`.
+  ///
+  /// @param repliesCarryCount whether each reply holds the number of datagrams that it
+  ///   acknowledges; otherwise it acknowledges one
   private double perDatagram(ChannelInboundHandlerAdapter handler, boolean repliesCarryCount)
       throws Exception {
     try (TestLoops lab =

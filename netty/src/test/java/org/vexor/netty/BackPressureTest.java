@@ -23,7 +23,8 @@ import org.vexor.netty.TestLoops.Inbox;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.memory.MemoryNetwork;
 
-/// Tests that a full port makes the channel unwritable without losing datagrams.
+/// Tests that a port whose send queue is full makes the channel unwritable without losing
+/// datagrams.
 @ExtendWith(LeakCheck.Extension.class)
 final class BackPressureTest {
   private static final int PORT_CAPACITY = TestLoops.OPTIONS.sendFrames();
@@ -92,7 +93,7 @@ final class BackPressureTest {
     sender.deregister().syncUninterruptibly();
     stuck.set(false);
     remote.group().register(sender).syncUninterruptibly();
-    // The old port flushed the first datagrams when it closed.
+    // The datagrams that the old port had accepted were sent when it closed, so none is missing.
     for (int i = 0; i < 40; i++) {
       assertEquals(i, inbox.takeInt());
     }
@@ -106,7 +107,8 @@ final class BackPressureTest {
     stuck.set(true);
     sender.close().syncUninterruptibly();
     assertInstanceOf(ClosedChannelException.class, writes.get(39).awaitUninterruptibly().cause());
-    // The simulated port's final flush on close succeeds even while it is stuck.
+    // Every datagram that the port accepted is counted, either as sent by the final flush on close,
+    // which the stall does not block, or as dropped.
     assertEquals(
         PORT_CAPACITY, port.counters().sent() + port.counters().dropped(DropReason.PORT_CLOSED));
   }

@@ -25,7 +25,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 
-/// Tests when a packet, its buffer and its frame are recycled.
+/// Tests when a packet, its `ByteBuf` and its frame (the engine's receive buffer) are recycled.
 @ExtendWith(LeakCheck.Extension.class)
 final class FramePacketTest {
   private static final InetSocketAddress FIRST =
@@ -64,6 +64,7 @@ final class FramePacketTest {
     engine.close();
   }
 
+  /// Sends `value` from the port to itself and returns the received packet.
   private FramePacket receive(int value) {
     MemorySegment bytes = Arena.ofAuto().allocate(4);
     bytes.set(java.lang.foreign.ValueLayout.JAVA_INT, 0, value);
@@ -133,7 +134,8 @@ final class FramePacketTest {
     FramePacket packet = receive(1);
     assertSame(packet, packet.retain());
     assertFalse(packet.release());
-    // Like a handler that passes the content to another thread: retain it, release the packet.
+    // Act like a handler that passes the content to another thread: retain the content, and release
+    // the packet.
     ByteBuf unused = packet.content().retain();
     assertFalse(packet.release());
     assertEquals(FIRST, packet.sender());

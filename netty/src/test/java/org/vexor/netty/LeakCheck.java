@@ -7,16 +7,16 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// A leak detector that records Netty's leak reports, so that [Extension] can fail the test class.
-/// The module's POM installs it.
+/// The module's POM configures Netty to use it.
 public final class LeakCheck<T> extends ResourceLeakDetector<T> {
   private static final Queue<String> LEAKS = new ConcurrentLinkedQueue<>();
 
-  /// Netty's factory still looks up this obsolete constructor.
+  /// Netty's `ResourceLeakDetectorFactory` still looks up this obsolete constructor by reflection.
   public LeakCheck(Class<?> resourceType, int samplingInterval, long maxActive) {
     super(resourceType, samplingInterval);
   }
 
-  /// Called reflectively by Netty's factory.
+  /// Called by Netty's `ResourceLeakDetectorFactory` through reflection.
   public LeakCheck(Class<?> resourceType, int samplingInterval) {
     super(resourceType, samplingInterval);
   }
@@ -40,7 +40,7 @@ public final class LeakCheck<T> extends ResourceLeakDetector<T> {
       }
       for (int round = 0; round < 3; round++) {
         System.gc();
-        // A detector reports leaks only when it tracks another buffer.
+        // A detector reports leaks only when it starts to track a new buffer, so allocate some.
         boolean _ = io.netty.buffer.UnpooledByteBufAllocator.DEFAULT.directBuffer(1).release();
         boolean _ = io.netty.buffer.PooledByteBufAllocator.DEFAULT.directBuffer(1).release();
       }

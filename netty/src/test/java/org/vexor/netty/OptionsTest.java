@@ -19,6 +19,7 @@ import org.vexor.netty.TestLoops.Inbox;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.batch.BatchEngine;
 
+/// Tests the socket options of a [PacketDatagramChannel].
 @ExtendWith(LeakCheck.Extension.class)
 final class OptionsTest {
   private final Inbox inbox = new Inbox();

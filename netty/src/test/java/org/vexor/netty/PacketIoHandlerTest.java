@@ -23,7 +23,7 @@ import org.vexor.packet.memory.MemoryNetwork;
 
 @ExtendWith(LeakCheck.Extension.class)
 final class PacketIoHandlerTest {
-  /// A loop that misses a wakeup sleeps until Netty's timer purge, once a second.
+  /// How long a loop that misses a wakeup sleeps: with no timer due, Netty wakes it once a second.
   private static final long MISSED_WAKEUP_NS = TimeUnit.SECONDS.toNanos(1);
 
   @Test

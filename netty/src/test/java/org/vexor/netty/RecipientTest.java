@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.batch.BatchEngine;
 
-/// Tests a multihomed host, using the many addresses of 127.0.0.0/8.
+/// Tests that a channel bound to the wildcard address reports each datagram's destination address,
+/// and replies from it. Several addresses in 127.0.0.0/8 stand in for a multihomed host.
 final class RecipientTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 16);
 

@@ -176,6 +176,7 @@ final class SegmentByteBufTest {
     return buffer;
   }
 
+  /// A buffer with guard bytes before and after its range, which reveal out-of-bounds writes.
   private static final class GuardedBuffer extends SegmentByteBuf {
     private static final byte UNTOUCHED = 0x55;
 

@@ -10,7 +10,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
-/// An engine that sends nothing while a flag is set, to simulate a full socket buffer.
+/// An engine that neither sends nor receives while a flag is set, to simulate a full socket buffer.
 final class StallingEngine extends ForwardingEngine {
   private final AtomicBoolean stuck;
 

@@ -67,6 +67,7 @@ final class TestLoops implements AutoCloseable {
     return Objects.requireNonNull(channel.localAddress(), "the channel is bound");
   }
 
+  /// Returns a packet whose payload is the four bytes of `value`.
   static DatagramPacket packet(int value, InetSocketAddress to) {
     return new DatagramPacket(bytes(value), to);
   }
@@ -102,7 +103,7 @@ final class TestLoops implements AutoCloseable {
     }
 
     @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // Only one event loop writes.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only one event loop writes the count.
     public void channelReadComplete(ChannelHandlerContext context) {
       readCompleteCount++;
     }

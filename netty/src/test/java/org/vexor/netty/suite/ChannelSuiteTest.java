@@ -3,6 +3,8 @@ package org.vexor.netty.suite;
 import java.util.Map;
 import org.vexor.packet.channel.ChannelEngine;
 
+/// Runs Netty's datagram test suite on [ChannelEngine], which uses the JDK's `DatagramChannel`. The
+/// constants are the reasons for skipping tests.
 final class ChannelSuiteTest extends DatagramSuite {
   private static final String NO_CONNECT =
       "a DatagramChannel that is connected sends nowhere else, so these ports are not: no ICMP";

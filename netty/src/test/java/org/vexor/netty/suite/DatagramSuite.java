@@ -23,7 +23,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.vexor.netty.LeakCheck;
 import org.vexor.packet.EngineOptions;
 
-/// Runs all datagram tests of Netty's test suite against one backend.
+/// Runs all datagram tests of Netty's test suite against one packet engine, which a subclass
+/// supplies.
 @ExtendWith(LeakCheck.Extension.class)
 abstract class DatagramSuite {
   static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 64);
@@ -40,7 +41,7 @@ abstract class DatagramSuite {
   /// Creates the servers' event loops.
   abstract Loops servers();
 
-  /// Returns the clients' event loops, by default the servers'.
+  /// Returns the clients' event loops. By default, clients share the servers' loops.
   Loops clients(Loops serverLoops) {
     return serverLoops;
   }
@@ -50,7 +51,8 @@ abstract class DatagramSuite {
     return requested;
   }
 
-  /// Returns the tests to skip on this backend, as `Class` or `Class.method`, with the reason.
+  /// Returns the tests to skip on this engine. Each key is `Class` or `Class.method`, and its value
+  /// is the reason.
   Map<String, String> inapplicable() {
     return Map.of(
         "MulticastIpv6",

@@ -14,7 +14,7 @@ import org.vexor.netty.PacketDatagramChannel;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.PacketEngine;
 
-/// The event loops of one host in Netty's test suite.
+/// The event loops of one host, on which Netty's test suite runs its servers or clients.
 final class Loops implements AutoCloseable {
   private final EventLoopGroup group;
   private final UnaryOperator<SocketAddress> toHostAddress;
@@ -24,7 +24,9 @@ final class Loops implements AutoCloseable {
     this(2, new DefaultThreadFactory("packets", true), engines, UnaryOperator.identity());
   }
 
-  /// @param toHostAddress maps the address that a test binds to one of this host
+  /// Creates `count` loops.
+  ///
+  /// @param toHostAddress maps the address that a test asks to bind to an address of this host
   Loops(
       int count,
       ThreadFactory threads,

@@ -3,6 +3,8 @@ package org.vexor.netty.suite;
 import java.util.Map;
 import org.vexor.packet.memory.MemoryNetwork;
 
+/// Runs Netty's datagram test suite on an in-memory network. The constants are the reasons for
+/// skipping tests.
 final class MemorySuiteTest extends DatagramSuite {
   private static final String JDK_PEER =
       "its peer is a socket of the JDK, which no simulated network reaches";

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.vexor.linux.uring.UringProbe;
 import org.vexor.packet.uring.UringEngine;
 
+/// Runs Netty's datagram test suite on the io_uring engine.
 final class UringSuiteTest extends DatagramSuite {
   @BeforeAll
   static void assumeIoUring() {

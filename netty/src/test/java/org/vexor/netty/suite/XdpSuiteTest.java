@@ -26,8 +26,8 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Runs the suite with AF_XDP on both ends of a veth pair: servers in the left namespace, clients
-/// and the test thread in the right.
+/// Runs Netty's datagram test suite with AF_XDP on both ends of a veth pair. The servers run in the
+/// network namespace `hosts.left()`; the clients and the test thread run in `hosts.right()`.
 @RequiresRoot
 final class XdpSuiteTest extends DatagramSuite {
   private static final String INTERFACES_CACHED =
