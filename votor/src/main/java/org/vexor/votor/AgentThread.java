@@ -10,12 +10,15 @@ import java.util.function.Consumer;
 public final class AgentThread implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AgentThread.class.getName());
   private static final int QUEUE_CAPACITY = 16_384;
+
+  /// The maximum wait for a task on a voting node, and so the resolution of its vote timers.
   private static final long VOTER_SLEEP_MS = 5;
 
-  /// Tasks per duty cycle, so that a backlog delays neither the vote timers nor shutdown.
+  /// The maximum number of tasks between two calls of [VotorAgent#doWork], so that a backlog delays
+  /// neither the vote timers nor shutdown.
   private static final int MAX_BATCH = 64;
 
-  /// A listener has no vote timers.
+  /// The maximum wait for a task on a non-voting node, which has no vote timers to run.
   private static final long LISTENER_SLEEP_MS = 100;
 
   private final BlockingQueue<Consumer<VotorAgent>> tasks =
@@ -32,9 +35,9 @@ public final class AgentThread implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("votor").daemon().unstarted(this::run);
   }
 
-  /// Starts the thread.
+  /// Creates the agent and starts its thread.
   ///
-  /// @param broadcast sends a datagram to all peers; must not modify it
+  /// @param broadcast sends a datagram to all peers; must not modify the array
   public static AgentThread start(
       VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {
     var thread =
@@ -84,7 +87,7 @@ public final class AgentThread implements AutoCloseable {
   /// Stops the thread and waits for it. Do not call it from the agent's listener.
   @Override
   public void close() {
-    // No interrupt: it would close the vote history's FileChannel during a write.
+    // Do not interrupt the thread: that would close the vote history's FileChannel during a write.
     closed = true;
     try {
       thread.join();

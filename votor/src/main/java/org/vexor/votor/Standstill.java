@@ -3,8 +3,8 @@ package org.vexor.votor;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Detects a standstill, in which nothing is finalized for 10 s, and paces the retransmission of
-/// votes and certificates while it lasts.
+/// Detects a standstill, which begins when no block has been finalized for 10 s, and paces the
+/// retransmission of votes and certificates while it lasts.
 final class Standstill {
   private static final long TIMEOUT_NS = 10_000_000_000L;
   private static final long RETRANSMIT_INTERVAL_NS = 1_000_000_000;
@@ -27,7 +27,8 @@ final class Standstill {
     return nowNs - lastFinalizedNs >= TIMEOUT_NS;
   }
 
-  /// Returns the next batch to retransmit, cycling through `candidates`; empty if none is due.
+  /// Returns the next datagrams to retransmit, or an empty list if none are due. Successive calls
+  /// cycle through the datagrams that `candidates` supplies.
   List<byte[]> nextBatch(long nowNs, Supplier<List<byte[]>> candidates) {
     if (!isActive(nowNs) || nowNs - lastSentNs < RETRANSMIT_INTERVAL_NS) {
       return List.of();

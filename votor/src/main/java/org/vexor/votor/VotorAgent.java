@@ -19,8 +19,8 @@ import org.vexor.votor.pool.PoolVerdict;
 import org.vexor.votor.pool.VotePool;
 import org.vexor.votor.voter.Voter;
 
-/// The Votor state machine. It has no network or clock: the caller supplies datagrams and the time.
-/// Not thread-safe.
+/// The state machine of Votor, Alpenglow's voting protocol. It has no network or clock: the caller
+/// supplies datagrams and the time. Not thread-safe.
 public final class VotorAgent {
   private final VotorSetup setup;
   private final Consumer<byte[]> broadcast;
@@ -31,8 +31,10 @@ public final class VotorAgent {
   private final Set<Pubkey> forgers = new HashSet<>();
   private boolean stopped;
 
-  /// @param broadcast sends a datagram to all peers; must not modify it
-  /// @param nowNs monotonic time
+  /// Creates an agent. A voting agent immediately resends the votes in its history.
+  ///
+  /// @param broadcast sends a datagram to all peers; must not modify the array
+  /// @param nowNs the current time on a monotonic clock
   public VotorAgent(
       VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener, long nowNs) {
     this.setup = setup;
@@ -70,6 +72,7 @@ public final class VotorAgent {
     };
   }
 
+  /// Acts on the result of adding a message to the pool, and returns whether to ban its sender.
   private boolean onVerdict(Pubkey sender, PoolVerdict verdict, long nowNs) {
     switch (verdict) {
       case TAKEN -> processEvents(nowNs);
@@ -79,14 +82,15 @@ public final class VotorAgent {
     return verdict.isOffence();
   }
 
-  /// Adds a certificate from another source, such as a block footer.
+  /// Verifies and adds a certificate that did not arrive as a datagram, such as one from a block
+  /// footer.
   public PoolVerdict certificate(Certificate certificate, long nowNs) {
     PoolVerdict verdict = pool.add(certificate);
     processEvents(nowNs);
     return verdict;
   }
 
-  /// Reports a complete, valid block.
+  /// Notifies the agent that a block is complete and valid, so that it may vote for it.
   public void blockComplete(BlockRef block, BlockRef parent, long nowNs) {
     voter.ifPresent(each -> each.blockComplete(block, parent));
     processEvents(nowNs);
@@ -94,7 +98,7 @@ public final class VotorAgent {
 
   /// Runs timeouts and retransmissions. Call it every few milliseconds.
   ///
-  /// @return the work count
+  /// @return the number of datagrams retransmitted and events processed
   public int doWork(long nowNs) {
     List<byte[]> retransmits = standstill.nextBatch(nowNs, this::retransmittable);
     retransmits.forEach(broadcast);
@@ -106,8 +110,8 @@ public final class VotorAgent {
     return retransmits.size() + processEvents(nowNs);
   }
 
-  /// Returns what peers may have missed: the certificates and own votes since the last finalized
-  /// block.
+  /// Returns the datagrams that peers may have missed: the certificates and this node's votes from
+  /// the last finalized slot on.
   List<byte[]> retransmittable() {
     List<byte[]> messages = new ArrayList<>();
     pool.certificates()
@@ -129,6 +133,7 @@ public final class VotorAgent {
     send(vote);
   }
 
+  /// Signs and broadcasts one of this node's votes, and adds it to the pool.
   private void send(Vote vote) {
     byte[] datagram = signed(setup.voter().orElseThrow(), vote);
     broadcast.accept(datagram);
@@ -137,8 +142,10 @@ public final class VotorAgent {
     }
   }
 
-  /// Processes pool events until none are left, since votes produce certificates and certificates
-  /// produce votes.
+  /// Processes pool events until none are left. Processing an event can cast a vote, which can in
+  /// turn produce more events.
+  ///
+  /// @return the number of events processed
   private int processEvents(long nowNs) {
     int count = 0;
     for (List<PoolEvent> events = pool.drain(); !events.isEmpty(); events = pool.drain()) {

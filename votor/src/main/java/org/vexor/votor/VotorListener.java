@@ -6,7 +6,8 @@ import org.vexor.solana.certificate.Certificate;
 import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.Vote;
 
-/// Receives consensus events. Called on the agent's thread, so it must not block.
+/// Receives consensus events. The methods are called on the thread of the [VotorAgent], so they
+/// must not block.
 public interface VotorListener {
   /// Ignores all events.
   VotorListener NONE = new VotorListener() {};
@@ -17,11 +18,12 @@ public interface VotorListener {
   /// Called for each new certificate, whether received or aggregated from votes.
   default void certified(Certificate certificate) {}
 
-  /// Called when the leader window starting at `slot` may be built on `parent`.
+  /// Called when `parent` becomes a valid parent for the block in `slot`, the first slot of a
+  /// leader window.
   default void parentReady(long slot, BlockRef parent) {}
 
-  /// Called for a peer's vote. The sender is authenticated, but the signature may not be verified
-  /// yet.
+  /// Called when a vote is received from a peer. The sender is authenticated, but the vote's
+  /// signature may not be verified yet.
   default void heard(Pubkey sender, Vote vote) {}
 
   /// Called when this node casts a vote.

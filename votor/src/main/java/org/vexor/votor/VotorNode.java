@@ -15,15 +15,19 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.transport.VotorDialler;
 import org.vexor.votor.transport.VotorServer;
 
-/// Runs a [VotorAgent] on its own thread, with QUIC transport. Thread-safe and non-blocking.
+/// A Votor node: a [VotorAgent] on its own thread, connected to its peers over QUIC. Thread-safe;
+/// after startup, only [#close] blocks.
 public final class VotorNode implements AutoCloseable {
-  /// Maximum number of messages sent to a newly connected peer, which keeps within its rate limit.
+  /// The maximum number of past messages sent to a newly connected peer. It is below the peer's
+  /// rate limit of 50 datagrams per second.
   private static final int MAX_CATCH_UP_MESSAGES = 40;
 
   private final LongFunction<Optional<RankMap>> ranks;
   private final VotorDialler dialler;
   private final AgentThread agent;
   private final VotorServer server;
+
+  /// The slot after the last finalized one. Its validator set determines which peers may connect.
   private volatile long nextSlot;
 
   private VotorNode(
@@ -49,8 +53,8 @@ public final class VotorNode implements AutoCloseable {
 
   /// Binds the port and starts the node.
   ///
-  /// @param loops closed by the caller
-  /// @param identity the keypair of [VotorSetup#identity]
+  /// @param loops the event loops for QUIC; the caller must close them after the node
+  /// @param identity the keypair whose public key is [VotorSetup#identity]
   /// @throws IllegalStateException if the address cannot be bound
   public static VotorNode start(
       PortLoops loops,
@@ -87,17 +91,18 @@ public final class VotorNode implements AutoCloseable {
         });
   }
 
-  /// Sets the destinations: all other staked validators for a voter, none for a listener.
+  /// Sets the peers to which this node sends its messages: all other staked validators for a voting
+  /// node, and none for a non-voting one.
   public void peers(Map<Pubkey, InetSocketAddress> addresses) {
     dialler.peers(addresses);
   }
 
-  /// Reports a complete, valid block that the node may vote for.
+  /// Notifies the node that a block is complete and valid, so that it may vote for it.
   public void blockComplete(BlockRef block, BlockRef parent) {
     submit(consensus -> consensus.blockComplete(block, parent, System.nanoTime()));
   }
 
-  /// Adds a certificate from another source, such as a block footer.
+  /// Adds a certificate that did not arrive as a datagram, such as one from a block footer.
   public void certificate(Certificate certificate) {
     submit(
         consensus -> {
@@ -105,22 +110,23 @@ public final class VotorNode implements AutoCloseable {
         });
   }
 
-  /// Runs a task on the agent's thread.
+  /// Queues a task for the agent's thread. If the queue is full, the task is dropped.
   public void submit(Consumer<VotorAgent> task) {
     agent.submit(task);
   }
 
-  /// The inbound connections and their rejection counters.
+  /// Returns the server, which holds the inbound connections and their counters.
   public VotorServer server() {
     return server;
   }
 
-  /// The outbound connections.
+  /// Returns the client, which holds the outbound connections.
   public VotorDialler dialler() {
     return dialler;
   }
 
-  /// The number of messages and blocks dropped because of overload.
+  /// Returns the number of messages, blocks and other tasks dropped because the agent's queue was
+  /// full.
   public long shed() {
     return agent.shed();
   }

@@ -13,10 +13,12 @@ import org.vexor.votor.voter.VoteHistory;
 /// The configuration of a Votor node.
 ///
 /// @param identity the node's identity
-/// @param ranks the validator set by slot, or empty while unknown; must be thread-safe
-/// @param slotTimeNs the slot duration by slot
-/// @param root the finalized block to start from, or [#NOTHING_KNOWN] for a listener
-/// @param voter empty for a node that only listens
+/// @param shredVersion the cluster's shred version; messages with another one are rejected
+/// @param ranks returns the validator set for a slot, or empty if it is not known yet; must be
+///   thread-safe
+/// @param slotTimeNs returns the duration of a slot, in nanoseconds
+/// @param root the finalized block to start from; a non-voting node may pass [#NOTHING_KNOWN]
+/// @param voter the key and vote history to vote with, or empty for a non-voting node
 public record VotorSetup(
     Pubkey identity,
     int shredVersion,
@@ -24,7 +26,8 @@ public record VotorSetup(
     LongUnaryOperator slotTimeNs,
     BlockRef root,
     Optional<VotingRights> voter) {
-  /// A root for a listener that takes the cluster's position from its first certificate.
+  /// The root to use if no finalized block is known. The node then learns the current slot from the
+  /// first certificate that it receives. Only for non-voting nodes.
   public static final BlockRef NOTHING_KNOWN = new BlockRef(-1, Hash.ZERO);
 
   private static final long SLOT_NS = 250_000_000;
@@ -32,16 +35,16 @@ public record VotorSetup(
   /// The credentials and state needed to vote.
   ///
   /// @param key the BLS key of the vote account's authorized voter
-  /// @param history closed by the caller
+  /// @param history the record of past votes; the caller must close it
   public record VotingRights(BlsSecretKey key, VoteHistory history) {}
 
-  /// Configures a non-voting node, with 250 ms slots.
+  /// Returns the configuration of a non-voting node, with a slot duration of 250 ms.
   public static VotorSetup listener(
       Pubkey identity, int shredVersion, LongFunction<Optional<RankMap>> ranks, BlockRef root) {
     return new VotorSetup(identity, shredVersion, ranks, _ -> SLOT_NS, root, Optional.empty());
   }
 
-  /// Returns a copy that also votes.
+  /// Returns a copy of this configuration for a node that votes with `key`.
   public VotorSetup withVoter(BlsSecretKey key, VoteHistory history) {
     return new VotorSetup(
         identity,
@@ -52,7 +55,7 @@ public record VotorSetup(
         Optional.of(new VotingRights(key, history)));
   }
 
-  /// Returns a copy with other slot durations.
+  /// Returns a copy of this configuration with different slot durations.
   public VotorSetup withSlotTime(LongUnaryOperator nanosecondsBySlot) {
     return new VotorSetup(identity, shredVersion, ranks, nanosecondsBySlot, root, voter);
   }

@@ -1,23 +1,23 @@
-/// Alpenglow's Votor protocol as in Agave 4.5, for a listening or voting node. The entry points are
-/// [VotorNode], [VotorSetup] and [VotorListener], or [VotorAgent] for simulations.
+/// Votor, the voting protocol of Solana's Alpenglow consensus, as in Agave 4.5. A node can vote, or
+/// only follow the votes of others. The entry points are [VotorNode], [VotorSetup] and
+/// [VotorListener].
 ///
-/// ```
-/// VotorNode (thread, QUIC)          or a simulation, in its own time
-///   └ VotorAgent ◀─ datagrams, complete blocks, certificates of footers
-///       ├ message ─▶ pool ─▶ events ─▶ voter ─▶ votes ─▶ signed ─▶ all peers
-///       └ VotorListener: finality, certificates, parents, votes, rejections
-/// ```
+/// A [VotorNode] runs a [VotorAgent] on a thread and connects it to its peers over QUIC. A
+/// simulation can instead drive the agent directly, with its own clock and network. The agent takes
+/// datagrams, complete blocks, and certificates from block footers. It adds votes and certificates
+/// to a pool, whose events make it sign and broadcast its own votes. It reports finality,
+/// certificates, valid parent blocks, votes and rejected messages to the [VotorListener].
 ///
-/// A voter in a test cluster:
+/// A voting node in a test cluster:
 ///
 /// ```java
-/// RankMap ranks = RankMap.rank(0, validators); // vote account, identity, BLS key, stake of each
+/// RankMap ranks = RankMap.rank(0, validators); // the validator set of epoch 0
 /// VotorSetup setup =
 ///     VotorSetup.listener(identity.publicKey(), shredVersion, _ -> Optional.of(ranks), genesis)
 ///         .withVoter(BlsSecretKey.derive(voter), VoteHistory.inMemory());
 /// VotorNode node = VotorNode.start(loops, bindAddress, identity, setup, listener);
 /// node.peers(Map.of(otherIdentity, otherAddress));
-/// node.blockComplete(new BlockRef(1, blockId), genesis); // listener.finalized follows
+/// node.blockComplete(new BlockRef(1, blockId), genesis); // leads to listener.finalized
 /// ```
 ///
 /// An agent is confined to one thread and never blocks on the network.

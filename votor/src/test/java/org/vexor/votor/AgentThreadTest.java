@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 
 final class AgentThreadTest {
-  /// The same loop iteration runs the vote timers and checks for shutdown, so a `close` that
-  /// returns shows that the timers are not starved.
+  /// Keeps the task queue busy with a task that resubmits itself, and checks that `close` still
+  /// returns. The agent's thread checks for shutdown in the same loop that runs the vote timers, so
+  /// this also shows that the timers keep running.
   @Test
   void aQueueThatNeverEmptiesDoesNotStarveTheDutyCycle() throws InterruptedException {
     var setup =

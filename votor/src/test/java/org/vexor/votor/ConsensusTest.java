@@ -11,6 +11,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.VoteKind;
 
+/// Tests the safety and liveness of a simulated cluster of Votor agents.
 final class ConsensusTest {
   private final TestValidators validators = new TestValidators(5);
 
@@ -60,7 +61,9 @@ final class ConsensusTest {
     assertEquals(Map.of(), cluster.finalizedByRank.get(1), "who hears nothing knows nothing");
   }
 
-  /// Neither half can notarize its block alone, so both fall back and the next leader continues.
+  /// The leader sends one block to half of the nodes and another block to the rest. Neither half
+  /// can notarize its block alone, so the nodes cast fallback votes, and the next leader continues
+  /// the chain.
   @Test
   void equivocatingLeaderDoesNotForkCluster() {
     var cluster = new SimulatedCluster(new TestValidators(6), 5, 0, (_, _) -> true);

@@ -16,8 +16,9 @@ import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.votor.voter.VoteHistory;
 
-/// Runs Votor agents on a simulated clock and a network with delay and loss. A connected leader
-/// produces one block per slot once its window's parent is ready.
+/// Runs Votor agents on a simulated clock and a network with delay and loss. Nodes are identified
+/// by rank, their index in the validator set. They take turns as leader for a window of four slots.
+/// A leader that is connected produces one block per slot once its window has a valid parent.
 final class SimulatedCluster {
   private static final long STEP_NS = 5_000_000;
   private static final long SLOT_NS = 250_000_000;
@@ -32,8 +33,8 @@ final class SimulatedCluster {
   final List<Vote> votes = new ArrayList<>();
   final Map<Long, Certificate> skips = new HashMap<>();
 
-  /// Nodes of this rank and above receive different blocks for the second window, to simulate
-  /// equivocation.
+  /// Nodes of this rank and above receive different blocks for slots 4 to 7 than the other nodes,
+  /// which simulates an equivocating leader.
   int splitFrom = Integer.MAX_VALUE;
 
   private long nowNs;
@@ -48,7 +49,10 @@ final class SimulatedCluster {
     }
   }
 
-  /// @param isLinked whether one rank can reach another
+  /// Creates a cluster with one voting agent per validator.
+  ///
+  /// @param loss the probability that a datagram is lost
+  /// @param isLinked whether the node of the first rank can reach the node of the second
   SimulatedCluster(
       TestValidators validators, long seed, double loss, BiPredicate<Integer, Integer> isLinked) {
     this.validators = validators;
@@ -102,11 +106,7 @@ final class SimulatedCluster {
   }
 
   private int leader(long slot) {
-    return (int) (slot / 4 % agents().size());
-  }
-
-  private List<Map<Long, Finality>> agents() {
-    return finalizedByRank;
+    return (int) (slot / 4 % finalizedByRank.size());
   }
 
   private void produceWindow(long first, BlockRef parent) {
@@ -150,6 +150,7 @@ final class SimulatedCluster {
     }
   }
 
+  /// Advances the simulated clock by `seconds`.
   void run(int seconds) {
     long endNs = nowNs + seconds * 1_000_000_000L;
     for (; nowNs < endNs; nowNs += STEP_NS) {

@@ -10,7 +10,8 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankedValidator;
 import org.vexor.solana.crypto.Keypair;
 
-/// A test validator set with deterministic keys and equal stakes, indexed by rank.
+/// A validator set for tests, with deterministic keys and equal stakes. A validator's rank is its
+/// index in the set.
 public final class TestValidators {
   public static final int SHRED_VERSION = 1_234;
   public static final BlockRef GENESIS = new BlockRef(0, Hash.ZERO);
@@ -46,7 +47,8 @@ public final class TestValidators {
     return ranks;
   }
 
-  /// Returns a block of `slot`; `variant` distinguishes conflicting blocks.
+  /// Returns a block in `slot`. Different values of `variant` give different blocks in the same
+  /// slot.
   public static BlockRef block(long slot, int variant) {
     byte[] id = new byte[32];
     id[0] = (byte) slot;

@@ -103,7 +103,7 @@ final class VotorNodeTest {
                 TestValidators.SHRED_VERSION,
                 _ -> Optional.of(validators.ranks()),
                 TestValidators.GENESIS)
-            // Long enough that no slot is skipped on a busy machine.
+            // Use slots so long that none times out and is skipped on a busy machine.
             .withSlotTime(_ -> 20_000_000_000L)
             .withVoter(validators.key(rank), VoteHistory.inMemory());
     return VotorNode.start(

@@ -7,7 +7,7 @@ import org.vexor.solana.certificate.Certificate;
 import org.vexor.solana.certificate.CertificateKind;
 import org.vexor.solana.certificate.Signers;
 
-/// A received certificate whose signature and bitmap are not yet parsed. Immutable.
+/// A received certificate whose BLS signature and signer bitmap are not yet parsed. Immutable.
 public final class CertificateMessage implements VotorMessage {
   private final CertificateKind kind;
   private final long slot;
@@ -16,6 +16,7 @@ public final class CertificateMessage implements VotorMessage {
   private final byte[] signers;
   private final int shredVersion;
 
+  /// Creates a message that takes ownership of both arrays, without copying them.
   CertificateMessage(
       CertificateKind kind,
       long slot,
@@ -36,13 +37,13 @@ public final class CertificateMessage implements VotorMessage {
     return kind;
   }
 
-  /// Returns the block id, for types that refer to a block.
+  /// Returns the block ID, or empty if this type of certificate refers only to a slot.
   public Optional<Hash> blockId() {
     return blockId;
   }
 
-  /// Parses the certificate, without verifying it, in about 0.1 ms. Empty if the signature or
-  /// bitmap is malformed.
+  /// Parses the certificate without verifying it, which takes about 0.1 ms. Returns empty if the
+  /// signature or the signer bitmap is malformed.
   public Optional<Certificate> certificate() {
     return Signers.parse(signers)
         .flatMap(

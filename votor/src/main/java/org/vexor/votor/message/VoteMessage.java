@@ -12,6 +12,7 @@ public final class VoteMessage implements VotorMessage {
   private final OptionalInt rank;
   private final int shredVersion;
 
+  /// Creates a message that takes ownership of the signature array, without copying it.
   VoteMessage(Vote vote, byte[] ownedSignature, OptionalInt rank, int shredVersion) {
     this.vote = vote;
     this.signature = ownedSignature;
@@ -24,12 +25,14 @@ public final class VoteMessage implements VotorMessage {
     return vote;
   }
 
-  /// Returns the voter's claimed rank, or empty if the voter is identified by its connection.
+  /// Returns the rank (index in the validator set) that the voter claims, or empty if the message
+  /// has none and the voter is identified only by its connection.
   public OptionalInt rank() {
     return rank;
   }
 
-  /// Parses the signature, without verifying it, in about 0.1 ms. Empty if it is malformed.
+  /// Parses the signature without verifying it, which takes about 0.1 ms. Returns empty if it is
+  /// malformed.
   public Optional<BlsSignature> signature() {
     return BlsSignature.parse(signature);
   }

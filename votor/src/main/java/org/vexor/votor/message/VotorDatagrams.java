@@ -13,12 +13,19 @@ import org.vexor.solana.codec.WireWriter;
 import org.vexor.votor.message.VotorReading.Reason;
 import org.vexor.votor.message.VotorReading.Refused;
 
-/// Encodes and decodes Votor datagrams. The layout is: version u8 (1), type u8, slot u64, block id
-/// (if the type has one), 192-byte signature, then a u64 length and bitmap (certificates) or a u16
-/// rank (Agave 4.2 votes), and the shred version u16.
+/// Encodes and decodes Votor datagrams. A datagram consists of these little-endian fields:
+///
+/// - the format version, u8, which is 1
+/// - the type of vote or certificate, u8
+/// - the slot, u64
+/// - the block ID, 32 bytes, if the type refers to a block
+/// - the BLS signature, 192 bytes
+/// - in a certificate, the length of the signer bitmap, u64, and the bitmap
+/// - in a vote from Agave 4.2, the voter's rank (its index in the validator set), u16
+/// - the shred version, u16
 public final class VotorDatagrams {
-  /// Maximum message size. The largest certificate, with two vote types from 2,000 validators, is
-  /// 644 bytes.
+  /// The maximum size of a message, in bytes. The largest certificate, which combines two vote
+  /// types from 2,000 validators, has 644 bytes.
   public static final int MOST_BYTES = 1_200;
 
   private static final int VERSION = 1;
@@ -113,6 +120,7 @@ public final class VotorDatagrams {
         .toByteArray();
   }
 
+  /// Writes the fields before the signature, and leaves space for `tailBytes` more.
   private static WireWriter header(int tag, long slot, Optional<Hash> block, int tailBytes) {
     int length = HEADER_BYTES + (block.isPresent() ? Hash.LENGTH : 0) + tailBytes;
     WireWriter writer = new WireWriter(new byte[length]).u8(VERSION).u8(tag).u64(slot);

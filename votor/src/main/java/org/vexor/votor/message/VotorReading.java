@@ -10,10 +10,10 @@ public sealed interface VotorReading permits VotorMessage, VotorReading.Refused 
     /// The version byte is not 1.
     UNKNOWN_VERSION,
 
-    /// The type is neither a vote nor a certificate.
+    /// The type byte denotes neither a vote nor a certificate.
     UNKNOWN_KIND,
 
-    /// The length does not match the type.
+    /// The datagram is too short or too long for its type.
     WRONG_LENGTH
   }
 }

@@ -11,7 +11,8 @@ import org.vexor.solana.certificate.CertificateKind;
 import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.RankMap;
 
-/// Stores verified certificates, and derives finality and parent-ready events from them.
+/// Stores verified certificates, and derives finality and parent-ready events from them. The
+/// methods append the events that they produce to their `events` parameter.
 final class CertificateStore {
   private final TreeMap<Long, List<Certificate>> bySlot = new TreeMap<>();
   private final ParentTracker parents;
@@ -49,7 +50,8 @@ final class CertificateStore {
         .ifPresent(finalityProof -> advanceRoot(finalityProof, ranks, events));
   }
 
-  /// Returns the certificates that finalize a slot: fast-finalize alone, or finalize with notarize.
+  /// Returns the certificates that prove a slot finalized, if they are present: a fast-finalize
+  /// certificate alone, or a finalize certificate followed by a notarize certificate.
   private Optional<List<Certificate>> finalityProof(long slot) {
     return find(CertificateKind.FAST_FINALIZE, slot)
         .map(List::of)
@@ -62,6 +64,7 @@ final class CertificateStore {
                                 .map(block -> List.of(last, block))));
   }
 
+  /// Makes the block that `finalityProof` finalizes the new root, and discards older state.
   private void advanceRoot(List<Certificate> finalityProof, RankMap ranks, List<PoolEvent> events) {
     Certificate last = finalityProof.getFirst();
     root = finalityProof.getLast().block().orElseThrow();
@@ -74,15 +77,17 @@ final class CertificateStore {
     parents.forgetBefore(root.slot());
   }
 
+  /// Returns the last finalized block.
   BlockRef root() {
     return root;
   }
 
-  /// Returns the highest slot with a certificate.
+  /// Returns the highest slot that has a certificate, or the initial root's slot if that is higher.
   long highestSlot() {
     return highestSlot;
   }
 
+  /// Returns whether `parent` is a valid parent for a block in `slot`.
   boolean isReady(long slot, BlockRef parent) {
     return parents.isReady(slot, parent);
   }

@@ -6,11 +6,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.vexor.solana.certificate.BlockRef;
 
-/// Tracks the valid parents of each slot: certified blocks that are followed only by skipped slots.
+/// Tracks the valid parents of each slot. A block is a valid parent for a later slot if it has a
+/// certificate and every slot in between has a skip certificate. When the first slot of a leader
+/// window gains a parent, a [PoolEvent.ParentReady] is appended to the caller's `events`.
 final class ParentTracker {
   private static final int WINDOW_SLOTS = 4;
 
   private final TreeMap<Long, SlotState> slots = new TreeMap<>();
+
+  /// The slot after the initial root. It is treated like the first slot of a leader window.
   private final long firstSlot;
 
   private static final class SlotState {
@@ -18,7 +22,7 @@ final class ParentTracker {
     private boolean skipped;
   }
 
-  /// @param root the initial parent
+  /// Creates a tracker in which `root` is a valid parent of the slot that follows it.
   ParentTracker(BlockRef root, List<PoolEvent> events) {
     firstSlot = root.slot() + 1;
     certified(root, events);
@@ -33,7 +37,8 @@ final class ParentTracker {
     addParent(block, block.slot() + 1, events);
   }
 
-  /// Records a skip certificate, which passes the slot's parents on to the next slot.
+  /// Records a skip certificate for `slot`. The slot's valid parents become valid parents of the
+  /// next slot as well.
   void skipped(long slot, List<PoolEvent> events) {
     SlotState state = state(slot);
     if (!state.skipped) {
@@ -42,6 +47,8 @@ final class ParentTracker {
     }
   }
 
+  /// Adds `parent` to the slot `fromSlot`, and to each later slot up to the first that is not
+  /// skipped.
   private void addParent(BlockRef parent, long from, List<PoolEvent> events) {
     for (long slot = from; state(slot).parents.add(parent); slot++) {
       if (slot % WINDOW_SLOTS == 0 || slot == firstSlot) {
@@ -53,7 +60,7 @@ final class ParentTracker {
     }
   }
 
-  /// Whether `slot` can be built on `parent`.
+  /// Returns whether `parent` is a valid parent for a block in `slot`.
   boolean isReady(long slot, BlockRef parent) {
     SlotState state = slots.get(slot);
     return state != null && state.parents.contains(parent);

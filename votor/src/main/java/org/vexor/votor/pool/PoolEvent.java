@@ -13,15 +13,17 @@ public sealed interface PoolEvent {
   /// A block is finalized, and with it its ancestors.
   record Finalized(org.vexor.solana.certificate.Finality finality) implements PoolEvent {}
 
-  /// A leader window may be built on `parent`.
+  /// `parent` has become a valid parent for the first block of a leader window.
   ///
   /// @param slot the first slot of the window
   record ParentReady(long slot, BlockRef parent) implements PoolEvent {}
 
-  /// Enough stake voted for a block that this node did not, so a notarize-fallback vote is safe.
+  /// Enough stake has voted for `block`, which this node did not vote for, so this node may cast a
+  /// notarize-fallback vote for it.
   record SafeToNotarize(BlockRef block) implements PoolEvent {}
 
-  /// Enough stake did not vote for the leading block, so a skip-fallback vote is safe.
+  /// Enough stake has voted to skip the slot, or for blocks other than the one with the most votes,
+  /// so this node may cast a skip-fallback vote.
   record SafeToSkip(long slot) implements PoolEvent {}
 
   /// A vote from `sender` has an invalid signature.

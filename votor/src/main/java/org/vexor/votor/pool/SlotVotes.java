@@ -22,10 +22,18 @@ import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 import org.vexor.votor.message.VoteMessage;
 
-/// The votes of one slot, tallied by vote type and block.
+/// The votes of one slot, tallied by vote type and block. Validators are identified by rank, their
+/// index in the validator set. Signatures are verified lazily: claimed stake counts all votes, and
+/// verified stake only those whose signatures have been checked.
 final class SlotVotes {
+  /// The share of the total stake that makes a slot safe to skip, or by itself makes a block safe
+  /// to notarize.
   private static final int SAFE_PERCENT = 40;
+
+  /// A block with only this share of the stake is also safe to notarize, if its votes and the skip
+  /// votes together reach [#SKIPS_PERCENT].
   private static final int SAFE_WITH_SKIPS_PERCENT = 20;
+
   private static final int SKIPS_PERCENT = 60;
 
   private final long slot;
@@ -46,6 +54,7 @@ final class SlotVotes {
     return ranks;
   }
 
+  /// Adds a vote, unless it repeats or conflicts with an earlier vote of the same validator.
   CastVotes.Joining add(int rank, VoteMessage message) {
     CastVotes.Joining joining =
         voters.computeIfAbsent(rank, _ -> new CastVotes()).add(message.vote());
@@ -61,10 +70,10 @@ final class SlotVotes {
     return Optional.ofNullable(tallies.get(new Vote(kind, slot, block)));
   }
 
-  /// Aggregates a certificate if enough stake has voted. Signatures are verified only once the
-  /// stake of all votes, verified or not, reaches the threshold.
+  /// Aggregates a certificate if enough stake has voted for it. Signatures are verified only once
+  /// the claimed stake reaches the certificate's threshold.
   ///
-  /// @param forged receives the votes with invalid signatures, by rank
+  /// @param forged receives the votes found to have invalid signatures, keyed by the voter's rank
   Optional<Certificate> certify(
       CertificateKind kind, Optional<Hash> block, Map<Integer, Vote> forged) {
     List<VoteTally> contributing = new ArrayList<>();
@@ -112,10 +121,11 @@ final class SlotVotes {
     tally.verify().forEach(rank -> forged.put(rank, tally.vote()));
   }
 
-  /// Emits the safe-to-notarize and safe-to-skip events that now hold. They apply only after this
-  /// node has voted in the slot.
+  /// Appends the safe-to-notarize and safe-to-skip events whose conditions have become true. There
+  /// are none until this node has voted in the slot.
   ///
   /// @param rank this node's rank
+  /// @param forged receives the votes found to have invalid signatures, keyed by the voter's rank
   void checkFallbacks(int rank, List<PoolEvent> events, Map<Integer, Vote> forged) {
     CastVotes own = voters.get(rank);
     if (own == null || !own.hasVoted()) {
@@ -158,6 +168,8 @@ final class SlotVotes {
             && isAtLeast(stake + skipStake(), SKIPS_PERCENT));
   }
 
+  /// Returns whether enough stake has voted to skip, or for blocks other than the one with the most
+  /// stake.
   private boolean isSafeToSkip() {
     long all = notarizations().mapToLong(VoteTally::claimedStake).sum();
     long largest = notarizations().mapToLong(VoteTally::claimedStake).max().orElse(0);

@@ -22,7 +22,7 @@ import org.vexor.votor.message.VoteMessage;
 /// Holds votes and certificates from the last finalized slot on, and derives [PoolEvent]s from
 /// them. Not thread-safe.
 public final class VotePool {
-  /// How far a vote may be ahead of the highest certified slot.
+  /// The number of slots by which a vote may be ahead of the highest slot that has a certificate.
   private static final int MAX_SLOTS_AHEAD = 40;
 
   private final int shredVersion;
@@ -32,9 +32,11 @@ public final class VotePool {
   private final CertificateStore certificates;
   private final List<PoolEvent> events = new ArrayList<>();
 
-  /// @param ranks the validator set by slot, or empty while unknown
-  /// @param self this node, whose own votes determine the fallback events
-  /// @param root a finalized block, with a negative slot if none is known
+  /// Creates an empty pool.
+  ///
+  /// @param ranks returns the validator set for a slot, or empty if it is not known yet
+  /// @param self this node's identity; safe-to-notarize and safe-to-skip events depend on its votes
+  /// @param root the last finalized block, or one with a negative slot if none is known
   public VotePool(
       int shredVersion, LongFunction<Optional<RankMap>> ranks, Pubkey self, BlockRef root) {
     this.shredVersion = shredVersion;
@@ -104,8 +106,8 @@ public final class VotePool {
                     slotVotes.ranks().validators().get(rank).identity(), forgedVote)));
   }
 
-  /// Returns whether a certificate would be new and useful. A notarize certificate supersedes
-  /// notarize-fallback.
+  /// Returns whether the pool still needs a certificate of this kind for the vote's slot and block.
+  /// A notarize certificate makes a notarize-fallback certificate unnecessary.
   private boolean isNeeded(CertificateKind kind, Vote vote) {
     return vote.slot() > certificates.root().slot()
         && !certificates.has(kind, vote.slot(), vote.blockId())
@@ -124,14 +126,18 @@ public final class VotePool {
         : verdict;
   }
 
-  /// Verifies and adds a certificate from another source, such as a block footer.
+  /// Verifies and adds a certificate that did not arrive as a datagram, such as one from a block
+  /// footer.
   public PoolVerdict add(Certificate certificate) {
     PoolVerdict verdict = look(certificate.kind(), certificate.slot(), certificate.blockId());
     return verdict == PoolVerdict.TAKEN ? check(certificate) : verdict;
   }
 
-  /// Returns [PoolVerdict#TAKEN] if such a certificate would be new, so that callers can avoid
-  /// parsing its signature.
+  /// Checks whether a certificate would be new, without adding it, so that callers can avoid
+  /// parsing the signature of one that is not.
+  ///
+  /// @return [PoolVerdict#TAKEN] if it would be new, otherwise [PoolVerdict#KNOWN] or
+  ///   [PoolVerdict#TOO_OLD]
   public PoolVerdict look(CertificateKind kind, long slot, Optional<Hash> block) {
     long root = certificates.root().slot();
     if (slot <= root) {
@@ -167,7 +173,7 @@ public final class VotePool {
     return certificates.root();
   }
 
-  /// Whether `slot` can be built on `parent`.
+  /// Returns whether `parent` is a valid parent for a block in `slot`.
   public boolean isReady(long slot, BlockRef parent) {
     return certificates.isReady(slot, parent);
   }

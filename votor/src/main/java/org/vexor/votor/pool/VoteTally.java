@@ -11,8 +11,9 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.votor.message.VoteMessage;
 
-/// The validators that cast one particular vote. Their signatures stay unverified until [#verify]
-/// is called.
+/// Collects the validators that cast the same vote, and sums their stake. Validators are identified
+/// by rank, their index in the validator set. Their signatures stay unverified until [#verify] is
+/// called.
 final class VoteTally {
   private final Vote vote;
   private final RankMap ranks;
@@ -61,9 +62,10 @@ final class VoteTally {
     return aggregate;
   }
 
-  /// Verifies the pending signatures as one aggregate, and individually only if that fails.
+  /// Verifies the pending signatures as one aggregate, and individually only if that fails. Votes
+  /// with invalid signatures are discarded.
   ///
-  /// @return the ranks with invalid signatures, whose votes are discarded
+  /// @return the ranks of the validators whose signatures are invalid
   List<Integer> verify() {
     if (pending.isEmpty()) {
       return List.of();

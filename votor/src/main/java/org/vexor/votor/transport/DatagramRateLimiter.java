@@ -2,12 +2,13 @@ package org.vexor.votor.transport;
 
 import org.vexor.base.TokenBucket;
 
-/// The datagram rate limit of one inbound connection. Not thread-safe.
+/// Enforces the datagram rate limit of one inbound connection. Not thread-safe.
 final class DatagramRateLimiter {
-  /// Enough for the regular messages of each slot plus retransmissions.
+  /// The rate limit, which is enough for the regular messages of each slot plus retransmissions.
   private static final int PER_SECOND = 50;
 
-  /// The connection is closed once the excess amounts to this many seconds of allowance.
+  /// The size of the budget for dropped datagrams, in seconds of traffic at the rate limit. The
+  /// budget refills at that rate, and the connection is closed when it is overdrawn.
   private static final int FLOOD_SECONDS = 10;
 
   private final TokenBucket accepted;

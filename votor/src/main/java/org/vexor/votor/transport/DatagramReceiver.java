@@ -9,6 +9,6 @@ public interface DatagramReceiver {
   /// Handles a datagram.
   ///
   /// @param sender the peer's authenticated identity
-  /// @param datagram owned by the receiver from now on
+  /// @param datagram the payload, which the receiver may keep or modify
   void received(Pubkey sender, byte[] datagram);
 }

@@ -3,16 +3,16 @@ package org.vexor.votor.transport;
 import java.util.Optional;
 import org.vexor.quic.CloseReason;
 
-/// The application close codes of a Votor connection. The ordinal and the name are sent on the
-/// wire.
+/// The reasons for closing a Votor connection. The ordinal is sent as the QUIC application error
+/// code, and the name as the reason phrase.
 public enum VotorClose {
-  /// Closed without an error.
+  /// The connection was closed without an error.
   NORMAL_CLOSE,
 
   /// The peer's address has changed.
   PEER_MOVED,
 
-  /// The certificate has no Ed25519 key.
+  /// The peer's TLS certificate has no Ed25519 key.
   INVALID_IDENTITY,
 
   /// The peer is not in the validator set.
@@ -37,8 +37,8 @@ public enum VotorClose {
     return ordinal();
   }
 
-  /// Returns the peer's close code, or empty if the connection did not end with a known application
-  /// close.
+  /// Returns the reason that the peer gave for closing a connection, or empty if the peer did not
+  /// close it with one of these codes.
   public static Optional<VotorClose> of(CloseReason reason) {
     return reason.kind() == CloseReason.Kind.PEER_APPLICATION
             && reason.code() >= 0

@@ -22,27 +22,32 @@ import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
-/// Keeps an outbound connection to each peer and sends datagrams on it. As a keep-alive, the last
-/// datagram is repeated after two idle seconds; a connection that has sent nothing yet may time
-/// out, and is then reopened. Thread-safe.
+/// The Votor client: keeps an outbound QUIC connection to each peer and sends datagrams on it. As a
+/// keep-alive, a connection repeats its last datagram after two idle seconds. A connection that has
+/// sent nothing yet may time out, and is then reopened. Thread-safe.
 public final class VotorDialler implements AutoCloseable {
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(500);
 
-  /// Upper bound of the randomized backoff between failed attempts. Hundreds of simultaneous
-  /// handshakes can all time out, and would again if they were retried together.
+  /// The upper bound of the randomized backoff between failed connection attempts. Hundreds of
+  /// simultaneous handshakes can all time out, and would time out again if they were retried
+  /// together.
   private static final Duration MAX_RECONNECT_DELAY = Duration.ofSeconds(10);
 
-  /// Delay after the peer has closed the connection, which matches the duration of a ban.
+  /// The delay before reconnecting to a peer that has closed the connection. It equals the duration
+  /// of a ban by [VotorServer].
   private static final Duration REJECTED_RECONNECT_DELAY = Duration.ofSeconds(10);
 
-  /// Well below the idle timeout of 5 s.
+  /// The idle time after which a keep-alive is sent. It is well below the QUIC idle timeout of 5 s.
   private static final long KEEP_ALIVE_IDLE_NS = 2_000_000_000L;
 
   private static final Duration KEEP_ALIVE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final QuicClient endpoint;
   private final Timer timer;
+
+  /// Limits the number of concurrent handshakes.
   private final Turns handshakes;
+
   private final Backoff backoff =
       new Backoff(RECONNECT_DELAY, MAX_RECONNECT_DELAY, new SecureRandom());
   private final Consumer<Pubkey> opened;
@@ -60,17 +65,18 @@ public final class VotorDialler implements AutoCloseable {
         QuicClient.bind(loops.transport(), local, 1, VotorQuic.tls(identity), VotorQuic.OPTIONS);
   }
 
-  /// Binds the client port. No connection is opened before [#peers].
+  /// Binds the client port. No connection is opened until [#peers] is called.
   ///
-  /// @param opened called on an event loop whenever a connection is established
+  /// @param opened called on an event loop with the peer's identity whenever a connection is
+  ///   established
   /// @throws IllegalStateException if the address cannot be bound
   public static VotorDialler bind(
       PortLoops loops, InetSocketAddress local, Keypair identity, Consumer<Pubkey> opened) {
     return new VotorDialler(loops, local, identity, opened);
   }
 
-  /// Sets the peers: connects to new ones, and disconnects from those that were removed or have
-  /// moved.
+  /// Replaces the set of peers. Connects to new peers, disconnects from removed ones, and
+  /// reconnects to those whose address has changed.
   public void peers(Map<Pubkey, InetSocketAddress> addresses) {
     links.forEach(
         (peer, link) -> {
@@ -88,7 +94,7 @@ public final class VotorDialler implements AutoCloseable {
         });
   }
 
-  /// Sends a datagram to all connected peers. It is not queued for the others.
+  /// Sends a datagram to all connected peers. Peers that are not connected miss it.
   public void broadcast(byte[] datagram) {
     links.values().forEach(link -> link.send(ByteBuffer.wrap(datagram)));
   }
@@ -103,7 +109,7 @@ public final class VotorDialler implements AutoCloseable {
     return (int) links.values().stream().filter(link -> link.connection.isPresent()).count();
   }
 
-  /// Whether the connection to a peer is open.
+  /// Returns whether the connection to `peer` is open.
   public boolean isReachable(Pubkey peer) {
     Link link = links.get(peer);
     return link != null && link.connection.isPresent();
@@ -114,7 +120,7 @@ public final class VotorDialler implements AutoCloseable {
     return Optional.ofNullable(links.get(peer)).flatMap(link -> link.lastClose);
   }
 
-  /// Returns the number of datagrams accepted by QUIC.
+  /// Returns the number of datagrams that QUIC connections have accepted for sending.
   public long sent() {
     return sent.sum();
   }
@@ -125,7 +131,7 @@ public final class VotorDialler implements AutoCloseable {
     return unsent.sum();
   }
 
-  /// The last datagram sent to a peer.
+  /// A datagram and the time at which it was sent.
   private record Sent(ByteBuffer datagram, long atNs) {}
 
   /// The connection to one peer, with its reconnect state.
@@ -136,7 +142,7 @@ public final class VotorDialler implements AutoCloseable {
     private volatile Optional<VotorClose> lastClose = Optional.empty();
     private volatile Optional<Sent> last = Optional.empty();
 
-    /// Consecutive failed attempts.
+    /// The number of consecutive failed connection attempts.
     private volatile int failures;
 
     private Link(Pubkey peer, InetSocketAddress address) {
@@ -183,8 +189,8 @@ public final class VotorDialler implements AutoCloseable {
       }
     }
 
-    /// Netty cannot send a QUIC PING, so this repeats the last message, which the peer drops as a
-    /// duplicate.
+    /// Sends a keep-alive if the connection is idle, and schedules the next check. Netty cannot
+    /// send a QUIC PING, so this repeats the last message, which the peer drops as a duplicate.
     private void keepAlive(QuicConnection open) {
       if (!connection.equals(Optional.of(open))) {
         return;

@@ -9,12 +9,13 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.crypto.Keypair;
 
-/// The QUIC and TLS settings shared by the client and the server.
+/// The QUIC and TLS settings shared by the Votor client and server.
 final class VotorQuic {
 
   private static final int PACKET_BYTES = 1_280;
   private static final int DATAGRAM_QUEUE_CAPACITY = 1_024;
 
+  /// Datagrams only: no streams, no path MTU discovery and no connection migration.
   static final EndpointOptions OPTIONS =
       EndpointOptions.DEFAULT
           .withIdleTimeout(Duration.ofSeconds(5))
@@ -25,6 +26,8 @@ final class VotorQuic {
 
   private VotorQuic() {}
 
+  /// Returns TLS options that present `identity` and accept any peer key. The caller must check the
+  /// peer's key.
   static TlsOptions tls(Keypair identity) {
     Ed25519Key key = Ed25519Key.of(identity.publicKey().bytes());
     return TlsOptions.of(TlsOptions.SOLANA_VOTOR)

@@ -26,7 +26,8 @@ import org.vexor.solana.crypto.Keypair;
 public final class VotorServer implements AutoCloseable {
   private static final int MAX_PEERS = 2_000;
 
-  /// Two, so that a restarted node can connect before its old connection times out.
+  /// Two connections are allowed, so that a restarted peer can connect before its old connection
+  /// times out.
   private static final int MAX_CONNECTIONS_PER_PEER = 2;
 
   private static final long BAN_NS = 10_000_000_000L;
@@ -59,14 +60,16 @@ public final class VotorServer implements AutoCloseable {
             1,
             VotorQuic.tls(identity),
             VotorQuic.OPTIONS,
-            // Many validators may share an address, so the limit is per identity instead.
+            // Many validators may share an IP address, so the per-address limit equals the total.
+            // The admit method limits the connections per identity instead.
             ConnectionLimits.DEFAULT.withConnections(maxConnections, maxConnections),
             new Application.Callbacks(_ -> new Inbound()));
   }
 
   /// Binds the port and starts accepting connections.
   ///
-  /// @param isExpected decides which identities are admitted; called on event loops
+  /// @param isExpected returns whether a peer with the given identity may connect; called on event
+  ///   loops
   /// @throws IllegalStateException if the address cannot be bound
   public static VotorServer start(
       PortLoops loops,
@@ -92,7 +95,7 @@ public final class VotorServer implements AutoCloseable {
     connection.close(why.code(), why.name());
   }
 
-  /// Registers the connection, or returns the reason to reject it.
+  /// Registers the connection and returns empty, or returns the reason for rejecting it.
   private Optional<VotorClose> admit(Pubkey peer, QuicConnection connection) {
     if (!isExpected.test(peer)) {
       return Optional.of(VotorClose.NOT_ADMITTED);
@@ -185,7 +188,7 @@ public final class VotorServer implements AutoCloseable {
     return dropped.sum();
   }
 
-  /// Returns the number of connections that this server closed for a reason.
+  /// Returns the number of connections that this server has closed with the given reason.
   public long closed(VotorClose why) {
     return Optional.ofNullable(closed.get(why)).map(LongAdder::sum).orElse(0L);
   }

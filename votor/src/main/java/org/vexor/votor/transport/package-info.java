@@ -1,10 +1,10 @@
-/// Votor's QUIC transport, compatible with agave-votor-transport. Connections are one-way and carry
-/// only datagrams, from a [VotorDialler] to a [VotorServer]. Both ends are authenticated by the
-/// Ed25519 key in their TLS certificate.
+/// Votor's QUIC transport, compatible with the agave-votor-transport crate. Connections are one-way
+/// and carry only datagrams, from a [VotorDialler] to a [VotorServer]. Both ends are authenticated
+/// by the Ed25519 key in their TLS certificate.
 ///
 /// The server admits only expected identities and limits each connection to 50 datagrams per
-/// second; sustained excess closes it with a [VotorClose] code. Both classes are thread-safe, and
-/// run their callbacks on event loops.
+/// second. It closes a connection that keeps exceeding the limit with [VotorClose#FLOODING]. The
+/// dialler and the server are thread-safe, and run their callbacks on event loops.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.votor.transport;

@@ -11,6 +11,6 @@ public enum Admission {
   /// The vote conflicts with an earlier one.
   CONTRADICTING,
 
-  /// The slot is at or below the finalized root, where the history is no longer kept.
+  /// The vote's slot is at or below the last finalized slot, for which no more votes are allowed.
   TOO_OLD
 }

@@ -5,6 +5,6 @@ import org.vexor.solana.certificate.Vote;
 /// Signs and sends votes after they have been recorded in the vote history.
 @FunctionalInterface
 public interface Ballots {
-  /// Called once per vote, on the [Voter]'s thread.
+  /// Signs and sends a vote. Called once per vote, on the [Voter]'s thread.
   void cast(Vote vote);
 }

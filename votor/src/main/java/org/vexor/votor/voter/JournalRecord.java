@@ -12,13 +12,14 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 
-/// The 64-byte little-endian records of a vote history file.
+/// Encodes and decodes the records of a vote history file. Each has 64 bytes and is little-endian.
+/// There are two kinds:
 ///
-/// - Header: `VXVOTR01`, root slot u64, vote account (32 bytes).
-/// - Vote: type u64, slot u64, block id (32 bytes, or zeros).
+/// - Header: the magic `VXVOTR01`, the root slot (u64) and the vote account (32 bytes).
+/// - Vote: the type (u64), the slot (u64) and the block ID (32 bytes, zeros if the vote has none).
 ///
-/// Both end with a checksum: the first 16 bytes of the SHA-256 of the vote account and the
-/// preceding 48 bytes.
+/// These 48 bytes of payload are followed by a checksum: the first 16 bytes of SHA-256(vote
+/// account, payload).
 final class JournalRecord {
   static final int LENGTH = 64;
 

@@ -12,7 +12,7 @@ import org.vexor.solana.certificate.Vote;
 
 /// Records the votes of one vote account, to prevent equivocation across restarts. Not thread-safe.
 public final class VoteHistory implements AutoCloseable {
-  /// The number of records above which the file is compacted.
+  /// When the root advances, the file is compacted if it has more than this many vote records.
   private static final int COMPACTION_THRESHOLD = 512;
 
   private final Optional<VoteJournal> journal;
@@ -50,7 +50,8 @@ public final class VoteHistory implements AutoCloseable {
     return joining;
   }
 
-  /// Checks a vote against the history and, if it is admitted, syncs it to disk before returning.
+  /// Checks a vote against the history. An admitted vote is recorded, and synced to disk before
+  /// this method returns.
   ///
   /// @throws IOException if the write fails; neither this nor any other vote may be sent until the
   ///   history is reopened
@@ -58,7 +59,7 @@ public final class VoteHistory implements AutoCloseable {
     if (vote.slot() <= root) {
       return Admission.TOO_OLD;
     }
-    // Record in memory first: a failed write may still have reached the disk.
+    // Record the vote in memory first, because a write that fails may still have reached the disk.
     return switch (remember(vote)) {
       case REPEATED -> Admission.REPEATED;
       case CONTRADICTING -> Admission.CONTRADICTING;
@@ -81,20 +82,22 @@ public final class VoteHistory implements AutoCloseable {
     return List.copyOf(votes);
   }
 
-  /// Returns the root slot; no votes are admitted at or below it.
+  /// Returns the root, the last finalized slot, or -1 if none is known. No votes are admitted at or
+  /// below it.
   public long root() {
     return root;
   }
 
   /// Advances the root to a finalized slot, and discards the votes below it.
   ///
-  /// @throws IOException as for [#admit]
+  /// @throws IOException if compacting the file fails; no vote may be sent until the history is
+  ///   reopened
   public void finish(long slot) throws IOException {
     if (slot <= root) {
       return;
     }
     root = slot;
-    // Keep the root's own votes, which determine how to vote in the next slot.
+    // Keep the votes in the root slot itself, which determine how to vote in the next slot.
     bySlot.headMap(slot).clear();
     votes.removeIf(vote -> vote.slot() < slot);
     if (journal.isPresent() && journal.get().records() > COMPACTION_THRESHOLD) {

@@ -34,6 +34,7 @@ final class VoteJournal implements AutoCloseable {
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
+  /// Locks and reads the journal of a vote account, creating the directory and file if necessary.
   static VoteJournal open(Path directoryPath, Pubkey voteAccount) throws IOException {
     DurableFile.createDirectories(directoryPath);
     Path file = directoryPath.resolve(voteAccount + ".votor-history");
@@ -93,7 +94,8 @@ final class VoteJournal implements AutoCloseable {
                 + file
                 + " is corrupt before its last record, so past votes cannot be recovered");
       }
-      // Only the last write can be torn, and its vote was never sent.
+      // An invalid last record is tolerated: a crash interrupted its write, so its vote was never
+      // sent.
       sawInvalid = vote.isEmpty();
       vote.filter(each -> each.slot() >= root).ifPresent(votes::add);
       records = sawInvalid ? records : index;
@@ -107,17 +109,18 @@ final class VoteJournal implements AutoCloseable {
     long at = index * JournalRecord.LENGTH;
     while (recordBytes.hasRemaining()
         && channel.read(recordBytes, at + recordBytes.position()) >= 0) {
-      // A short read leaves zeros, which fail the checksum.
+      // Read until the record is complete. At the end of the file, the rest stays zero and fails
+      // the checksum.
     }
     return recordBytes.array();
   }
 
-  /// Returns the votes at or above the root that were read on opening.
+  /// Returns the votes at or above the root slot that the file held when it was opened.
   List<Vote> votes() {
     return votes;
   }
 
-  /// Returns the root slot in the header.
+  /// Returns the root (last finalized) slot in the header, or -1 if none has been recorded.
   long root() {
     return root;
   }
@@ -139,12 +142,13 @@ final class VoteJournal implements AutoCloseable {
     channel.force(true);
   }
 
-  /// Atomically replaces the file with one that holds only `kept`.
+  /// Compacts the file: atomically replaces it with one that holds only `newRoot` and the votes in
+  /// `kept`.
   void rewrite(long newRoot, List<Vote> kept) throws IOException {
     ByteBuffer all = ByteBuffer.allocate((kept.size() + 1) * JournalRecord.LENGTH);
     all.put(JournalRecord.header(newRoot, voteAccount));
     kept.forEach(vote -> all.put(JournalRecord.vote(vote, voteAccount)));
-    channel.close(); // after a failure, appending must fail instead of writing to a replaced file
+    channel.close(); // If the replacement fails, later appends must fail too.
     DurableFile.replace(file, all.array());
     channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
     root = newRoot;

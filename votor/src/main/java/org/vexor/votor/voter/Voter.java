@@ -17,26 +17,39 @@ import org.vexor.solana.certificate.VoteKind;
 import org.vexor.votor.pool.PoolEvent;
 import org.vexor.votor.pool.VotePool;
 
-/// Applies Votor's voting rules. It trusts that reported blocks are valid; executing them is up to
-/// the caller. Not thread-safe.
+/// Applies Votor's voting rules. It trusts that the blocks reported to it are valid; executing them
+/// is up to the caller. Not thread-safe.
 ///
-/// It votes to notarize a window's first block once its parent is ready, and any other block once
-/// it has voted for the previous one or that one is finalized. It votes to finalize once the block
-/// has a notarize certificate. After a timeout it votes to skip the rest of the window.
+/// A leader window is the four consecutive slots of one leader. The voter votes:
+///
+/// - to notarize the first block of a window, once the pool accepts the block's parent as valid
+/// - to notarize any other block, once it has voted for the parent in the previous slot or that
+///   parent is finalized
+/// - to finalize a block that it voted for, once the block has a notarize certificate
+/// - to skip all slots of a window in which it has not voted, once one of them times out
 public final class Voter {
   private final VoteHistory history;
   private final VotePool pool;
   private final LongUnaryOperator slotTimeNs;
   private final Ballots ballots;
+
+  /// The slot after the initial root. It is treated like the first slot of a window.
   private final long firstSlot;
+
   private final WindowTimeouts timeouts = new WindowTimeouts();
+
+  /// Maps each complete block that is not yet finalized to its parent.
   private final Map<BlockRef, BlockRef> parents = new HashMap<>();
+
   private final Set<BlockRef> notarized = new HashSet<>();
   private final Set<BlockRef> safeToNotarize = new HashSet<>();
   private boolean standsStill;
   private Optional<IOException> failure = Optional.empty();
 
-  /// @param slotTimeNs the slot duration by slot
+  /// Creates a voter that starts after the pool's last finalized block.
+  ///
+  /// @param slotTimeNs returns the duration of a slot, in nanoseconds
+  /// @param ballots signs and sends the votes
   public Voter(VoteHistory history, VotePool pool, LongUnaryOperator slotTimeNs, Ballots ballots) {
     this.history = history;
     this.pool = pool;
@@ -45,7 +58,7 @@ public final class Voter {
     this.firstSlot = pool.root().slot() + 1;
   }
 
-  /// Reports a complete, valid block.
+  /// Notifies the voter that a block is complete and valid, so that it may vote for it.
   public void blockComplete(BlockRef block, BlockRef parent) {
     if (block.slot() > pool.root().slot()) {
       parents.put(block, parent);
@@ -83,7 +96,8 @@ public final class Voter {
     }
   }
 
-  /// Votes to skip the windows whose timeouts have expired.
+  /// Processes expired timeouts. If this node has not voted in a slot that timed out, it votes to
+  /// skip the rest of that window.
   public void tick(long nowNs) {
     for (long slot : timeouts.expire(nowNs)) {
       if (slot > pool.root().slot() && !history.of(slot).hasVoted()) {
@@ -92,7 +106,8 @@ public final class Voter {
     }
   }
 
-  /// Sets whether the cluster is in a standstill, which lengthens the timeouts.
+  /// Sets whether the cluster is in a standstill, a period in which no blocks are finalized. During
+  /// a standstill, the timeouts grow with each window.
   public void standsStill(boolean standstill) {
     standsStill = standstill;
   }
@@ -117,7 +132,8 @@ public final class Voter {
     if (slot % Windows.SLOTS == 0 || slot == firstSlot) {
       return pool.isReady(slot, parent);
     }
-    // The parent may have been finalized although it arrived too late for our vote.
+    // A finalized parent also qualifies, because it may have arrived too late for this node to vote
+    // for it.
     return parent.slot() == slot - 1
         && (parent.equals(pool.root())
             || history.of(parent.slot()).notarized().equals(Optional.of(parent.id())));
@@ -132,6 +148,7 @@ public final class Voter {
     }
   }
 
+  /// Votes to skip each slot in the window of `slot` in which this node has not voted yet.
   private void skipWindow(long slot) {
     long first = Math.max(Windows.firstSlot(slot), pool.root().slot() + 1);
     for (long each = first; each <= Windows.lastSlot(slot); each++) {
@@ -141,8 +158,9 @@ public final class Voter {
     }
   }
 
-  /// Casts the pending notarize-fallback votes. Except in a window's first slot, the block and its
-  /// certified parent must be known first.
+  /// Casts notarize-fallback votes for the blocks that are safe to notarize. A block that is not
+  /// the first of its window must wait until it is complete and the pool accepts its parent as
+  /// valid.
   private void tryNotarizeFallback() {
     for (BlockRef block : List.copyOf(safeToNotarize)) {
       BlockRef parent = parents.get(block);
@@ -155,6 +173,7 @@ public final class Voter {
     }
   }
 
+  /// Records and casts a vote if the history admits it, and returns whether it was cast.
   private boolean vote(Vote vote) {
     if (failure.isPresent()) {
       return false;

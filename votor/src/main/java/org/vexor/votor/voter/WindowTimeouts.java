@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Tracks the block timeouts of leader windows. A window's timers start when its parent is ready.
+/// Tracks the deadline for the block of each slot in a leader window. The deadlines of a window are
+/// one slot duration apart, and are set when the window has a valid parent block.
 final class WindowTimeouts {
-  /// Allowance for a block's propagation, in addition to the slot duration.
+  /// The time allowed for a block's propagation, in addition to the slot duration.
   private static final long BASE_TIMEOUT_NS = 400_000_000;
 
-  /// Growth of the allowance per window during a standstill.
+  /// The factor by which [#BASE_TIMEOUT_NS] grows with each window during a standstill, a period in
+  /// which no blocks are finalized.
   private static final double GROWTH = 1.05;
 
   private static final long MAX_TIMEOUT_NS = 3_600_000_000_000L;
@@ -30,10 +32,10 @@ final class WindowTimeouts {
     }
   }
 
-  /// Starts a window's timers, unless they are already running.
+  /// Sets the deadlines of the window that begins at `firstSlot`, unless they are already set.
   ///
-  /// @param stalledWindows the number of windows since the last finalized block during a
-  ///   standstill, otherwise 0
+  /// @param stalledWindows during a standstill, the number of windows since the last finalized
+  ///   block; otherwise 0
   void start(long firstSlot, long slotNs, long stalledWindows, long nowNs) {
     double timeoutNs = BASE_TIMEOUT_NS * Math.pow(GROWTH, (double) stalledWindows);
     long endNs = nowNs + slotNs + (long) Math.min(timeoutNs, MAX_TIMEOUT_NS);

@@ -1,5 +1,5 @@
 /// Votor's voting rules and double-vote protection. [Voter] turns blocks, pool events and timeouts
-/// into votes, and [VoteHistory] admits each one before it is sent.
+/// into votes, and [VoteHistory] checks and records each vote before it is sent.
 ///
 /// A vote is synced to disk before it leaves the process, and a recorded vote counts as sent, so no
 /// crash can cause equivocation. The rules are those of the Alpenglow white paper 1.1, with the

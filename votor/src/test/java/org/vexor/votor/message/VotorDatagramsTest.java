@@ -108,7 +108,8 @@ final class VotorDatagramsTest {
     assertEquals(new Refused(why), VotorDatagrams.read(datagram));
   }
 
-  /// The fixture holds u16 length-prefixed datagrams, and the JSON file describes each.
+  /// Checks messages that Agave generated. `votor.datagrams` holds the datagrams, each preceded by
+  /// its length as a u16, and `votor.json` describes each of them.
   @Test
   void agaveMessagesVerifyAndRoundTrip() throws IOException {
     JsonNode lines = new JsonMapper().readTree(Fixtures.solanaBytes("alpenglow/votor.json"));

@@ -139,8 +139,10 @@ final class VotePoolTest {
                 Map.of())));
   }
 
-  /// The white paper's thresholds. Safe to notarize: 40%, or 20% that reach 60% with skips. Safe to
-  /// skip: 40% that did not vote for the leading block.
+  /// Checks the thresholds of the Alpenglow white paper, with five validators of 20% stake each. A
+  /// block is safe to notarize if 40% voted for it, or if 20% did and they reach 60% together with
+  /// the skip votes. A slot is safe to skip if 40% voted to skip it or for blocks other than the
+  /// leading one.
   @Test
   void emitsFallbackEventsAtThresholds() {
     assertEquals(PoolVerdict.TAKEN, vote(0, NOTARIZE));

@@ -11,8 +11,10 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 
-/// A process that tries different votes in each run, and prints those that its history admits to
-/// standard output.
+/// A program that tries to cast votes that conflict with those of its earlier runs. It prints each
+/// vote that its [VoteHistory] admits to standard output, which stands in for the network.
+///
+/// The arguments are the history directory, the vote account and the number of the run.
 final class EquivocatingVoter {
   private EquivocatingVoter() {}
 

@@ -43,7 +43,8 @@ final class VoteHistoryTest {
     assertEquals(expected, history.admit(vote), vote::toString);
   }
 
-  /// A version 1 file with a notarize vote for slot 10 and a skip vote for slot 11.
+  /// The hex dump of a history file in format version 1, with a notarize vote for slot 10 and a
+  /// skip vote for slot 11.
   private static final String VERSION_1 =
       "5658564f54523031ffffffffffffffff070707070707070707070707070707070707070707070707"
           + "0707070707070707187d4939350fb469f61fcec3b6af9baa01000000000000000a00000000000000"
