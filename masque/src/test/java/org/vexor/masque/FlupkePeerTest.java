@@ -63,20 +63,23 @@ import tech.kwik.flupke.Http3Client;
 import tech.kwik.flupke.HttpStream;
 import tech.kwik.flupke.server.Http3ApplicationProtocolFactory;
 
-/// Interoperability with flupke (HTTP/3 on kwik). It does not support HTTP Datagrams, so all
-/// payloads travel in DATAGRAM capsules (RFC 9297 §3).
+/// Tests our client and proxy against flupke, a third-party HTTP/3 library built on the kwik QUIC
+/// stack. flupke does not support HTTP Datagrams, so all payloads travel in DATAGRAM capsules (RFC
+/// 9297 §3).
 @EnabledOnOs(OS.LINUX)
 final class FlupkePeerTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
   private static final int LENGTH = 1_200;
   private static final int TIMEOUT_SECONDS = 20;
 
-  /// Capsule type DATAGRAM (RFC 9297 §3.5), a two-byte length and context ID 0 (RFC 9298).
+  /// The bytes before the payload of a capsule: one for the type DATAGRAM (RFC 9297 §3.5), two for
+  /// the length, and one for context ID 0 (RFC 9298).
   private static final int CAPSULE_HEADER = 4;
 
   private static final int TWO_BYTES = 0x4000;
 
-  /// kwik allows no streams by default.
+  /// The stream limit of the flupke server. It must be set, because kwik allows no streams by
+  /// default.
   private static final int STREAMS = 10;
 
   private static final int WINDOW = 1 << 16;
@@ -226,7 +229,8 @@ final class FlupkePeerTest {
     server.registerApplicationProtocol(
         HttpVersion.HTTP_3.alpn(),
         new Http3ApplicationProtocolFactory(
-            (_, _) -> {}, // Sets no status, so that the extension responds.
+            // The request handler sets no status, so that the CONNECT-UDP extension responds.
+            (_, _) -> {},
             Map.of("connect-udp", _ -> FlupkePeerTest::grant)));
     server.start();
     lab.register(server, ServerConnector::close);

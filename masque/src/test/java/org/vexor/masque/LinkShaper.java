@@ -2,19 +2,22 @@ package org.vexor.masque;
 
 import java.util.concurrent.TimeUnit;
 
-/// Models the serialization delay of one direction of a link. Thread-safe.
+/// Models the bandwidth of one direction of a network link, by computing how long each transmission
+/// takes. Thread-safe.
 final class LinkShaper {
   private long bitsPerSecond;
   private long freeNs = System.nanoTime();
 
-  /// @param bits bits per second; 0 for unlimited
+  /// Sets the bandwidth.
+  ///
+  /// @param bits the bandwidth in bits per second, or 0 for unlimited
   synchronized void rate(long bits) {
     bitsPerSecond = bits;
   }
 
-  /// Queues bytes for transmission.
+  /// Accounts for the transmission of `bytes` bytes, after all earlier ones.
   ///
-  /// @return nanoseconds until they have been transmitted
+  /// @return the nanoseconds from now until they have been transmitted
   synchronized long transmit(int bytes) {
     long nowNs = System.nanoTime();
     if (bitsPerSecond == 0) {

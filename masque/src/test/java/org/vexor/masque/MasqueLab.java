@@ -28,7 +28,8 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Creates HTTP/3 endpoints on loopback and closes them after the test.
+/// A test fixture that provides event loops, TLS settings and QUIC endpoints on loopback, and
+/// closes all registered resources after the test.
 public final class MasqueLab implements AutoCloseable {
   public static final TlsIdentity SERVER_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
 
@@ -45,6 +46,7 @@ public final class MasqueLab implements AutoCloseable {
     return loops;
   }
 
+  /// Returns the loopback address with port 0, for binding to an ephemeral port.
   public static InetSocketAddress anyPort() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
@@ -87,6 +89,7 @@ public final class MasqueLab implements AutoCloseable {
     return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
+  /// Spins until `condition` holds, and fails with `description` after the timeout.
   public static void await(String what, BooleanSupplier condition) {
     await(() -> what, condition);
   }

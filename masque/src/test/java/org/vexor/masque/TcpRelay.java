@@ -35,7 +35,10 @@ public final class TcpRelay implements AutoCloseable {
     server = listen(loops, port, serverPort, delay);
   }
 
-  /// Listens on loopback and relays to `serverPort`.
+  /// Starts a relay from `port` to `serverPort`, both on loopback.
+  ///
+  /// @param port the port to listen on, or 0 for an ephemeral one
+  /// @param delay the one-way latency to add
   public static TcpRelay start(EventLoopGroup loops, int port, int serverPort, Duration delay) {
     return new TcpRelay(loops, port, serverPort, delay);
   }
@@ -51,7 +54,8 @@ public final class TcpRelay implements AutoCloseable {
     return ((InetSocketAddress) server.localAddress()).getPort();
   }
 
-  /// Pauses or resumes the relay. Data is delayed rather than lost, as with TCP retransmission.
+  /// Pauses the relay if `paused` is true, and resumes it otherwise. Data is delayed rather than
+  /// lost, as it is by TCP retransmission during an outage.
   public void cut(boolean now) {
     connections.forEach(each -> each.config().setAutoRead(!now));
   }
@@ -112,7 +116,8 @@ public final class TcpRelay implements AutoCloseable {
       this.delayNs = delay.toNanos();
     }
 
-    /// Schedules a task after the delay. Each timer runs the oldest task, which preserves order.
+    /// Runs a task after the latency and the transmission of earlier data. Each timer runs the
+    /// oldest queued task rather than its own, which preserves the order.
     private void schedule(Runnable task) {
       tasks.add(task);
       long inNs = Math.max(delayNs, lastNs - System.nanoTime());
@@ -124,7 +129,8 @@ public final class TcpRelay implements AutoCloseable {
       long waitNs = line.transmit(((ByteBuf) message).readableBytes());
       if (waitNs > 0) {
         lastNs = System.nanoTime() + waitNs + delayNs;
-        // Applies backpressure through the TCP window.
+        // Stop reading until the data has been transmitted, so that TCP flow control slows the
+        // sender.
         context.channel().config().setAutoRead(false);
         var _ =
             context
@@ -162,7 +168,7 @@ public final class TcpRelay implements AutoCloseable {
           });
     }
 
-    /// `channelInactive` follows and propagates the reset.
+    /// Closes the channel. `channelInactive` then passes the reset on to the other connection.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       var _ = context.close();

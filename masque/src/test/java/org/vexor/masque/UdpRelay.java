@@ -25,7 +25,10 @@ public final class UdpRelay implements AutoCloseable {
   private final Selector selector;
   private final DatagramChannel front;
   private final SocketAddress server;
+
+  /// For each client address, the channel that forwards its datagrams to the server.
   private final Map<SocketAddress, DatagramChannel> upstreams = new HashMap<>();
+
   private final Queue<Delayed> inFlight =
       new PriorityQueue<>(Comparator.comparingLong(Delayed::dueNs));
   private final LinkShaper up = new LinkShaper();
@@ -50,13 +53,14 @@ public final class UdpRelay implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().unstarted(this::run);
   }
 
+  /// Starts a relay from `port` (0 for an ephemeral one) to `serverPort`, both on loopback.
   public static UdpRelay start(int port, int serverPort) throws IOException {
     var relay = new UdpRelay(port, serverPort);
     relay.thread.start();
     return relay;
   }
 
-  /// Starts or stops silently dropping all datagrams.
+  /// Simulates an outage: while `dropAll` is true, all datagrams are silently dropped.
   public void cut(boolean now) {
     cut = now;
   }
@@ -66,19 +70,20 @@ public final class UdpRelay implements AutoCloseable {
     rebindPending = true;
   }
 
-  /// Silently drops datagrams above this size.
+  /// Silently drops datagrams that are larger than `bytes`.
   public void limitSize(int bytes) {
     maxBytes = bytes;
   }
 
-  /// Adds a one-way delay and random loss with a probability from 0 to 1.
+  /// Adds a one-way delay, and drops each datagram with the given probability, from 0 to 1.
   public UdpRelay impair(Duration delay, double lossProbability) {
     delayNs = delay.toNanos();
     loss = lossProbability;
     return this;
   }
 
-  /// Limits the bandwidth of each direction. Datagrams that would queue too long are dropped.
+  /// Limits the bandwidth of each direction. Datagrams that would queue for more than 200 ms are
+  /// dropped.
   public UdpRelay limitBandwidth(long bitsPerSecond) {
     up.rate(bitsPerSecond);
     down.rate(bitsPerSecond);
@@ -116,6 +121,9 @@ public final class UdpRelay implements AutoCloseable {
     }
   }
 
+  /// Reads all pending datagrams from a channel and queues them for delivery.
+  ///
+  /// @param client the client that the channel belongs to, or null for the listening channel
   private void receive(DatagramChannel from, SocketAddress client, ByteBuffer buffer)
       throws IOException {
     for (SocketAddress source = from.receive(buffer.clear());

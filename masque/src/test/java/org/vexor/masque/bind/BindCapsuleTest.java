@@ -17,6 +17,7 @@ import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.packet.Endpoint;
 
+/// Tests the capsules (types 0x11 to 0x13) and the response of bound UDP.
 final class BindCapsuleTest {
   private static Optional<BindCapsule> roundTrip(BindCapsule capsule) {
     ByteBuf encoded = capsule.encode(UnpooledByteBufAllocator.DEFAULT);
@@ -25,7 +26,8 @@ final class BindCapsuleTest {
     return BindCapsule.read(type, encoded);
   }
 
-  /// The draft's layout: context, IP version, address, port.
+  /// Checks the layout of COMPRESSION_ASSIGN (type 0x11) from draft-ietf-masque-connect-udp-listen:
+  /// the context ID, the IP version (0 for no peer), the address and the port.
   @ParameterizedTest
   @CsvSource({
     "0200, 2, ",

@@ -173,7 +173,7 @@ final class CapsuleParserTest {
     if (bytes == null) {
       return;
     }
-    // The fuzzer reuses this instance.
+    // The fuzzer reuses this test instance, so discard the results of earlier runs.
     found.clear();
     try (CapsuleParser fresh = parser(64)) {
       ByteBuf in = Unpooled.wrappedBuffer(bytes);

@@ -17,10 +17,10 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Fallback to HTTP/2 when a firewall blocks UDP to the proxy.
+/// Tests that the client falls back to HTTP/2 when a firewall blocks UDP to the proxy.
 @RequiresRoot
 final class BlockedUdpTest {
-  /// The fallback must not wait for the HTTP/3 handshake timeout.
+  /// The HTTP/3 handshake timeout. The fallback to HTTP/2 must take less time than this.
   private static final Duration HANDSHAKE_TIMEOUT = ClientTimes.DEFAULT.handshake();
 
   private final TwoHosts hosts = TwoHosts.create("vxudp", VirtualHosts.Options.standard());
@@ -35,7 +35,7 @@ final class BlockedUdpTest {
                     HANDSHAKE_TIMEOUT, Duration.ofMillis(250), Duration.ofMillis(500))));
   }
 
-  /// Silently drops UDP to the proxy's port.
+  /// Adds a firewall rule that silently drops UDP packets to the proxy's port.
   private void block(int port) {
     Assumptions.assumeTrue(
         List.of("/usr/sbin/nft", "/sbin/nft", "/usr/bin/nft").stream()
@@ -51,6 +51,7 @@ final class BlockedUdpTest {
     hosts.proxySide().run("nft", "delete table inet lab");
   }
 
+  /// Waits until the client is in `phase` over `version`, and returns the milliseconds that took.
   private static long awaitPhaseMillis(MasqueClient client, Phase phase, HttpVersion version) {
     long startNs = System.nanoTime();
     MasqueLab.await(

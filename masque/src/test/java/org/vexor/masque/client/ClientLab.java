@@ -41,6 +41,7 @@ abstract class ClientLab {
     return lab.register(new EchoProxy(lab, handler, port), EchoProxy::close);
   }
 
+  /// A short handshake timeout and short delays for the choice between HTTP versions.
   static final ClientTimes TIMES =
       ClientTimes.DEFAULT.withRace(
           Duration.ofSeconds(3), Duration.ofMillis(100), Duration.ofMillis(200));
@@ -92,6 +93,7 @@ abstract class ClientLab {
         () -> client.status().phase() == awaitPhase);
   }
 
+  /// Makes the proxy listen for one HTTP version.
   static void start(EchoProxy proxy, HttpVersion version) {
     if (version == HttpVersion.HTTP_3) {
       proxy.http3(Http3Options.SERVER, 100);

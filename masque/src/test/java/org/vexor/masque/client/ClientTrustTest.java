@@ -27,7 +27,7 @@ import org.vexor.quic.tls.ClientCertificate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 
-/// Server verification and client authentication.
+/// Tests that the client verifies the proxy's certificate and authenticates itself to the proxy.
 final class ClientTrustTest extends ClientLab {
   @Test
   void reportsARefusalAndRetries() {
@@ -104,7 +104,8 @@ final class ClientTrustTest extends ClientLab {
     MasqueClient unknown = client(proxy, options -> options.withVersions(version));
     UdpTunnel tunnel = unknown.open(TARGET, new TunnelRecorder());
     if (version == HttpVersion.HTTP_1_1) {
-      // With TLS 1.3 over TCP, the client sees the rejection only on its first read.
+      // With TLS 1.3 over TCP, the client learns that it was rejected only on its first read, so
+      // the tunnel fails rather than the connection attempt.
       MasqueLab.await("the loss", () -> tunnel.state() instanceof TunnelState.Lost);
     } else {
       awaitPhase(unknown, Phase.UNREACHABLE);

@@ -106,7 +106,8 @@ final class MasqueClientTest extends ClientLab {
     MasqueClient client = client(proxy, options -> options);
     var recorder = new TunnelRecorder();
     UdpTunnel tunnel = client.open(TARGET, recorder);
-    // A 1,452-byte packet less 34 bytes of overhead, the quarter stream ID and the context ID.
+    // Wait for path MTU discovery to reach 1,452 bytes. QUIC takes 34 of them, and the quarter
+    // stream ID and the context ID one each.
     MasqueLab.await("discovery", () -> tunnel.maxPayloadBytes() == 1_452 - 36);
     MasqueLab.await(
         "the server's", () -> echo.flows.getFirst().stream().maxDatagramBytes() == 1_452 - 35);

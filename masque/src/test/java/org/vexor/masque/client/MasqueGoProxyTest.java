@@ -31,7 +31,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Interoperability of our client with masque-go's proxy.
+/// Tests our client against the proxy of masque-go, a third-party implementation in Go.
 final class MasqueGoProxyTest {
   private final MasqueLab lab = new MasqueLab();
   @TempDir private Path directory;
@@ -75,6 +75,7 @@ final class MasqueGoProxyTest {
         MasqueClient::close);
   }
 
+  /// Starts a UDP echo server and returns its address as `host:port`.
   private String echo(String host) throws Exception {
     String target = host + ":" + PeerProgram.freePort();
     String bind = target.replace("localhost", "127.0.0.1");

@@ -15,7 +15,7 @@ import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Path MTU discovery with default settings, and IPv6 transport.
+/// Tests path MTU discovery with default settings, and tunnels over IPv6.
 @RequiresRoot
 final class PathWidthTest {
   private static final long RETRY_INTERVAL_NS = 50_000_000;
@@ -38,7 +38,7 @@ final class PathWidthTest {
       var recorder = new ClientLab.TunnelRecorder();
       UdpTunnel tunnel = client.open(TwoHosts.target(echo), recorder);
       ClientLab.awaitOpen(tunnel);
-      // Payloads are dropped until discovery has raised the limit.
+      // Keep resending, because payloads are dropped until path MTU discovery has raised the limit.
       var sentNs = new AtomicLong(System.nanoTime() - RETRY_INTERVAL_NS);
       MasqueLab.await(
           () -> "an echo of " + payload + " bytes: " + tunnel.counters(),

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/// A running test program built from `peers/masque-go`.
+/// A child process that runs one of the Go test programs built from `peers/masque-go`.
 final class PeerProgram implements AutoCloseable {
   private final Process process;
 
@@ -19,7 +19,7 @@ final class PeerProgram implements AutoCloseable {
     this.process = process;
   }
 
-  /// Starts the program, or skips the test if it is not built.
+  /// Starts the program, or skips the test if it is not in the directory given by `-Dvexor.peers`.
   static PeerProgram start(String program, String... arguments) throws IOException {
     Path file = Path.of(System.getProperty("vexor.peers", "/nowhere"), program);
     Assumptions.assumeTrue(

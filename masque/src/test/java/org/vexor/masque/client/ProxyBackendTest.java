@@ -14,7 +14,7 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// The proxy on the AF_XDP and io_uring backends.
+/// Tests the proxy on the AF_XDP and io_uring backends.
 @RequiresRoot
 final class ProxyBackendTest {
   private static final int DATAGRAMS = 100;

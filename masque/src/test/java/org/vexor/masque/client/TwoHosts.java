@@ -49,7 +49,7 @@ final class TwoHosts implements AutoCloseable {
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
 
-  /// Runs in the client's namespace.
+  /// The event loop for the clients' UDP ports. Its thread runs in the clients' namespace.
   private final PortLoops packets;
 
   private TwoHosts(VirtualHosts hosts) {
@@ -92,12 +92,12 @@ final class TwoHosts implements AutoCloseable {
     }
   }
 
-  /// Starts a proxy that listens on `address` and allows it as a target.
+  /// Starts a proxy that listens on `address` and allows tunnels to that address.
   MasqueProxy proxy(String address) {
     return proxy(address, Wanted.UDP);
   }
 
-  /// Starts a proxy on the given backend.
+  /// Starts such a proxy on the given I/O backend.
   MasqueProxy proxy(String address, Wanted backend) {
     var listen = new InetSocketAddress(address, 0);
     return callIn(
@@ -152,7 +152,7 @@ final class TwoHosts implements AutoCloseable {
     return UdpTarget.of(echo.getLocalAddress(), echo.getLocalPort());
   }
 
-  /// Starts a client in the client's namespace.
+  /// Starts a client in the clients' namespace, for the proxy at the given IP address and port.
   MasqueClient client(String proxy, int port, UnaryOperator<ClientOptions> change) {
     VirtualHosts.Host host = hosts.right();
     ClientOptions options =

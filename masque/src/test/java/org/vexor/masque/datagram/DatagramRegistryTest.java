@@ -18,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.capsule.Varint;
 
+/// Tests the routing of HTTP Datagrams to requests by quarter stream ID (RFC 9297). An early
+/// datagram is one that arrives before its request.
 final class DatagramRegistryTest {
   private static final EarlyLimits LIMITS = new EarlyLimits(4, 100, Duration.ofMillis(500));
 

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.vexor.masque.MasqueLab;
 
+/// Tests the staggered connection attempts to the addresses of a host (Happy Eyeballs, RFC 8305).
 final class AddressRaceTest {
   private final Map<String, CompletableFuture<String>> attempts = new ConcurrentHashMap<>();
   private final List<String> surplus = new ArrayList<>();

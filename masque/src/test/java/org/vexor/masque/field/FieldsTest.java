@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests Structured Field Values and the Capsule-Protocol and Proxy-Status fields that use them.
 final class FieldsTest {
   @ParameterizedTest
   @CsvSource({

@@ -32,13 +32,16 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 
-/// A proxy that allows loopback targets, a client, and a UDP echo target.
+/// The fixture for testing fronts, the local listeners that forward an application's traffic
+/// through a tunnel. It has a proxy that allows loopback targets, a client of that proxy, and a UDP
+/// echo target.
 final class FrontLab implements AutoCloseable {
   private static final int TIMEOUT_MS = 20_000;
 
   final MasqueLab lab = new MasqueLab();
 
-  /// Netty's NIO channels cannot send empty datagrams.
+  /// The event loop for the UDP ports. It runs on a packet engine, because Netty's NIO channels
+  /// cannot send empty datagrams.
   final PortLoops ports =
       PortLoops.start(
           "front-lab", 1, () -> PacketEngines.local(new EngineOptions(2_048, 512, 256)));
@@ -57,7 +60,8 @@ final class FrontLab implements AutoCloseable {
 
   /// Sets up the network path between the client and the proxy.
   interface NetworkPath {
-    /// Returns the port that the client connects to.
+    /// Sets up a path to `proxyPort`, such as a relay, and returns the port that the client must
+    /// connect to.
     int to(MasqueLab lab, int proxyPort) throws IOException;
   }
 

@@ -28,7 +28,7 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Temporary outages and changes of the path to the proxy.
+/// Tests that tunnels survive temporary outages and changes of the network path to the proxy.
 final class OutageTest {
   /// Short timeouts, so that the client detects an outage quickly.
   private static final ClientTimes QUICK =
@@ -165,7 +165,7 @@ final class OutageTest {
     }
   }
 
-  /// Black hole detection (RFC 8899 §4.3).
+  /// The client must detect that its larger packets are lost (black hole detection, RFC 8899 §4.3).
   @Test
   void recoversWhenThePathMtuShrinks() throws Exception {
     try (FrontLab lab = lab(HttpVersion.HTTP_3);

@@ -22,12 +22,14 @@ import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Revocation of credentials that have open tunnels.
+/// Tests that revoking credentials closes the tunnels that were opened with them.
 final class RevokedCredentialsTest {
+  /// Replaces the proxy's credentials, and asserts that this closes no tunnel.
   private static void setCredentials(FrontLab lab, String... lines) {
     assertEquals(Map.of(), change(lab, lines));
   }
 
+  /// Replaces the proxy's credentials, and returns the number of tunnels closed for each client.
   private static Map<String, Integer> change(FrontLab lab, String... lines) {
     ProxySettings now = lab.proxy.settings();
     return lab.proxy.change(

@@ -26,7 +26,8 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Drives the SOCKS5 and HTTP listener with raw bytes.
+/// Tests [SocksFront], the local SOCKS5 and HTTP proxy listener, with raw bytes. SOCKS5 messages
+/// are written in hex; see RFC 1928 and RFC 1929 for their layout.
 final class SocksFrontTest {
   private static final int TIMEOUT_MS = 20_000;
   private static final byte[] NO_LOGIN = HexFormat.of().parseHex("050100");
@@ -60,12 +61,16 @@ final class SocksFrontTest {
         });
   }
 
+  /// Reads exactly `bytes` bytes and returns them in hex.
   private static String read(Socket socket, int bytes) throws IOException {
     byte[] buffer = new byte[bytes];
     new DataInputStream(socket.getInputStream()).readFully(buffer);
     return HexFormat.of().formatHex(buffer);
   }
 
+  /// Encodes a SOCKS5 request.
+  ///
+  /// @param command 1 for CONNECT, 2 for BIND, or 3 for UDP ASSOCIATE
   private static byte[] request(int command, UdpTarget target) {
     byte[] header = SocksDatagram.header(target);
     header[0] = 5;
@@ -164,7 +169,7 @@ final class SocksFrontTest {
             new String(
                 accepted.getInputStream().readNBytes(expected.length()),
                 StandardCharsets.US_ASCII));
-        // This origin ignores `Connection: close`.
+        // Respond, but keep the connection open in spite of `Connection: close`.
         send(
             accepted,
             "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok".getBytes(StandardCharsets.US_ASCII));
@@ -221,7 +226,8 @@ final class SocksFrontTest {
       SocksFront front = front(lab, Optional.empty());
       UdpTarget target = UdpTarget.of("localhost:" + echo(lab).getLocalPort());
       Socket client = connect(lab, front);
-      // Pipelines the greeting, request and data. The body exceeds every flow control window.
+      // Send the greeting, the request and the first data without waiting for replies. The body is
+      // larger than every flow control window.
       byte[] body = RecordedTunnel.bytes(3_000_000);
       send(client, NO_LOGIN, request(1, target), Arrays.copyOf(body, 1_000));
       Thread writer =
@@ -250,7 +256,8 @@ final class SocksFrontTest {
       SocksFront front = front(lab, Optional.empty());
       Socket control = connect(lab, front);
       send(control, NO_LOGIN, request(3, UdpTarget.of("192.0.2.1:1")));
-      // Many clients send their target here rather than their source port.
+      // The request above names a target instead of the client's source address, as many clients
+      // do. The front must accept it.
       assertEquals("0500" + "05000001" + "7f000001", read(control, 10));
       var first =
           new InetSocketAddress(
@@ -275,7 +282,7 @@ final class SocksFrontTest {
           assertArrayEquals(whole, FrontLab.exchange(application, relay, whole));
         }
       }
-      // A fragment and two invalid headers.
+      // The front must drop a fragmented datagram and two with invalid headers.
       for (String wrong : new String[] {"000001017f0000010009", "0000", "00000007"}) {
         byte[] bytes = HexFormat.of().parseHex(wrong);
         application.send(new DatagramPacket(bytes, bytes.length, relay));
@@ -322,6 +329,7 @@ final class SocksFrontTest {
       try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         closedPort = free.getLocalPort();
       }
+      // The command, the target, and the expected version and reply code.
       Object[][] cases = {
         {1, "10.0.0.1:80", "0502"},
         {1, "127.0.0.1:" + closedPort, "0505"},
@@ -341,7 +349,7 @@ final class SocksFrontTest {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.empty());
       Socket client = connect(lab, front);
-      // The start of a TLS ClientHello.
+      // Send the start of a TLS ClientHello.
       send(client, HexFormat.of().parseHex("16030100"));
       assertEquals(-1, client.getInputStream().read());
     }

@@ -30,14 +30,16 @@ import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Checks that TCP tunnels deliver every byte and preserve half-closes and resets, under latency
-/// and loss. `-Dvexor.masque.transfers=25` runs 25 rounds over paths of up to 300 ms, 2 % loss and
-/// 1 Mbit/s.
+/// and loss.
+///
+/// By default, a short version runs. `-Dvexor.masque.transfers=25` runs 25 rounds of larger
+/// transfers, and adds paths with a 300 ms round trip or a bandwidth of 1 Mbit/s.
 final class TransferTest {
   private static final int ROUNDS = Integer.getInteger("vexor.masque.transfers", 0);
   private static final int BYTES = ROUNDS == 0 ? 300_000 : 1_000_000;
 
-  /// With 2 % loss and 300 ms, congestion control limits a path to about 40 kB/s, shared by all its
-  /// transfers.
+  /// The timeout is long because, with 2% loss and a 300 ms round trip, congestion control limits a
+  /// path to about 40 kB/s, which all its transfers share.
   private static final int TIMEOUT_MS = ROUNDS == 0 ? 60_000 : 200_000 * ROUNDS;
 
   /// The direction of a transfer, and which side closes first.
@@ -52,9 +54,12 @@ final class TransferTest {
     DOWN_AFTER_CLIENT_FIN
   }
 
-  /// @param bitsPerSecond 0 for unlimited
+  /// The properties of the network path between the client and the proxy.
+  ///
+  /// @param loss the probability that a packet is lost
+  /// @param bitsPerSecond the bandwidth, or 0 for unlimited
   record PathProfile(HttpVersion version, int roundTripMs, double loss, long bitsPerSecond) {
-    /// Bandwidth-limited paths run fewer rounds.
+    /// Returns the number of rounds to run, which is lower on a bandwidth-limited path.
     int rounds() {
       return Math.max(1, bitsPerSecond == 0 ? ROUNDS : ROUNDS / 8);
     }
@@ -94,6 +99,7 @@ final class TransferTest {
         });
   }
 
+  /// Starts a local SOCKS5 listener that forwards through the lab's client.
   static SocksFront front(FrontLab lab) {
     MasqueLab.await("a connection", () -> lab.client.status().version().isPresent());
     return lab.lab.register(
@@ -108,7 +114,7 @@ final class TransferTest {
         SocksFront::close);
   }
 
-  /// Opens a connection through the SOCKS5 listener.
+  /// Opens a connection to `target` through the SOCKS5 listener.
   static Socket connect(SocksFront front, ServerSocket target) throws IOException {
     var socket = new Socket(front.address().getAddress(), front.address().getPort());
     socket.setSoTimeout(TIMEOUT_MS);
@@ -149,6 +155,7 @@ final class TransferTest {
     return Math.toIntExact(in.transferTo(OutputStream.nullOutputStream()));
   }
 
+  /// Runs a transfer and describes its outcome, for comparison with [#expected].
   static String transfer(SocksFront front, ServerSocket target, Transfer transfer) {
     boolean up = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
     boolean clientFirst = transfer == Transfer.UP || transfer == Transfer.DOWN_AFTER_CLIENT_FIN;
@@ -238,7 +245,7 @@ final class TransferTest {
     }
   }
 
-  /// A response is delivered even if the target closes without reading the whole request.
+  /// A response is delivered even if the target closes its socket right after sending it.
   @Test
   void deliversAnEarlyResponse() throws Exception {
     try (FrontLab lab = lab(new PathProfile(HttpVersion.HTTP_3, 0, 0, 0));

@@ -23,6 +23,8 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
+/// Tests [UdpFront], a local UDP port that forwards to one target, with a tunnel for each source
+/// address.
 final class UdpFrontTest {
   private final Queue<TunnelState> states = new ConcurrentLinkedQueue<>();
 
@@ -145,7 +147,7 @@ final class UdpFrontTest {
       Dropped first = dropped.remove();
       assertEquals(2_000, first.bytes());
       assertEquals(1L, front.counters().figures().get("dropped_too_large"));
-      // Path MTU discovery may have raised the limit since.
+      // Path MTU discovery may have raised the limit since the drop was reported.
       assertTrue(first.largest() >= 1_000 && first.largest() <= lab.client.maxPayloadBytes());
       byte[] largest = RecordedTunnel.bytes(first.largest());
       assertArrayEquals(largest, FrontLab.exchange(application, front.address(), largest));

@@ -33,8 +33,10 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 
-/// Proxy chaining.
+/// Tests proxy chaining: a proxy that forwards its tunnels through an upstream proxy.
 final class UpstreamTest {
+  /// Creates a lab whose client reaches the lab's proxy through a second proxy in front of it.
+  ///
   /// @param between the HTTP version between the two proxies
   private static FrontLab lab(HttpVersion between) throws IOException {
     return new FrontLab(
@@ -110,7 +112,7 @@ final class UpstreamTest {
             }
             return received.contains("there and back");
           });
-      // Only the second proxy resolves names.
+      // Only the upstream proxy resolves names, so this refusal is relayed from there.
       UdpTunnel refused = lab.client.open(UdpTarget.of("nowhere.invalid:9"), (_, _) -> {});
       MasqueLab.await("a refusal", () -> refused.state() instanceof TunnelState.Refused);
       TunnelState.Refused state = assertInstanceOf(TunnelState.Refused.class, refused.state());

@@ -25,7 +25,8 @@ import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// A test server for any set of HTTP versions on one port number.
+/// A test server that passes requests to a given handler, usually an [EchoServer]. It can listen
+/// for any set of HTTP versions on one port number.
 public final class EchoProxy implements AutoCloseable {
   private final MasqueLab lab;
   private final RequestHandler handler;
@@ -33,7 +34,7 @@ public final class EchoProxy implements AutoCloseable {
   private final List<Runnable> closers = new ArrayList<>();
   private int port;
 
-  /// The server's TLS options. Set them before it listens.
+  /// The server's TLS options. Change them before calling [#http3] or [#tcp].
   public TlsOptions tls = MasqueLab.serverTls();
 
   public EchoProxy(MasqueLab lab, RequestHandler handler, int port) {
@@ -50,6 +51,7 @@ public final class EchoProxy implements AutoCloseable {
     return new InetSocketAddress(MasqueLab.anyPort().getAddress(), port);
   }
 
+  /// Starts listening for HTTP/3.
   public EchoProxy http3(Http3Options options, int streams) {
     var bound = new AtomicReference<@Nullable QuicServer>();
     MasqueLab.await(
@@ -64,8 +66,8 @@ public final class EchoProxy implements AutoCloseable {
     return this;
   }
 
-  /// Returns null while the port is in use: the JDK releases a closed socket only on its selector's
-  /// next iteration.
+  /// Binds the QUIC server, or returns null if the port is still in use. The JDK releases the port
+  /// of a closed channel only on its selector's next iteration.
   private @Nullable QuicServer bind(Http3Options options, int streams) {
     try {
       return QuicServer.bind(
@@ -81,6 +83,7 @@ public final class EchoProxy implements AutoCloseable {
     }
   }
 
+  /// Starts listening on TCP for the given HTTP versions.
   public EchoProxy tcp(Http2Options options, HttpVersion... versions) {
     TcpTlsContext context =
         TcpTlsContext.server(

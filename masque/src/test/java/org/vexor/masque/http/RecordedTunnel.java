@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.vexor.masque.MasqueLab;
 
-/// A client tunnel that records its response, payloads and failure.
+/// The client side of a CONNECT-UDP tunnel, which records its response, payloads and failure.
 public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
   public final CompletableFuture<UdpFlow> flow = new CompletableFuture<>();
   public final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
@@ -74,6 +74,7 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
     }
   }
 
+  /// Returns pseudorandom bytes, which are always the same for the same length.
   public static byte[] bytes(int length) {
     byte[] bytes = new byte[length];
     new Random(length).nextBytes(bytes);

@@ -33,7 +33,7 @@ import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
 import org.vexor.quic.tls.TcpTlsContext;
 
-/// Our HTTP/2 and HTTP/1.1 clients against our servers, over TLS.
+/// Tests our HTTP/2 and HTTP/1.1 clients against our servers, over TLS.
 final class TcpVersionsTest {
   private final MasqueLab lab = new MasqueLab();
   private final EchoServer echo = new EchoServer();
@@ -75,7 +75,8 @@ final class TcpVersionsTest {
         channel -> channel.close().syncUninterruptibly());
   }
 
-  /// Connects, and applies `use` to the channel as soon as the handshake completes.
+  /// Connects to the server, and returns the result of applying `onHandshake` to the channel as
+  /// soon as the TLS handshake completes.
   private <T> T connect(Channel server, HttpVersion version, Function<Channel, T> use)
       throws Exception {
     TcpTlsContext tls =
@@ -240,6 +241,8 @@ final class TcpVersionsTest {
     tunnel.assertEchoes(20);
   }
 
+  /// Sends `request` verbatim, and returns what the server sends until it upgrades or closes the
+  /// connection.
   private String raw(HttpVersion version, String request) throws Exception {
     Channel channel = connect(listen(version), version, Function.identity());
     var response = new CompletableFuture<String>();

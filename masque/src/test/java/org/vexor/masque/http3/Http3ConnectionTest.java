@@ -37,6 +37,10 @@ import org.vexor.quic.QuicServer;
 import org.vexor.quic.QuicStream;
 import org.vexor.quic.StreamKind;
 
+/// Tests CONNECT-UDP over HTTP/3, between our client and server, and from a [RawPeer].
+///
+/// The tests use these error codes of RFC 9114 and RFC 9297: H3_DATAGRAM_ERROR (0x33), H3_NO_ERROR
+/// (0x100), H3_SETTINGS_ERROR (0x109), H3_REQUEST_CANCELLED (0x10c) and H3_MESSAGE_ERROR (0x10e).
 final class Http3ConnectionTest {
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT;
   private static final Map<Long, Long> DATAGRAMS = Map.of(RawPeer.H3_DATAGRAM, 1L);
@@ -77,6 +81,7 @@ final class Http3ConnectionTest {
   void carriesPayloadsInDatagrams() throws Exception {
     RecordedTunnel tunnel = tunnel(connect(server(Http3Options.SERVER), Http3Options.CLIENT));
     tunnel.assertEchoes(0, 1, 64, 1_100);
+    // QUIC and the quarter stream ID take 35 bytes of each packet.
     MasqueLab.await(
         "discovery of the path",
         () ->
@@ -247,7 +252,8 @@ final class Http3ConnectionTest {
     assertTrue(peer.opened.join().isOpen());
   }
 
-  /// masque-go closes tunnels this way, and QUIC then discards the stream before our FIN is sent.
+  /// masque-go closes a tunnel with FIN and STOP_SENDING. QUIC then discards the stream before the
+  /// server has sent its own FIN, and the server must still release it.
   @Test
   void releasesStreamsAfterFinAndStopSending() throws Exception {
     RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
@@ -259,7 +265,7 @@ final class Http3ConnectionTest {
     }
     Http3Connection connection = accepted.element();
     MasqueLab.await("all ends", () -> echo.ends.size() == 20);
-    // The last streams are swept when new ones open.
+    // The server releases discarded streams when new ones open, so open some.
     for (int i = 0; i < 10; i++) {
       request(peer, new RawPeer.Received(), RawPeer.connectUdp("/udp/"));
     }

@@ -20,10 +20,16 @@ import org.vexor.quic.StreamReceiver;
 /// An HTTP/3 peer that writes raw bytes, so that it can send what a codec would reject. Field
 /// sections use literals without Huffman coding (RFC 9204 §4.5.6).
 final class RawPeer implements ConnectionHandler {
+  /// An HTTP/3 frame type, as are the next two constants (RFC 9114 §7.2).
   static final int DATA = 0x00;
+
   static final int HEADERS = 0x01;
   static final int SETTINGS = 0x04;
+
+  /// The identifier of SETTINGS_ENABLE_CONNECT_PROTOCOL (RFC 9220).
   static final long EXTENDED_CONNECT = 0x08;
+
+  /// The identifier of SETTINGS_H3_DATAGRAM (RFC 9297).
   static final long H3_DATAGRAM = 0x33;
 
   private final Map<Long, Long> settings;
@@ -36,7 +42,7 @@ final class RawPeer implements ConnectionHandler {
     this.settings = settings;
   }
 
-  /// Records the data and the end of a stream.
+  /// Records the data that a stream receives, and whether it was finished or reset.
   static final class Received implements StreamReceiver {
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     final CompletableFuture<Long> reset = new CompletableFuture<>();
@@ -77,6 +83,7 @@ final class RawPeer implements ConnectionHandler {
                         Varint.write(value, id);
                         Varint.write(value, setting);
                       });
+                  // Stream type 0 is the control stream.
                   control.write(ByteBuffer.wrap(new byte[] {0}));
                   control.write(frame(SETTINGS, value).nioBuffer());
                   control.flush();
@@ -121,6 +128,8 @@ final class RawPeer implements ConnectionHandler {
     return frame(HEADERS, section);
   }
 
+  /// Writes a QPACK string literal (RFC 9204 §4.1.2). The first byte holds `flags` and, in its low
+  /// `prefixBits` bits, the start of the length.
   private static void string(ByteBuf out, int bits, int prefix, String text) {
     int prefixMax = (1 << prefix) - 1;
     int length = text.length();

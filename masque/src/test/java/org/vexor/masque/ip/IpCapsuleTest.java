@@ -19,6 +19,8 @@ import org.vexor.masque.ip.IpCapsule.AddressRequest;
 import org.vexor.masque.ip.IpCapsule.RouteAdvertisement;
 import org.vexor.masque.proxy.policy.Network;
 
+/// Tests the CONNECT-IP capsules: ADDRESS_ASSIGN (type 1), ADDRESS_REQUEST (2) and
+/// ROUTE_ADVERTISEMENT (3).
 final class IpCapsuleTest {
   private static Optional<IpCapsule> read(long type, String hex) {
     return IpCapsule.read(
@@ -33,7 +35,7 @@ final class IpCapsuleTest {
     return IpRange.of(Network.parse(network), protocol);
   }
 
-  /// The layout of RFC 9484 §4.7.1.
+  /// Checks the layout of ADDRESS_ASSIGN and ADDRESS_REQUEST against RFC 9484 §4.7.
   @Test
   void decodesTheRfcAddressLayout() {
     assertEquals(
@@ -101,7 +103,7 @@ final class IpCapsuleTest {
     }
   }
 
-  /// A configuration may contain overlapping routes.
+  /// A configuration may contain overlapping routes, but a ROUTE_ADVERTISEMENT must not.
   @Test
   void mergesOverlappingRoutes() {
     assertEquals(

@@ -13,7 +13,11 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.proxy.policy.Network;
 
-/// Our CONNECT-IP client against a proxy that reconfigures the tunnel or violates the protocol.
+/// Tests our CONNECT-IP client against a proxy that reconfigures the tunnel or violates the
+/// protocol.
+///
+/// An ICMP message has its type and code at offset 20 of an IPv4 packet: 0x030d is
+/// "administratively prohibited", and 0x0300 is "network unreachable".
 final class IpClientRulesTest {
   private static final int UDP = 17;
   private static final IpCapsule DEFAULT_ROUTES =
@@ -83,7 +87,7 @@ final class IpClientRulesTest {
         2, request.addresses().stream().map(AssignedAddress::requestId).distinct().count());
   }
 
-  /// Open connections depend on their source address.
+  /// The client asks for its old address again, because the host's open connections depend on it.
   @Test
   void requestsItsPreviousAddressAfterReconnecting() throws Exception {
     var tunnel = proxy.next();
@@ -101,7 +105,8 @@ final class IpClientRulesTest {
     assertEquals("10.9.0.7", host.address());
   }
 
-  /// connect-ip-go 0.1.0 closes the stream when it receives ADDRESS_REQUEST.
+  /// Some proxies, such as connect-ip-go 0.1.0, close the stream when they receive ADDRESS_REQUEST.
+  /// The client must then accept the address that it is assigned.
   @Test
   void stopsRequestingIfTheProxyRejectsRequests() throws Exception {
     var tunnel = proxy.next();
@@ -130,7 +135,8 @@ final class IpClientRulesTest {
     assertTrue(MasqueLab.await(proxy.next().flow).packets().isOpen(), "the client reconnects");
   }
 
-  /// A proxy uses this to verify an MTU of 1,280 bytes (RFC 9484 §7.2).
+  /// A proxy may verify an MTU of 1,280 bytes by sending an ICMPv6 (protocol 58) echo request (type
+  /// 128) to all nodes, and expects an echo reply (type 129); see RFC 9484 §7.2.
   @Test
   void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
     var tunnel = proxy.next();

@@ -15,13 +15,16 @@ import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.proxy.ProxyOptions;
 import org.vexor.masque.uri.UriTemplate;
 
-/// A CONNECT-IP client with an in-memory interface.
+/// A CONNECT-IP client with an in-memory network interface, which records its configurations and
+/// the reasons why its tunnel was lost.
 final class IpHost implements IpTunnelListener {
   final MemoryPort port = new MemoryPort();
   final BlockingQueue<IpConfiguration> configurations = new LinkedBlockingQueue<>();
   final BlockingQueue<String> losses = new LinkedBlockingQueue<>();
   final IpTunnel tunnel;
 
+  /// Starts the client and opens its tunnel.
+  ///
   /// @param proxyPort the port of the proxy, or of a relay in front of it
   IpHost(MasqueLab lab, int proxyPort, HttpVersion version, IpScope scope) {
     var client =
@@ -49,6 +52,7 @@ final class IpHost implements IpTunnelListener {
     losses.add(reason);
   }
 
+  /// Waits for the next configuration from the proxy.
   IpConfiguration next() throws InterruptedException {
     IpConfiguration next = configurations.poll(20, TimeUnit.SECONDS);
     if (next == null) {

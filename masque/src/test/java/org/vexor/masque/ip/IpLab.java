@@ -25,19 +25,25 @@ import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
 
-/// A CONNECT-IP proxy on loopback and its clients, all with in-memory interfaces.
+/// A test fixture with a CONNECT-IP proxy on loopback and its clients, all with in-memory network
+/// interfaces.
 final class IpLab implements AutoCloseable {
   static final UriTemplate TEMPLATE =
       UriTemplate.parseIp("https://localhost" + UriTemplate.DEFAULT_IP_PATH);
 
-  /// The only host name that resolves.
+  /// The only host name that the proxy's resolver knows.
   static final String HOST = "host.test";
 
   final MasqueLab lab = new MasqueLab();
+
+  /// The proxy's interface to the outside network.
   final MemoryPort egress = new MemoryPort();
+
   final MasqueProxy proxy;
 
-  /// @param pool the address pool's networks in CIDR notation
+  /// Starts a proxy that does not limit the addresses per client.
+  ///
+  /// @param pool the networks from which it assigns addresses, in CIDR notation
   IpLab(String... pool) {
     this(Integer.MAX_VALUE, pool);
   }

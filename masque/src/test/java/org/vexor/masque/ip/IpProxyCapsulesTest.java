@@ -18,7 +18,7 @@ import org.vexor.masque.http.FlowEnd;
 import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.proxy.policy.Network;
 
-/// The proxy's responses to address and route capsules.
+/// Tests the proxy's responses to CONNECT-IP address and route capsules.
 @EnabledOnOs(OS.LINUX)
 final class IpProxyCapsulesTest {
   private static final int UDP = 17;
@@ -39,7 +39,7 @@ final class IpProxyCapsulesTest {
     return IpPackets.ipv4(source, "9.9.9.9", 64, UDP, new byte[8]);
   }
 
-  /// Opens a tunnel and checks its assigned addresses.
+  /// Opens a tunnel and asserts that the proxy assigns it the given addresses.
   private RawIpClient.Tunnel open(String... addresses) throws Exception {
     var raw = client.request("*", "*");
     assertEquals(assign(addresses), raw.capsule());
@@ -76,11 +76,13 @@ final class IpProxyCapsulesTest {
     raw.send(request(address(1, "10.9.0.77"), address(2, "fd09::4d")));
     assertEquals(response(address(1, "10.9.0.77"), address(2, "fd09::4d")), raw.capsule());
     raw.send(udp("10.9.0.2"));
+    // The proxy responds with ICMP type 3, code 13: administratively prohibited.
     assertEquals(0x030d, raw.packet().getUnsignedShort(20));
     raw.send(udp("10.9.0.77"));
     assertEquals(udp("10.9.0.77"), lab.egress.next());
     lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, UDP, new byte[8]));
     lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.77", 64, UDP, new byte[8]));
+    // Only the packet to 10.9.0.77 arrives. Offset 16 holds the destination address.
     assertEquals(0x0a09004d, raw.packet().getInt(16));
   }
 
@@ -99,7 +101,7 @@ final class IpProxyCapsulesTest {
     }
   }
 
-  /// Each input is a complete capsule, including type and length.
+  /// Each input is a complete capsule in hex, including its type and length.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -132,6 +134,7 @@ final class IpProxyCapsulesTest {
   void aClientTakesItsAddressOverFromItsSilentTunnel() throws Exception {
     var old = open("10.9.0.2", "fd09::2");
     var next = open("10.9.0.3", "fd09::3");
+    // The proxy lets a client take over the address of a tunnel that has been idle for a second.
     Thread.sleep(1_100);
     next.send(request(address(1, "10.9.0.2")));
     assertEquals(response(address(1, "10.9.0.2"), address(0, "fd09::2")), next.capsule());
@@ -153,6 +156,9 @@ final class IpProxyCapsulesTest {
   @Test
   void fragmentsFollowThePortRules() throws Exception {
     var raw = open("10.9.0.2", "fd09::2");
+    // Offset 6 holds the flags and the fragment offset. The proxy drops a later fragment to a
+    // denied network and a first fragment too short to show its port. It forwards a later fragment
+    // to 10.8.0.1, for which some port is allowed.
     raw.send(IpPackets.ipv4("10.9.0.2", "10.7.0.1", 64, UDP, new byte[8]).setShort(6, 1));
     raw.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, UDP, new byte[2]).setShort(6, 0x2000));
     raw.send(IpPackets.ipv4("10.9.0.2", "10.8.0.1", 64, UDP, new byte[8]).setShort(6, 1));

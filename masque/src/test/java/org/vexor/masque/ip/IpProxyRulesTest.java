@@ -18,11 +18,15 @@ import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.policy.Network;
 
-/// The proxy's packet filter, against a client that ignores its configuration.
+/// Tests the proxy's CONNECT-IP packet filter against a client that ignores its assigned addresses
+/// and routes.
 @EnabledOnOs(OS.LINUX)
 final class IpProxyRulesTest {
   private static final int UDP = 17;
+
+  /// An ICMP type and code, as found at offset 20 of an IPv4 packet.
   private static final int BAD_SOURCE = 0x030d;
+
   private static final int NO_ROUTE = 0x0300;
 
   private final IpLab lab = new IpLab("10.9.0.0/24", "fd09::/64");
@@ -62,7 +66,7 @@ final class IpProxyRulesTest {
     assertEquals(3, dropped(IpDrop.MALFORMED));
   }
 
-  /// Link-local unicast and multicast are dropped regardless of the policy.
+  /// Link-local unicast and multicast packets are dropped regardless of the proxy's policy.
   @Test
   void doesNotForwardLinkLocalPackets() throws Exception {
     var raw = client.request("*", "*");
@@ -87,7 +91,8 @@ final class IpProxyRulesTest {
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
 
-  /// A scoped tunnel receives only matching packets and ICMP errors.
+  /// A tunnel that is limited to a target network and protocol receives only matching packets and
+  /// ICMP errors.
   @Test
   void dropsInboundPacketsOutsideTheScope() throws Exception {
     var raw = client.request("9.9.9.0/24", "17");
@@ -101,7 +106,8 @@ final class IpProxyRulesTest {
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
 
-  /// A client uses this to verify an MTU of 1,280 bytes (RFC 9484 §7.2).
+  /// A client may verify an MTU of 1,280 bytes by sending an ICMPv6 (protocol 58) echo request
+  /// (type 128) to all nodes, and expects an echo reply (type 129); see RFC 9484 §7.2.
   @Test
   void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
     var raw = client.request("*", "*");

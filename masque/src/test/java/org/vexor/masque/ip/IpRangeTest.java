@@ -30,7 +30,7 @@ final class IpRangeTest {
         List.of("10.0.0.1/32", "10.0.0.2/31", "10.0.0.4/31", "10.0.0.6/32"), networks(range));
   }
 
-  /// A client excludes its proxy's address from the tunnel this way.
+  /// A client uses this to exclude its proxy's address from the routes through the tunnel.
   @Test
   void excludesAnAddress() {
     IpRange all = IpRange.of(Network.parse("0.0.0.0/0"), 0);

@@ -21,7 +21,10 @@ import org.vexor.masque.ip.proxy.IpCounters;
 import org.vexor.masque.ip.proxy.IpDrop;
 import org.vexor.masque.proxy.policy.Network;
 
-/// CONNECT-IP between our client and our proxy over real connections.
+/// Tests CONNECT-IP between our client and our proxy over real connections.
+///
+/// An ICMP message has its type and code at offset 20 of an IPv4 packet: 0x030d is
+/// "administratively prohibited", 0x0304 is "fragmentation needed", and 0x0b00 is "time exceeded".
 @EnabledOnOs(OS.LINUX)
 final class IpTunnelTest {
   private static final int UDP = 17;
@@ -47,7 +50,7 @@ final class IpTunnelTest {
       assertEquals(2, now.routes().size());
       assertTrue(now.mtu() >= 1_280);
       for (int length : new int[] {8, 1_100}) {
-        // The inner packet's DSCP and ECN bits are preserved.
+        // Byte 1 holds the DSCP and ECN bits, which the tunnel must preserve.
         ByteBuf out = udp("10.9.0.2", "9.9.9.9", 53, length).setByte(1, 0xbb);
         host.port.inject(out.copy());
         assertEquals(out, lab.egress.next());
@@ -63,7 +66,7 @@ final class IpTunnelTest {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var host = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       assertEquals("10.9.0.2", host.address());
-      // Port 25 is denied by this proxy's policy, and private addresses by default.
+      // This proxy's policy denies port 25, and private addresses are denied by default.
       host.port.inject(udp("10.9.0.2", "9.9.9.9", 25, 8));
       assertEquals(0x030d, host.port.next().getUnsignedShort(20));
       host.port.inject(udp("10.9.0.2", "192.168.1.1", 53, 8));
@@ -90,7 +93,8 @@ final class IpTunnelTest {
       assertEquals(0x0304, icmp.getUnsignedShort(20));
       int mtu = icmp.getInt(24);
       assertTrue(mtu >= 1_100 && mtu < 1_500, "fits: " + mtu);
-      // The kernel drops inbound packets whose source is a local address, such as 10.9.0.1.
+      // The error's source is the client's address, 10.9.0.2, rather than the proxy's 10.9.0.1,
+      // because the kernel drops inbound packets whose source is one of its own addresses.
       assertEquals(0x0a090002, icmp.getInt(12));
     }
   }

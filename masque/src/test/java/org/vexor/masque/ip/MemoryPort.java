@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.packet.EngineThread;
 
-/// An in-memory [IpPort] that the test drives.
+/// An in-memory [IpPort], a stand-in for a TUN device through which a test injects and collects
+/// packets.
 final class MemoryPort implements IpPort {
   private final CompletableFuture<Receiver> receiver = new CompletableFuture<>();
   private final BlockingQueue<ByteBuf> sent = new LinkedBlockingQueue<>();
@@ -29,7 +30,7 @@ final class MemoryPort implements IpPort {
     receiver.join().packet(packet);
   }
 
-  /// Waits for the next packet from the tunnel.
+  /// Waits for the next packet that has come out of the tunnel.
   ByteBuf next() throws InterruptedException {
     ByteBuf next = sent.poll(20, TimeUnit.SECONDS);
     if (next == null) {

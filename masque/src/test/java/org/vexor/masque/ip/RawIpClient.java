@@ -35,6 +35,7 @@ final class RawIpClient {
             MasqueClient::close);
   }
 
+  /// Requests a tunnel, with `target` and `protocol` as the URI template's `target` and `ipproto`.
   Tunnel request(String target, String protocol) {
     MasqueLab.await("a connection", () -> client.status().version().isPresent());
     var tunnel = new Tunnel();

@@ -26,6 +26,7 @@ class RawIpEnd implements IpFlowHandler {
     return opened;
   }
 
+  /// Waits until the tunnel is open, and schedules `task` on its event loop.
   final void run(Consumer<IpFlow> task) {
     IpFlow opened = flow.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     opened.packets().stream().eventLoop().execute(() -> task.accept(opened));

@@ -12,7 +12,8 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http2.Http2Options;
 
-/// A CONNECT-IP proxy that accepts every request and sends what the test scripts.
+/// A CONNECT-IP proxy that accepts every request, and hands its end of each tunnel to the test,
+/// which decides what to send.
 final class ScriptedIpProxy implements AutoCloseable {
   private final BlockingQueue<RawIpEnd> tunnels = new LinkedBlockingQueue<>();
   private final EchoProxy server;
@@ -33,7 +34,7 @@ final class ScriptedIpProxy implements AutoCloseable {
     return flow;
   }
 
-  /// Waits for the next tunnel.
+  /// Waits for a client to open the next tunnel, and returns the proxy's end of it.
   RawIpEnd next() throws InterruptedException {
     return RawIpEnd.next(tunnels);
   }

@@ -20,14 +20,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
+/// Tests that a channel on [LastingEpoll] can keep sending after the peer has half-closed the
+/// connection.
 @EnabledOnOs(OS.LINUX)
 final class LastingEpollTest {
-  /// Larger than the socket's send buffer.
+  /// The response is larger than the socket's send buffer.
   private static final int RESPONSE_BYTES = 20_000_000;
 
   private static final int PARTS = 10;
 
-  /// Responds after the client's half-close, in parts that each wait for writability.
+  /// Responds after the client's half-close. Each part of the response is written once the previous
+  /// one has been sent.
   private static final class RespondAfterFin extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {

@@ -16,7 +16,8 @@ import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.uri.UriTemplate;
 
 final class TcpDialerTest {
-  /// A pending handshake would log errors when the event loops shut down.
+  /// Closing the client must cancel a handshake that is in progress, which would otherwise log
+  /// errors when the event loops shut down.
   @Test
   void closeCancelsPendingHandshakes() throws IOException {
     try (var proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -30,8 +31,8 @@ final class TcpDialerTest {
       try (Socket accepted = proxy.accept()) {
         assertTrue(accepted.getInputStream().read() >= 0, "a handshake begins");
         client.close();
-        accepted.setSoTimeout(
-            5_000); // Shorter than the handshake timeout, so only `close` can cause the EOF.
+        // This is shorter than the handshake timeout, so only `close` can cause the EOF.
+        accepted.setSoTimeout(5_000);
         while (accepted.getInputStream().read() >= 0) {}
       }
     }

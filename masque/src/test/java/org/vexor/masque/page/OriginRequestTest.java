@@ -24,6 +24,7 @@ import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.StreamListener;
 
+/// Tests how a forwarded request is encoded as HTTP/1.1 for the origin server.
 final class OriginRequestTest {
   private static final String VIA = "Via: 1.1 lab\r\n";
 
@@ -100,13 +101,15 @@ final class OriginRequestTest {
     assertFalse(wire.text().contains("cd"));
   }
 
-  /// No method, path or field from an HTTP/2 client can smuggle a second request to the origin.
+  /// No method, path or header field from an HTTP/2 client can smuggle a second request to the
+  /// origin.
   @Property(tries = 500)
   void emitsAtMostOneRequest(
       @ForAll @Size(max = 12) List<Byte> letters,
       @ForAll @Size(max = 3) List<Byte> body,
       @ForAll boolean announced) {
     String[] parts = {"G", "x", "a", "connection", "content-length", "1", " ", "\r\n", ":", "\t"};
+    // The method, the path, a field name and a field value.
     String[] words = {"", "", "", ""};
     for (int i = 0; i < letters.size(); i++) {
       words[i % 4] += parts[Math.floorMod(letters.get(i), parts.length)];

@@ -48,7 +48,10 @@ final class OriginResponseTest {
     }
   }
 
-  /// @param cuts the sizes of the successive reads
+  /// Parses a response that arrives in several reads.
+  ///
+  /// @param cuts the sizes of the first reads, of which the low five bits are used; one more read
+  ///   delivers the rest
   private static Recorder read(byte[] bytes, List<Byte> cuts) {
     var recorder = new Recorder();
     try (var response = new OriginResponse(false, recorder)) {

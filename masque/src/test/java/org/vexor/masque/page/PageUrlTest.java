@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 final class PageUrlTest {
   @Test
   void splitsAuthorityAndPath() {
+    // The URL, then its expected authority, path and connection target.
     String[][] urls = {
       {"http://a.test", "a.test", "/", "a.test:80"},
       {"HTTP://a.test:81/b?c=http://d/#e", "a.test:81", "/b?c=http://d/", "a.test:81"},

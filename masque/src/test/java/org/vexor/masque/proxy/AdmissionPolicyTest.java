@@ -41,7 +41,8 @@ import org.vexor.masque.proxy.tunnel.TunnelRecord;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 
-/// Every rule of the proxy, over every tunnel type and HTTP version.
+/// Tests the proxy's authentication, quotas, access control and rate limits, for every tunnel type
+/// and HTTP version.
 @ParameterizedClass
 @MethodSource("combinations")
 final class AdmissionPolicyTest {
@@ -179,6 +180,10 @@ final class AdmissionPolicyTest {
     assertEquals("too_many_tunnels_of_client", nextRecord().end());
   }
 
+  /// Reloads the settings and asserts that they deny the open tunnel.
+  ///
+  /// @param perPacket whether the tunnel stays open and has its packets dropped, instead of being
+  ///   closed
   private void assertDenied(AnyTunnel tunnel, boolean perPacket) throws Exception {
     reload();
     if (perPacket) {
@@ -203,7 +208,8 @@ final class AdmissionPolicyTest {
     assertDenied(tunnel, type == AnyTunnel.Type.IP);
   }
 
-  /// A busy machine only makes the transfer slower, so the lower bound on its duration holds.
+  /// The test asserts only a lower bound on a transfer's duration, which also holds on a busy
+  /// machine.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theRateLimitAppliesInBothDirections(boolean upload) throws Exception {
@@ -227,6 +233,7 @@ final class AdmissionPolicyTest {
   @Test
   void onlyDatagramsToASilentTargetAreLimited() throws Exception {
     limits =
+        // The 3 allows three datagrams to a target that has not responded yet.
         new ProxyLimits(
             10,
             10,

@@ -21,10 +21,13 @@ import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.packet.EngineThread;
 
-/// The target of an [AnyTunnel]: counts the bytes that arrive, and sends to the first client on
-/// demand.
+/// The target of an [AnyTunnel]: counts the bytes that arrive, and sends data to the first client
+/// on demand. It is a TCP or UDP server or, for CONNECT-IP, the proxy's network interface.
 final class AnyTarget implements IpPort {
+  /// The size of the chunks in which both sides send data.
   static final int CHUNK = 1_000;
+
+  /// The address that the proxy assigns to a CONNECT-IP client.
   static final String CLIENT = "10.9.0.2";
 
   final AtomicLong received = new AtomicLong();
@@ -89,7 +92,7 @@ final class AnyTarget implements IpPort {
         });
   }
 
-  /// A UDP packet of one chunk.
+  /// Builds an IPv4 packet of [#CHUNK] bytes that carries a UDP datagram to `port`.
   static ByteBuf packet(String from, String to, int port) {
     return IpPackets.ipv4(from, to, 64, 17, ByteBuffer.allocate(CHUNK - 20).putInt(port).array());
   }

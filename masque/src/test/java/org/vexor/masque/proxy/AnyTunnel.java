@@ -25,8 +25,10 @@ import org.vexor.masque.http.UdpFlowHandler;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// The client of a tunnel of any type, reduced to sending and counting bytes.
+/// The client side of a tunnel of any type, with one interface for all of them: it sends chunks of
+/// data and counts the bytes that it receives.
 final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener {
+  /// CONNECT-UDP, CONNECT, a forwarded HTTP request, CONNECT-IP and bound UDP, in that order.
   enum Type {
     UDP,
     TCP,
@@ -48,7 +50,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
   private final CompletableFuture<RequestStream> stream = new CompletableFuture<>();
   private Optional<UdpFlow> flow = Optional.empty();
 
-  /// @param port of the target on loopback
+  /// Creates a client for the target that listens on `port` on loopback.
   AnyTunnel(Type type, int port) {
     this.type = type;
     this.port = port;
@@ -89,7 +91,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     return flow.isPresent() ? flow.get() : this;
   }
 
-  /// Sends one chunk, if the tunnel was granted.
+  /// Sends one chunk, if the proxy has accepted the request.
   void send() {
     if (raw.isPresent()) {
       var _ = raw.get().writeAndFlush(Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK]));
@@ -113,7 +115,8 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     open.flush();
   }
 
-  /// Sends a forwarded request over HTTP/1.1, which Vexor's own client does not support.
+  /// Sends the HTTP request to be forwarded as raw HTTP/1.1 on `channel`. Vexor's own client cannot
+  /// send such a request over HTTP/1.1.
   void forwardOver(Channel channel, FieldLines fields) {
     channel
         .pipeline()

@@ -36,7 +36,9 @@ import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.TrafficCounters;
 
-/// Compression contexts of bound UDP, on a proxy behind a one-to-one NAT.
+/// Tests bound UDP, in which the proxy binds a public UDP port for a client, and its compression
+/// contexts, which map a context ID to a peer address. The proxy advertises another IP address than
+/// it binds, as it would behind a one-to-one NAT.
 final class BoundContextsTest {
   private final ProxyLab lab = new ProxyLab();
   private final MasqueProxy proxy =
@@ -55,6 +57,8 @@ final class BoundContextsTest {
     lab.close();
   }
 
+  /// A client with one bound port, which records the proxy's capsules and the sender of the first
+  /// datagram.
   private final class Port implements ResponseHandler, UdpFlowHandler {
     final CompletableFuture<UdpFlow> flow = new CompletableFuture<>();
     final CompletableFuture<Endpoint> address = new CompletableFuture<>();
@@ -65,6 +69,7 @@ final class BoundContextsTest {
     Port() throws Exception {
       lab.client(HttpVersion.HTTP_2, proxy)
           .send(BoundRequest.head(ProxyLab.TEMPLATE, FieldLines.EMPTY), this);
+      // BoundRequest.begin registers context 2, the uncompressed context.
       await(new BindCapsule.Ack(2));
     }
 
@@ -134,6 +139,7 @@ final class BoundContextsTest {
     var port = new Port();
     port.send(assign(4, "[::1]:9"));
     port.await(new BindCapsule.Close(4));
+    // The proxy accepts 1,024 compressed contexts.
     for (int i = 1; i <= 1_025; i++) {
       port.send(assign(4 + 2L * i, "127.0.0.9:" + i));
     }

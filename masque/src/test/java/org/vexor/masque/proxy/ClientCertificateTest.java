@@ -25,10 +25,11 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Client CAs and listed keys side by side.
+/// Tests a proxy that accepts both client certificates from a trusted CA and keys in its access
+/// list.
 final class ClientCertificateTest {
 
-  /// A self-signed certificate, which can also serve as its own CA.
+  /// Returns an identity with a self-signed certificate, which can also serve as its own CA.
   private static TlsIdentity identity() {
     return TlsIdentity.solanaEphemeral(new SecureRandom());
   }

@@ -23,7 +23,8 @@ import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.uri.UdpTarget;
 
-/// A connection stays usable after requests exceed its stream limit.
+/// Tests that a connection stays usable after more requests than its stream limit allows, and after
+/// many cancelled ones.
 final class ManyRequestsTest {
   private static final int STREAMS = 5;
 
@@ -65,7 +66,8 @@ final class ManyRequestsTest {
     flow.stream().eventLoop().execute(flow::close);
   }
 
-  /// A skipped stream ID would implicitly open a stream that never closes (RFC 9000 §2.1).
+  /// A request that fails for lack of streams must not use up a stream ID: a skipped ID would
+  /// implicitly open a stream that never closes (RFC 9000 §2.1).
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void aBurstAboveTheStreamLimitLeaksNoStreams(HttpVersion version) throws Exception {
@@ -105,7 +107,8 @@ final class ManyRequestsTest {
     return tunnel.flow.isDone();
   }
 
-  /// Browsers cancel refused requests this way.
+  /// Browsers cancel the requests that a proxy refuses, so one connection can see many
+  /// cancellations.
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void manyCancelledRequestsDoNotCloseTheConnection(HttpVersion version) throws Exception {

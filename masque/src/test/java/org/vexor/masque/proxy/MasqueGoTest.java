@@ -30,8 +30,8 @@ import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.testkit.AgavePeer;
 
-/// Interoperability of masque-go's client with our proxy. Skipped unless `-Dvexor.peers=DIR` names
-/// the programs built from `peers/masque-go`.
+/// Tests our proxy against clients built on masque-go, a third-party implementation in Go. Skipped
+/// unless `-Dvexor.peers=DIR` gives the directory of the programs built from `peers/masque-go`.
 final class MasqueGoTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
@@ -107,6 +107,7 @@ final class MasqueGoTest {
   void respondsCorrectlyToUnusualRequests() throws Exception {
     String target = lab.echo(LOOPBACK, 0).toString();
     try (AgavePeer client = AgavePeer.start("masque-probe", arguments("-target", target))) {
+      // Each entry is the name of a probe, the expected status and the expected outcome.
       for (String expected :
           List.of(
               "plain 200 echo as QUIC datagram",
@@ -139,6 +140,7 @@ final class MasqueGoTest {
     try (AgavePeer _ = AgavePeer.start("h3-origin", "-b", origin, "-self-signed", pki.toString())) {
       MasqueLab.await("the origin's key", () -> Files.exists(pki.resolve("key.pem")));
       String[] arguments = arguments("https://" + origin + "/bytes/5000000");
+      // Append the origin's CA to the value of -ca.
       arguments[3] += "," + pki.resolve("ca.pem");
       try (AgavePeer client = AgavePeer.start("h3-fetch", arguments)) {
         String line = client.await("\"bytes\"");

@@ -11,14 +11,16 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// An origin server that sends a fixed response and records each request.
+/// An HTTP origin server for tests, which sends a fixed response and records each request.
 final class Origin implements AutoCloseable {
   private final ServerSocket socket = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
   private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
   private final String until;
   private final String response;
 
-  /// @param until the response is sent once the request ends with this text
+  /// Starts the server.
+  ///
+  /// @param until the server responds as soon as the bytes that it has received end with this text
   Origin(String until, String response) throws IOException {
     this.until = until;
     this.response = response;
@@ -63,7 +65,7 @@ final class Origin implements AutoCloseable {
     return "127.0.0.1:" + socket.getLocalPort();
   }
 
-  /// Waits for the next connection to close, and returns all that it received.
+  /// Waits for the next connection to close, and returns everything that the server received on it.
   String request() throws InterruptedException {
     String request = requests.poll(20, TimeUnit.SECONDS);
     if (request == null) {

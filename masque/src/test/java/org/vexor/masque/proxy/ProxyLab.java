@@ -47,12 +47,15 @@ import org.vexor.quic.QuicClient;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// A proxy on loopback, clients for each HTTP version, and UDP echo targets.
+/// A test fixture that starts proxies on loopback, clients for each HTTP version, and UDP echo
+/// targets.
 final class ProxyLab implements AutoCloseable {
   static final UriTemplate TEMPLATE = UriTemplate.ofProxy("https://localhost");
   static final Rule LOOPBACK = Rule.parse("127.0.0.0/8");
 
   private final MasqueLab lab = new MasqueLab();
+
+  /// The access log of all proxies that this fixture has started.
   final Queue<TunnelRecord> records = new ConcurrentLinkedQueue<>();
 
   MasqueProxy start(ProxySettings settings, HostResolver resolver) {
@@ -73,7 +76,8 @@ final class ProxyLab implements AutoCloseable {
         MasqueProxy.start(options, settings, resolver, records::add), MasqueProxy::close);
   }
 
-  /// A proxy that also offers CONNECT-IP and bound UDP.
+  /// Starts a proxy that also offers bound UDP on `bindAddress` and, if `ip` is present,
+  /// CONNECT-IP.
   MasqueProxy startWith(
       ProxySettings settings, TlsOptions tls, Optional<IpService> ip, String bindAddress) {
     var options =
@@ -99,7 +103,7 @@ final class ProxyLab implements AutoCloseable {
         false);
   }
 
-  /// A client connection.
+  /// A client connection to the proxy, on which requests can be sent.
   interface Requests extends AutoCloseable {
     void send(RequestHead head, ResponseHandler handler);
 
@@ -171,6 +175,8 @@ final class ProxyLab implements AutoCloseable {
     };
   }
 
+  /// Opens a TLS connection that negotiates `version`, and returns the result of `onHandshake`.
+  ///
   /// @param onHandshake sets up the channel after the handshake, before the first read
   <T> T tcp(HttpVersion version, InetSocketAddress to, Function<Channel, T> onHandshake)
       throws Exception {
@@ -205,7 +211,8 @@ final class ProxyLab implements AutoCloseable {
     return MasqueLab.await(ready);
   }
 
-  /// Starts a UDP echo target. If `extra` is positive, a datagram of that size precedes each echo.
+  /// Starts a UDP echo target. If `extraBytes` is positive, it sends a datagram of that size before
+  /// each echo.
   UdpTarget echo(InetAddress address, int extra) throws IOException {
     var socket = lab.register(new DatagramSocket(0, address), DatagramSocket::close);
     Thread _ =

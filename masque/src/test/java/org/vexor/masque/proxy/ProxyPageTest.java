@@ -30,7 +30,7 @@ import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.TunnelRecord;
 
-/// HTTP forwarding of `http://` URLs.
+/// Tests the proxy as an HTTP forward proxy for `http://` URLs.
 @EnabledOnOs(OS.LINUX)
 final class ProxyPageTest {
   private static final String END = "\r\n\r\n";
@@ -126,7 +126,8 @@ final class ProxyPageTest {
     }
   }
 
-  /// Closing with unread data makes the origin's kernel reset the connection.
+  /// The origin responds before it has read the request body, and closing with unread data makes
+  /// its kernel reset the connection. The client must still receive the response.
   @Test
   void relaysAnEarlyErrorResponse() throws Exception {
     try (var origin = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -138,7 +139,7 @@ final class ProxyPageTest {
                   String refusal = "HTTP/1.1 413 No\r\nContent-Length: 4\r\n\r\nless";
                   connection.getOutputStream().write(refusal.getBytes(StandardCharsets.US_ASCII));
                 } catch (IOException _) {
-                  // The assertions on the response then fail.
+                  // Ignored: the assertions on the response below fail in this case.
                 }
               });
       int length = 20_000_000;

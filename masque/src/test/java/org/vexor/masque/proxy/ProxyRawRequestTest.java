@@ -14,7 +14,7 @@ import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.resolve.Resolution;
 
-/// Raw HTTP/1.1 requests that our own client never sends.
+/// Tests the proxy with raw HTTP/1.1 requests that our own client never sends.
 @EnabledOnOs(OS.LINUX)
 final class ProxyRawRequestTest {
   private static final String UPGRADE = "Connection: Upgrade\r\nUpgrade: connect-udp\r\n";
@@ -88,7 +88,8 @@ final class ProxyRawRequestTest {
     }
   }
 
-  /// Go programs do this when they use `HTTPS_PROXY`.
+  /// Go programs that use `HTTPS_PROXY` negotiate HTTP/2 with ALPN, but then send an HTTP/1.1
+  /// request.
   @Test
   void servesHttp11AfterNegotiatingHttp2() throws Exception {
     try (var target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

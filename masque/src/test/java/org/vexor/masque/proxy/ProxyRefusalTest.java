@@ -33,6 +33,7 @@ import org.vexor.masque.proxy.resolve.HostResolver;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.uri.UdpTarget;
 
+/// Tests the requests that the proxy refuses, with the status and the Proxy-Status error of each.
 @EnabledOnOs(OS.LINUX)
 final class ProxyRefusalTest {
   private final ProxyLab lab = new ProxyLab();

@@ -44,6 +44,7 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.uri.UdpTarget;
 
+/// Tests UDP and TCP tunnels through the proxy, over each HTTP version.
 @EnabledOnOs(OS.LINUX)
 final class ProxyTunnelTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
@@ -79,6 +80,7 @@ final class ProxyTunnelTest {
     assertEquals("127.0.0.1", head.proxyStatus().getFirst().nextHop().orElseThrow());
   }
 
+  /// A burst of 400 datagrams stands for the shreds (block fragments) of one Solana slot.
   @ParameterizedTest
   @EnumSource
   void queuesABurstOfOneSlotsShreds(HttpVersion version) throws Exception {
@@ -153,7 +155,7 @@ final class ProxyTunnelTest {
     assertTrue(lab.records.peek().target().isEmpty(), "targets are not logged by default");
   }
 
-  /// Sends one line and records the reply.
+  /// The client side of a TCP tunnel, which sends one line and records the reply.
   private static final class LineClient implements ResponseHandler, StreamListener {
     private final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
     private final CompletableFuture<String> reply = new CompletableFuture<>();

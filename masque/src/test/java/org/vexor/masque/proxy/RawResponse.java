@@ -10,12 +10,16 @@ import java.util.concurrent.CompletableFuture;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.HttpVersion;
 
-/// The proxy's raw response to a raw request.
+/// The unparsed response of a proxy to a request that was sent verbatim.
 ///
 /// @param closedCleanly whether the connection ended with a TLS close_notify
 record RawResponse(String text, boolean closedCleanly) {
-  /// @param negotiated the version to negotiate with ALPN, regardless of the request's
-  /// @param terminator reading stops at this text; if empty, at the end of the connection
+  /// Sends `request` to the proxy on a new connection and reads the response.
+  ///
+  /// @param negotiated the HTTP version to negotiate with ALPN, which may differ from that of the
+  ///   request
+  /// @param terminator reading stops once this text is received or, if it is empty, when the
+  ///   connection ends
   static RawResponse to(
       String request, ProxyLab lab, MasqueProxy proxy, HttpVersion negotiated, String terminator)
       throws Exception {

@@ -48,7 +48,8 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 
-/// Bound UDP: ports on the proxy that any peer can reach.
+/// Tests [BoundEngine], whose ports are bound on a proxy (bound UDP), where any peer can reach
+/// them.
 final class BoundEngineTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -141,7 +142,8 @@ final class BoundEngineTest {
         });
   }
 
-  /// Resends until a datagram arrives, since the first ones may precede the port's readiness.
+  /// Asserts that a datagram from one port reaches the other. It is resent until it does, because
+  /// the first ones may be sent before the ports are ready.
   private void assertArrives(PacketPort from, PacketPort to, int length) {
     String expected = from.localEndpoint() + " to " + to.localEndpoint() + ": " + length;
     byte[] payload = RecordedTunnel.bytes(length);
@@ -160,14 +162,15 @@ final class BoundEngineTest {
     MasqueProxy proxy = proxy(loopback(), Rule.parse("127.0.0.0/8"));
     PacketPort near = port(bound(proxy, version, TIMEOUT));
     PacketPort far = port(add(new ChannelEngine(OPTIONS)));
-    // The bound port has not sent to this peer yet.
+    // The peer sends first, so this works without any earlier datagram from the bound port.
     assertArrives(far, near, 1_280);
     assertArrives(near, far, 1_280);
     PacketPort stranger = port(engines.getLast());
     assertArrives(stranger, near, 0);
   }
 
-  /// Clients of one proxy reach each other although its policy allows no destination.
+  /// Clients of the same proxy can reach each other even if its policy allows no destination at
+  /// all.
   @Test
   void twoClientsCommunicateThroughTheirBoundPorts() {
     MasqueProxy proxy = proxy(loopback());
@@ -193,7 +196,7 @@ final class BoundEngineTest {
   @Test
   void allocatesFromTheRangeAndSkipsPortsInUse() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    int first = 21_700; // below the ephemeral range
+    int first = 21_700; // Below the ephemeral port range, so likely to be free.
     var service = new BindService(List.of(new BindAddress(loopback, loopback)), first, first + 3);
     try (var _ = new DatagramSocket(first + 1, loopback)) {
       MasqueClient client = client(proxy(Optional.of(service)), HttpVersion.HTTP_2);

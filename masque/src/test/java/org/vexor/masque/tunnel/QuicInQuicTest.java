@@ -54,9 +54,11 @@ import org.vexor.quic.path.Route;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.quic.path.Timer;
 
-/// QUIC connections through a proxy, and through two chained proxies.
+/// Tests QUIC connections through a proxy, and through two chained proxies.
+///
+/// Each proxy takes 36 bytes of a packet for the outer QUIC packet and the HTTP Datagram header.
 final class QuicInQuicTest {
-  /// The maximum UDP payload over IPv4 and Ethernet.
+  /// The size of the outermost QUIC packets: the maximum UDP payload over IPv4 and Ethernet.
   private static final int OUTER_BYTES = 1_472;
 
   private final TunnelLab lab = new TunnelLab();
@@ -188,7 +190,7 @@ final class QuicInQuicTest {
     assertEquals("tunnel", routeOf(request, failing(), tunnel));
   }
 
-  /// A direct route that always fails.
+  /// Returns a direct route whose connection attempts always fail.
   private static Route failing() {
     return new Route() {
       @Override

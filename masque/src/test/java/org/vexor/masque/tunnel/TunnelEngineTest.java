@@ -33,6 +33,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.EndpointOptions;
 
+/// Tests [TunnelEngine], a packet engine that sends through one CONNECT-UDP tunnel per destination.
 final class TunnelEngineTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
   private static final long TIMEOUT_NS = 20_000_000_000L;
@@ -151,6 +152,7 @@ final class TunnelEngineTest {
     PacketPort port = port();
     Endpoint target = echo().localEndpoint();
     assertEchoes(port, target, 10);
+    // QUIC and the HTTP Datagram header take 36 bytes of each packet.
     int maxPayload = 1_452 - 36;
     assertEchoes(port, target, maxPayload);
     assertTrue(send(port, new byte[maxPayload + 1], target));
@@ -200,6 +202,7 @@ final class TunnelEngineTest {
 
   @Test
   void retainedFramesKeepTheirBytes() {
+    // Each entry holds a retained frame's handle, offset and length.
     var frames = new ArrayList<long[]>();
     var segments = new ArrayList<MemorySegment>();
     PacketPort port =

@@ -23,7 +23,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.DatagramTransport;
 import org.vexor.quic.EndpointOptions;
 
-/// A proxy and its client on loopback.
+/// A test fixture that starts proxies and their clients on loopback, with given QUIC options.
 final class TunnelLab implements AutoCloseable {
   private final MasqueLab lab = new MasqueLab();
 

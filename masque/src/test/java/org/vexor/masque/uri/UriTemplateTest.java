@@ -47,7 +47,7 @@ final class UriTemplateTest {
     assertTrue(template.match("/x/a/53?other=1").isEmpty());
   }
 
-  /// Clients send the wildcard with or without percent-encoding.
+  /// Clients may send the wildcard `*` with or without percent-encoding, so both forms must match.
   @Test
   void expandsAndMatchesTheIpWildcard() {
     UriTemplate template = UriTemplate.parseIp("https://p" + UriTemplate.DEFAULT_IP_PATH);

@@ -55,7 +55,8 @@ final class IcmpErrorTest {
     assertTrue(icmp.release());
   }
 
-  /// No ICMP error is sent for an ICMP error, a multicast packet or an unspecified source.
+  /// No ICMP error may be sent in response to an ICMP error, a multicast packet or a packet with an
+  /// unspecified source.
   @ParameterizedTest
   @CsvSource({
     "10.0.0.2, 192.0.2.7, 1, 8, true",

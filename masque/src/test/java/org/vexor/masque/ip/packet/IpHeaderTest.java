@@ -32,7 +32,7 @@ final class IpHeaderTest {
     assertEquals(0xffff, Checksum.sum(packet, 0, 20));
   }
 
-  /// The protocol is that of the first header that is not an extension header.
+  /// The reported protocol is that of the first header that is not an IPv6 extension header.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

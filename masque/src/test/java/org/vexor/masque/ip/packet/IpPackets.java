@@ -8,7 +8,7 @@ import java.net.InetAddress;
 public final class IpPackets {
   private IpPackets() {}
 
-  /// Builds an IPv4 packet with a valid header checksum.
+  /// Builds an IPv4 packet with the Don't Fragment flag and a valid header checksum.
   public static ByteBuf ipv4(String source, String target, int hops, int protocol, byte[] payload) {
     ByteBuf packet = Unpooled.buffer();
     packet.writeByte(0x45).writeByte(0).writeShort(20 + payload.length).writeInt(0x1234_4000);

@@ -28,12 +28,12 @@ import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.PortLoops;
 
-/// Uses real TUN devices. Skipped without permission to create one.
+/// Tests [TunPort] on real TUN devices. The tests are skipped if the process may not create one.
 @EnabledOnOs(OS.LINUX)
 final class TunPortTest {
   private static final Network LOCAL = Network.parse("198.18.11.1");
 
-  /// An IPv4 /24 in IPv4-mapped form.
+  /// The prefix length of an IPv4 /24 network in IPv4-mapped IPv6 form: 96 + 24.
   private static final int NETWORK_BITS = 120;
 
   private static final int UDP_HEADERS = 28;
@@ -68,7 +68,8 @@ final class TunPortTest {
     void start(TunPort port, IpPort.Receiver receiver);
   }
 
-  /// Sends datagrams to an address behind the device, and replies as that address.
+  /// Sends datagrams to an address that is routed to the device, and replies to them from that
+  /// address. Asserts that they are received on a thread whose name starts with `thread`.
   private static void exchange(PortStarter start, String thread) throws Exception {
     BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     TunDevice device = device();
@@ -109,7 +110,7 @@ final class TunPortTest {
     return new Arrival(Thread.currentThread().getName(), Unpooled.copiedBuffer(packet));
   }
 
-  /// Skips the kernel's IPv6 neighbour discovery packets.
+  /// Returns the next IPv4 packet, skipping the kernel's IPv6 neighbour discovery packets.
   private static Arrival nextIpv4(BlockingQueue<Arrival> arrivals) throws InterruptedException {
     Arrival next;
     do {
@@ -119,7 +120,8 @@ final class TunPortTest {
     return next;
   }
 
-  /// Swaps the addresses and ports, which leaves both checksums valid.
+  /// Returns a copy of a UDP packet with its source and destination addresses and ports swapped,
+  /// which leaves both checksums valid.
   private static ByteBuf reversed(ByteBuf packet) {
     return packet
         .copy()

@@ -20,7 +20,7 @@ import org.vexor.quic.tls.PeerIdentity;
 final class AccessListTest {
   private static final PeerIdentity ANONYMOUS = new PeerIdentity(List.of());
 
-  /// `sha256sum` of `password`.
+  /// The SHA-256 digest of the string "password".
   private static final String PASSWORD_DIGEST =
       "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8";
 
@@ -69,8 +69,8 @@ final class AccessListTest {
         LIST.judge(authorization("proxy-authorization", "bearer s3cr3t"), ANONYMOUS));
   }
 
-  /// Older files may have passwords that contain ` #`, so a password matches with and without its
-  /// comment.
+  /// A space and `#` start a comment. Older credential files may have passwords that contain these
+  /// characters, so a password is accepted both with and without the text of the comment.
   @Test
   void stripsCommentsFromSecrets() {
     AccessList list =

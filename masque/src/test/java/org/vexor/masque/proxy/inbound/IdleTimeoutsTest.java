@@ -17,7 +17,7 @@ import org.vexor.masque.http2.Http2Options;
 final class IdleTimeoutsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /// No request in these tests may reach the handler.
+  /// A handler that fails if it is called. No test here completes a request.
   private static final RequestHandler UNREACHED =
       (_, _) -> {
         throw new IllegalStateException("reached");

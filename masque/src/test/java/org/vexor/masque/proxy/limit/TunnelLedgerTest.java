@@ -11,9 +11,13 @@ import java.net.InetAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/// Tests the limits on the number of tunnels, and the rate limit ([Allowance]) of each client.
 final class TunnelLedgerTest {
+  /// Allows three tunnels in total, and two per client.
   private static final ProxyLimits FEW = ProxyLimits.DEFAULT.withTunnels(3, 2);
 
+  /// Asserts that a tunnel was admitted, and returns its reservation, which counts against the
+  /// limits until it is closed.
   private static TunnelLedger.Place place(TunnelLedger.Outcome outcome) {
     return assertInstanceOf(TunnelLedger.Outcome.Admitted.class, outcome).place();
   }

@@ -32,7 +32,7 @@ final class AddressPolicyTest {
     return policy.judge(address(literal), port) instanceof Verdict.Allowed;
   }
 
-  /// Addresses at the boundaries of each denied IPv4 range.
+  /// Addresses in each IPv4 range that is denied by default, many of them at a boundary.
   private static final List<String> DENIED =
       List.of(
           "0.0.0.0",
@@ -59,6 +59,7 @@ final class AddressPolicyTest {
           "240.0.0.1",
           "255.255.255.255");
 
+  /// Public addresses, most of them adjacent to a denied range.
   private static final List<String> ALLOWED =
       List.of(
           "1.1.1.1",
@@ -85,6 +86,9 @@ final class AddressPolicyTest {
     ALLOWED.forEach(each -> assertTrue(allowed(DEFAULTS, each, 53), each));
   }
 
+  /// Returns the IPv6 address `prefix` with the four bytes of `ipv4` at `offset`.
+  ///
+  /// @param inverted whether to invert these bytes, as Teredo does with the client's address
   private static InetAddress embed(String prefix, int at, String ipv4, boolean inverted) {
     byte[] bytes = address(prefix).getAddress();
     byte[] inner = address(ipv4).getAddress();
@@ -101,6 +105,8 @@ final class AddressPolicyTest {
   @Test
   void deniesSpecialIpv4RangesEmbeddedInIpv6() {
     for (String each : DENIED) {
+      // 6to4, NAT64 (two prefixes), Teredo client and server, IPv4-translated, and ISATAP (two
+      // forms).
       List<InetAddress> forms =
           List.of(
               embed("2002::1", 2, each, false),

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import org.junit.jupiter.api.Test;
 
-/// Classification of the `getaddrinfo` messages that the JDK passes on.
+/// Tests the classification of the `getaddrinfo` error messages that the JDK puts in its
+/// exceptions.
 final class SystemResolverTest {
   @Test
   void distinguishesNoDataFromNxdomain() {
