@@ -1,6 +1,6 @@
 package org.vexor.packet;
 
-/// The I/O mechanism of an engine, in order of preference.
+/// The I/O mechanisms that a [PacketEngine] can use, listed in order of preference.
 public enum Backend {
   AF_XDP("AF_XDP"),
   IO_URING("io_uring"),

@@ -52,7 +52,7 @@ public record BackendReport(
   /// @param remedy a suggested fix, or empty
   /// @param idle whether the condition keeps the backend from carrying traffic
   public record Note(String what, String remedy, boolean idle) {
-    /// Creates a note that is not [#idle].
+    /// Creates a note about a condition that does not keep the backend from carrying traffic.
     public Note(String what, String remedy) {
       this(what, remedy, false);
     }
@@ -99,6 +99,7 @@ public record BackendReport(
   public record Attempt(Backend backend, String outcome, String remedy) {
     private static final String IN_USE = "in use";
 
+    /// Returns the successful attempt, that of the backend which is now in use.
     public static Attempt inUse(Backend backend) {
       return new Attempt(backend, IN_USE, "");
     }

@@ -3,13 +3,14 @@ package org.vexor.packet;
 import org.vexor.linux.FileDescriptor;
 
 /// A device, such as a TUN interface, that an engine's thread polls along with its ports, so that
-/// its packets need no handoff between threads. Called only on that thread.
+/// the device's packets need no handoff between threads. The methods are called only on the
+/// engine's thread.
 public interface Companion {
   /// Returns a descriptor that is readable when there is work.
   FileDescriptor file();
 
   /// Does a bounded amount of work without blocking.
   ///
-  /// @return the work count; 0 if idle
+  /// @return the number of items processed, such as packets; 0 if idle
   int doWork();
 }

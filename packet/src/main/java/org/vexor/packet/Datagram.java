@@ -8,8 +8,8 @@ public interface Datagram {
   /// Returned by [#retain] if the engine has no spare frame. Copy or drop the datagram.
   long NOT_RETAINED = -1;
 
-  /// The memory that holds the payload; one long-lived segment, or a few, for all frames of an
-  /// engine.
+  /// Returns the memory that holds the payload. All frames (receive buffers) of an engine share one
+  /// or a few long-lived segments.
   MemorySegment segment();
 
   /// The offset of the payload in [#segment].
@@ -27,8 +27,9 @@ public interface Datagram {
   /// The source port.
   int sourcePort();
 
-  /// The upper half of the destination address, which is local or multicast. Both halves are 0 if
-  /// unknown: JDK sockets do not report multicast or newly added addresses.
+  /// The upper half of the destination address, which is a local or a multicast address. Both
+  /// halves are 0 if the address is unknown. That happens with JDK sockets if it is a multicast
+  /// address or was recently added to the host.
   default long targetHigh() {
     return 0;
   }
@@ -43,7 +44,8 @@ public interface Datagram {
     return 0;
   }
 
-  /// The receive time, from `System.nanoTime` or the engine's clock, read once per batch.
+  /// The receive time in nanoseconds, from `System.nanoTime` or the engine's clock. The clock is
+  /// read once per batch of datagrams.
   long receivedNs();
 
   /// Retains the frame, so that its segment and offset stay valid after the handler returns.

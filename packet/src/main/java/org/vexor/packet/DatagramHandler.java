@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 
 /// Receives datagrams on the engine's thread.
 ///
-/// A handler may send on any port of the engine and may close ports. It must not call `doWork` or
-/// `await`.
+/// A handler may send on any port of the engine and may close ports. It must not call
+/// [PacketEngine#doWork] or [PacketEngine#await].
 @FunctionalInterface
 public interface DatagramHandler {
   /// Handles a datagram.

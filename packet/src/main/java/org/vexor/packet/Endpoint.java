@@ -124,7 +124,8 @@ public record Endpoint(long high, long low, int port) {
     }
   }
 
-  /// Equivalent to the generated method, but faster: peer tables call it for every datagram.
+  /// Compares the address and the port. This is equivalent to the record's generated method, but
+  /// faster, which matters because map lookups call it for every datagram.
   @Override
   public boolean equals(Object other) {
     return other instanceof Endpoint that

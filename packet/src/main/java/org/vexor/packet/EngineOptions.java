@@ -31,6 +31,7 @@ public record EngineOptions(int maxPayloadBytes, int receiveFrames, int sendFram
     return new EngineOptions(bytes, receiveFrames, sendFrames);
   }
 
+  /// Returns a copy with the given numbers of receive frames and send frames.
   public EngineOptions withFrames(int receive, int send) {
     return new EngineOptions(maxPayloadBytes, receive, send);
   }

@@ -14,9 +14,11 @@ import java.util.function.LongSupplier;
 public final class ModeratedWait {
   private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-  /// Long enough that the burst of a few FEC sets does not count as a high rate.
+  /// The interval over which the packet rate is measured. It is long enough that a short burst,
+  /// such as the shreds of a few FEC sets, does not count as a high rate.
   private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /// The rate counts as high if the average interval between packets is at most this long.
   private static final long MAX_NS_PER_PACKET = TimeUnit.SECONDS.toNanos(1) / 25_000;
 
   private final LongConsumer await;
@@ -27,7 +29,7 @@ public final class ModeratedWait {
   private boolean isRateHigh;
   private boolean wasBusy;
 
-  /// Creates one for the thread that drives `engine`.
+  /// Creates a wait strategy for the thread that drives `engine`.
   public ModeratedWait(PacketEngine engine) {
     this(engine::await, LockSupport::parkNanos, System::nanoTime);
   }
@@ -39,9 +41,10 @@ public final class ModeratedWait {
     windowStartNs = clockNs.getAsLong();
   }
 
-  /// Call after every duty cycle. Returns at once if the cycle did any work.
+  /// Waits if the last duty cycle did no work, and otherwise returns at once. Call it after every
+  /// duty cycle.
   ///
-  /// @param work the cycle's work count, which is taken as its number of packets
+  /// @param work the cycle's work count, which is treated as its number of packets
   /// @param timeoutNs the maximum time to wait
   public void idle(int work, long timeoutNs) {
     if (work > 0) {

@@ -2,10 +2,11 @@ package org.vexor.packet;
 
 import java.util.List;
 
-/// A single-threaded packet backend: AF_XDP queues, an io_uring, sockets, a tunnel or a simulation.
+/// Sends and receives the UDP datagrams of its ports on a single thread, through one backend:
+/// AF_XDP queues, an io_uring, sockets, a tunnel or a simulation.
 ///
-/// Not thread-safe unless noted. Call [#doWork] in a loop, and [#await] or an idle strategy when it
-/// returns 0.
+/// Not thread-safe unless noted. Call [#doWork] in a loop, and call [#await] or an idle strategy
+/// whenever `doWork` returns 0.
 public interface PacketEngine extends AutoCloseable {
   /// Opens a UDP port. Its datagrams reach `handler` from within [#doWork].
   ///
@@ -35,7 +36,8 @@ public interface PacketEngine extends AutoCloseable {
   /// Unregisters a device that was passed to [#attend]. Allocates.
   default void leave(Companion companion) {}
 
-  /// Releases a frame, exactly once per [Datagram#retain]. Thread-safe.
+  /// Releases a retained frame. Call it exactly once for each handle that [Datagram#retain]
+  /// returned. Thread-safe.
   void release(long frame);
 
   /// The backend in use, and why faster ones were not selected. Thread-safe.

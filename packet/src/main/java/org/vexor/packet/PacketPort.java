@@ -43,12 +43,13 @@ public interface PacketPort extends AutoCloseable {
   /// destination is encoded as in [Endpoint].
   void commit(int lengthBytes, long high, long low, int port);
 
-  /// Like [#commit(int, long, long, int)], with an explicit source address for a wildcard port. By
-  /// default such a port uses the address that the peer last sent to ([Datagram#targetLow]), which
-  /// connected clients require, or else the route's source address.
+  /// Like [#commit(int, long, long, int)], with an explicit source address for a port that is bound
+  /// to the wildcard address. By default such a port sends from the address that the peer last sent
+  /// to ([Datagram#targetLow]), because a client with a connected socket accepts no other. If that
+  /// address is unknown, the port uses the route's source address.
   ///
-  /// @param fromHigh with `fromLow`, a local address. The default applies if both are 0, the
-  ///   address is not local, or the backend cannot set it
+  /// @param fromHigh the upper half of the source address, whose lower half is `fromLow`. The
+  ///   default applies if both are 0, the address is not local, or the backend cannot set it
   default void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
     commit(lengthBytes, high, low, port);
   }
@@ -98,12 +99,15 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
-  /// Drops datagrams that are shorter than a Solana shred, or have another shred version, before
-  /// they reach this process. Best effort: the handler must still check. The drops are counted as
-  /// [TrafficCounters#filtered]; use it on one port number per interface.
+  /// Enables a filter that drops datagrams which are shorter than a Solana shred, or have another
+  /// shred version, before they reach this process. The filter is best effort, so the handler must
+  /// still check.
   ///
-  /// @param shredVersion 0 to 65535; negative turns the filter off
-  /// @return false if the backend has no such filter; only AF_XDP has one
+  /// The drops are counted by [TrafficCounters#filtered]. The kernel keeps these counts per
+  /// queue and not per port, so enable the filter on only one port number of an interface.
+  ///
+  /// @param shredVersion the expected version, 0 to 65535; a negative value turns the filter off
+  /// @return false if the backend has no such filter. AF_XDP is the only backend that has one
   default boolean requireShreds(int shredVersion) {
     return false;
   }

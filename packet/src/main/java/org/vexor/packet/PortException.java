@@ -2,7 +2,8 @@ package org.vexor.packet;
 
 import org.vexor.linux.KernelException;
 
-/// A port or an engine could not be opened. The message consists of [#outcome] and [#remedy].
+/// Thrown when a port or an engine cannot be opened, or an operation on it fails. The message
+/// consists of [#outcome] and [#remedy].
 public final class PortException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -37,9 +38,9 @@ public final class PortException extends RuntimeException {
     this.remedy = "";
   }
 
-  /// Wraps a failed system call, keeping its fix.
+  /// Wraps the failure of a system call, and keeps the fix that it suggests.
   ///
-  /// @param what the resource, such as `AF_XDP on eth0`
+  /// @param what the resource that could not be opened, such as `AF_XDP on eth0`
   public static PortException of(String what, KernelException refused) {
     return new PortException(what + " not opened: " + refused.failure(), refused.remedy(), refused);
   }
@@ -48,7 +49,7 @@ public final class PortException extends RuntimeException {
     return remedy.isEmpty() ? outcome : outcome + "; fix: " + remedy;
   }
 
-  /// The message without [#remedy].
+  /// Returns what failed and why, which is the message without [#remedy].
   public String outcome() {
     return outcome;
   }

@@ -11,8 +11,9 @@ import java.util.List;
 ///   the flows
 /// @param reuseAddress SO_REUSEADDR: the same port may also be bound to other addresses, including
 ///   the wildcard, or to the same multicast address
-/// @param senders the allowed source networks; empty allows all. Other datagrams are dropped as
-///   [DropReason#RECEIVE_NOT_ALLOWED], with AF_XDP already in the XDP program
+/// @param senders the allowed source networks; empty allows all. Datagrams from other sources are
+///   dropped and counted as [DropReason#RECEIVE_NOT_ALLOWED]. With AF_XDP, the XDP program drops
+///   them in the kernel
 public record PortOptions(
     Endpoint bind,
     int receiveBufferBytes,
@@ -20,7 +21,8 @@ public record PortOptions(
     boolean reusePort,
     boolean reuseAddress,
     List<Subnet> senders) {
-  /// Holds about 30 ms of traffic at mainnet's burst rate of about 100,000 shreds per second.
+  /// The default SO_RCVBUF. It holds about 30 ms of traffic at Solana mainnet's burst rate of about
+  /// 100,000 shreds per second.
   private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
 
   private static final int SEND_BUFFER_BYTES = 1 << 20;

@@ -31,7 +31,7 @@ public record Subnet(long high, long low, int bits) {
     String host = slash < 0 ? text : text.substring(0, slash);
     InetAddress address;
     try {
-      // Accepts only literals, so there is no DNS lookup.
+      // `ofLiteral` does not accept host names, so there is no DNS lookup.
       address = InetAddress.ofLiteral(host);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(

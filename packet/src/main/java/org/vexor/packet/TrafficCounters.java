@@ -11,6 +11,7 @@ import java.util.Map;
 public final class TrafficCounters {
   private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final DropReason[] REASONS = DropReason.values();
+  // Indexes into `counts`. One counter for each DropReason follows, starting at DROPS.
   private static final int RECEIVED = 0;
   private static final int RECEIVED_BYTES = 1;
   private static final int SENT = 2;
@@ -22,9 +23,14 @@ public final class TrafficCounters {
 
   private final long[] counts = new long[DROPS + REASONS.length];
   private final TrafficCounters[] parents;
+
+  /// The counters that this instance sums if it was created by [#sumOf]; otherwise empty.
   private final List<TrafficCounters> parts;
 
-  /// @param parents counters with the same writer, to which every increment is also added
+  /// Creates counters that start at zero.
+  ///
+  /// @param parents other counters, such as an engine's totals, to which every increment is also
+  ///   added. They must be written by the same thread
   public TrafficCounters(TrafficCounters... parents) {
     this(List.of(), parents);
   }
@@ -39,6 +45,7 @@ public final class TrafficCounters {
     return new TrafficCounters(parts, new TrafficCounters[0]);
   }
 
+  /// Counts one received datagram of the given size.
   public void received(int bytes) {
     add(RECEIVED, 1);
     add(RECEIVED_BYTES, bytes);
@@ -50,6 +57,7 @@ public final class TrafficCounters {
     add(RECEIVED_BYTES, bytes);
   }
 
+  /// Counts one sent datagram of the given size.
   public void sent(int bytes) {
     add(SENT, 1);
     add(SENT_BYTES, bytes);
@@ -65,8 +73,9 @@ public final class TrafficCounters {
     add(DROPS + reason.ordinal(), datagrams);
   }
 
-  /// Counts datagrams that [PacketPort#requireShreds] rejected on the handler's behalf. They count
-  /// as received, as they would if the handler had rejected them; their bytes do not.
+  /// Counts datagrams that the filter of [PacketPort#requireShreds] dropped before they reached the
+  /// handler. They also count as received, as they would if the handler had rejected them, but
+  /// their bytes are not counted.
   public void filtered(long tooShort, long wrongVersion) {
     add(RECEIVED, tooShort + wrongVersion);
     add(TOO_SHORT, tooShort);
@@ -83,7 +92,7 @@ public final class TrafficCounters {
     return get(WRONG_VERSION);
   }
 
-  /// Counts a reservation that failed because the send queue was full.
+  /// Counts a call of [PacketPort#reserve] that failed because the send queue was full.
   public void refused() {
     add(REFUSED, 1);
   }

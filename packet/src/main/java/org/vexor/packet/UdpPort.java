@@ -16,8 +16,8 @@ import org.vexor.packet.select.Selection;
 /// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
 /// [#stop] and [#report].
 public final class UdpPort implements AutoCloseable {
-  /// The longest wait, so that the engine's periodic work runs. Datagrams and [#stop] end it
-  /// earlier.
+  /// The maximum time that [#run] waits, so that the engine's periodic work runs even without
+  /// traffic. A datagram or [#stop] ends the wait earlier.
   private static final long MAX_WAIT_NS = 100_000_000;
 
   private final PacketEngine engine;
@@ -52,7 +52,8 @@ public final class UdpPort implements AutoCloseable {
     }
   }
 
-  /// Copies and queues a datagram for the next poll. [PacketPort#reserve] avoids the copy.
+  /// Copies a datagram into the send queue; the next [#poll] sends it. To avoid the copy, use
+  /// [PacketPort#reserve].
   ///
   /// @return false if the send queue is full or the payload is too large
   public boolean send(byte[] payload, Endpoint to) {

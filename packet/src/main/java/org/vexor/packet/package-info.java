@@ -26,8 +26,9 @@
 /// **Counters.** A port's [TrafficCounters] reconcile: committed datagrams are sent, queued or
 /// dropped, and received datagrams are delivered or dropped.
 ///
-/// **Closing.** Closing a port flushes once and counts the rest as [DropReason#PORT_CLOSED]; the
-/// address can be bound again immediately. Closing an engine closes its ports. Both are idempotent.
+/// **Closing.** Closing a port flushes once and counts the datagrams that are still queued as
+/// [DropReason#PORT_CLOSED]; the address can be bound again immediately. Closing an engine closes
+/// its ports. Both are idempotent.
 ///
 /// **Exceptions.** Opening a port throws [PortException] with the cause and a fix. Later network
 /// errors do not throw. An exception from a handler propagates from `doWork` and leaves the engine

@@ -7,9 +7,9 @@ import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Two virtual hosts: the engine under test with an echo port on the left, and kernel socket
-/// clients on the right. Clients are connected, so they accept a reply only from the address that
-/// they sent to.
+/// A test fixture of two virtual hosts (network namespaces). The left host runs the engine under
+/// test with an echo port, and the right host runs clients on kernel sockets. The clients are
+/// connected, so they accept a reply only from the address that they sent to.
 public final class EchoLab implements AutoCloseable {
   public static final int PORT = 9004;
   private static final long TIMEOUT_NS = 60_000_000_000L;
@@ -19,8 +19,9 @@ public final class EchoLab implements AutoCloseable {
   private final PacketEngine near;
   private final PacketEngine far;
 
-  /// @param engineUnderTest called in the left host. The engine and the hosts are closed with the
-  ///   lab
+  /// Opens the engines of both hosts. The engines and the hosts are closed with this fixture.
+  ///
+  /// @param engineUnderTest opens the engine under test; it is called in the left host's namespace
   public EchoLab(VirtualHosts hosts, Supplier<PacketEngine> engineUnderTest) {
     this.hosts = hosts;
     near = in(hosts.left(), engineUnderTest);
@@ -39,9 +40,9 @@ public final class EchoLab implements AutoCloseable {
     return near;
   }
 
-  /// Opens an echo port.
+  /// Opens a port on the left host that echoes every datagram.
   ///
-  /// @param address such as `0.0.0.0`
+  /// @param address the address to bind, such as `0.0.0.0`
   public PacketPort openEcho(String address) {
     return open(
         address,
@@ -58,7 +59,7 @@ public final class EchoLab implements AutoCloseable {
     return in(hosts.left(), () -> near.open(PortOptions.bind(at(address)), handler));
   }
 
-  /// Returns an address with the echo port's number.
+  /// Returns the endpoint with the given IP address and [#PORT].
   public static Endpoint at(String address) {
     return Endpoint.parse((address.contains(":") ? "[" + address + "]:" : address + ":") + PORT);
   }
@@ -104,13 +105,16 @@ public final class EchoLab implements AutoCloseable {
     drive(() -> client.counters().received() >= goal, "%d answers of %s".formatted(count, server));
   }
 
+  /// Queues one request to the echo port of `server`.
   public static void send(PacketPort client, String server) {
     if (!client.send(MemorySegment.ofArray(new byte[BYTES]), 0, BYTES, at(server))) {
       throw new AssertionError("no room for a question");
     }
   }
 
-  /// Drives both engines, from the left host's namespace, until the condition holds.
+  /// Polls both engines, from the left host's namespace, until the condition holds.
+  ///
+  /// @param what describes the condition, for the failure message after a timeout
   public void drive(BooleanSupplier until, String what) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
       driveHere(until, what);

@@ -49,8 +49,8 @@ final class HostContractTest {
                   .withInterface("v0"));
     }
 
-    /// Returns a burst size that the receive buffer is certain to hold. The JDK's buffer is capped
-    /// by `net.core.rmem_max`; the other backends override that.
+    /// Returns a burst size that the receive buffer is certain to hold. The buffer of a JDK socket
+    /// is capped by `net.core.rmem_max`, while the other backends can exceed that limit.
     int safeBurst() {
       return this == CHANNEL ? 50 : BURST;
     }
@@ -74,8 +74,8 @@ final class HostContractTest {
         lab.roundTrip(lab.client("0.0.0.0", server), server, 20);
       }
       assertEquals(60, ipv4.counters().received());
-      // An address that is added while the port is open. The first replies may still use another
-      // source.
+      // Add an address while the port is open. The first replies may still have another source
+      // address, so warm up first.
       hosts.left().ip("addr", "add", "10.77.0.12/24", "dev", "v0");
       lab.warmUp("10.77.0.12");
       lab.roundTrip(lab.client("0.0.0.0", "10.77.0.12"), "10.77.0.12", 20);
@@ -107,8 +107,8 @@ final class HostContractTest {
         new EchoLab(hosts(VirtualHosts.Options.standard().withQueues(queues)), engine::open)) {
       PacketPort receiver = lab.open("10.77.0.1", (_, _) -> {});
       PacketPort sender = lab.client("0.0.0.0", "10.77.0.1");
-      // Resolve the neighbor first, because the kernel queues only part of a burst for an
-      // unresolved one.
+      // Send one datagram to resolve the neighbor first, because the kernel queues only part of a
+      // burst while ARP is pending.
       EchoLab.send(sender, "10.77.0.1");
       lab.drive(() -> receiver.counters().received() == 1, "a first one");
       for (int sent = 0; sent < BURST; ) {
@@ -129,7 +129,8 @@ final class HostContractTest {
   @ParameterizedTest
   @EnumSource
   void gsoPacketsFromLocalSenderAreSegmented(Engine engine) {
-    // With offloads on, a local sender passes GSO packets with incomplete checksums.
+    // With offloads enabled, a sender on the same machine passes unsegmented GSO packets with
+    // incomplete checksums.
     try (var lab =
         new EchoLab(hosts(new VirtualHosts.Options(1, 1500, true, true)), engine::open)) {
       for (String address : new String[] {"10.77.0.1", "fd77::1"}) {

@@ -43,6 +43,8 @@ final class ModeratedWaitTest {
     assertEquals(0, pauses);
   }
 
+  /// Simulates packets that arrive at a fixed interval, each causing one busy and one idle duty
+  /// cycle.
   private void receive(int packets, long intervalNs) {
     for (int i = 0; i < packets; i++) {
       nowNs += intervalNs;

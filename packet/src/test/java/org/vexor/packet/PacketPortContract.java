@@ -20,7 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The contract of every [PacketEngine]. A subclass supplies two engines that can reach each other.
+/// The tests that every [PacketEngine] must pass. A subclass supplies two engines that can reach
+/// each other: the *near* engine on the first host and the *far* engine on the second.
 public abstract class PacketPortContract {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
   private static final long TIMEOUT_NS = 10_000_000_000L;

@@ -15,7 +15,8 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.FrameLedger;
 import org.vexor.packet.socket.SocketPort;
 
-/// Receives for all ports of an engine in turn, into the frames of one [FrameLedger].
+/// Receives datagrams with recvmmsg for all ports of an engine in turn, and passes them to the
+/// ports' handlers. The receive buffers are the frames of one [FrameLedger].
 final class Receiver {
   /// Messages per recvmmsg. At this size, the system call overhead is small next to the UDP
   /// stack's.
@@ -32,14 +33,19 @@ final class Receiver {
   private final FrameDatagram datagram;
   private final PacketInfo info = new PacketInfo();
   private final int frameBytes;
+
+  /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE].
   private final int[] slots;
 
-  /// The number of leading slots that were given a frame. Delivered ones hold [FrameLedger#NONE]
-  /// until they are refilled.
+  /// The number of leading slots that were given a frame. A slot whose datagram has been delivered
+  /// holds [FrameLedger#NONE] until it is refilled.
   private int filled;
 
   private boolean gaps;
+
+  /// The port on which the current batch was received.
   private Optional<SocketPort> port = Optional.empty();
+
   private int next;
   private int count;
   private long receivedNs;
@@ -49,7 +55,7 @@ final class Receiver {
     ledger = new FrameLedger(total, Math.max(1, total / 8));
     frameBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
-    // so most never become resident.
+    // so most are never touched and use no physical memory.
     frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
     slots = new int[Math.min(BATCH_SIZE, total)];
     Arrays.fill(slots, FrameLedger.NONE);
@@ -141,7 +147,10 @@ final class Receiver {
     return work;
   }
 
-  /// Compacts the slots and refills them from the ledger.
+  /// Moves the unused frames to the first slots, and fills the remaining slots with free frames
+  /// from the ledger.
+  ///
+  /// @return the number of slots that have a frame
   private int fill() {
     if (gaps) {
       int kept = 0;
@@ -170,8 +179,9 @@ final class Receiver {
     batch.point(slot, (long) frame * frameBytes);
   }
 
-  /// Throws for errors that indicate a bug. Others are pending socket errors from earlier sends,
-  /// which this call has cleared without losing a datagram.
+  /// Handles the result of a recvmmsg that received nothing. An error that indicates a bug is
+  /// thrown. Any other is passed to the port: it is EAGAIN, or a pending error from an earlier
+  /// send, which recvmmsg has cleared without losing a datagram.
   private static void handleError(int errno, SocketPort from) {
     boolean isBug =
         switch (errno) {

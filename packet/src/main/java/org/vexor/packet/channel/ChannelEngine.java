@@ -68,7 +68,8 @@ public final class ChannelEngine implements PacketEngine {
     this(options, Clock.systemUTC(), List.of());
   }
 
-  /// One byte more than the maximum payload, to detect truncation.
+  /// Returns the size of a frame: one byte more than the maximum payload, to detect truncation,
+  /// rounded up to a multiple of 8.
   static int frameBytes(EngineOptions options) {
     return (options.maxPayloadBytes() + 1 + 7) & ~7;
   }
@@ -174,6 +175,7 @@ public final class ChannelEngine implements PacketEngine {
     return frameBuffers[frame];
   }
 
+  /// Removes a port that has been closed, and frees its local address for reuse.
   void closed(ChannelPort port) {
     ports.remove(port);
     try {

@@ -23,7 +23,7 @@ import org.vexor.packet.frame.FrameLedger;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
-/// A port of a [ChannelEngine].
+/// A UDP port of a [ChannelEngine], which sends and receives through `DatagramChannel`s.
 final class ChannelPort extends RingPort {
   /// The maximum number of datagrams from one channel per duty cycle, for fairness.
   private static final int RECEIVE_LIMIT = 256;
@@ -84,6 +84,8 @@ final class ChannelPort extends RingPort {
   }
 
   /// Receives until each channel is drained or has reached [#RECEIVE_LIMIT].
+  ///
+  /// @return the number of datagrams received
   int receive() {
     int sum = 0;
     boolean receivedOnPrimary = false;
@@ -147,6 +149,8 @@ final class ChannelPort extends RingPort {
     }
   }
 
+  /// Sets the datagram's destination address and, if that is known, records it as the source
+  /// address for replies to `sender`.
   private void setTarget(Endpoint target, Endpoint sender) {
     if (target.isAnyLocal()) {
       datagram.target(0, 0, 0);

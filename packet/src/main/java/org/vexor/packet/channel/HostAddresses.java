@@ -13,15 +13,17 @@ import org.vexor.packet.Endpoint;
 
 /// Lists the local addresses of the calling thread's network namespace.
 final class HostAddresses {
-  /// The JDK reads `/proc/net`, which belongs to the main thread. That lists the wrong IPv6
-  /// addresses if only the calling thread has entered a namespace.
+  /// The IPv6 addresses of the calling thread's network namespace. The JDK reads `/proc/net`
+  /// instead, which describes the main thread's namespace and so is wrong if only the calling
+  /// thread has entered another one.
   private static final Path THREAD_IF_INET6 = Path.of("/proc/thread-self/net/if_inet6");
 
   private static final int HEX_DIGITS = 32;
 
   private HostAddresses() {}
 
-  /// Returns the addresses of `bind`'s family, with its port, excluding link-local ones.
+  /// Returns the local addresses that have the same address family as `bind`, each with the port of
+  /// `bind`. Link-local addresses are excluded.
   static Set<Endpoint> of(Endpoint bind) {
     Set<Endpoint> found = new HashSet<>();
     try (Stream<InetAddress> all =
@@ -38,7 +40,8 @@ final class HostAddresses {
     return found;
   }
 
-  /// @param line address, index, prefix, scope, flags, name
+  /// Parses the address in a line of `if_inet6`, whose fields are address, interface index, prefix
+  /// length, scope, flags and interface name.
   private static InetAddress parse(String line) {
     try {
       return InetAddress.getByAddress(HexFormat.of().parseHex(line, 0, HEX_DIGITS));

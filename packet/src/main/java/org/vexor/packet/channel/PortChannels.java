@@ -20,12 +20,13 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// The channels of a port: the primary one and, if that is bound to the wildcard address, one for
-/// each local address.
+/// The `DatagramChannel`s of a port. The primary channel is bound to the requested address. If that
+/// is the wildcard address, there is one more channel for each local address.
 ///
 /// The JDK can neither report a datagram's destination address nor set its source address, but both
 /// are implied by a channel that is bound to a specific address. The kernel prefers such a channel,
-/// and gives the primary one the rest: multicast, broadcast and datagrams to newly added addresses.
+/// so the primary channel receives only multicast, broadcast and datagrams to newly added
+/// addresses.
 ///
 /// Not thread-safe.
 final class PortChannels {
@@ -53,6 +54,8 @@ final class PortChannels {
     all.add(primary);
   }
 
+  /// Opens and binds the channels of a port, and registers them with `selector`.
+  ///
   /// @throws PortException if the port cannot be bound
   static PortChannels open(PortOptions options, Selector selector) {
     try {
@@ -135,7 +138,8 @@ final class PortChannels {
     return all.get(index);
   }
 
-  /// Returns the channel that is bound to a local address, or else the primary channel.
+  /// Returns the channel to send from a given source address: the one that is bound to that
+  /// address, or else the primary channel.
   DatagramChannel from(long high, long low) {
     for (int i = 1; i < all.size(); i++) {
       Endpoint local = all.get(i).local;

@@ -10,8 +10,9 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.SocketEngine;
 
-/// A decorator that also polls [ConnectedSockets] in each duty cycle. Its counters and ports are
-/// the delegate's. It can be decorated in turn.
+/// An engine decorator that also polls a set of [ConnectedSockets] in each duty cycle. `counters()`
+/// and `ports()` return those of the delegate, and do not include the connected sockets. This
+/// engine can itself be wrapped in another decorator.
 public final class ConnectedEngine extends ForwardingEngine implements SocketEngine {
   private final SocketEngine engine;
   private final ConnectedSockets sockets;

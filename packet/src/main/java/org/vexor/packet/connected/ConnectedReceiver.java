@@ -8,11 +8,12 @@ import org.vexor.linux.socket.ReceiveBatch;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 
-/// Receives from each ready socket into shared buffers, and splits messages that the kernel
-/// coalesced (UDP_GRO).
+/// Receives datagrams from connected sockets into shared buffers, and splits messages that the
+/// kernel coalesced (UDP_GRO).
 ///
-/// A socket is drained up to a high limit: the kernel has already done the work for these
-/// datagrams, and accepting new requests first would only overflow the socket's buffer.
+/// The limit per socket and duty cycle is deliberately high. The kernel has already spent CPU time
+/// on the queued datagrams, and a relay that served new client requests first would only let the
+/// socket's receive buffer overflow.
 final class ConnectedReceiver {
   /// The maximum number of datagrams from one socket per duty cycle. The last coalesced message may
   /// exceed it.
@@ -21,8 +22,9 @@ final class ConnectedReceiver {
   /// Messages per recvmmsg.
   private static final int BATCH_SIZE = 64;
 
-  /// Fits the largest UDP payload; unused pages are never touched. The odd number of extra cache
-  /// lines maps the slots to different cache sets.
+  /// The size of the buffer for one message. It fits the largest UDP payload; unused pages are
+  /// never touched. The 17 extra cache lines of 64 bytes, an odd number, make consecutive buffers
+  /// start in different CPU cache sets.
   private static final int SLOT_BYTES =
       ConnectedSockets.HEADROOM + ConnectedSockets.MAX_MESSAGE_BYTES + 17 * 64;
 

@@ -17,10 +17,12 @@ final class ConnectedSender {
   /// UDP_MAX_SEGMENTS of kernels up to 6.8 (linux/udp.h).
   private static final int MAX_GSO_SEGMENTS = 64;
 
-  /// Below 65507, because a GSO message must fit in one IPv4 datagram.
+  /// The maximum total payload of a GSO message. It is below 65507, because the message must fit in
+  /// one IPv4 datagram.
   private static final int MAX_GSO_BYTES = 65_000;
 
-  /// Fits an Ethernet MTU of 1500. Larger segments fail on most paths.
+  /// The largest payload that is sent with GSO, for IPv4 here and for IPv6 below. It fits an
+  /// Ethernet MTU of 1500; larger segments fail on most paths.
   private static final int SEGMENT_BYTES_V4 = 1472;
 
   private static final int SEGMENT_BYTES_V6 = 1452;
@@ -32,11 +34,16 @@ final class ConnectedSender {
   private final Staging staging;
   private final TrafficCounters counters;
 
-  /// The address family is irrelevant, because the messages carry no address.
+  /// The sendmmsg batch. Its address family is irrelevant, because messages on a connected socket
+  /// carry no address.
   private final SendBatch batch = new SendBatch(Arena.ofAuto(), BATCH_SIZE, AddressFamily.INET);
 
+  /// The [Staging] slot of each datagram in the batch.
   private final int[] slots = new int[BATCH_SIZE];
+
+  /// The number of datagrams in each message of the batch.
   private final int[] segmentCounts = new int[BATCH_SIZE];
+
   private int gsoFailures;
   private int messages;
 
@@ -66,7 +73,8 @@ final class ConnectedSender {
     return sent;
   }
 
-  /// Counts a list of staged datagrams as dropped because their socket is closed.
+  /// Counts the staged datagrams in the linked list that starts at slot `first` as dropped, because
+  /// their socket is closed.
   void drop(int first) {
     for (int slot = first; slot != Staging.NONE; slot = staging.next(slot)) {
       counters.dropped(DropReason.PORT_CLOSED, 1);
@@ -107,6 +115,7 @@ final class ConnectedSender {
     return sent;
   }
 
+  /// Groups the datagrams from index `from` to `count` into messages.
   private void prepare(ConnectedSocket socket, int from, int count, int noGsoUntil) {
     int segmentBytes = socket.peer().isIpv4() ? SEGMENT_BYTES_V4 : SEGMENT_BYTES_V6;
     messages = 0;
@@ -122,6 +131,8 @@ final class ConnectedSender {
     }
   }
 
+  /// Returns how many datagrams, starting at index `at`, can be sent as one GSO message. All must
+  /// have the same length, except that the last may be shorter.
   private int gsoRunLength(int at, int end, int segmentBytes) {
     int length = staging.length(slots[at]);
     if (gsoFailures >= MAX_GSO_FAILURES || length == 0 || length > segmentBytes) {
@@ -141,6 +152,7 @@ final class ConnectedSender {
     return count;
   }
 
+  /// Counts the datagrams of a sent message, and returns the index of the next datagram.
   private int countSent(ConnectedSocket socket, int message, int from) {
     int count = segmentCounts[message];
     for (int i = from; i < from + count; i++) {

@@ -20,7 +20,8 @@ public final class ConnectedSocket implements AutoCloseable {
   private long sent;
   private long sentBytes;
 
-  /// The first and last of its staged datagrams, or [Staging#NONE].
+  /// The [Staging] slots of the first and last datagram that this socket has queued for sending, or
+  /// [Staging#NONE].
   int head = Staging.NONE;
 
   int tail = Staging.NONE;
@@ -85,6 +86,7 @@ public final class ConnectedSocket implements AutoCloseable {
     return socket;
   }
 
+  /// Returns this socket's index in the table of its [ConnectedSockets].
   int index() {
     return index;
   }
@@ -105,7 +107,7 @@ public final class ConnectedSocket implements AutoCloseable {
 
   /// Returns the number of datagrams that the kernel dropped on this socket since the last call.
   ///
-  /// @param counter the SO_RXQ_OVFL value, or negative if there is none
+  /// @param counter the cumulative drop count from SO_RXQ_OVFL, or negative if there is none
   int lost(long counter) {
     int delta = (int) counter - lastDropCounter;
     if (counter < 0 || delta <= 0) {
@@ -115,7 +117,8 @@ public final class ConnectedSocket implements AutoCloseable {
     return delta;
   }
 
-  /// Closes the socket, and counts its staged datagrams as dropped. Idempotent.
+  /// Closes the socket, and counts the datagrams that are still queued for sending as dropped.
+  /// Idempotent.
   @Override
   public void close() {
     if (!closed) {

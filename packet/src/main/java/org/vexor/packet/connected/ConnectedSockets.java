@@ -16,18 +16,21 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.TrafficCounters;
 
-/// The connected sockets of an engine. Not thread-safe, except for the counters.
+/// The connected UDP sockets of an engine, which share one epoll instance and their send and
+/// receive buffers. Outgoing datagrams are staged (copied to the send buffer) until the next
+/// [#flush]. Not thread-safe, except for the counters.
 public final class ConnectedSockets implements AutoCloseable {
   /// The number of bytes before each received payload that the handler may overwrite with headers.
   public static final int HEADROOM = 64;
 
-  /// The maximum number of sockets per duty cycle. The rest come first in the next cycle.
+  /// The maximum number of sockets that are read in one duty cycle. Any other ready sockets are
+  /// read first in the next cycle.
   private static final int MAX_READY_SOCKETS = 128;
 
   /// An upper bound on the size of a UDP payload.
   static final int MAX_MESSAGE_BYTES = 65_536;
 
-  /// Absorbs a peer's bursts. Capped by `net.core.rmem_max`.
+  /// The requested SO_RCVBUF of each socket, sized to absorb a peer's bursts.
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
   private final EpollSet epoll = new EpollSet(MAX_READY_SOCKETS);
@@ -80,7 +83,7 @@ public final class ConnectedSockets implements AutoCloseable {
         ipv4 ? SocketOption.IP_MTU_DISCOVER : SocketOption.IPV6_MTU_DISCOVER,
         SocketOption.PMTUDISC_DO);
     socket.set(SocketOption.SO_RXQ_OVFL, 1);
-    // Since Linux 5.0. Without it, datagrams are received individually.
+    // UDP_GRO exists since Linux 5.0. Without it, datagrams are received individually.
     int _ = socket.trySet(SocketOption.UDP_GRO, 1);
     // The kernel silently caps the value at `net.core.rmem_max`.
     socket.set(SocketOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
@@ -97,8 +100,9 @@ public final class ConnectedSockets implements AutoCloseable {
     return counters;
   }
 
-  /// Returns a view of the memory that holds every received payload, with the same indexes as the
-  /// payload buffers. The memory never changes.
+  /// Returns a view of the memory that holds every received payload. An index in it refers to the
+  /// same byte as that index in a buffer passed to [PeerHandler#received]. The memory is never
+  /// reallocated.
   public ByteBuffer memory() {
     return receiver.memory();
   }
@@ -108,6 +112,9 @@ public final class ConnectedSockets implements AutoCloseable {
     return epoll.file();
   }
 
+  /// Copies a datagram for the next flush, flushing first if the send buffer is full.
+  ///
+  /// @return false if the datagram is too large or the socket was closed during that flush
   boolean stage(ConnectedSocket socket, ByteBuffer payload) {
     int length = payload.remaining();
     if (length > MAX_MESSAGE_BYTES) {
@@ -136,7 +143,8 @@ public final class ConnectedSockets implements AutoCloseable {
       return 0;
     }
     int sent = 0;
-    // Indexed, because a handler that is notified of a failure may send, which appends to the list.
+    // This loop uses an index, because a handler that is notified of a failure may send, which
+    // appends to the list.
     for (int i = 0; i < socketsToFlush.size(); i++) {
       sent += sender.send(socketsToFlush.get(i));
     }
@@ -163,6 +171,7 @@ public final class ConnectedSockets implements AutoCloseable {
     return work;
   }
 
+  /// Unregisters a socket that is being closed, and drops its staged datagrams.
   void closed(ConnectedSocket socket) {
     sockets[socket.index()] = null;
     freeIndexes.add(socket.index());

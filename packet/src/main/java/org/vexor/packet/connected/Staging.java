@@ -4,15 +4,19 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
-/// The outgoing datagrams of all connected sockets of an engine, with a linked list per socket. It
-/// is cleared as a whole after each flush.
+/// Buffers the outgoing datagrams of all connected sockets of an engine. Each datagram occupies a
+/// slot, and the slots of one socket form a linked list. The whole buffer is cleared after each
+/// flush.
 final class Staging {
+  /// Marks the end of a list of slots.
   static final int NONE = -1;
 
-  /// More than the engine receives in one duty cycle.
+  /// The maximum number of buffered datagrams, which is more than the engine receives in one duty
+  /// cycle.
   private static final int SLOTS = 1024;
 
-  /// Fits one duty cycle of MTU-sized datagrams, or 32 of the maximum size.
+  /// The capacity for payloads. It fits one duty cycle of MTU-sized datagrams, or 32 datagrams of
+  /// the maximum size.
   private static final int AREA_BYTES = 2 << 20;
 
   private static final int CACHE_LINE_BYTES = 64;

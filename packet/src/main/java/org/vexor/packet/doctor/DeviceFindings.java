@@ -45,6 +45,7 @@ final class DeviceFindings {
     return findings;
   }
 
+  /// Creates a finding about this interface.
   private Finding on(String topic, State state, String fact, String meaning, Remedy... remedies) {
     return Finding.on(name, topic, state, fact, meaning, remedies);
   }

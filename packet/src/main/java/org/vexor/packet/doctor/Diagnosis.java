@@ -8,7 +8,9 @@ import org.vexor.packet.select.Prospect;
 
 /// The result of [Doctor#examine].
 ///
-/// @param findings those about the process and the host, then those about each interface
+/// @param surroundings the privileges, files and kernel probes on which the checks were based
+/// @param findings the results of the checks: first those about the process and the host, then
+///   those about each interface
 /// @param prospects the availability of each backend, in order of preference
 public record Diagnosis(
     Surroundings surroundings, List<Finding> findings, List<Prospect> prospects) {

@@ -17,8 +17,9 @@ import org.vexor.packet.select.Selection;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
 
-/// Checks the process, the host and the interfaces of the calling thread's network namespace. It
-/// changes nothing, and takes tens of milliseconds. Linux only.
+/// Checks whether the process, the host and the interfaces of the calling thread's network
+/// namespace support the fastest backends. A check changes nothing, and takes tens of milliseconds.
+/// Linux only.
 public final class Doctor {
   private final Surroundings environment;
 
@@ -46,7 +47,7 @@ public final class Doctor {
     return new Diagnosis(environment, findings, PacketEngines.prospects(selection));
   }
 
-  /// Checks the host for another validator's use of AF_XDP.
+  /// Checks whether the host meets the AF_XDP requirements of a Solana validator client.
   ///
   /// @param selection names the interface, if any
   /// @param program the validator's executable, if it is not in PATH
@@ -73,7 +74,7 @@ public final class Doctor {
     }
   }
 
-  /// Returns the UMEM size for an interface with one queue.
+  /// Returns the size of the UMEM (the packet memory of AF_XDP) for an interface with one queue.
   private static long singleQueueUmemBytes(Selection selection) {
     XdpOptions options = XdpOptions.on(selection.networkInterface().orElse(""));
     return MemoryPlan.of(options, selection.engine()).lockedBytes(1);

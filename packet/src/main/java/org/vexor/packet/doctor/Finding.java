@@ -3,12 +3,12 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/// The result of one check.
+/// The result of one check of the [Doctor].
 ///
-/// @param topic a stable identifier such as `io_uring_disabled`, unique per subject
+/// @param topic a stable identifier of the check, such as `io_uring_disabled`, unique per subject
 /// @param subject the interface or other object concerned; empty for the host or the process
-/// @param fact the observation, with its values
-/// @param meaning its consequence
+/// @param fact what was observed, including the measured values
+/// @param meaning the consequence of the observation
 /// @param remedies alternative fixes, best first; may be empty
 public record Finding(
     String topic,

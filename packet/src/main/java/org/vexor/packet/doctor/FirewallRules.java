@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 ///
 /// @param text the output of `nft list ruleset` or `iptables-save`
 public record FirewallRules(String text) {
-  /// `nft` comes first, because it also lists the rules of iptables-nft.
+  /// The commands that list the rules. `nft` comes first, because it also lists the rules of
+  /// iptables-nft.
   private static final List<List<String>> TOOLS =
       List.of(List.of("nft", "list", "ruleset"), List.of("iptables-save"));
 
@@ -24,7 +25,8 @@ public record FirewallRules(String text) {
   private static final int MAX_OUTPUT_BYTES = 1 << 22;
   private static final long TIMEOUT_MS = 2_000;
 
-  /// `udp dport 9004`, `udp dport { 53, 8000-10000 }`; `--dport 9004`, `--dports 53,8000:10000`.
+  /// Matches the UDP destination ports of a rule: `udp dport 9004` or `udp dport { 53, 8000-10000
+  /// }` for nftables, and `--dport 9004` or `--dports 53,8000:10000` for iptables.
   private static final Pattern PORTS =
       Pattern.compile("udp dport (?<nft>\\{[^}]*}|[\\w-]+)|-p udp .*--dports? (?<tables>[\\d:,]+)");
 

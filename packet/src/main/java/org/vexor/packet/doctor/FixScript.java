@@ -22,7 +22,7 @@ public final class FixScript {
 
   private FixScript() {}
 
-  /// Returns the script.
+  /// Returns the text of a script that fixes the warnings and problems of `diagnosis`.
   public static String of(Diagnosis diagnosis) {
     StringBuilder script = new StringBuilder(HEADER);
     diagnosis.findings().stream()

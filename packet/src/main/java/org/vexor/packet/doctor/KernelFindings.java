@@ -16,14 +16,15 @@ import org.vexor.packet.probe.Surroundings;
 
 /// Checks the kernel: version, AF_XDP, BPF, io_uring, seccomp and sysctls.
 final class KernelFindings {
-  /// The first version in which sockets on different queues can share a UMEM. XDP bpf_link, which
-  /// detaches the program when the process dies, came in 5.9.
+  /// The first kernel version in which sockets on different queues can share a UMEM. It also has
+  /// XDP bpf_link (added in 5.9), which detaches the program when the process dies.
   private static final int[] SHARED_UMEM_VERSION = {5, 10};
 
-  /// The first version with multishot recvmsg.
+  /// The first kernel version in which io_uring supports multishot recvmsg.
   private static final int[] MULTISHOT_VERSION = {6, 0};
 
-  /// What the TVU requests for its socket.
+  /// The receive buffer size that the TVU (the component that receives shreds) requests for its
+  /// socket.
   private static final long RECEIVE_BUFFER_BYTES = 32L << 20;
 
   private static final String SYSCTL_FILE = "/etc/sysctl.d/90-vexor.conf";
@@ -56,7 +57,7 @@ final class KernelFindings {
     return findings;
   }
 
-  /// Returns the checks that also apply to other users of AF_XDP.
+  /// Runs only the checks that also apply to a validator client, such as Agave, that uses AF_XDP.
   List<Finding> forOtherValidators() {
     return List.of(version(), lockdown(), jit());
   }

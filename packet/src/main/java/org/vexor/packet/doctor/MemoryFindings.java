@@ -50,7 +50,7 @@ final class MemoryFindings {
     if (privileges.mayRaiseTo(umemBytes)) {
       fixes.add(Remedy.inShell("ulimit -l " + umemBytes / 1024));
     }
-    // If other capabilities are missing too, their fix also grants CAP_IPC_LOCK.
+    // If other capabilities are missing too, the fix for those also grants CAP_IPC_LOCK.
     if (!environment.capabilities().outOfReach().isEmpty()) {
       fixes.add(Remedy.advice("--ulimit memlock=-1 (docker), or 'prlimit --memlock' in its shell"));
     } else if (privileges.missingForXdp().isEmpty()) {

@@ -112,7 +112,8 @@ final class PrivilegeFindings {
     return fixes;
   }
 
-  /// Returns the effective GID, the third field of `Gid: real effective saved fs`.
+  /// Returns the effective group ID, from the line `Gid: real effective saved fs` of
+  /// `/proc/self/status`.
   private static long gid(HostFiles files) {
     return files
         .read("proc/self/status")

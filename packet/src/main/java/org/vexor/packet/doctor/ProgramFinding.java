@@ -21,7 +21,9 @@ final class ProgramFinding {
     this.validator = validator;
   }
 
-  /// @param executable its path; if empty, PATH is searched
+  /// Finds the validator's executable and checks its file capabilities.
+  ///
+  /// @param executable the path of the executable; if empty, PATH is searched
   Finding of(Optional<Path> executable) {
     Optional<Path> found = executable.filter(Files::isRegularFile).or(this::inPath);
     if (found.isEmpty()) {

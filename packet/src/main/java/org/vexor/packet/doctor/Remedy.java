@@ -34,7 +34,7 @@ public record Remedy(
     }
   }
 
-  /// Returns a reversible command for root.
+  /// Returns a fix that is a command to be run as root, with the command that reverts it.
   static Remedy command(String text, String undo) {
     return new Remedy(Kind.COMMAND, text, true, Optional.of(undo), false, "");
   }
@@ -45,6 +45,7 @@ public record Remedy(
         Kind.COMMAND, text, false, Optional.empty(), false, "in the shell that starts the program");
   }
 
+  /// Returns a fix that is a prefix for the command that starts the program.
   static Remedy prefix(String text, boolean asRoot) {
     return new Remedy(Kind.PREFIX, text, asRoot, Optional.empty(), false, "");
   }
@@ -58,12 +59,15 @@ public record Remedy(
     return new Remedy(kind, text, asRoot, undo, disturbs, note);
   }
 
+  /// Returns a copy that is marked as possibly interrupting traffic, with a note that explains the
+  /// risk.
   Remedy disruptive(String note) {
     return new Remedy(kind, text, asRoot, undo, true, note);
   }
 
-  /// Returns the command line for this user to paste. In a prefix, `COMMAND` stands for the command
-  /// that starts the program.
+  /// Returns the command line that the current user can paste into a shell, with a command such as
+  /// `sudo` if necessary. If this fix is a prefix, the line ends with `COMMAND`, which stands for
+  /// the command that starts the program.
   public String paste(AsRoot root) {
     String line = kind == Kind.PREFIX ? text + " COMMAND" : text;
     return asRoot ? root.line(line) : line;

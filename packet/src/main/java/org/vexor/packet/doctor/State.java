@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /// The severity of a [Finding].
 public enum State {
-  /// As expected, or irrelevant.
+  /// The checked item is as expected, or does not matter.
   OK,
-  /// It works, but could be faster or safer.
+  /// The checked item works, but could be faster or safer.
   WARN,
-  /// It prevents the use of a better backend or transport.
+  /// The checked item prevents the use of a better backend or transport.
   PROBLEM,
   /// The check could not be performed.
   UNKNOWN;

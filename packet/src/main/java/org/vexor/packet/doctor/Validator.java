@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Locale;
 import org.vexor.linux.process.Capability;
 
-/// Another validator that uses AF_XDP, with its requirements on the host.
+/// A Solana validator client that uses AF_XDP, with its requirements on the host.
 public enum Validator {
-  /// Transmits Turbine with AF_XDP since 3.0.9. It attaches an XDP program only for zero-copy, in
-  /// native mode (crate agave-xdp, program.rs).
+  /// Agave, which retransmits shreds (Turbine) with AF_XDP since version 3.0.9. It attaches an XDP
+  /// program only for zero-copy, in native mode (crate agave-xdp, program.rs).
   AGAVE,
-  /// Uses AF_XDP for all traffic.
+  /// Firedancer, which uses AF_XDP for all traffic.
   FIREDANCER;
 
   /// Returns the name used on the command line.
@@ -35,7 +35,7 @@ public enum Validator {
               Capability.CAP_NET_ADMIN,
               Capability.CAP_BPF,
               Capability.CAP_PERFMON);
-      // It starts as root and drops its privileges.
+      // Firedancer starts as root and then drops its privileges.
       case FIREDANCER -> List.of();
     };
   }

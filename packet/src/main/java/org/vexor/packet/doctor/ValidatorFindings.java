@@ -8,7 +8,8 @@ import org.vexor.linux.ethtool.Channels;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
-/// Checks an interface for another validator's use of AF_XDP.
+/// Checks whether an interface meets the AF_XDP requirements of a validator client (Agave or
+/// Firedancer).
 final class ValidatorFindings {
   /// Drivers whose zero-copy mode is unreliable, according to Agave's documentation or users.
   private static final Set<String> WITHOUT_ZERO_COPY = Set.of("bnxt_en");
@@ -35,6 +36,7 @@ final class ValidatorFindings {
     return findings;
   }
 
+  /// Creates a finding about this interface.
   private Finding on(String topic, State state, String fact, String meaning, Remedy... remedies) {
     return Finding.on(name, topic, state, fact, meaning, remedies);
   }
@@ -129,8 +131,8 @@ final class ValidatorFindings {
         Remedy.advice("stop their process, or move it to other queues (vexor: --queues)"));
   }
 
-  /// Firedancer needs one channel per net tile, which `fdctl configure init ethtool-channels` sets
-  /// up.
+  /// Checks the interface's channel (queue) count. Firedancer needs one channel per net tile, which
+  /// is one of its networking processes. `fdctl configure init ethtool-channels` sets the count.
   private Finding channels() {
     int queues = device.receiveQueues();
     boolean settable =

@@ -6,7 +6,7 @@
 ///  PacketEngines.prospects(Selection) ─────────────────────────────────────────┘                FixScript
 /// ```
 ///
-/// It can also check the host against the requirements of another [Validator].
+/// It can also check the host against the requirements of a Solana [Validator] client.
 ///
 /// The checks change nothing and need no privileges; one that is not permitted yields
 /// [State#UNKNOWN]. The predicted backend comes from the same code that opens an engine.

@@ -1,10 +1,10 @@
 package org.vexor.packet.frame;
 
-/// Remembers the local address that each recent peer of a wildcard port sent to, so that replies
-/// use it as their source address.
+/// Remembers the local address that each recent peer sent to, for a port that is bound to the
+/// wildcard address. Replies to the peer use it as their source address.
 ///
-/// It is a fixed-size, direct-mapped cache: on a collision, the later peer wins. Not thread-safe,
-/// and does not allocate after construction.
+/// This is a fixed-size, direct-mapped cache: on a collision, the later peer replaces the earlier
+/// one. Not thread-safe, and does not allocate after construction.
 public final class AskedAddresses {
   /// An instance that remembers nothing, for ports that are bound to a specific address.
   public static final AskedAddresses NONE = new AskedAddresses(0);
@@ -12,11 +12,12 @@ public final class AskedAddresses {
   /// Returned by [#find] if the peer is not in the cache.
   public static final int UNKNOWN = -1;
 
-  /// Many times the number of peers that a busy server sees between a request and its reply.
+  /// The cache has 2^12 entries, many times the number of peers that a busy server sees between a
+  /// request and its reply.
   private static final int INDEX_BITS = 12;
 
-  /// The peer's hash and the two halves of the address, padded so that an entry fits one cache
-  /// line.
+  /// An entry holds the peer's hash and the two halves of the local address. A fourth long pads it,
+  /// so that entries pack evenly into cache lines.
   private static final int LONGS_PER_ENTRY = 4;
 
   private final long[] entries;
@@ -44,7 +45,7 @@ public final class AskedAddresses {
     }
   }
 
-  /// Returns a peer's entry, for [#high] and [#low], or [#UNKNOWN].
+  /// Returns the index of a peer's entry, to be passed to [#high] and [#low], or [#UNKNOWN].
   public int find(long peerHigh, long peerLow, int peerPort) {
     if (entries.length == 0) {
       return UNKNOWN;
@@ -54,10 +55,12 @@ public final class AskedAddresses {
     return entries[entry] == peerHash ? entry : UNKNOWN;
   }
 
+  /// Returns the upper half of the local address in an entry.
   public long high(int entry) {
     return entries[entry + 1];
   }
 
+  /// Returns the lower half of the local address in an entry.
   public long low(int entry) {
     return entries[entry + 2];
   }

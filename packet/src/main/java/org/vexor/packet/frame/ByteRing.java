@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A lock-free, multi-producer, single-consumer ring buffer of variable-length messages.
 ///
-/// Each message starts at a multiple of 8 with its length, which is written last. A length of 0
-/// means that the message is not committed yet, and a negative one marks padding at the end of the
-/// buffer. The consumer therefore zeroes what it has read before releasing it.
+/// Each message starts at an offset that is a multiple of 8, with a header that holds its length.
+/// The producer writes the length last. A length of 0 means that the message is not committed yet,
+/// so the consumer zeroes the space that it has read before releasing it. A negative length marks
+/// padding at the end of the buffer.
 public final class ByteRing {
   /// Returned by [#claim] if there is no space.
   public static final int FULL = -1;
@@ -38,6 +39,8 @@ public final class ByteRing {
     void message(int at, int length);
   }
 
+  /// Creates an empty ring buffer.
+  ///
   /// @param bytes the capacity, a power of two. A message can use at most an eighth of it
   public ByteRing(int bytes) {
     memory = Arena.ofAuto().allocate(bytes, Long.BYTES);
@@ -112,8 +115,8 @@ public final class ByteRing {
 
   /// Wakes the consumer if it is waiting. Call it after committing. Thread-safe.
   public void signal() {
-    // Pairs with the fence in await: either the consumer sees the commit, or this thread sees the
-    // flag.
+    // Pairs with the fence in await: either the consumer sees the commit, or this thread sees that
+    // `sleeping` is set.
     VarHandle.fullFence();
     if (sleeping) {
       LockSupport.unpark(consumer);

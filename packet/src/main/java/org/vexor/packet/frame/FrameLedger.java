@@ -6,9 +6,10 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /// A reference-counted pool of an engine's receive frames.
 ///
-/// The owner thread takes a frame, passes it to a handler, and gives it back. A handler may retain
-/// it any number of times. The last release, on any thread, pushes the frame onto a lock-free
-/// stack. The owner reclaims the whole stack at once, which avoids the ABA problem.
+/// The owner, which is the engine's thread, takes a frame, passes it to a handler, and gives it
+/// back. A handler may retain the frame any number of times. The last release, on any thread,
+/// pushes the frame onto a lock-free stack. The owner reclaims the whole stack at once, which
+/// avoids the ABA problem.
 public final class FrameLedger {
   /// Returned by [#take] if no frame is free.
   public static final int NONE = -1;
@@ -25,14 +26,19 @@ public final class FrameLedger {
 
   private final int[] free;
 
-  /// The reference count of each retained frame. It includes the owner until [#give].
+  /// The reference count of each retained frame. It includes one reference of the owner until the
+  /// owner calls [#give].
   private final AtomicIntegerArray refCounts;
 
+  /// For each frame on the stack of released frames, the next frame on that stack.
   private final int[] nextReturned;
+
   private final boolean[] retained;
   private final int reserve;
   private int freeCount;
   private int retainedCount;
+
+  /// The top of the stack of released frames, or [#NONE] if the stack is empty.
   private volatile int returned = NONE;
 
   /// @param frames the number of frames, which are numbered from 0
@@ -66,7 +72,8 @@ public final class FrameLedger {
     if (retainedCount == 0 || !retained[frame]) {
       free[freeCount++] = frame;
     } else if (refCounts.getAcquire(frame) == 1 || refCounts.decrementAndGet(frame) == 0) {
-      // The decrement reaches zero if the last user released the frame after the first read.
+      // No user retains the frame any longer. The decrement covers the case that the last user
+      // released it just after the count was read.
       freeRetained(frame);
     }
   }

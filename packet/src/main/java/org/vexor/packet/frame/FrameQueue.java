@@ -38,8 +38,8 @@ public final class FrameQueue {
 
   private static final VarHandle INDEX = MethodHandles.arrayElementVarHandle(int[].class);
 
-  /// The two indexes are 128 bytes apart to avoid false sharing, including through adjacent-line
-  /// prefetch.
+  /// The positions of the producer index and the consumer index in [#indexes]. They are 128 bytes
+  /// apart to avoid false sharing, including through adjacent-line prefetch.
   private static final int PRODUCED = 32;
 
   private static final int CONSUMED = 64;
@@ -54,7 +54,8 @@ public final class FrameQueue {
   private final long[] times;
   private final long[] sources;
 
-  /// The free-running producer and consumer indexes.
+  /// Holds the producer and consumer indexes, with padding. They only increase, and are masked to
+  /// select a slot.
   private final int[] indexes = new int[INDEXES];
 
   /// The producer's cached copy of the consumer index.

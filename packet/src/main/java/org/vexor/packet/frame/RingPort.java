@@ -22,6 +22,8 @@ public abstract class RingPort implements PacketPort {
     this(ring, counters, maxPayloadBytes, AskedAddresses.NONE);
   }
 
+  /// Creates a port that remembers which local address each peer sent to.
+  ///
   /// @param replyAddresses supplies the source addresses of replies
   protected RingPort(
       SendRing ring, TrafficCounters counters, int maxPayloadBytes, AskedAddresses replyAddresses) {

@@ -18,7 +18,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameLedger;
 
-/// A host on a [MemoryNetwork].
+/// An engine that simulates one host on a [MemoryNetwork].
 final class MemoryEngine implements PacketEngine {
   private final MemoryNetwork network;
   private final EngineOptions options;
@@ -27,7 +27,10 @@ final class MemoryEngine implements PacketEngine {
   private final MemorySegment frames;
   private final List<MemoryPort> ports = new CopyOnWriteArrayList<>();
   private final TrafficCounters counters = new TrafficCounters();
+
+  /// Gets a permit when a datagram arrives or [#wakeup] is called, which ends [#await].
   private final Semaphore arrivals = new Semaphore(0);
+
   private volatile boolean closed;
 
   MemoryEngine(MemoryNetwork network, EngineOptions options) {
@@ -127,6 +130,7 @@ final class MemoryEngine implements PacketEngine {
     return frames;
   }
 
+  /// Removes a port that has been closed.
   void closed(MemoryPort port) {
     ports.remove(port);
   }

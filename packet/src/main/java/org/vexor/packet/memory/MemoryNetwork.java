@@ -35,7 +35,7 @@ public final class MemoryNetwork {
     this(seed, System::nanoTime);
   }
 
-  /// Creates a host.
+  /// Creates an engine, which is a new host on this network.
   public PacketEngine engine(EngineOptions options) {
     return new MemoryEngine(this, options);
   }
@@ -54,6 +54,7 @@ public final class MemoryNetwork {
     return clockNs.getAsLong();
   }
 
+  /// Binds a port to the requested address, and returns the address with the actual port number.
   synchronized Endpoint bind(MemoryPort port, Endpoint requested) {
     Endpoint endpoint = requested.port() == 0 ? ephemeral(requested) : requested;
     if (bound.putIfAbsent(endpoint, port) != null) {

@@ -17,7 +17,7 @@ import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 import org.vexor.packet.memory.MemoryNetwork.InFlight;
 
-/// A port of a [MemoryEngine].
+/// A simulated UDP port of a [MemoryEngine].
 final class MemoryPort extends RingPort {
   private static final int RECEIVE_LIMIT = 256;
 
@@ -50,7 +50,9 @@ final class MemoryPort extends RingPort {
     return new SendRing(memory, options.sendFrames(), slotBytes, 0, slotBytes, counters);
   }
 
-  /// Called on the sender's thread.
+  /// Adds a datagram to this port's receive queue. Called on the sender's thread.
+  ///
+  /// @return false if the port is closed or the queue already holds `limit` datagrams
   boolean enqueue(InFlight inFlight, int limit) {
     synchronized (inbound) {
       if (!isOpen() || inbound.size() >= limit) {
@@ -70,6 +72,7 @@ final class MemoryPort extends RingPort {
     }
   }
 
+  /// Delivers the datagrams that are due, up to [#RECEIVE_LIMIT], and returns their number.
   int receive() {
     int received = 0;
     long nowNs = engine.network().nowNs();

@@ -3,7 +3,8 @@ package org.vexor.packet.overload;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 
-/// A sender as one `long`: an IPv4 address, or the /64 of an IPv6 address.
+/// Encodes the address of a sender as one `long` key. The key is the IPv4 address, or the /64
+/// prefix of an IPv6 address.
 public final class SourceKey {
   private SourceKey() {}
 
@@ -12,7 +13,7 @@ public final class SourceKey {
     return of(datagram.sourceHigh(), datagram.sourceLow());
   }
 
-  /// The key of an address in the form of [Endpoint].
+  /// Returns the key of an address whose two halves are encoded as in [Endpoint].
   public static long of(long high, long low) {
     return Endpoint.isIpv4(high, low) ? low : high;
   }
@@ -23,7 +24,7 @@ public final class SourceKey {
         : Endpoint.address(key, 0).getHostAddress() + "/64";
   }
 
-  /// A table index of `bits` bits.
+  /// Hashes a key to a table index of `bits` bits.
   static int index(long key, int bits) {
     long mixed = key * 0x9e3779b97f4a7c15L;
     return (int) (((mixed ^ (mixed >>> 32)) * 0xbf58476d1ce4e5b9L) >>> (Long.SIZE - bits));

@@ -1,7 +1,8 @@
 package org.vexor.packet.overload;
 
-/// A score per source: positive after useful packets, negative after bad ones, 0 when unknown. Bad
-/// sources never evict a useful one. Not thread-safe.
+/// A set-associative cache of reputation scores by [SourceKey]. A score is positive after useful
+/// packets, negative after bad ones, and 0 for an unknown source. A source of bad packets never
+/// evicts one with a positive score. Not thread-safe.
 final class SourceScores {
   private static final int SET_BITS = 12;
   private static final int WAYS = 4;
@@ -16,16 +17,19 @@ final class SourceScores {
     this.seed = seed;
   }
 
+  /// Returns the score of a source.
   int of(long source) {
     return score(slot(source), source);
   }
 
+  /// Raises the score of a source after a useful packet.
   void raise(long source) {
     int slot = slot(source);
     scores[slot] = (byte) Math.clamp(score(slot, source) + 1L, 1, MAX_SCORE);
     keys[slot] = source;
   }
 
+  /// Lowers the score of a source after a bad packet.
   void lower(long source) {
     int slot = slot(source);
     if (keys[slot] == source || scores[slot] <= 0) {
@@ -38,7 +42,8 @@ final class SourceScores {
     return keys[slot] == source ? scores[slot] : 0;
   }
 
-  /// The source's slot, or else the one to replace: an empty one, then the lowest score.
+  /// Returns the slot that holds the source. If there is none, returns the slot to replace: an
+  /// empty one if possible, otherwise the one with the lowest score.
   private int slot(long source) {
     int first = SourceKey.index(source ^ seed, SET_BITS) * WAYS;
     int victim = first;

@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// The most frequent senders, by a majority vote in each of a few hash buckets. Counts are lower
-/// bounds. One thread adds; any thread may read.
+/// Estimates which senders are the most frequent. Each of 256 hash buckets tracks one candidate
+/// with the Boyer-Moore majority vote algorithm, so counts are lower bounds. Only one thread may
+/// add; any thread may read.
 public final class TopSources {
   private static final int BITS = 8;
 
   private final AtomicLongArray keys = new AtomicLongArray(1 << BITS);
   private final AtomicLongArray counts = new AtomicLongArray(1 << BITS);
 
-  /// Counts one packet of a [SourceKey].
+  /// Counts one packet from a sender, given as a [SourceKey].
   public void add(long source) {
     int bucket = SourceKey.index(source, BITS);
     long count = counts.getPlain(bucket);
@@ -24,7 +25,8 @@ public final class TopSources {
     counts.setRelease(bucket, keys.getPlain(bucket) == source ? count + 1 : count - 1);
   }
 
-  /// The top `limit` addresses of several tables with their counts, highest first.
+  /// Sums several tables, and returns the addresses of the `limit` most frequent senders with their
+  /// counts, highest first.
   public static Map<String, Long> top(List<TopSources> tables, int limit) {
     Map<Long, Long> sums = new HashMap<>();
     for (TopSources table : tables) {

@@ -2,29 +2,40 @@ package org.vexor.packet.overload;
 
 import java.util.Arrays;
 
-/// A rate limit on *wasted* signature checks; useful ones are free.
+/// A rate limit on *wasted* signature checks, which are those of invalid or duplicate packets.
+/// Checks of useful packets are not limited.
 ///
-/// There are four token buckets. Every packet may use the common one. When that is empty a packet
-/// needs one that a flood has more trouble draining: for sources that delivered useful packets, for
-/// sources that have not failed yet, or for packets that the caller prioritises. Not thread-safe.
+/// There are four token buckets. Every packet may use the common bucket. When that is empty, a
+/// packet needs one of the three that a flood cannot drain as easily: the bucket for sources that
+/// have delivered useful packets, the one for sources that have not sent a bad packet, or the one
+/// for packets that the caller prioritises. Not thread-safe.
 public final class VerificationBudget {
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// Short enough that receive buffers outlast the checks at the start of a flood.
+  /// The capacity of each bucket, as the time that it takes to fill. It is small enough that the
+  /// receive buffers do not overflow while the first packets of a flood are verified.
   private static final long BURST_NS = SECOND_NS / 4;
 
+  // The indexes of the four buckets in `emptyAtNs`.
   private static final int COMMON = 0;
   private static final int PROVEN = 1;
   private static final int UNKNOWN = 2;
   private static final int PRIORITY = 3;
 
+  /// For each bucket, the time at which it has no tokens. It gains one token per `costNs` after
+  /// that.
   private final long[] emptyAtNs = new long[PRIORITY + 1];
+
   private final long costNs;
   private final SourceScores scores;
+
+  /// The bucket that was checked last, which [#wasted] charges.
   private int admittedBy;
 
-  /// @param wastedPerSecond the rate of each bucket
-  /// @param nowNs monotonic time; also seeds the table's hash
+  /// Creates a budget with full buckets.
+  ///
+  /// @param wastedPerSecond the refill rate of each bucket, in signature checks per second
+  /// @param nowNs the monotonic time, which also seeds the hash of the table of source scores
   public VerificationBudget(int wastedPerSecond, long nowNs) {
     if (wastedPerSecond < 1) {
       throw new IllegalArgumentException("wastedPerSecond must be positive: " + wastedPerSecond);
@@ -43,27 +54,31 @@ public final class VerificationBudget {
     return (score > 0 && hasToken(PROVEN, nowNs)) || (score >= 0 && hasToken(UNKNOWN, nowNs));
   }
 
-  /// Whether a packet may be verified that is likely to be valid whatever its source address.
+  /// Returns whether a priority packet may be verified now. That is a packet which the caller
+  /// expects to be valid, whatever its source address.
   public boolean admitsPriority(long nowNs) {
     return hasToken(PRIORITY, nowNs);
   }
 
-  /// Positive for a source with useful packets, negative for one with bad ones, 0 when unknown.
+  /// Returns the score of a source: positive after useful packets, negative after bad ones, and 0
+  /// if the source is unknown.
   public int score(long source) {
     return scores.of(source);
   }
 
-  /// Records a bad packet without charging for it, for callers that verify asynchronously.
+  /// Lowers the score of a source after a bad packet, without taking tokens. This is for callers
+  /// that verify asynchronously.
   public void failed(long source) {
     scores.lower(source);
   }
 
-  /// Records a packet that was valid and new.
+  /// Raises the score of a source after a packet that was valid and not a duplicate.
   public void useful(long source) {
     scores.raise(source);
   }
 
-  /// Charges for the packet admitted last, which caused `checks` useless signature checks.
+  /// Records that the most recently admitted packet wasted `checks` signature checks. Takes that
+  /// many tokens from the bucket that admitted it, and lowers the score of its source.
   public void wasted(long source, int checks) {
     emptyAtNs[admittedBy] += checks * costNs;
     scores.lower(source);

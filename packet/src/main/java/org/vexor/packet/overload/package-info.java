@@ -1,8 +1,8 @@
-/// Load shedding for ports that anyone can send to: [VerificationBudget] bounds the signature
-/// checks that bad traffic can cause, and [TopSources] names where it comes from.
+/// Load shedding for ports that anyone can send to. [VerificationBudget] limits the signature
+/// checks that invalid traffic can cause, and [TopSources] identifies the most frequent senders.
 ///
-/// Source addresses can be forged, so sources are deprioritised and never banned. Tables have a
-/// fixed size, nothing is allocated per packet, and the caller supplies the time.
+/// Source addresses can be forged, so a source is deprioritised but never banned. The tables have a
+/// fixed size, nothing is allocated per packet, and the caller supplies the current time.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.packet.overload;

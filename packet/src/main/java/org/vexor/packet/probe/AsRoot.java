@@ -5,12 +5,13 @@ import java.nio.file.Path;
 
 /// How the current user runs a command as root.
 public enum AsRoot {
-  /// The user is root already.
+  /// The user is already root, so commands run without `sudo` or `su`.
   DIRECTLY,
   SUDO,
   SU;
 
-  /// Selects the method for a user.
+  /// Selects how a user runs commands as root: directly if the user is root, with `sudo` if that is
+  /// in PATH, and otherwise with `su`.
   ///
   /// @param uid the effective user ID
   /// @param path the value of the PATH environment variable

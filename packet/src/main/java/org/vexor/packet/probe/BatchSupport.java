@@ -23,7 +23,8 @@ public final class BatchSupport {
     classifier = new ErrorClassifier(privileges, remedy);
   }
 
-  /// Calls both on an unbound socket, without transferring data.
+  /// Tests whether recvmmsg and sendmmsg work, by calling both on an unbound socket without
+  /// transferring data.
   public Probe move() {
     Optional<Probe.Unsupported> fatal =
         FatalSyscalls.of(privileges).firstFatal(privileges, Syscall.RECVMMSG, Syscall.SENDMMSG);

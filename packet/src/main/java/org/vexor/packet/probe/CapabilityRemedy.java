@@ -24,14 +24,17 @@ import org.vexor.linux.process.FileCapabilities;
 ///  container            only the runtime can help: it has removed them from the bounding set
 /// ```
 public final class CapabilityRemedy {
-  /// The helper's path without the user ID suffix. The launchers use the same path.
+  /// The path of the helper (the user's copy of setpriv), without the user ID that is appended to
+  /// it. Vexor's launcher scripts use the same path.
   private static final String HELPER_PATH_PREFIX = "/usr/local/libexec/vexor/xdp-";
 
   private final Privileges privileges;
   private final Optional<JavaLauncher> launcher;
   private final AsRoot root;
 
-  /// @param launcher empty if the `java` executable is unknown
+  /// Creates the suggestions for a process with these privileges.
+  ///
+  /// @param launcher the `java` executable, or empty if it is unknown
   public CapabilityRemedy(Privileges privileges, Optional<JavaLauncher> launcher, AsRoot root) {
     this.privileges = privileges;
     this.launcher = launcher;
@@ -77,8 +80,9 @@ public final class CapabilityRemedy {
             .formatted(privileges.uid(), helper, names(wanted(), ""), helper));
   }
 
-  /// Returns a remedy as it stands now: only the restart remains once the helper that it names has
-  /// been installed, since this process started.
+  /// Updates the text of a fix that was suggested earlier. If the fix is to install the helper, and
+  /// that has been done since this process started, returns the advice to restart. Otherwise
+  /// returns `remedy` unchanged.
   public static String update(String remedy) {
     Matcher helper = Pattern.compile(Pattern.quote(HELPER_PATH_PREFIX) + "[0-9]+").matcher(remedy);
     if (!helper.find()) {
@@ -92,7 +96,7 @@ public final class CapabilityRemedy {
     return isInstalled ? "the capabilities are installed; restart Vexor to use them" : remedy;
   }
 
-  /// Returns the command that undoes [#setcap].
+  /// Returns the command that undoes [#setcap] by removing the helper.
   public String undoSetcap() {
     return "rm -f " + HELPER_PATH_PREFIX + privileges.uid();
   }
@@ -143,6 +147,8 @@ public final class CapabilityRemedy {
         .orElse(false);
   }
 
+  /// Joins capability names with commas: as `cap_bpf` for setcap if `sign` is empty, and otherwise
+  /// as `+bpf` for setpriv.
   private static String names(Set<Capability> capabilities, String sign) {
     return capabilities.stream()
         .map(

@@ -14,15 +14,15 @@ public enum Cause {
   KERNEL,
   /// A seccomp filter blocks the system call.
   SECCOMP,
-  /// A Linux security module (SELinux, AppArmor, lockdown) denies it.
+  /// A Linux security module (SELinux, AppArmor, lockdown) denies the operation.
   SECURITY_MODULE,
-  /// A sysctl disables it.
+  /// A sysctl disables the feature.
   SETTING,
   /// There is no such interface in this network namespace.
   NO_INTERFACE,
   /// The interface is down or has no carrier.
   LINK_DOWN,
-  /// The driver does not support it.
+  /// The driver does not support the feature.
   DRIVER,
   /// The interface's MTU is too large.
   MTU,

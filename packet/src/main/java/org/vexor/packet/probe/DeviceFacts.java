@@ -76,8 +76,9 @@ public record DeviceFacts(
     }
   }
 
-  /// The kernel releases the queue of a closed socket asynchronously, so this waits briefly, as
-  /// bind does.
+  /// Returns the queues to which an AF_XDP socket is bound. The kernel releases the queue of a
+  /// closed socket asynchronously, so this retries for up to [#RELEASE_TIMEOUT_NS] while any queue
+  /// is in use.
   private static List<Integer> takenQueues(int interfaceIndex) {
     long deadline = System.nanoTime() + RELEASE_TIMEOUT_NS;
     List<Integer> taken = NetdevQueues.withAfXdp(interfaceIndex);
@@ -95,7 +96,8 @@ public record DeviceFacts(
         : ProgramInfo.byId(program.programId()).map(ProgramInfo::name).orElse("");
   }
 
-  /// Parses lines such as `eth0.5 | 5 | eth0`.
+  /// Returns the VLAN interfaces on top of an interface. The kernel lists them in lines such as
+  /// `eth0.5 | 5 | eth0`: name, VLAN ID and parent.
   private static List<String> vlans(String name, HostFiles files) {
     return files
         .read(VLANS)
@@ -108,8 +110,9 @@ public record DeviceFacts(
         .toList();
   }
 
-  /// sysfs shows the network namespace in which it was mounted, so the index is compared to confirm
-  /// that it is the same interface.
+  /// Returns the NUMA node of an interface, or -1. sysfs shows the network namespace in which it
+  /// was mounted, so the interface index is compared to confirm that sysfs describes the same
+  /// interface.
   private static int node(Link link, HostFiles files) {
     String directory = "sys/class/net/" + link.name() + "/";
     boolean same =

@@ -22,9 +22,9 @@ public final class DeviceProbe {
     this.root = root;
   }
 
-  /// Predicts whether an XDP program would attach and receive packets; if so, the mode is `native`
-  /// or `generic`. A link that is down or has no carrier is reported as unsupported, although the
-  /// program could attach to it.
+  /// Predicts whether an XDP program would attach and receive packets. If so, the result names the
+  /// mode, `native` or `generic`. A link that is down or has no carrier is reported as unsupported,
+  /// although the program could attach to it.
   public Probe attach(DeviceFacts device) {
     String name = device.link().name();
     if (device.program().isPresent()) {

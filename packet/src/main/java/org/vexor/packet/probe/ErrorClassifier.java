@@ -20,6 +20,8 @@ final class ErrorClassifier {
     this.remedy = remedy;
   }
 
+  /// Returns the probe result for a failed system call, with its cause and a suggested fix.
+  ///
   /// @param needs the privileges that the call requires
   Probe classify(KernelException failure, Privileges.Need... needs) {
     return switch (failure.errno()) {
@@ -40,7 +42,8 @@ final class ErrorClassifier {
     return failure.call().equals("bpf") && failure.failure().contains("verifier");
   }
 
-  /// Reports only the last line of the verifier's log, which holds the reason.
+  /// Describes the rejection of a program by the BPF verifier. Only the last line of the verifier's
+  /// log is included, because it holds the reason.
   private static Probe verifierError(KernelException failure) {
     String last = failure.failure().lines().reduce("", (_, line) -> line);
     return new Probe.Unsupported(
@@ -85,16 +88,16 @@ final class ErrorClassifier {
         "find the denial with: journalctl -k --grep 'audit|apparmor|lockdown'");
   }
 
-  /// Whether RLIMIT_MEMLOCK is too low for the BPF maps, which need about 2 MiB. They count against
-  /// it before Linux 5.11 (bpf_charge_memlock in kernel/bpf/syscall.c).
+  /// Returns whether RLIMIT_MEMLOCK is too low for the BPF maps, which need about 2 MiB. The maps
+  /// count against that limit only before Linux 5.11 (bpf_charge_memlock in kernel/bpf/syscall.c).
   private boolean mapsExceedMemlock() {
     boolean old = privileges.kernel().map(version -> !version.isAtLeast(5, 11)).orElse(false);
     return old && Long.compareUnsigned(privileges.lockedMemory().soft(), MAP_BYTES) < 0;
   }
 
   private Probe unknownCall(KernelException failure) {
-    // Every kernel that can run Vexor is recent enough for these calls, so ENOSYS means a filter or
-    // a build option.
+    // Every kernel that can run Vexor is recent enough for these calls, so ENOSYS means that a
+    // seccomp filter blocks the call or the kernel was built without it.
     return privileges.isFiltered()
         ? filtered(failure, failure.failure() + ", and a seccomp filter is active")
         : new Probe.Unsupported(
@@ -104,7 +107,8 @@ final class ErrorClassifier {
             failure.remedy());
   }
 
-  /// systemd's `RestrictAddressFamilies=` returns the same error as a kernel without the family.
+  /// Classifies EAFNOSUPPORT. The seccomp filter of systemd's `RestrictAddressFamilies=` causes the
+  /// same error as a kernel that lacks the address family.
   private Probe unknownFamily(KernelException failure) {
     return privileges.isFiltered()
         ? new Probe.Unsupported(

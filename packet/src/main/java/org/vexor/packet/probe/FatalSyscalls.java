@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.vexor.linux.Syscall;
 
-/// The system calls for which this process's seccomp filter kills it instead of returning an error,
-/// as systemd's `SystemCallFilter=` does without `SystemCallErrorNumber=`.
+/// The system calls for which this process's seccomp filter kills the process instead of returning
+/// an error, as systemd's `SystemCallFilter=` does without `SystemCallErrorNumber=`.
 ///
 /// A process cannot test this on itself. If a filter is active, a child process makes the calls
-/// with harmless arguments, and is restarted after each fatal one. This takes a fraction of a
-/// second, once.
+/// with harmless arguments, and is restarted after each fatal one. The test takes a fraction of a
+/// second and runs only once.
 final class FatalSyscalls {
   private static final FatalSyscalls NONE = new FatalSyscalls(Set.of());
   private static final long TIMEOUT_SECONDS = 5;
@@ -27,7 +27,8 @@ final class FatalSyscalls {
     this.calls = calls;
   }
 
-  /// Lazily caches the result, because a seccomp filter cannot be removed.
+  /// Computes the result on first use and caches it. It stays valid because a seccomp filter cannot
+  /// be removed.
   private static final class Holder {
     static final FatalSyscalls INSTANCE = find();
   }
@@ -65,7 +66,8 @@ final class FatalSyscalls {
     return new FatalSyscalls(fatal);
   }
 
-  /// Returns the call that killed a child, or empty if the child survived or could not be run.
+  /// Runs a child process that makes `calls` in order. Returns the call that killed it, or empty if
+  /// it survived or could not be run.
   private static Optional<Syscall> findFatalCall(List<Syscall> calls) {
     List<String> command =
         new ArrayList<>(

@@ -23,6 +23,7 @@ import org.vexor.linux.process.FileCapabilities;
 public record JavaLauncher(
     Path program, Optional<FileCapabilities> capabilities, boolean nosuid, boolean findable) {
   private static final List<String> TRUSTED_DIRECTORIES = List.of("/lib/", "/usr/lib/");
+  // Field indexes in a line of /proc/self/mounts.
   private static final int MOUNT_POINT = 1;
   private static final int MOUNT_OPTIONS = 3;
 

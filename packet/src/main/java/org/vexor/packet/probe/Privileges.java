@@ -35,7 +35,8 @@ public record Privileges(
         KernelVersion.read(files));
   }
 
-  /// An operation that requires a specific capability, or an older, broader one that includes it.
+  /// A kind of privileged operation. It is allowed by a specific capability, or by an older,
+  /// broader capability that includes the specific one.
   enum Need {
     RAW_SOCKETS(Capability.CAP_NET_RAW, Capability.CAP_NET_RAW),
     NETWORK_ADMINISTRATION(Capability.CAP_NET_ADMIN, Capability.CAP_SYS_ADMIN),

@@ -18,7 +18,7 @@ public sealed interface Probe {
   /// Support could not be determined, for example for lack of permission.
   record Unknown(String why) implements Probe {}
 
-  /// Returns this result if it is [Unsupported].
+  /// Returns this result if it is [Unsupported], and otherwise empty.
   default Optional<Unsupported> obstacle() {
     return this instanceof Unsupported found ? Optional.of(found) : Optional.empty();
   }

@@ -5,12 +5,14 @@ import java.util.List;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.process.ResourceLimit;
 
-/// The child process of [FatalSyscalls]. It prints the name of each system call before making it.
+/// The child process that [FatalSyscalls] starts to find the system calls that a seccomp filter
+/// kills. It prints the name of each call before making it, so if it is killed, its last line names
+/// the fatal call.
 final class SyscallProbeProcess {
-  /// The last line of a child that survived all calls.
+  /// The last line that this process prints if it survives all calls.
   static final String ALIVE = "alive";
 
-  /// The calls to test. Their first argument is invalid, so they have no effect.
+  /// The calls to test. They are made with an invalid first argument, so they have no effect.
   static final List<Syscall> CALLS =
       List.of(
           Syscall.BPF,
@@ -26,7 +28,7 @@ final class SyscallProbeProcess {
   ///
   /// @param names names of [Syscall] constants
   public static void main(String[] names) {
-    // Otherwise SIGSYS would dump core.
+    // Disable core dumps, because SIGSYS would otherwise write one.
     new ResourceLimit(0, 0).set(ResourceLimit.Resource.RLIMIT_CORE);
     for (Syscall call : Arrays.stream(names).map(Syscall::valueOf).toList()) {
       print(call.name());

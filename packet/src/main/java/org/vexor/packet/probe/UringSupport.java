@@ -26,14 +26,15 @@ public final class UringSupport {
     this.root = root;
   }
 
-  /// Returns a failure if a seccomp filter would kill the process for using io_uring.
+  /// Returns a failure if a seccomp filter would kill the process for using io_uring, and otherwise
+  /// empty.
   public Optional<Probe.Unsupported> deadly() {
     return FatalSyscalls.of(privileges)
         .firstFatal(
             privileges, Syscall.IO_URING_SETUP, Syscall.IO_URING_ENTER, Syscall.IO_URING_REGISTER);
   }
 
-  /// Opens a ring and receives a datagram with it.
+  /// Tests io_uring by opening a ring and receiving a datagram with it.
   public Probe receive() {
     Optional<Probe.Unsupported> deadly = deadly();
     if (deadly.isPresent()) {

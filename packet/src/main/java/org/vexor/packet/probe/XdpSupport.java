@@ -10,7 +10,8 @@ import org.vexor.linux.xdp.program.XdpFilter;
 /// Probes whether this process may use AF_XDP, by opening a socket and loading the program. Nothing
 /// is bound or attached.
 public final class XdpSupport {
-  /// Small enough for any RLIMIT_MEMLOCK, which rules that out as the cause of a failure.
+  /// The options of the test socket. They need so little locked memory that RLIMIT_MEMLOCK cannot
+  /// be the cause of a failure.
   private static final XdpSocketOptions SMALL = new XdpSocketOptions(16, 2048, 8, 8, 8, 8);
 
   private final Privileges privileges;
@@ -32,7 +33,8 @@ public final class XdpSupport {
     }
   }
 
-  /// Returns a failure if a seccomp filter would kill the process for calling bpf().
+  /// Returns a failure if a seccomp filter would kill the process for calling bpf(), and otherwise
+  /// empty.
   public Optional<Probe.Unsupported> deadly() {
     return FatalSyscalls.of(privileges).firstFatal(privileges, Syscall.BPF);
   }
@@ -50,8 +52,8 @@ public final class XdpSupport {
     }
   }
 
-  /// Compares a UMEM size with RLIMIT_MEMLOCK, ignoring memory that this user's other processes
-  /// have locked.
+  /// Checks that a UMEM fits within RLIMIT_MEMLOCK, ignoring memory that this user's other
+  /// processes have locked.
   ///
   /// @param bytes the UMEM size
   public Probe memory(long bytes) {

@@ -23,8 +23,9 @@ import org.vexor.packet.TrafficCounters;
 /// @param kernel the kernel release, as printed by `uname -r`
 /// @param totals the traffic since the engine was opened
 /// @param drops the non-zero drop counts; the kernel's own counters are in `backend`
-/// @param lastSecond empty during the first second
-/// @param lastMinute covers a shorter period during the first minute
+/// @param lastSecond the rates over the last second; empty during the first second
+/// @param lastMinute the rates over the last minute; they cover a shorter period during the first
+///   minute
 public record EngineStatus(
     List<Endpoint> ports,
     BackendReport backend,
@@ -57,13 +58,14 @@ public record EngineStatus(
         rates.lastMinute());
   }
 
-  /// Returns the AF_XDP device, or empty while kernel sockets are in use, including while the
-  /// engine waits for the device to return.
+  /// Returns the AF_XDP device, or empty while kernel sockets are in use. That includes a temporary
+  /// fallback while the device is unavailable.
   public Optional<Device> deviceInUse() {
     return backend.backend() == Backend.AF_XDP ? backend.device() : Optional.empty();
   }
 
-  /// Returns the failed attempts, excluding those of backends that rank below the one in use.
+  /// Returns the failed attempts to open a backend, excluding those of backends that are less
+  /// preferred than the one in use.
   public List<Attempt> obstacles() {
     return backend.attempts().stream()
         .filter(attempt -> !attempt.isInUse() && !isWorse(attempt.backend()))

@@ -11,12 +11,13 @@ import org.vexor.packet.TrafficCounters;
 public final class RateSampler {
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// One minute of one-second intervals.
+  /// The number of samples that are kept: 61 samples span 60 one-second intervals.
   private static final int SAMPLES = 61;
 
-  /// The tolerance for a sample that is taken early.
+  /// How much less than a second may pass between two samples, to allow for timer jitter.
   private static final long TOLERANCE_NS = 100_000_000L;
 
+  // The indexes of the counters within a sample, followed by their number.
   private static final int RECEIVED = 0;
   private static final int RECEIVED_BYTES = 1;
   private static final int SENT = 2;

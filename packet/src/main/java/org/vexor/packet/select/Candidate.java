@@ -17,9 +17,10 @@ interface Candidate {
   /// @throws org.vexor.packet.PortException with the cause and a fix if the backend is unavailable
   Opened open(Selection selection);
 
-  /// An opened engine.
+  /// An engine that a candidate has opened.
   ///
-  /// @param nestedAttempts the failed attempts to open its underlying socket engine, for the report
+  /// @param nestedAttempts for the report, the failed attempts to open the socket engine that an
+  ///   AF_XDP engine is layered on; empty for other backends
   record Opened(PacketEngine engine, List<Attempt> nestedAttempts) {
     Opened(PacketEngine engine) {
       this(engine, List.of());

@@ -10,7 +10,8 @@ import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.TrafficCounters;
 
-/// The first engine of a group, with the counters and queues of all of them.
+/// A view of a group of engines that share a port. It forwards calls to the first engine, but its
+/// counters and its report cover all engines of the group.
 final class GroupView extends ForwardingEngine {
   private final List<PacketEngine> group;
   private final TrafficCounters counters;
@@ -30,7 +31,8 @@ final class GroupView extends ForwardingEngine {
     return counters;
   }
 
-  /// Reports the slowest backend in the group, so that a fallback of any one engine is visible.
+  /// Returns a report that combines the queues, kernel counters and notes of all engines. It names
+  /// the slowest backend in the group, so that a fallback of any one engine is visible.
   @Override
   public BackendReport report() {
     List<BackendReport> all = group.stream().map(PacketEngine::report).toList();

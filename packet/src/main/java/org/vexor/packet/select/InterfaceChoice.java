@@ -10,7 +10,8 @@ import org.vexor.linux.netlink.Route;
 import org.vexor.linux.netlink.RouteKind;
 import org.vexor.packet.Endpoint;
 
-/// The interface for AF_XDP: the one that was named, or the only plausible one.
+/// The result of choosing the network interface for AF_XDP. That is the interface that the user
+/// named or, without a name, the only plausible one for the bind address.
 sealed interface InterfaceChoice {
   /// An interface was chosen.
   ///
@@ -127,8 +128,8 @@ sealed interface InterfaceChoice {
     return new Chosen(link, why);
   }
 
-  /// Loopback and dummy interfaces hold service addresses, whose packets arrive on another
-  /// interface.
+  /// Returns whether a link is a loopback or dummy interface. These often hold addresses, such as
+  /// anycast addresses, whose packets arrive on another interface.
   private static boolean isLoopbackOrDummy(Link link) {
     return link.isLoopback() || link.kind().equals("dummy");
   }

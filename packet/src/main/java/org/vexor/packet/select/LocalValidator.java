@@ -12,10 +12,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A validator that runs on this host or is installed to, and would fail to start without its share
-/// of the NIC.
+/// A Solana validator that is running on this host, or is installed as an enabled service. It may
+/// fail to start if Vexor occupies the XDP hook or the NIC queue that it needs.
 ///
-/// @param evidence where it was found
+/// @param evidence the name of its executable, and the process or systemd unit in which that was
+///   found
 /// @param needsProgram whether it attaches its own XDP program, as Firedancer and Agave in
 ///   zero-copy mode do; otherwise it needs queue 0
 record LocalValidator(String evidence, boolean needsProgram) {
@@ -24,9 +25,10 @@ record LocalValidator(String evidence, boolean needsProgram) {
           "(?:\\S*/)?(agave-validator|fdctl|firedancer|[\\w-]*validator\\.sh)(?:\\s|$)");
   private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=(.*)");
 
-  /// Searches the running processes and the enabled systemd services.
+  /// Searches the running processes and the enabled systemd services for a validator. If there are
+  /// several, prefers one that needs its own XDP program.
   ///
-  /// @param root of the file system
+  /// @param root the root directory of the file system
   static Optional<LocalValidator> find(Path root) {
     List<LocalValidator> found = new ArrayList<>();
     for (Path process : list(root.resolve("proc"), "[0-9]*")) {
@@ -61,7 +63,8 @@ record LocalValidator(String evidence, boolean needsProgram) {
       stream.forEach(entries::add);
       return entries;
     } catch (IOException _) {
-      return entries; // no systemd, or hidden from this process
+      // The directory does not exist (no systemd) or is not readable.
+      return entries;
     }
   }
 
@@ -69,7 +72,8 @@ record LocalValidator(String evidence, boolean needsProgram) {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException _) {
-      return ""; // the process exited, or the file is private
+      // The process has exited, or the file is not readable.
+      return "";
     }
   }
 }

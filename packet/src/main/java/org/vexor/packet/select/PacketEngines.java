@@ -34,20 +34,22 @@ public final class PacketEngines {
     return fallbackChain().open(selection);
   }
 
-  /// Like [#open(Selection)], but decorates the kernel socket engine, including the one beneath
-  /// AF_XDP. Linux only: JDK sockets are not tried.
+  /// Like [#open(Selection)], but decorates the kernel socket engine, including the one that AF_XDP
+  /// is layered on. Linux only: JDK sockets are not tried.
   ///
-  /// @param wrapping called for each attempt; its last result is used
+  /// @param wrapping the decorator. It is called for every socket engine that is opened during
+  ///   selection, and the returned engine uses the result of the last call
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   public static PacketEngine open(Selection selection, UnaryOperator<SocketEngine> wrapping) {
     return new FallbackChain(onKernelSockets(wrapping)).open(selection);
   }
 
-  /// Opens engines for up to `threads` receive threads. AF_XDP engines divide the NIC's queues, so
-  /// there is at most one per queue. Open the same port on each with
-  /// [org.vexor.packet.PortOptions#withReusePort].
+  /// Opens one engine for each of up to `threads` receive threads. AF_XDP engines divide the NIC's
+  /// queues among them, so there is at most one engine per queue. Open the same port on each engine
+  /// with [org.vexor.packet.PortOptions#withReusePort].
   ///
-  /// @throws org.vexor.packet.PortException as [#open(Selection)]; nothing stays open then
+  /// @throws org.vexor.packet.PortException if the requested backend is unavailable; no engine
+  ///   stays open then
   public static List<PacketEngine> openGroup(Selection selection, int threads) {
     boolean isXdp =
         threads > 1
@@ -66,7 +68,8 @@ public final class PacketEngines {
     }
   }
 
-  /// Stands in for the first engine of a group; its counters and report cover the whole group.
+  /// Returns a view of the first engine of a group, whose counters and report cover the whole
+  /// group.
   public static PacketEngine reportingFor(List<PacketEngine> group) {
     return group.size() == 1 ? group.getFirst() : new GroupView(group);
   }
@@ -77,8 +80,9 @@ public final class PacketEngines {
     return fallbackChain().prospects(selection);
   }
 
-  /// Confirms that the host is still reachable, so that an engine with a confirmation timeout stays
-  /// on AF_XDP. Does nothing for other engines. Thread-safe.
+  /// Confirms that the host is still reachable over the network, so that an engine with a
+  /// confirmation timeout ([Selection#confirmSeconds]) stays on AF_XDP. Does nothing for other
+  /// engines. Thread-safe.
   public static void confirm(PacketEngine engine) {
     if (engine instanceof SelectedEngine selected) {
       selected.confirm();
@@ -87,7 +91,7 @@ public final class PacketEngines {
     }
   }
 
-  /// Opens a socket engine for loopback traffic, with batching if available.
+  /// Opens a socket engine for loopback traffic, with recvmmsg and sendmmsg if they are available.
   public static PacketEngine local(EngineOptions options) {
     return open(
         Selection.automatic(Endpoint.loopback(0)).withWanted(Wanted.UDP).withEngine(options));

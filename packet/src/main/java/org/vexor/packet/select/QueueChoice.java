@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 
 /// Which receive queues of a device to use.
 public sealed interface QueueChoice {
-  /// Every queue, except those that another program holds or a validator on this host may need.
+  /// Every queue, except those that another program's AF_XDP socket is bound to, or that a
+  /// validator on this host may need.
   record Auto() implements QueueChoice {}
 
   /// Every queue, so that no flow is missed.

@@ -7,10 +7,12 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.ChecksumPolicy;
 
-/// Resolves [QueueChoice.Auto]. Datagrams on the queues that are left out arrive through the kernel
-/// socket.
+/// Selects the receive queues for [QueueChoice.Auto], so that AF_XDP can share a NIC with a
+/// validator and other programs. Datagrams on the queues that are left out arrive through the
+/// kernel socket.
 final class QueueSharing {
-  /// From this many queues on, a physical NIC keeps queue 0 free even if no validator is found.
+  /// On a physical NIC with at least this many queues, queue 0 is left free for a validator even if
+  /// none is found.
   private static final int MANY_QUEUES = 4;
 
   private static final String OVERRIDE =
@@ -18,8 +20,9 @@ final class QueueSharing {
 
   private QueueSharing() {}
 
+  /// Returns the queues among `all` that Vexor may use on this device.
   static List<Integer> available(List<Integer> all, DeviceFacts device) {
-    // A container's interface is not the one that the host's validator uses.
+    // A validator on the host does not use a container's veth or the loopback interface.
     boolean isPrivate = device.link().kind().equals("veth") || device.link().isLoopback();
     return available(
         all,
@@ -29,7 +32,11 @@ final class QueueSharing {
         isPrivate ? Optional.empty() : LocalValidator.find(Path.of("/")));
   }
 
-  /// @throws PortException when the validator needs the whole interface
+  /// Returns the queues among `all` that Vexor may use.
+  ///
+  /// @param inUse the number of active receive queues
+  /// @param taken the queues to which another AF_XDP socket is bound
+  /// @throws PortException if the validator needs the interface's XDP hook or its only queue
   static List<Integer> available(
       List<Integer> all,
       int inUse,
@@ -47,7 +54,7 @@ final class QueueSharing {
     int first = validator.isPresent() || (isPhysical && inUse >= MANY_QUEUES) ? 1 : 0;
     List<Integer> allowed = all.subList(first, all.size());
     List<Integer> free = allowed.stream().filter(queue -> !taken.contains(queue)).toList();
-    // With none free, binding reports the conflict.
+    // If no active queue is free, keep the occupied ones, so that binding reports the conflict.
     return free.isEmpty() || free.getFirst() >= inUse ? allowed : free;
   }
 }

@@ -9,18 +9,21 @@ import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.xdp.XdpEngine;
 
-/// A decorator that adds the attempts made during selection to the engine's own report, which may
-/// change at run time.
+/// A decorator that adds the failed attempts of the backend selection to the engine's own report.
+/// The two are merged on each call, because the engine's report may change at run time.
 final class SelectedEngine extends ForwardingEngine {
   private final List<Attempt> earlierAttempts;
 
-  /// @param earlierAttempts each is reported unless the engine reports a newer attempt of its
-  ///   backend
+  /// Wraps the engine that was selected.
+  ///
+  /// @param earlierAttempts the attempts that failed during selection. One is left out of the
+  ///   report if the engine reports a newer failed attempt of the same backend
   SelectedEngine(PacketEngine engine, List<Attempt> earlierAttempts) {
     super(engine);
     this.earlierAttempts = List.copyOf(earlierAttempts);
   }
 
+  /// Implements [PacketEngines#confirm].
   void confirm() {
     if (beneath() instanceof XdpEngine xdp) {
       xdp.confirm();

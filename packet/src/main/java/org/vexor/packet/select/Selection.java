@@ -7,14 +7,16 @@ import org.vexor.packet.xdp.device.DeviceMode;
 
 /// The criteria for selecting a packet engine.
 ///
-/// @param wanted the backend
+/// @param wanted the requested backend
 /// @param bind the address to be bound, which determines the default interface
-/// @param networkInterface the name of the interface for AF_XDP
+/// @param networkInterface the name of the interface for AF_XDP, or empty to select it
+///   automatically
 /// @param xdpMode the XDP mode
 /// @param queues the receive queues to use
-/// @param confirmSeconds AF_XDP detaches after this timeout unless [PacketEngines#confirm] is
-///   called, which prevents a lockout from a remote host; 0 disables it
-/// @param engine frame sizes and counts
+/// @param confirmSeconds the XDP program is detached after this timeout unless
+///   [PacketEngines#confirm] is called, so that it cannot lock an operator out of a remote host; 0
+///   disables the timeout
+/// @param engine the size and number of the engine's frames
 public record Selection(
     Wanted wanted,
     Endpoint bind,

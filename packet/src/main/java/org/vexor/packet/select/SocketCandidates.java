@@ -15,19 +15,20 @@ import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.uring.UringEngine;
 
-/// The unprivileged backends, which use kernel sockets.
+/// The candidates for backend selection that use kernel sockets and need no privileges.
 final class SocketCandidates {
   static final String NEEDS_LINUX =
       "needs Linux, this is " + System.getProperty("os.name", "unknown");
 
   private SocketCandidates() {}
 
-  /// A candidate whose engine AF_XDP can be layered on. Its `wrapping` function decorates the
-  /// engine.
+  /// A candidate whose engine can also serve as the socket engine beneath AF_XDP. Each
+  /// implementation passes the engine that it opens through its `wrapping` function, which may
+  /// decorate it.
   interface SocketCandidate extends Candidate {
     /// Opens the socket engine.
     ///
-    /// @throws PortException as [#open] does
+    /// @throws PortException with the cause and a fix if the backend is unavailable
     SocketEngine sockets(EngineOptions options);
 
     @Override
@@ -36,7 +37,7 @@ final class SocketCandidates {
     }
   }
 
-  /// io_uring.
+  /// The io_uring backend.
   record Uring(UnaryOperator<SocketEngine> wrapping) implements SocketCandidate {
     @Override
     public Backend backend() {
@@ -78,7 +79,7 @@ final class SocketCandidates {
     }
   }
 
-  /// recvmmsg and sendmmsg.
+  /// The recvmmsg and sendmmsg backend.
   record Batch(UnaryOperator<SocketEngine> wrapping) implements SocketCandidate {
     @Override
     public Backend backend() {
@@ -129,7 +130,7 @@ final class SocketCandidates {
     }
   }
 
-  /// @throws PortException if `obstacle` is present
+  /// Throws a [PortException] with the reason and the fix of a failed probe, if there is one.
   static void throwIfPresent(Optional<Probe.Unsupported> obstacle) {
     if (obstacle.isPresent()) {
       throw new PortException(obstacle.get().why(), obstacle.get().remedy());

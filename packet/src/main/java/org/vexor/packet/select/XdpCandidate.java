@@ -21,7 +21,8 @@ import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.NicLayout;
 
-/// AF_XDP on one interface, layered on the best available socket engine.
+/// The AF_XDP candidate for backend selection. It opens AF_XDP on one interface, layered on the
+/// best available socket engine.
 final class XdpCandidate implements Candidate {
   /// The minimum ring size. It does not shrink with the number of queues, because one peer's burst
   /// is one flow and lands on one queue.
@@ -93,6 +94,8 @@ final class XdpCandidate implements Candidate {
     return new Prospect.Open(Backend.AF_XDP, "interface " + link.name() + ", " + why);
   }
 
+  /// Returns the AF_XDP options, including the queues and ring sizes, for a selection and a device.
+  ///
   /// @throws PortException if a requested queue does not exist
   private static XdpOptions options(Selection selection, DeviceFacts device) {
     String name = device.link().name();
@@ -124,7 +127,8 @@ final class XdpCandidate implements Candidate {
         Math.max(requested.receiveFrames(), frames), requested.sendFrames());
   }
 
-  /// Divides the selected queues among at most `engines` selections; empty without an interface.
+  /// Divides the selected queues among at most `engines` selections, one for each engine. Returns
+  /// an empty list if no interface can be chosen.
   static List<Selection> split(Selection selection, int engines) {
     if (!(choose(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
       return List.of();
@@ -217,8 +221,12 @@ final class XdpCandidate implements Candidate {
     return choice instanceof QueueChoice.Auto ? QueueSharing.available(queueIds, device) : queueIds;
   }
 
+  /// Resolves a queue choice to queue IDs.
+  ///
   /// @param activeQueues the device's current number of receive queues, or 0 if unknown
-  /// @param maxQueues the number that it can have; `all` includes queues that become active later
+  /// @param maxQueues the maximum number of receive queues of the device. The choices `all` and
+  ///   `auto` include queues that become active later
+  /// @param name the interface name, for error messages
   static List<Integer> queueIds(QueueChoice choice, int activeQueues, int maxQueues, String name) {
     List<Integer> wanted =
         switch (choice) {

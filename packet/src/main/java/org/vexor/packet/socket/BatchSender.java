@@ -23,10 +23,12 @@ public final class BatchSender {
   /// UDP_MAX_SEGMENTS up to Linux 6.8 (linux/udp.h); later kernels allow 128.
   private static final int MAX_GSO_SEGMENTS = 64;
 
-  /// Below 65507, because a GSO message must fit in one IPv4 datagram.
+  /// The maximum total payload of a GSO message. It is below 65507, because the message must fit in
+  /// one IPv4 datagram.
   private static final int MAX_GSO_BYTES = 65_000;
 
-  /// Fits an Ethernet MTU of 1500. Larger segments fail on most paths.
+  /// The largest payload that is sent with GSO, for IPv4 here and for IPv6 below. It fits an
+  /// Ethernet MTU of 1500; larger segments fail on most paths.
   private static final int SEGMENT_BYTES_V4 = 1472;
 
   private static final int SEGMENT_BYTES_V6 = 1452;
@@ -43,7 +45,8 @@ public final class BatchSender {
   private final int segmentBytes;
   private final boolean ipv4;
 
-  /// The number of datagrams at the head to send individually, because their GSO message failed.
+  /// The number of datagrams at the head of the ring to send individually, because their GSO
+  /// message failed.
   private int noGsoCount;
 
   private int gsoFailures;
@@ -53,7 +56,7 @@ public final class BatchSender {
   /// datagram.
   private boolean recvErrEnabled;
 
-  /// Whether the datagram at the head has already been retried.
+  /// Whether the datagram at the head of the ring has already been retried.
   private boolean retried;
 
   public BatchSender(BoundSocket socket, SendRing ring, TrafficCounters counters) {
@@ -100,8 +103,10 @@ public final class BatchSender {
     recvErrEnabled = enabled;
   }
 
-  /// Builds messages for the datagrams at the head, stopping at the first with an unusable
-  /// destination.
+  /// Builds messages for the datagrams at the head of the ring, stopping at the first datagram with
+  /// an unusable destination.
+  ///
+  /// @return the number of messages
   private int prepare() {
     int datagrams = Math.min(ring.size(), BATCH_SIZE);
     int messages = 0;
@@ -168,6 +173,7 @@ public final class BatchSender {
     return (ring.fromHigh(slot) | ring.fromLow(slot)) != 0;
   }
 
+  /// Counts the datagrams of a sent message, removes them from the ring, and returns their number.
   private int completeMessage(int message) {
     retried = false;
     int count = segmentCounts[message];

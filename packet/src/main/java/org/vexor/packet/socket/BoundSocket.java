@@ -78,8 +78,8 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// Binding to a group address is not enough to receive from it. Joins on the interface of the
-  /// group's route.
+  /// Joins the multicast group that the socket is bound to, because binding to a group address is
+  /// not enough to receive from it. The kernel selects the interface from its route to the group.
   private static void join(UdpSocket socket, Endpoint group) {
     try {
       socket.joinMulticast(group.high(), group.low(), 0);
@@ -119,8 +119,8 @@ public final class BoundSocket implements AutoCloseable {
   /// @param counter the wrapping 32-bit drop counter, from SO_RXQ_OVFL or [#dropped]; negative if
   ///   absent, as it is before the first drop
   public long lost(long counter) {
-    // A datagram carries the counter from when it was queued, which may be older than the last
-    // value seen.
+    // A datagram carries the counter's value at the time when the kernel queued it, which may be
+    // older than the last value seen.
     int delta = (int) counter - lastDropCounter;
     if (counter < 0 || delta <= 0) {
       return 0;
@@ -129,8 +129,8 @@ public final class BoundSocket implements AutoCloseable {
     return delta;
   }
 
-  /// Returns the socket's current drop counter, which needs no received datagram, or a negative
-  /// value if it is unavailable.
+  /// Queries the socket's cumulative drop counter. Unlike SO_RXQ_OVFL, this does not need a
+  /// received datagram. Returns a negative value if the counter is unavailable.
   public long dropped() {
     return socket.dropped();
   }

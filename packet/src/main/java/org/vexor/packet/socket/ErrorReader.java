@@ -10,19 +10,24 @@ import org.vexor.packet.Endpoint;
 /// Reads a socket's error queue and reports ICMP port unreachable errors to the handler. Not
 /// thread-safe.
 final class ErrorReader {
-  /// Errors per call. More are rare, because hosts rate-limit ICMP.
+  /// The number of errors that one system call reads. More at once are rare, because hosts
+  /// rate-limit ICMP.
   private static final int BATCH_SIZE = 16;
 
-  /// How much of the quoted payload to keep. An ICMP error is at most 576 bytes (RFC 1812
-  /// §4.3.2.3), and the start is enough to identify the datagram.
+  /// How many bytes to keep of the original payload that an ICMP error quotes. An ICMP error is at
+  /// most 576 bytes (RFC 1812 §4.3.2.3), and the start of the payload is enough to identify the
+  /// datagram.
   private static final int QUOTED_BYTES = 128;
 
-  /// Bounds the work per read, so that spoofed ICMP errors cannot starve the port.
+  /// The maximum number of system calls per [#read], so that spoofed ICMP errors cannot starve the
+  /// port.
   private static final int MAX_CALLS = 4;
 
   private final ReceiveBatch batch = new ReceiveBatch(Arena.ofAuto(), BATCH_SIZE, QUOTED_BYTES);
   private final ByteBuffer quoted = batch.payload().asByteBuffer().asReadOnlyBuffer();
 
+  /// Reads the queued errors of `port`, and passes each port unreachable error to
+  /// [DatagramHandler#onUndelivered].
   void read(SocketPort port, DatagramHandler handler) {
     int received = BATCH_SIZE;
     for (int call = 0; call < MAX_CALLS && received == BATCH_SIZE && port.isOpen(); call++) {

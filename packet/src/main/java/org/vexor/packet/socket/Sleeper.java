@@ -9,7 +9,8 @@ import org.vexor.linux.process.PollSet;
 
 /// Waits until one of a set of descriptors is ready, or another thread calls [#wakeup].
 ///
-/// Only [#wakeup] is thread-safe. It makes a system call only while the owner is waiting.
+/// One thread owns an instance, and only [#wakeup] is thread-safe. A wakeup makes a system call
+/// only while the owner is waiting.
 public final class Sleeper implements AutoCloseable {
   private final EventFd event = new EventFd();
   private PollSet set = pollSet(List.of());
@@ -37,7 +38,11 @@ public final class Sleeper implements AutoCloseable {
     return pollSet;
   }
 
-  /// Sets whether descriptor `index` ends the wait when it is readable (the default) or writable.
+  /// Sets the events that end the wait for the descriptor at `index` in the list passed to
+  /// [#watch]. By default only `input` is set.
+  ///
+  /// @param input whether the wait ends when the descriptor is readable
+  /// @param output whether the wait ends when the descriptor is writable
   public void interest(int index, boolean input, boolean output) {
     set.watch(index + 1, (input ? PollSet.POLLIN : 0) | (output ? PollSet.POLLOUT : 0));
   }
@@ -63,11 +68,11 @@ public final class Sleeper implements AutoCloseable {
   /// @return false if [#wakeup] was called, so the owner must not wait
   public boolean begin() {
     sleeping = true;
-    // Either this sees woken, or wakeup sees sleeping: both are volatile.
+    // Both fields are volatile, so either this thread sees `woken`, or wakeup() sees `sleeping`.
     return !woken;
   }
 
-  /// Ends what [#begin] started, whether or not the owner waited.
+  /// Ends the wait that [#begin] started. Call it whether or not the owner actually waited.
   public void end() {
     sleeping = false;
     woken = false;

@@ -9,12 +9,14 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
-/// An engine whose ports are kernel sockets. A kernel-bypass backend is layered on one, which
-/// reserves the ports, receives what still reaches the kernel, and sends what only the kernel can.
+/// An engine whose ports are kernel sockets. A kernel-bypass backend such as AF_XDP is layered on a
+/// socket engine. The sockets then reserve the port numbers, receive the datagrams that still reach
+/// the kernel, and send those that the bypass cannot.
 public interface SocketEngine extends PacketEngine {
   /// Like [PacketEngine#open], with additional counters.
   ///
-  /// @param alsoCounted counters with the same writer, which receive all of the port's counts
+  /// @param alsoCounted counters to which all of the port's counts are also added. Only the
+  ///   engine's thread may write them
   /// @throws PortException if the address cannot be bound
   PacketPort open(PortOptions options, DatagramHandler handler, TrafficCounters... alsoCounted);
 

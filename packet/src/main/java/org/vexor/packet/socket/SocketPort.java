@@ -63,7 +63,8 @@ public final class SocketPort extends RingPort {
   /// Sets the destination address of a received datagram, and remembers it as the source address
   /// for replies. The datagram's source must already be set.
   ///
-  /// @param info the PKTINFO control message, valid only if `told` is true
+  /// @param info the PKTINFO control message
+  /// @param told whether the kernel supplied that message; if not, `info` is ignored
   public void tellTarget(FrameDatagram datagram, PacketInfo info, boolean told) {
     if (hasSpecificAddress) {
       datagram.target(socket.local().high(), socket.local().low(), 0);

@@ -21,8 +21,8 @@ import org.vexor.packet.TrafficCounters;
 public final class SocketPorts implements AutoCloseable {
   private static final SocketPort[] NONE = {};
 
-  /// While idle, the clock is read only every 16th cycle, because that costs as much as the rest of
-  /// an idle cycle.
+  /// While idle, the clock is read only every 16th cycle, because reading it costs as much as the
+  /// rest of an idle cycle.
   private static final int IDLE_CYCLE_MASK = 15;
 
   private static final long DROP_POLL_INTERVAL_NS = 100_000_000L;
@@ -47,7 +47,8 @@ public final class SocketPorts implements AutoCloseable {
 
   /// Opens a port.
   ///
-  /// @param closing called when the port is closed, before its socket is
+  /// @param alsoCounted counters to which all of the port's counts are also added
+  /// @param closing called when the port is being closed, while its socket is still open
   /// @throws PortException if the address cannot be bound, or the engine is closed
   public SocketPort open(
       PortOptions portOptions,
@@ -124,12 +125,12 @@ public final class SocketPorts implements AutoCloseable {
     }
   }
 
-  /// Polls all companions.
+  /// Polls all registered [Companion] devices.
   ///
-  /// @return the work count
+  /// @return the sum of their work counts
   public int serve() {
     int work = 0;
-    // Indexed, because a companion may remove itself.
+    // This loop uses an index, because a companion may remove itself from the list.
     for (int i = 0; i < companions.size(); i++) {
       work += companions.get(i).doWork();
     }
@@ -172,16 +173,16 @@ public final class SocketPorts implements AutoCloseable {
     sleeper.await(timeoutNs);
   }
 
-  /// Begins a wait that the engine implements itself, which requires [#awaitsNothingElse]. Must be
-  /// followed by [#endSleep].
+  /// Begins a wait that the engine implements itself instead of calling [#await]. It is allowed
+  /// only if [#awaitsNothingElse] is true, and must be followed by [#endSleep].
   ///
-  /// @return false if the engine must not wait
+  /// @return false if [#wakeup] was called, so the engine must not wait
   public boolean beginSleep() {
     pollDropsIfDue();
     return sleeper.begin();
   }
 
-  /// Ends what [#beginSleep] started.
+  /// Ends the wait that [#beginSleep] started.
   public void endSleep() {
     sleeper.end();
   }

@@ -2,7 +2,7 @@ package org.vexor.packet.uring;
 
 import org.vexor.packet.socket.SocketPort;
 
-/// The multishot receive request of a port.
+/// The io_uring multishot recvmsg request that receives the datagrams of one port.
 final class PortRequest {
   private final SocketPort port;
   private final long id;

@@ -16,7 +16,7 @@ import org.vexor.packet.frame.FrameLedger;
 ///   frame: | header, name, control (112 bytes, written by the kernel) | payload |
 /// ```
 final class ProvidedBuffers {
-  /// Buffer IDs have 16 bits.
+  /// The maximum number of frames. A frame's number is its io_uring buffer ID, which has 16 bits.
   private static final int MAX_FRAMES = 1 << 16;
 
   private static final int CACHE_LINE_BYTES = 64;
@@ -39,7 +39,7 @@ final class ProvidedBuffers {
     bufferBytes = MultishotReceive.PAYLOAD + options.maxPayloadBytes();
     frameBytes = (bufferBytes + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
-    // so most never become resident.
+    // so most are never touched and use no physical memory.
     frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
     address = frames.address();
     provided = new boolean[total];
@@ -86,7 +86,8 @@ final class ProvidedBuffers {
     return count > 0;
   }
 
-  /// Marks a frame that the kernel has filled as taken by the owner.
+  /// Records that the kernel has returned a frame in a completion. The caller must give the frame
+  /// back to the ledger.
   void received(int frame) {
     provided[frame] = false;
     count--;

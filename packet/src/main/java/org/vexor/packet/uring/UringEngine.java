@@ -22,10 +22,11 @@ import org.vexor.packet.socket.SocketPorts;
 /// An engine that receives from all of its UDP sockets through one io_uring.
 ///
 /// The kernel receives into provided buffers, with no copy or allocation in user space. Sending
-/// uses sendmmsg(2) with GSO. Even to 64 different peers that is cheaper than io_uring: 2.6 against
-/// 2.8 µs per datagram (`FanOutBenchmark` in the bench module, Linux 6.18).
+/// uses sendmmsg(2) with GSO, which is cheaper than sending through io_uring even when the
+/// datagrams go to 64 different peers: 2.6 against 2.8 µs per datagram (`FanOutBenchmark` in the
+/// bench module, Linux 6.18).
 ///
-/// It uses at most 65536 receive frames, because buffer IDs have 16 bits.
+/// The engine uses at most 65536 receive frames, because buffer IDs have 16 bits.
 ///
 /// The ring belongs to the first thread that calls [#doWork] or [#await], and is recreated if
 /// another thread takes over. If another thread closes a port while the ring's thread is alive, the

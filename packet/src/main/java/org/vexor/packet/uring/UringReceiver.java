@@ -16,13 +16,16 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.socket.SocketPort;
 
-/// Receives for all ports of an engine, with one multishot request per port.
+/// Receives datagrams through io_uring for all ports of an engine, with one multishot recvmsg
+/// request per port. A request is *armed* while it is active in the kernel.
 final class UringReceiver {
   /// The size of the buffer ring. The kernel consumes buffers only during io_uring_enter, so this
-  /// limits a duty cycle, not a burst. A small ring stays in the CPU cache.
+  /// limits the datagrams per duty cycle, while a burst waits in the socket's buffer. A small ring
+  /// stays in the CPU cache.
   private static final int PROVIDED_BUFFERS = 256;
 
-  /// One completion per provided buffer, and as many again for those without a buffer.
+  /// The size of the completion queue: one entry per provided buffer, and as many again for
+  /// completions that carry no buffer.
   private static final int COMPLETIONS = 2 * PROVIDED_BUFFERS;
 
   private static final int REQUESTS = 64;
@@ -30,7 +33,8 @@ final class UringReceiver {
   /// The maximum number of datagrams to receive before the send queues are flushed.
   private static final int MAX_PER_CYCLE = 256;
 
-  /// The `user_data` of the poll on the wakeup eventfd. Port requests count up from 0.
+  /// The `user_data` of the poll request on the wakeup eventfd. The IDs of port requests count up
+  /// from 0.
   private static final long WAKE = -1;
 
   private final MultishotReceive receive = new MultishotReceive(Arena.ofAuto());
@@ -46,7 +50,9 @@ final class UringReceiver {
   private boolean closed;
   private boolean wakeArmed;
 
-  /// @param event signaled on a completion while [#signalling] is on
+  /// Opens the ring and its buffers.
+  ///
+  /// @param event the wakeup eventfd, which completions also signal while [#signalling] is on
   UringReceiver(EngineOptions options, EventFd event) {
     this.event = event;
     ring = IoUring.open(REQUESTS, COMPLETIONS);
@@ -95,7 +101,9 @@ final class UringReceiver {
     }
   }
 
-  /// Enters the ring as needed and delivers the received datagrams.
+  /// Calls io_uring_enter as needed, and delivers the received datagrams.
+  ///
+  /// @return the number of datagrams
   int receive() {
     buffers.ledger().reclaim();
     int work = 0;
@@ -122,8 +130,9 @@ final class UringReceiver {
     if (ring.available() == 0) {
       prepare();
     }
-    // IORING_SQ_TASKRUN can stay set without pending work until the next packet (seen on Linux
-    // 7.3), so waiting for it to clear would spin. Work queued after this enter ends the sleep.
+    // Enter the ring only once. IORING_SQ_TASKRUN can stay set without pending work until the next
+    // packet (seen on Linux 7.3), so looping until it clears would spin. Work that is queued after
+    // this call ends the wait.
     if (ring.available() == 0 && ring.needsEnter() && !enter()) {
       return false;
     }
@@ -138,6 +147,7 @@ final class UringReceiver {
     int _ = ring.enter(1, timeoutNs);
   }
 
+  /// Refills the buffer ring, rearms ended requests, and enters the ring if it has work.
   private void prepare() {
     ring.enable();
     boolean hasBuffers = buffers.refill();
@@ -151,8 +161,8 @@ final class UringReceiver {
 
   private void arm() {
     allArmed = true;
-    // Indexed to avoid allocating an iterator, because under load this runs whenever the buffer
-    // ring is exhausted.
+    // This loop uses an index to avoid allocating an iterator, because under load it runs whenever
+    // the buffer ring is exhausted.
     for (int i = 0; i < requests.size(); i++) {
       PortRequest request = requests.get(i);
       if (!request.armed()) {
@@ -164,6 +174,8 @@ final class UringReceiver {
     }
   }
 
+  /// Calls io_uring_enter without waiting.
+  ///
   /// @return false if the ring belongs to another thread
   private boolean enter() {
     int result = ring.enter();
@@ -215,7 +227,7 @@ final class UringReceiver {
     }
     int index = find(requestId);
     if (index < 0) {
-      // The port is closed, and has already counted this datagram as dropped.
+      // The port is closed, and remove() has already counted this datagram as dropped.
       if (frame >= 0) {
         buffers.ledger().give(frame);
       }
@@ -280,8 +292,9 @@ final class UringReceiver {
     }
   }
 
-  /// Handles a request that ended without a datagram. It is rearmed after buffer exhaustion, a
-  /// pending send error or cancellation. Other errors indicate a bug.
+  /// Handles a request that ended without a datagram. An error that indicates a bug is thrown.
+  /// After any other error (no buffers left, a pending send error, cancellation), the request is
+  /// rearmed later.
   private static void handleError(int errno, PortRequest request) {
     switch (errno) {
       case Errno.EBADF, Errno.EFAULT, Errno.EINVAL, Errno.ENOTSOCK, Errno.EOPNOTSUPP ->

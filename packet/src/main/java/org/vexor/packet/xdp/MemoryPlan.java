@@ -9,10 +9,11 @@ import org.vexor.packet.xdp.device.RingSizes;
 import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// The UMEM layout of an engine.
+/// The layout of an engine's UMEM, the packet memory that it shares with the kernel for AF_XDP.
 ///
+/// @param receiveFrames the number of receive frames
 /// @param transmitFrames the number of transmit frames, in addition to the receive frames
-/// @param frameBytes 2048 or 4096
+/// @param frameBytes the size of a frame, 2048 or 4096
 public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) {
   /// Fits an MTU of 1500 after the kernel's 256 bytes of headroom.
   private static final int SMALL_FRAME_BYTES = 2048;
@@ -26,8 +27,8 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
             + HeaderWriter.frameBytes(false)
             + options.maxPayloadBytes();
-    // Intel drivers round a zero-copy buffer down to whole KiB: a small frame would hold 1024
-    // bytes.
+    // Zero-copy needs large frames: Intel drivers round a buffer down to whole KiB, so a small
+    // frame would hold only 1024 bytes.
     boolean zeroCopy = xdp.mode() == DeviceMode.ZERO_COPY;
     return new MemoryPlan(
         options.receiveFrames() + (zeroCopy ? hostFrames(xdp) : 0),
@@ -37,6 +38,8 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         longest <= SMALL_FRAME_BYTES && !zeroCopy ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
   }
 
+  /// Returns the number of frames, over all queues, that stay with the driver in zero-copy mode so
+  /// that it can still receive the host's other traffic.
   private static int hostFrames(XdpOptions xdp) {
     NicLayout nic = NicLayout.read(xdp.networkInterface());
     return nic.inUse(xdp.queues()) * nic.hostFrames(xdp.mode());
@@ -57,7 +60,8 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         Math.min(
             Integer.highestOneBit(2 * (xdp.fillEntries() + hostFrames) - 1),
             Integer.highestOneBit(frames() - 1));
-    // A full ring would need a read of the kernel's index for every frame returned.
+    // Keep the fill ring about a quarter empty. If it were full, adding a frame would each time
+    // require reading the kernel's consumer index.
     int filled = Math.max(fill - fill / 4, Math.min(fill, xdp.receiveEntries())) + hostFrames;
     int share = Math.max(1, receiveFrames / nic.inUse(xdp.queues()));
     var sizes =

@@ -9,13 +9,17 @@ final class PortTable {
   private static final int PORT_COUNT = 65536;
   private static final XdpPort[] EMPTY = {};
 
-  /// For each port number, the index of its first entry plus one, or 0.
+  /// For each port number, the index in [#ports] of the first port with that number, plus one; 0 if
+  /// there is none.
   private final short[] first = new short[PORT_COUNT];
 
+  /// For each entry of [#ports], the index of the next port with the same number, or -1.
   private int[] next = {};
+
   private volatile XdpPort[] ports = EMPTY;
 
-  // The last lookup that succeeded. Consecutive packets nearly always have the same destination.
+  // Caches the last successful lookup, because consecutive packets nearly always have the same
+  // destination.
   private @Nullable XdpPort lastPort;
   private long lastHigh;
   private long lastLow;

@@ -14,13 +14,16 @@ import org.vexor.packet.xdp.device.QueueSession;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 
-/// The engine's side of a queue's lifecycle: it adopts and releases sessions, counts kernel drops
-/// and detects transmit stalls. Not thread-safe.
+/// Manages one AF_XDP receive queue on the engine's thread. It takes over and gives up the queue's
+/// sockets ([QueueSession]), counts kernel drops and detects transmit stalls. Not thread-safe.
+///
+/// An *attachment* is the generation number of the interface's XDP program, which changes when the
+/// program is reloaded. A session of an earlier generation is *stale*.
 final class QueueDriver {
   private static final XdpStatistics ZERO = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
-  /// The number of seconds without a completion after which a driver counts as hung. A reset takes
-  /// one or two.
+  /// The number of seconds without a transmit completion after which the NIC driver is considered
+  /// hung. A NIC reset takes only one or two seconds.
   private static final int STALLED_TICKS = 4;
 
   private final XdpQueue queue;
@@ -41,6 +44,7 @@ final class QueueDriver {
     filtered = counters;
   }
 
+  /// Sets the counters to which the drops of the XDP program's shred filter are added.
   void countFilteredIn(TrafficCounters portCounters) {
     filtered = portCounters;
   }
@@ -49,8 +53,8 @@ final class QueueDriver {
     return queue;
   }
 
-  /// Returns the session to receive from, if any. Otherwise it performs the engine's pending state
-  /// transition.
+  /// Returns the queue's session if it is ready to receive. Otherwise performs the state transition
+  /// that the session is waiting for from the engine's thread, if any, and returns empty.
   ///
   /// @param attachment the current attachment, as last seen by the engine
   Optional<QueueSession> poll(int attachment) {
@@ -61,8 +65,8 @@ final class QueueDriver {
     QueueSession session = now.get();
     switch (session.state()) {
       case BOUND -> {
-        // The session may be newer than the engine's view, so check the latest state before giving
-        // it up.
+        // The session may belong to a newer attachment than the engine has seen, so check the
+        // device's latest state before treating it as stale.
         if (session.attachment() == attachment
             || session.attachment() == device.state().attachment()) {
           activeAttachment = session.attachment();
@@ -83,13 +87,13 @@ final class QueueDriver {
         device.nudge();
       }
       case FILLED, GIVEN_UP -> {
-        // These states belong to the control thread.
+        // In these states, the next step is up to the device's control thread.
       }
     }
     return Optional.empty();
   }
 
-  /// Returns the attachment of the session in use, or 0.
+  /// Returns the attachment of the session in use, or 0 if there is none.
   int activeAttachment() {
     return activeAttachment;
   }
@@ -103,13 +107,14 @@ final class QueueDriver {
     }
   }
 
-  /// Adds the descriptor of the session in use.
+  /// Adds the descriptor of the session in use, if any, to `descriptors`.
   void addTo(List<FileDescriptor> descriptors) {
     if (activeAttachment != 0) {
       queue.session().ifPresent(session -> descriptors.add(session.descriptor()));
     }
   }
 
+  /// Makes the socket engine's `await` also return when one of these queues has a packet.
   static void updatePollSet(QueueDriver[] all, SocketEngine socketEngine) {
     List<FileDescriptor> descriptors = new ArrayList<>();
     for (QueueDriver driver : all) {
@@ -118,7 +123,9 @@ final class QueueDriver {
     socketEngine.alsoAwait(descriptors);
   }
 
-  /// Called once per second.
+  /// Counts the kernel's drops and checks for a transmit stall. Called once per second.
+  ///
+  /// @param active whether AF_XDP is currently carrying traffic
   void tick(boolean active) {
     count(queue.sampled());
 

@@ -55,8 +55,8 @@ final class Receiver {
   /// Receives until the ring is empty or [#MAX_PER_CYCLE] is reached. If a handler throws, the
   /// remaining packets stay on the ring.
   int receive(QueueRings rings) {
-    // Refill with the previous cycle's frames only now, so that replies were sent first. The fill
-    // ring has enough entries for many cycles.
+    // Return the previous cycle's frames to the fill ring only now, so that this work does not
+    // delay the replies of that cycle. The fill ring has enough entries for many cycles.
     rings.refill();
     int work = 0;
     while (work < MAX_PER_CYCLE && rings.available(1) > 0) {
@@ -79,8 +79,8 @@ final class Receiver {
     }
     XdpPort port = ports.find(parser.targetHigh(), parser.targetLow(), parser.targetPort());
     if (port == null) {
-      // The filter redirects only open ports, so this one was closed while the packet was on the
-      // ring.
+      // The XDP program redirects only to open ports, so the port was closed while the packet was
+      // on the ring.
       engineCounters.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
       return;
     }

@@ -11,7 +11,7 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 /// A frame is taken from the pool on reservation. When its datagram is dequeued, it goes to the
 /// kernel or back to the pool.
 final class SendQueue {
-  /// One cache line per slot.
+  /// A slot needs seven longs, and is padded to eight, the size of a cache line.
   private static final int LONGS_PER_SLOT = 8;
 
   private final PacketMemory memory;
@@ -24,6 +24,8 @@ final class SendQueue {
 
   private int head;
   private int count;
+
+  /// The frame of the current reservation, or [PacketMemory#NONE].
   private int reserved = PacketMemory.NONE;
 
   /// @param capacity the maximum number of queued datagrams
@@ -88,7 +90,8 @@ final class SendQueue {
     return count;
   }
 
-  /// Returns the slot at position `index` in the queue, where 0 is the oldest datagram.
+  /// Returns the slot at position `index` in the queue, where 0 is the oldest datagram. The
+  /// accessors below take this value, which is an offset into [#slots].
   int slot(int index) {
     int slot = head + LONGS_PER_SLOT * index;
     return slot < slots.length ? slot : slot - slots.length;
@@ -102,10 +105,12 @@ final class SendQueue {
     return (int) slots[slot + 1];
   }
 
+  /// Returns the upper half of the destination address.
   long high(int slot) {
     return slots[slot + 3];
   }
 
+  /// Returns the lower half of the destination address.
   long low(int slot) {
     return slots[slot + 4];
   }
@@ -123,7 +128,8 @@ final class SendQueue {
     return slots[slot + 6];
   }
 
-  /// Removes the oldest `datagrams` entries, whose frames the caller has passed on.
+  /// Removes the oldest `datagrams` entries. The caller must already have passed their frames to
+  /// the kernel or back to the pool.
   void pop(int datagrams) {
     head = slot(datagrams);
     count -= datagrams;

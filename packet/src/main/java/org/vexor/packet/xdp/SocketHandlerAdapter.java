@@ -11,7 +11,8 @@ import org.vexor.packet.PacketPort;
 ///
 /// Retained frames are tagged, so that the engine's `release` can tell them from UMEM frames.
 final class SocketHandlerAdapter implements DatagramHandler, Datagram {
-  /// Marks the handles of the socket engine's frames. Untagged handles are small and non-negative.
+  /// The bit that is set in the handle of a retained frame of the socket engine. The handles of
+  /// UMEM frames are small non-negative numbers, so they never have it.
   static final long SOCKET_FRAME_TAG = 1L << 62;
 
   private final DatagramHandler handler;

@@ -14,7 +14,7 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 final class SocketTrafficMonitor {
   /// The reason why a datagram did not arrive through AF_XDP.
   private enum Reason {
-    /// Its destination address is on the loopback, a bridge or another interface.
+    /// The datagram's destination address belongs to the loopback, a bridge or another interface.
     ADDRESS("they are sent to addresses that %s does not have, such as %s", ""),
     INTERFACE(
         "they arrive on an interface other than %s", "select that interface with --interface"),
@@ -32,19 +32,24 @@ final class SocketTrafficMonitor {
     }
   }
 
-  /// This many unexplained datagrams per second, with none through AF_XDP, indicate a fault.
+  /// A second counts as faulty if at least this many datagrams arrive through kernel sockets for no
+  /// known reason, and none through AF_XDP.
   private static final int MIN_MISSED_PER_SECOND = 100;
 
-  /// The number of consecutive faulty seconds before reporting, which outlasts a NIC reset.
+  /// The number of consecutive faulty seconds after which a fault is reported. It is longer than a
+  /// NIC reset takes.
   private static final int FAULT_SECONDS = 4;
 
-  /// The half-life of the counts behind the note.
+  /// The half-life of the recent datagram counts on which the operator's [#note] is based.
   private static final int HALF_LIFE_SECONDS = 30;
 
   private final TrafficCounters total;
   private final TrafficCounters socketCounters;
   private final long[] counts = new long[Reason.values().length];
+
+  /// The part of each count that has decayed. The recent count is the difference.
   private final long[] countsBefore = new long[Reason.values().length];
+
   private DeviceState device;
   private long missedBefore;
   private long previousXdpCount;
@@ -52,11 +57,16 @@ final class SocketTrafficMonitor {
   private long recentXdpCount;
   private int faultySeconds;
   private int seconds;
+
+  /// With `sampleLow`, the last destination address that was counted as [Reason#ADDRESS].
   private long sampleHigh;
+
   private long sampleLow;
   private volatile Optional<Note> note = Optional.empty();
 
-  /// @param total the engine's counters
+  /// Creates a monitor for one engine.
+  ///
+  /// @param total the counters of the AF_XDP engine, which include its socket traffic
   /// @param socketCounters the counters of its socket engine
   SocketTrafficMonitor(TrafficCounters total, TrafficCounters socketCounters, DeviceState device) {
     this.total = total;
@@ -98,9 +108,10 @@ final class SocketTrafficMonitor {
     return fits ? Reason.NONE : Reason.FRAGMENTS;
   }
 
-  /// Called once per second.
+  /// Updates the note and checks for a fault. Called once per second.
   ///
-  /// @return true when AF_XDP has just been found to receive nothing
+  /// @return true if this call completes [#FAULT_SECONDS] consecutive faulty seconds, which means
+  ///   that AF_XDP receives nothing
   boolean tick() {
     long xdpCount = total.received() - socketCounters.received();
     long missed = counts[Reason.NONE.ordinal()];
@@ -169,7 +180,8 @@ final class SocketTrafficMonitor {
     return counts[reason.ordinal()] - countsBefore[reason.ordinal()];
   }
 
-  /// Returns the current note for the operator. Thread-safe.
+  /// Returns the note that explains to the operator why most datagrams bypass AF_XDP, or empty if
+  /// they do not. Thread-safe.
   Optional<Note> note() {
     return note;
   }

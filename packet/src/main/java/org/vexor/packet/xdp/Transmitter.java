@@ -17,7 +17,7 @@ import org.vexor.packet.xdp.route.Destinations;
 /// headers can be built, and otherwise through the port's kernel socket. Not thread-safe. Does not
 /// allocate.
 final class Transmitter {
-  /// With fewer free frames than this, a reservation first reaps completions.
+  /// If fewer transmit frames than this are free, [#replenish] reclaims completed ones.
   private static final int LOW_WATER = 32;
 
   private final PacketMemory memory;
@@ -40,23 +40,26 @@ final class Transmitter {
     destinations.use(now.network(), now.link());
   }
 
-  /// Reaps completions if few transmit frames are free.
+  /// Reclaims the frames of completed transmissions if few transmit frames are free.
   void replenish() {
     if (memory.transmitAvailable() < LOW_WATER && isBound()) {
       int _ = queue.session().get().rings().complete();
     }
   }
 
-  /// Submits a port's datagrams and kicks the kernel.
+  /// Submits a port's datagrams, and asks the kernel to transmit them.
   ///
-  /// @return the number accepted
+  /// @return the number of datagrams accepted
   int flush(XdpPort port) {
     int sent = offer(port);
     kick();
     return sent;
   }
 
-  /// Submits a port's datagrams. The caller must then call [#kick].
+  /// Submits a port's datagrams to the TX ring or the kernel socket. The caller must then call
+  /// [#kick].
+  ///
+  /// @return the number of datagrams accepted
   int offer(XdpPort port) {
     if (port.queue().size() == 0) {
       return port.socket().queued() > 0 ? port.socket().flush() : 0;
@@ -190,7 +193,7 @@ final class Transmitter {
 
   /// Asks the kernel to transmit the frames on the TX ring.
   ///
-  /// @return the number that it consumed
+  /// @return the number of frames that the kernel consumed
   int kick() {
     if (!isBound()) {
       return 0;
@@ -215,8 +218,9 @@ final class Transmitter {
     return before - left;
   }
 
-  /// Reaps completions. Called once per duty cycle, after the urgent work, because other cores
-  /// write to the completion ring.
+  /// Reclaims the frames of completed transmissions. It is called only once per duty cycle, after
+  /// receiving and sending, because other cores write to the completion ring and reading it is
+  /// likely to miss the cache.
   void complete() {
     if (isBound()) {
       int _ = queue.session().get().rings().complete();

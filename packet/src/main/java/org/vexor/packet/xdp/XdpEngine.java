@@ -32,17 +32,17 @@ import org.vexor.packet.xdp.route.Destinations;
 ///
 /// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its UMEM.
 public final class XdpEngine implements PacketEngine {
-  /// Never redirected, so that the operator cannot be locked out.
+  /// The SSH port is never redirected to AF_XDP, so that the operator cannot be locked out.
   private static final int SSH_PORT = 22;
 
-  /// The maximum number of next hops per report to the control thread.
+  /// The maximum number of next hops in one request to refresh their neighbor (ARP) entries.
   private static final int MAX_NEXT_HOPS = 1024;
 
-  /// The interval between next hop reports; shorter than the control thread's refresh interval.
+  /// The seconds between such requests; fewer than between the device's neighbor refreshes.
   private static final int NEXT_HOP_REPORT_TICKS = 10;
 
-  /// The interval between polls of the kernel sockets while AF_XDP is active, which costs about 1%
-  /// of the time. It backs off tenfold while they are idle.
+  /// The minimum interval between polls of the kernel sockets while AF_XDP is active. At this rate
+  /// polling takes about 1% of the thread's time. The interval grows while the sockets are idle.
   private static final long MIN_SOCKET_POLL_NS = 50_000;
 
   private static final long MAX_SOCKET_POLL_NS = 500_000;
@@ -51,7 +51,7 @@ public final class XdpEngine implements PacketEngine {
   /// peer may be in a request-response exchange.
   private static final long SOCKET_ACTIVE_NS = 1_000_000;
 
-  /// The longest wait while frames are pending on the TX ring: no event signals their progress.
+  /// The longest wait while datagrams are unsent, because no event signals TX ring progress.
   private static final long RETRY_NS = 1_000_000;
 
   private static final Note FIREWALL_BYPASS_NOTE =
@@ -65,7 +65,7 @@ public final class XdpEngine implements PacketEngine {
   private final List<XdpQueue> queues;
   private final QueueDriver[] drivers;
 
-  /// The drivers of the queues that are active or still have a session.
+  /// The [QueueDriver]s of the queues that are active or still have an AF_XDP socket.
   private QueueDriver[] activeDrivers;
 
   private final long[] hops = new long[2 * MAX_NEXT_HOPS];
@@ -109,7 +109,7 @@ public final class XdpEngine implements PacketEngine {
         new Receiver(
             memory, ports, new FrameParser(false), engineOptions.maxPayloadBytes(), counters);
     receiver.setDevice(deviceState, device.driver());
-    // Adopt the sessions now, so that a packet ends an await that precedes the first doWork.
+    // Poll the queues now, so that a packet can end an await() that precedes the first doWork().
     for (QueueDriver driver : activeDrivers) {
       Optional<QueueSession> _ = driver.poll(deviceState.attachment());
     }
@@ -119,15 +119,14 @@ public final class XdpEngine implements PacketEngine {
   /// Opens an engine in the calling thread's network namespace.
   ///
   /// @param beneath the socket engine. On success, this engine owns and closes it
-  /// @param options its receive frames are shared by all queues
+  /// @param options the buffer sizes. The receive frames are shared by all queues
   /// @throws PortException with the cause and a fix if AF_XDP is unavailable. Nothing stays open,
   ///   and `beneath` is unchanged
   public static XdpEngine open(XdpOptions xdp, SocketEngine beneath, EngineOptions options) {
     return open(xdp, beneath, options, Clock.systemUTC());
   }
 
-  /// Like [#open(XdpOptions, SocketEngine, EngineOptions)], with a clock for the report's
-  /// timestamps.
+  /// Like [#open(XdpOptions, SocketEngine, EngineOptions)], with a clock for report timestamps.
   public static XdpEngine open(
       XdpOptions xdp, SocketEngine beneath, EngineOptions options, Clock clock) {
     try {
@@ -193,6 +192,7 @@ public final class XdpEngine implements PacketEngine {
     device.requireShreds(port.localEndpoint().port(), shredVersion);
   }
 
+  /// Stops redirecting datagrams to a port that is being closed, and removes it.
   void closed(XdpPort port) {
     device.spare(port.localEndpoint(), queues);
     ports.remove(port);
@@ -271,7 +271,7 @@ public final class XdpEngine implements PacketEngine {
         .toArray(QueueDriver[]::new);
   }
 
-  /// Polls the kernel sockets; rate-limited while AF_XDP is active, as it costs a system call.
+  /// Polls the kernel sockets, at a limited rate while AF_XDP is active, to save system calls.
   private int pollSockets() {
     long now = System.nanoTime();
     if (deviceState.carrying()
@@ -326,7 +326,7 @@ public final class XdpEngine implements PacketEngine {
     beneath.await(retry ? Math.min(timeoutNs, RETRY_NS) : timeoutNs);
   }
 
-  /// Checks the RX ring before a wait, and wakes the driver if it needs that.
+  /// Returns whether a session's RX ring has a packet, after waking the NIC driver if necessary.
   private static boolean hasPacket(Optional<QueueSession> session) {
     if (session.isEmpty() || session.get().state() != QueueSession.State.BOUND) {
       return false;

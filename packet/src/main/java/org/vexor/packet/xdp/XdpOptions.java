@@ -13,7 +13,7 @@ import org.vexor.packet.xdp.device.DeviceMode;
 /// @param transmitEntries the TX ring size; a power of two
 /// @param busyPollMicros the SO_BUSY_POLL time, which needs CAP_NET_ADMIN; 0 disables it
 /// @param confirmSeconds the program is detached after this timeout unless [XdpEngine#confirm()] is
-///   called, which prevents a lockout from a remote host; 0 disables it
+///   called, so that it cannot lock an operator out of a remote host; 0 disables it
 public record XdpOptions(
     String networkInterface,
     DeviceMode mode,
@@ -24,8 +24,8 @@ public record XdpOptions(
     int busyPollMicros,
     int confirmSeconds) {
 
-  /// Holds 40 ms of traffic at 100,000 shreds per second, and equals the default number of receive
-  /// frames.
+  /// The default RX ring size. It holds 40 ms of traffic at 100,000 packets per second, and equals
+  /// the default number of receive frames.
   private static final int ENTRIES = 4096;
 
   private static final int TRANSMIT_ENTRIES = 2048;

@@ -13,7 +13,8 @@ import org.vexor.packet.frame.AskedAddresses;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// A port of an [XdpEngine]. A kernel socket reserves the port and serves as the fallback path.
+/// A UDP port of an [XdpEngine]. A kernel socket reserves the port number and serves as the
+/// fallback path.
 final class XdpPort implements PacketPort {
   private final XdpEngine engine;
   private final PacketPort socket;
@@ -54,8 +55,8 @@ final class XdpPort implements PacketPort {
     writer = new HeaderWriter(hasSpecificAddress, local.high(), local.low(), local.port());
   }
 
-  /// Returns whether this port receives datagrams that are sent to the given local address and its
-  /// port number.
+  /// Returns whether this port receives datagrams that are sent to the given local address. The
+  /// caller has already matched the port number.
   boolean matches(long high, long low) {
     return hasSpecificAddress
         ? low == local.low() && high == local.high()
@@ -67,13 +68,13 @@ final class XdpPort implements PacketPort {
     return allowsAllSenders;
   }
 
-  /// Returns whether datagrams from this source are allowed. The XDP program's check can be
-  /// coarser, when ports share a number.
+  /// Returns whether datagrams from this source are allowed. The XDP program also checks the
+  /// source, but it allows all if ports with the same number have different allowlists.
   boolean admits(long high, long low) {
     return allowsAllSenders || options.admits(high, low);
   }
 
-  /// Remembers the local address that a peer sent to, as the source address for replies.
+  /// Remembers the local address that a peer sent a datagram to, as the source address for replies.
   void asked(Datagram datagram) {
     if (hasSpecificAddress) {
       return;
@@ -92,8 +93,8 @@ final class XdpPort implements PacketPort {
     receivedBytes += bytes;
   }
 
-  /// Publishes the accumulated counts. Called once per batch, because other threads read the
-  /// counters' cache line.
+  /// Adds the accumulated counts to the port's counters. It is called once per batch rather than
+  /// per datagram, because writing a cache line that other threads read is slow.
   void publishCounts() {
     if (received > 0) {
       counters.received(received, receivedBytes);
@@ -102,8 +103,8 @@ final class XdpPort implements PacketPort {
     }
   }
 
-  /// Determines whether the port may send through AF_XDP: it must be bound to the wildcard, an
-  /// address of the interface, or a service address.
+  /// Determines whether the port may send through AF_XDP. It may if it is bound to the wildcard
+  /// address, an address of the interface, or a [service address][DeviceState#isServiceAddress].
   void updateDevice(DeviceState device) {
     deviceVersion = device.version();
     canUseXdp = !hasSpecificAddress;
@@ -207,7 +208,7 @@ final class XdpPort implements PacketPort {
     return queue.size() + socket.queued();
   }
 
-  /// Filters only the kernel socket. Datagrams from other peers that arrive through AF_XDP are
+  /// Connects only the kernel socket. Datagrams from other peers that arrive through AF_XDP are
   /// still delivered.
   @Override
   public boolean connect(Endpoint peer) {
@@ -219,7 +220,8 @@ final class XdpPort implements PacketPort {
     socket.disconnect();
   }
 
-  /// Most options apply only to the kernel socket, which sends all broadcast and multicast traffic.
+  /// Sets a socket option. Most options apply only to the kernel socket, which sends all broadcast
+  /// and multicast traffic.
   @Override
   public boolean set(PortSetting setting, int value) {
     return switch (setting) {
@@ -234,7 +236,7 @@ final class XdpPort implements PacketPort {
       }
       // AF_XDP frames are never fragmented, so this cannot be turned off.
       case UNFRAGMENTED -> value != 0 && socket.set(setting, value);
-      // AF_XDP bypasses policy routing.
+      // Unsupported: firewall marks are for policy routing, which AF_XDP bypasses.
       case MARK -> false;
       case BROADCAST, MULTICAST_INTERFACE, MULTICAST_HOPS, MULTICAST_LOOPBACK ->
           socket.set(setting, value);

@@ -18,7 +18,10 @@ import org.vexor.packet.xdp.device.XdpQueue;
 final class XdpReport {
   private XdpReport() {}
 
-  /// @param notes included only while AF_XDP is active
+  /// Returns the report of an engine that uses these queues of a device.
+  ///
+  /// @param socketReport the report of the socket engine, which is used while AF_XDP is inactive
+  /// @param notes the notes for the operator, which are included only while AF_XDP is active
   static BackendReport of(
       XdpDevice device, List<XdpQueue> queues, BackendReport socketReport, List<Note> notes) {
     DeviceState state = device.state();

@@ -145,7 +145,8 @@ final class ConnectedSocketsTest {
     assertEquals(3, next.size());
   }
 
-  /// GRO coalesces a peer's GSO message, or packets that the NIC has merged.
+  /// The kernel delivers a peer's GSO message as one coalesced (GRO) message, which must be split
+  /// into its datagrams again.
   @Test
   void splitsGroMessages() {
     try (UdpSocket far = UdpSocket.open(AddressFamily.INET);

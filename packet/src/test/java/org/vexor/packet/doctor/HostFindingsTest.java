@@ -25,7 +25,10 @@ import org.vexor.packet.probe.Surroundings;
 /// Tests the findings for simulated hosts and processes.
 final class HostFindingsTest {
   private static final long ALL = -1;
+
+  /// The capability mask of CAP_NET_ADMIN (bit 12), CAP_NET_RAW (bit 13) and CAP_BPF (bit 39).
   private static final long NET_RAW_ADMIN_BPF = 1L << 12 | 1L << 13 | 1L << 39;
+
   private static final long MEBIBYTE = 1 << 20;
 
   @TempDir private Path root;

@@ -18,6 +18,12 @@ import org.vexor.packet.PortOptions;
 final class MemoryNetworkTest {
   private static final int COUNT = 2000;
 
+  /// The result of a simulation.
+  ///
+  /// @param order the sequence numbers of the datagrams, in order of arrival
+  /// @param lost the number of datagrams that the network dropped deliberately
+  /// @param full the number dropped because the receive queue was full
+  /// @param duplicates the number of datagrams that were duplicated
   private record Run(List<Integer> order, long lost, long full, long duplicates) {}
 
   @Test

@@ -12,7 +12,7 @@ import org.vexor.packet.TrafficCounters;
 final class RateSamplerTest {
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// Starts just before the clock wraps.
+  /// The simulated clock, which starts five seconds before it overflows.
   private long nowNs = Long.MAX_VALUE - 5 * SECOND_NS;
 
   private final TrafficCounters counters = new TrafficCounters();

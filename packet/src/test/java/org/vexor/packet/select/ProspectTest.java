@@ -21,7 +21,8 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Checks that the predicted backend is the one that is opened.
+/// Checks that the backend which [PacketEngines#prospects] predicts is the one that
+/// [PacketEngines#open] then opens. Each `agreeOn` test does so in one situation.
 @RequiresRoot
 final class ProspectTest {
   private static final Selection V0 =

@@ -24,12 +24,14 @@ import org.vexor.testkit.net.VirtualHosts;
 /// Interface types that the kernel lacks are skipped. Debian's kernels have them all.
 @RequiresRoot
 final class TopologiesTest {
-  /// Enough to trigger the report's note if they arrive through kernel sockets.
+  /// The number of requests per address. It is enough to make the engine's report include its note
+  /// about kernel sockets, if the requests arrive through them.
   private static final int REQUESTS = 150;
 
   private static final int BATCH_SIZE = 50;
 
-  /// Adds a second veth pair, and removes the addresses.
+  /// Setup commands that add a second veth pair, remove the addresses of the first pair and take it
+  /// down. Each line is an `ip` command for the host that its first word names.
   private static final String TWO_LINKS =
       """
       left link add v1 type veth peer name v1 netns RIGHT
@@ -293,13 +295,14 @@ final class TopologiesTest {
           lab.roundTrip(client, addresses, BATCH_SIZE);
         }
         assertEquals(REQUESTS, port.counters().received() - before, "none twice");
-        // VXLAN's outer packets count as UDP datagrams too.
+        // The kernel also counts VXLAN's outer packets as UDP datagrams, so subtract them.
         boolean encapsulated =
             topology == Topology.VXLAN && addresses.equals(topology.addresses().getFirst());
         long others =
             kernelDatagrams(hosts.left()) - kernelDatagrams - (encapsulated ? REQUESTS : 0);
         if (others > 0) {
-          lab.roundTrip(client, addresses, BATCH_SIZE); // the note needs a clear majority
+          // Send more, because the note appears only if most datagrams use kernel sockets.
+          lab.roundTrip(client, addresses, BATCH_SIZE);
         }
         check(lab, topology, others);
       }

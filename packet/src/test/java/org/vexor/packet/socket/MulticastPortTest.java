@@ -22,7 +22,8 @@ import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A port that is bound to a multicast group.
+/// Checks for each backend that a port which is bound to a multicast group receives the group's
+/// datagrams.
 @RequiresRoot
 final class MulticastPortTest {
   private static final long TIMEOUT_NS = 10_000_000_000L;

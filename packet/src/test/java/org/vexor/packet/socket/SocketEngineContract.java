@@ -21,8 +21,9 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
-/// The additional contract of kernel socket engines: errors are counted by reason, kernel drops are
-/// counted without a later datagram, and bursts arrive intact.
+/// The tests that every engine on kernel sockets must pass, in addition to those for all engines:
+/// errors are counted by reason, kernel drops are counted even if no later datagram reports them,
+/// and bursts arrive intact.
 public abstract class SocketEngineContract {
   static final long TIMEOUT_NS = 10_000_000_000L;
   static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 512);
@@ -88,7 +89,8 @@ public abstract class SocketEngineContract {
 
   static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
-  /// Runs of 100 equal lengths, each followed by a shorter one, to exercise GSO.
+  /// Returns the length of datagram `i`. The lengths form runs of 100 equal ones, each followed by
+  /// a shorter one, to exercise GSO.
   private static int length(int i) {
     return i % 101 == 100 ? 40 : 1100 + i / 101 * 10;
   }
@@ -109,7 +111,7 @@ public abstract class SocketEngineContract {
         assertTrue(send(sender, 900, receiver.localEndpoint()));
       }
       drive(() -> sender.queued() == 0, large);
-      // The drop count arrives with a later datagram.
+      // The kernel reports its drop count with a later datagram, so keep sending.
       drive(
           () -> {
             if (sender.queued() == 0) {

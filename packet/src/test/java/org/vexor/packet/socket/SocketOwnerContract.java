@@ -59,7 +59,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     drive(() -> seen[0] == target, engine);
   }
 
-  /// Each side waits for the other's datagram, so a lost wakeup exhausts the timeout.
+  /// Two threads exchange datagrams, and each waits for the other's. A missed wakeup would make the
+  /// test run into its timeout.
   @Test
   void datagramWakesWaitingThread() throws InterruptedException {
     int rounds = 300;
@@ -99,7 +100,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     }
   }
 
-  /// The ports become free at once, or as soon as the kernel has dropped its references.
+  /// After another thread closes the engine, its ports can be bound again. That may take until the
+  /// kernel has dropped its references to the sockets.
   @Test
   void canBeClosedByAnotherThread() throws InterruptedException {
     PacketEngine engine = engine(OPTIONS);
@@ -260,7 +262,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       PacketPort sender = open(engine, (_, _) -> {});
       exchange(engine, sender, receiver, 200_000);
       long allocated = Long.MAX_VALUE;
-      // Downcalls allocate until they are JIT-compiled.
+      // Native calls allocate until they are JIT-compiled, so repeat until that has happened.
       for (int round = 0; round < 30 && allocated > 5_000; round++) {
         long before = bean.getThreadAllocatedBytes(thread);
         exchange(engine, sender, receiver, 50_000);

@@ -50,7 +50,8 @@ final class SocketPortTest {
       drive(engine, 1);
       assertTrue(member.leave(to, index));
       send(sender, 2, to);
-      // A marker: once it arrives, the earlier multicast datagram would have arrived too.
+      // Send a unicast datagram as a marker. When it arrives, the second multicast datagram would
+      // also have arrived if the port were still a member.
       Endpoint direct = any.isIpv4() ? Endpoint.loopback(0) : Endpoint.parse("[::1]:0");
       send(sender, 3, direct.withPort(to.port()));
       drive(engine, 2);
@@ -76,7 +77,7 @@ final class SocketPortTest {
   void acceptsEverySetting(String address) {
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort port = engine.open(PortOptions.bind(Endpoint.parse(address)), (_, _) -> {});
-      // MARK needs CAP_NET_ADMIN.
+      // MARK is left out, because it needs CAP_NET_ADMIN.
       for (PortSetting setting : EnumSet.complementOf(EnumSet.of(PortSetting.MARK))) {
         assertTrue(port.set(setting, 1), setting.name());
       }

@@ -59,8 +59,10 @@ final class UringRefusalTest {
     return outcome.join();
   }
 
-  /// Installs a seccomp filter on the calling thread only. `struct sock_filter` is a u16 code, two
-  /// u8 jumps and a u32 value; `struct sock_fprog` is a u16 length and a pointer.
+  /// Makes a system call fail with `errno`, by installing a seccomp filter on the calling thread
+  /// only. Each instruction (`struct sock_filter`) is written as two ints: a u16 opcode with two u8
+  /// jump offsets, then a u32 operand. The program (`struct sock_fprog`) is a u16 length and a
+  /// pointer.
   private static void block(Syscall call, int errno) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment code =

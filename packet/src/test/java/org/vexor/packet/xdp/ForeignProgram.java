@@ -14,7 +14,8 @@ import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// An XDP program that stands in for another process's, and passes all traffic.
+/// An XDP program that passes all traffic. Tests attach it to simulate the XDP program of another
+/// process.
 public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCloseable {
   private static final int XDP_PASS = 2;
   private static final Path BPFTOOL = Path.of("/usr/sbin/bpftool");

@@ -7,7 +7,8 @@ import org.vexor.linux.xdp.XdpSocket;
 import org.vexor.linux.xdp.XdpSocketOptions;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Sends raw frames through queue 0 of a host's `v0`, which must be free.
+/// Sends raw Ethernet frames from a virtual host, through an AF_XDP socket on queue 0 of its
+/// interface `v0`. No other AF_XDP socket may be bound to that queue.
 final class RawSender implements AutoCloseable {
   private final XdpSocket socket;
 

@@ -12,7 +12,8 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// Tests addresses that belong to an interface other than the receiving one.
+/// Tests AF_XDP with destination addresses that belong to an interface other than the receiving
+/// one: a service address on the loopback interface, and the address of a bridge.
 @RequiresRoot
 final class XdpAddressesTest {
   private static final String SERVICE = "10.99.0.1";

@@ -26,7 +26,8 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Tests other traffic on an interface with AF_XDP, and unusual frames.
+/// Checks that other traffic still reaches the kernel on an interface with AF_XDP, and that tagged
+/// and malformed frames are handled.
 @RequiresRoot
 final class XdpCoexistenceTest {
   @ParameterizedTest
@@ -35,7 +36,7 @@ final class XdpCoexistenceTest {
     try (XdpLab lab = new XdpLab(mode)) {
       Host left = lab.hosts().left();
       PacketPort near = lab.openXdpPort("0.0.0.0", 7300);
-      // This also tests ARP and neighbor discovery.
+      // The pings also test ARP and IPv6 neighbor discovery.
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv4());
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv6());
       var tcp = new InetSocketAddress(left.ipv4(), 7300);

@@ -28,7 +28,8 @@ import org.vexor.testkit.net.VirtualHosts;
 /// not allocate.
 @RequiresRoot
 final class XdpFrameTest {
-  /// The fill ring sizes are tiny, half of the frames, and all of them.
+  /// The parameter is the fill ring size: a few entries, half of the 256 receive frames, and all of
+  /// them.
   @ParameterizedTest
   @ValueSource(ints = {8, 128, 256})
   void countsDropsOnFrameExhaustionAndKeepsReceiving(int fill) {
@@ -194,7 +195,7 @@ final class XdpFrameTest {
                           (_, datagram) -> seen[0] += datagram.length()));
       Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
       long allocated = Long.MAX_VALUE;
-      // Downcalls allocate until they are JIT-compiled.
+      // Native calls allocate until they are JIT-compiled, so repeat until that has happened.
       for (int round = 0; round < 300 && allocated > 5_000; round++) {
         long before = bean.getThreadAllocatedBytes(thread);
         for (int burst = 0; burst < 500; burst++) {

@@ -21,10 +21,11 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Two virtual hosts: an AF_XDP engine on the left, and a kernel socket engine on the right, whose
-/// kernel validates everything that the left sends.
+/// A test fixture of two virtual hosts (network namespaces). The left host runs an AF_XDP engine.
+/// The right host, the peer, runs a kernel socket engine, so its kernel validates every packet that
+/// the left host sends.
 ///
-/// Ports record the text of the datagrams that they receive.
+/// The ports that this fixture opens record the text of the datagrams that they receive.
 final class XdpLab implements AutoCloseable {
   private static final long TIMEOUT_NS = 10_000_000_000L;
   static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(256, 64);
@@ -68,6 +69,7 @@ final class XdpLab implements AutoCloseable {
     }
   }
 
+  /// Returns options for the interface `v0` with small rings.
   static XdpOptions rings() {
     return XdpOptions.on("v0").withRings(128, 128, 64);
   }
@@ -96,7 +98,7 @@ final class XdpLab implements AutoCloseable {
     }
   }
 
-  /// Adds an engine to be driven and closed with the lab.
+  /// Adds an engine that [#await] polls and [#close] closes.
   <T extends PacketEngine> T register(T engine) {
     engines.add(engine);
     return engine;
@@ -142,12 +144,13 @@ final class XdpLab implements AutoCloseable {
             engine.open(PortOptions.bind(endpoint(address, port)).withReusePort(), this::collect));
   }
 
-  /// Returns an address with the number of the given port.
+  /// Returns the endpoint with the given IP address and the port number of `port`.
   Endpoint endpointOf(String address, PacketPort port) {
     return endpoint(address, port.localEndpoint().port());
   }
 
-  /// Sends until the neighbor is resolved, so that datagrams leave through AF_XDP.
+  /// Sends datagrams until the kernel has resolved the neighbor's MAC address, so that later ones
+  /// leave through AF_XDP.
   void warmUp(PacketPort openXdpPort, Endpoint to) {
     await(
         () -> {
@@ -159,7 +162,8 @@ final class XdpLab implements AutoCloseable {
     await(() -> openXdpPort.queued() == 0 && received.contains("settle"), "all of it arrived");
   }
 
-  /// Returns the counters of a port's kernel socket, which are included in the port's.
+  /// Returns the counters of an AF_XDP port's kernel socket. The port's own counters include these
+  /// counts.
   static TrafficCounters socketCounters(PacketPort port) {
     return ((XdpPort) port).socket().counters();
   }
@@ -182,7 +186,9 @@ final class XdpLab implements AutoCloseable {
     await(() -> received.contains(text), text);
   }
 
-  /// Drives all engines until the condition holds.
+  /// Polls all engines until the condition holds.
+  ///
+  /// @param what describes the condition, for the failure message after a timeout
   void await(BooleanSupplier until, String what) {
     long start = System.nanoTime();
     while (!until.getAsBoolean()) {

@@ -19,7 +19,8 @@ final class XdpOverSocketsTest extends SocketEngineContract {
       VirtualHosts.create("packet-xdp", VirtualHosts.Options.standard().withQueues(2));
   private int engines;
 
-  /// An extension, because it must run after the engines are closed.
+  /// Removes the hosts. It is an extension rather than an `@AfterEach` method, because it must run
+  /// after the engines are closed.
   @RegisterExtension final AfterEachCallback removal = _ -> hosts.close();
 
   @Override

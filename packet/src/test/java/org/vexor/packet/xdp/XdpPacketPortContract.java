@@ -29,7 +29,8 @@ abstract class XdpPacketPortContract extends PacketPortContract {
     this.ipv6 = ipv6;
   }
 
-  /// An extension, because it must run after the contract has closed its engines.
+  /// Removes the hosts. It is an extension rather than an `@AfterEach` method, because it must run
+  /// after the superclass has closed its engines.
   @RegisterExtension final AfterEachCallback removal = _ -> hosts.close();
 
   @Override

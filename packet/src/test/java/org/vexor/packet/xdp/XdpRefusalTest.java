@@ -21,7 +21,8 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A failure to open reports its cause and a fix, and leaves nothing open.
+/// Checks that a failure to open an AF_XDP engine or port reports its cause and a fix, and leaves
+/// nothing open.
 @RequiresRoot
 final class XdpRefusalTest {
   private static VirtualHosts hosts;
@@ -53,7 +54,7 @@ final class XdpRefusalTest {
   private static PortException assertOpenFails(XdpOptions options) {
     PortException error = assertThrows(PortException.class, () -> open(options).close());
     assertFalse(error.remedy().isEmpty(), error::getMessage);
-    // Nothing leaked, so generic mode opens at once.
+    // If the failed attempt leaked nothing, an engine in generic mode opens at once.
     open(XdpLab.rings().withMode(DeviceMode.GENERIC)).close();
     return error;
   }

@@ -127,7 +127,8 @@ final class XdpTrafficTest {
       lab.hosts().left().ip("addr", "add", second + "/24", "dev", "v0");
       try (BatchEngine other =
           lab.register(XdpLab.in(lab.hosts().left(), () -> new BatchEngine(XdpLab.FRAMES)))) {
-        // The same port on another address belongs to another socket.
+        // A datagram to the same port number on another address must reach the socket that is bound
+        // there.
         PacketPort others = XdpLab.in(lab.hosts().left(), () -> lab.open(other, second, 7000));
         lab.exchange(far, "others by second", lab.endpointOf(second, others));
         assertEquals(1, others.counters().received());
@@ -189,7 +190,8 @@ final class XdpTrafficTest {
       assertEquals(flows, a.counters().received() + b.counters().received());
       assertEquals(0, XdpLab.socketCounters(a).received() + XdpLab.socketCounters(b).received());
       assertEquals(flows, alone.counters().received());
-      // These arrived on the queue of the engine that does not have the port.
+      // These datagrams arrived on the second engine's queue. That engine does not have the port,
+      // so they were passed to the kernel socket.
       long viaSocket = XdpLab.socketCounters(alone).received();
       assertTrue(viaSocket > 0 && viaSocket < flows, viaSocket + " of " + flows + " by the kernel");
       second.close();

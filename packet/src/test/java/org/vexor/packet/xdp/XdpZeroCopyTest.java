@@ -20,9 +20,9 @@ import org.vexor.packet.select.Selection;
 import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.device.DeviceMode;
 
-/// The contract in zero-copy mode. It needs a NIC that is cabled to a second one in another network
-/// namespace: `-Dvexor.nic=INTERFACE,ADDRESS,PEER_NAMESPACE,PEER_ADDRESS`. Attaching resets the
-/// NIC.
+/// Runs the port contract with AF_XDP in zero-copy mode. It needs a NIC that is cabled to a second
+/// one in another network namespace: `-Dvexor.nic=INTERFACE,ADDRESS,PEER_NAMESPACE,PEER_ADDRESS`.
+/// Attaching the XDP program resets the NIC.
 @EnabledIfSystemProperty(
     named = "vexor.nic",
     matches = ".+",
@@ -55,7 +55,7 @@ final class XdpZeroCopyTest extends PacketPortContract {
     return engine;
   }
 
-  /// Waits until a datagram arrives through the rings after the reset.
+  /// Waits until the NIC has come back from its reset, and a datagram arrives through AF_XDP.
   private void awaitLink(PacketEngine engine, EngineOptions options) {
     try (PacketEngine sender = nearEngine(options);
         PacketPort to = engine.open(PortOptions.bind(farAddress()), (_, _) -> {})) {
@@ -64,7 +64,8 @@ final class XdpZeroCopyTest extends PacketPortContract {
       while (to.counters().received() == XdpLab.socketCounters(to).received()
           || engine.report().backend() != Backend.AF_XDP) {
         assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> engine.report().toText());
-        // A new flow each time: some queues may have no socket.
+        // Use a new source port each time, because RSS may direct a flow to a queue that has no
+        // AF_XDP socket.
         try (PacketPort from = sender.open(PortOptions.bind(nearAddress()), (_, _) -> {})) {
           XdpLab.send(from, "probe", to.localEndpoint());
         }

@@ -13,7 +13,8 @@ import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.program.FilterDrops;
 import org.vexor.linux.xdp.program.XdpFilter;
 
-/// The XDP program of an interface. It is loaded first, and attached once sockets are bound.
+/// One generation of the XDP program of an interface. The program is loaded first, and attached
+/// once the AF_XDP sockets are bound.
 final class Attachment implements AutoCloseable {
   private final int number;
   private final int interfaceIndex;
@@ -36,10 +37,11 @@ final class Attachment implements AutoCloseable {
     programId = filter.program().info().id();
   }
 
-  /// Loads the program, which passes all traffic until a port is opened.
+  /// Loads the program, which passes all traffic to the kernel until a port is opened.
   ///
+  /// @param number the generation number, which increases with each program that is loaded
   /// @param queues the number of active receive queues
-  /// @param maxFrameBytes longer frames are passed to the kernel
+  /// @param maxFrameBytes the largest frame to redirect; longer frames are passed to the kernel
   static Attachment load(
       int number, Link link, int queues, int maxFrameBytes, ModePlan plan, String driver) {
     XdpFilter filter =
@@ -71,23 +73,29 @@ final class Attachment implements AutoCloseable {
         .isPresent();
   }
 
+  /// Returns the generation number of this program.
   int number() {
     return number;
   }
 
-  /// Accepts queues that the driver activated because of the program, as virtio_net does.
+  /// Raises the queue count to include queues that the driver activated when the program was
+  /// attached, as virtio_net does.
   void growTo(int inUse) {
     queues = Math.max(queues, inUse);
   }
 
-  /// How many queues may get a socket. Those of [#growTo] vanish when the program detaches, and
-  /// virtio_net then keeps a pointer to a zero-copy socket's freed buffer pool, which crashes the
-  /// kernel at the next attach (Linux 7.3). No order of closing prevents that after SIGKILL.
+  /// Returns how many queues may get an AF_XDP socket. In zero-copy mode this excludes the queues
+  /// that [#growTo] added. They disappear when the program is detached, and virtio_net then keeps a
+  /// pointer to the socket's freed buffer pool, which crashes the kernel at the next attach (Linux
+  /// 7.3). Closing in a particular order cannot prevent that, because the process may be killed
+  /// with SIGKILL.
   int bindableQueues() {
     return plan.bind() == BindMode.ZERO_COPY ? queuesBefore : queues;
   }
 
-  /// Adds the program's new drops to their queues; those of a queue without a socket to the first.
+  /// Adds the packets that the program has dropped since the last call to the drop counts of the
+  /// members' queues. Drops on a queue that no member uses are added to the lowest-numbered queue
+  /// in use.
   void reportDrops(List<Member> members) {
     var owned = new TreeMap<Integer, XdpQueue>();
     members.forEach(member -> member.queues().forEach(queue -> owned.put(queue.number(), queue)));
@@ -100,7 +108,7 @@ final class Attachment implements AutoCloseable {
     }
   }
 
-  /// Returns the number of receive queues that were active when the program was attached.
+  /// Returns the number of active receive queues, including those that [#growTo] added.
   int queues() {
     return queues;
   }

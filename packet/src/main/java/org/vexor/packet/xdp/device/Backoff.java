@@ -2,7 +2,8 @@ package org.vexor.packet.xdp.device;
 
 import org.vexor.base.ExponentialBackoff;
 
-/// Exponential backoff for retries. Used only by the control thread.
+/// Exponential backoff between attempts to restore AF_XDP on a device. Used only by the device's
+/// control thread.
 final class Backoff {
   private static final long INITIAL_DELAY_NS = 50_000_000L;
   private static final long MAX_DELAY_NS = 5_000_000_000L;

@@ -5,7 +5,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 
-/// Checks whether a device can be used for AF_XDP.
+/// Checks whether a network interface can currently be used for AF_XDP.
 final class DeviceHealthCheck {
   private final String name;
   private final int confirmSeconds;
@@ -14,7 +14,11 @@ final class DeviceHealthCheck {
   private volatile String stallReason = "";
   private volatile String disable = "";
 
-  /// @param confirmSeconds the confirmation timeout, or 0 for none
+  /// Creates the check for an interface.
+  ///
+  /// @param name the interface name
+  /// @param confirmSeconds AF_XDP is disabled unless [#confirm] is called within this time, which
+  ///   protects the operator from losing access to the host; 0 disables the timeout
   DeviceHealthCheck(String name, int confirmSeconds) {
     this.name = name;
     this.confirmSeconds = confirmSeconds;
@@ -22,7 +26,8 @@ final class DeviceHealthCheck {
     confirmDeadlineNs = System.nanoTime() + confirmSeconds * 1_000_000_000L;
   }
 
-  /// Cancels the confirmation timeout. Thread-safe.
+  /// Confirms that the host is still reachable, which cancels the confirmation timeout.
+  /// Thread-safe.
   void confirm() {
     confirmed = true;
   }
@@ -32,14 +37,17 @@ final class DeviceHealthCheck {
     disable = why;
   }
 
-  /// Reports a stall, which causes a rebuild. Thread-safe.
+  /// Reports that traffic has stalled. The next check then requests that the XDP program and the
+  /// sockets be recreated. Thread-safe.
   void suspect(String why) {
     stallReason = why;
   }
 
-  /// Returns the device's current problem, if any. Control thread only.
+  /// Returns the device's current problem, which has the kind `NONE` if the device is healthy.
+  /// Control thread only.
   ///
   /// @param queues the number of active receive queues
+  /// @param attachment the loaded XDP program, if any
   DeviceProblem check(NetworkSnapshot network, int queues, Optional<Attachment> attachment) {
     if (!confirmed && System.nanoTime() - confirmDeadlineNs >= 0) {
       return new DeviceProblem(

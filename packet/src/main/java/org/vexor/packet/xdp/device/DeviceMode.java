@@ -7,7 +7,8 @@ import java.util.Locale;
 public enum DeviceMode {
   /// Native or generic mode, as [DriverPolicy] decides for the driver and kernel.
   AUTO,
-  /// Native mode in which the NIC writes directly into the UMEM. Requires driver support.
+  /// Native mode in which the NIC writes directly into the AF_XDP packet memory (UMEM). Requires
+  /// driver support.
   ZERO_COPY,
   /// The program runs in the driver, before a socket buffer is allocated. Packets are copied once.
   NATIVE,

@@ -16,7 +16,7 @@ record DeviceProblem(Kind kind, String outcome, String remedy) {
     DETACHED,
     /// The program and the sockets must be rebuilt.
     LOST,
-    /// Like `LOST`, but without automatic recovery.
+    /// The program and the sockets are closed, and AF_XDP is not retried.
     ENDED
   }
 
@@ -26,12 +26,12 @@ record DeviceProblem(Kind kind, String outcome, String remedy) {
     return NONE;
   }
 
-  /// Returns the problem that a state describes.
+  /// Returns a problem of the kind `LOST` with the description and the fix of an inactive state.
   static DeviceProblem of(DeviceState state) {
     return new DeviceProblem(Kind.LOST, state.outcome(), state.remedy());
   }
 
-  /// Returns the log message.
+  /// Returns the log message that announces the fallback to kernel sockets on the named interface.
   String logMessage(String device) {
     return "AF_XDP not in use on %s, falling back to kernel sockets: %s%s"
         .formatted(device, outcome, remedy.isEmpty() ? "" : "; fix: " + remedy);

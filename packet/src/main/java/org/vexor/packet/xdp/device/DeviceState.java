@@ -11,8 +11,8 @@ import org.vexor.linux.netlink.OwnAddress;
 /// @param version incremented with each snapshot
 /// @param network the kernel's links, addresses, routes and neighbors
 /// @param link the interface, as last seen
-/// @param attachment the generation of the XDP program, or 0 for none. Sessions of other
-///   generations must be given up
+/// @param attachment the generation of the XDP program, or 0 for none. AF_XDP sockets of other
+///   generations must be closed
 /// @param allQueues whether this process's engines cover every receive queue
 /// @param carrying whether AF_XDP is active
 /// @param mode the XDP mode, such as `native, copy`
@@ -49,6 +49,7 @@ public record DeviceState(
         version + 1, network, link, attachment, all, carrying, mode, since, outcome, remedy);
   }
 
+  /// Returns a state in which AF_XDP is active with the given program.
   DeviceState activated(Attachment attached, Instant now) {
     return new DeviceState(
         version + 1,
@@ -63,7 +64,7 @@ public record DeviceState(
         "");
   }
 
-  /// Returns an inactive state that keeps the sessions.
+  /// Returns a state in which AF_XDP is inactive, but the program and its sockets are kept.
   DeviceState paused(DeviceProblem problem, Instant now) {
     return new DeviceState(
         version + 1,
@@ -78,8 +79,8 @@ public record DeviceState(
         problem.remedy());
   }
 
-  /// Returns an inactive state in which the sessions of any attachment other than `next` must be
-  /// given up.
+  /// Returns a state in which AF_XDP is inactive, and the sockets of every program generation other
+  /// than `next` must be closed.
   DeviceState lost(int next, DeviceProblem problem, Instant now) {
     return new DeviceState(
         version + 1,
@@ -128,6 +129,7 @@ public record DeviceState(
             .isPresent();
   }
 
+  /// Returns whether this state is inactive and already describes `problem`.
   boolean reports(DeviceProblem problem) {
     return !carrying && outcome.equals(problem.outcome());
   }

@@ -1,18 +1,20 @@
 package org.vexor.packet.xdp.device;
 
-/// What [DeviceMode#AUTO] may do on a driver and kernel, and why.
+/// The XDP features that [DeviceMode#AUTO] may use with a given driver and kernel, and the reason.
 ///
-/// Native XDP runs driver code whose bugs can crash the host, so it needs evidence; generic XDP is
-/// the same code on every NIC. Zero-copy is never automatic: it has not run on a physical NIC.
+/// Native XDP runs driver code whose bugs can crash the host, so it is used only where there is
+/// evidence that it works. Generic XDP runs the same kernel code on every NIC. Zero-copy is never
+/// selected automatically, because Vexor has not been tested with it on a physical NIC.
 ///
 /// @param nativeMode whether native XDP is used automatically
-/// @param multiBuffer whether a program that accepts jumbo frames may be attached natively
-/// @param evidence the reason, for operators
+/// @param multiBuffer whether a program that accepts jumbo frames may be attached in native mode
+/// @param evidence the reason for this policy, for operators
 public record DriverPolicy(boolean nativeMode, boolean multiBuffer, String evidence) {
-  /// The largest MTU that common drivers fit into one 4 KiB XDP buffer; Intel's use 3 KiB of it.
+  /// The largest MTU that common drivers fit into one 4 KiB XDP buffer. Intel's drivers use only 3
+  /// KiB of such a buffer.
   public static final int SINGLE_BUFFER_MTU = 3000;
 
-  /// The policy on the running kernel.
+  /// Returns the policy for a driver on the running kernel.
   public static DriverPolicy of(String driver) {
     return of(driver, System.getProperty("os.version", ""));
   }
@@ -25,7 +27,8 @@ public record DriverPolicy(boolean nativeMode, boolean multiBuffer, String evide
           ModePolicy.isAtLeast(kernel, 6, 4) && !ModePolicy.isAtLeast(kernel, 6, 5)
               ? new DriverPolicy(false, true, "Firedancer avoids native XDP on mlx5 with Linux 6.4")
               : new DriverPolicy(true, true, "Firedancer's default on mlx5");
-      // Agave works around a multi-buffer bug of this driver.
+      // Multi-buffer stays off, because this driver has a multi-buffer bug that Agave also works
+      // around.
       case "i40e" ->
           ModePolicy.isAtLeast(kernel, 5, 19)
               ? new DriverPolicy(true, false, "Firedancer's default on i40e")

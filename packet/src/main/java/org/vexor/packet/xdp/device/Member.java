@@ -2,15 +2,17 @@ package org.vexor.packet.xdp.device;
 
 import java.util.List;
 
-/// An engine that uses a device.
+/// An engine that uses AF_XDP on an [XdpDevice].
 ///
+/// @param queues the receive queues of the engine
 /// @param wake wakes the engine's thread
 record Member(List<XdpQueue> queues, Runnable wake) {
   Member {
     queues = List.copyOf(queues);
   }
 
-  /// Returns its queues with an ID below `activeQueues`. The number of active queues can change.
+  /// Returns the engine's queues whose ID is below `activeQueues`, the interface's current number
+  /// of active receive queues.
   List<XdpQueue> activeQueues(int activeQueues) {
     return queues.stream().filter(queue -> queue.number() < activeQueues).toList();
   }

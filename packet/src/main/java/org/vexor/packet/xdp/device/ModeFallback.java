@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
-/// The modes to try for a device, and the current one. Guarded by the supervisor's lock.
+/// The XDP modes to try on a device, in order of preference, and the current one. Guarded by the
+/// lock of the [Supervisor].
 final class ModeFallback {
   private List<ModePlan> plans;
   private String downgradeReason = "";
@@ -25,7 +26,7 @@ final class ModeFallback {
     return current == 0 ? Optional.empty() : preferredModeFailure;
   }
 
-  /// Returns the evidence that a preferred mode received no packets, or an empty string.
+  /// Returns the reason that was passed to the last successful [#downgrade], or an empty string.
   String downgradeReason() {
     return downgradeReason;
   }
@@ -43,10 +44,11 @@ final class ModeFallback {
     return true;
   }
 
-  /// Moves to the next mode, wrapping around, if the error may be specific to the mode. Drivers use
-  /// many different errnos for that.
+  /// Moves to the next mode if the error may be specific to the current one, and wraps around after
+  /// the last mode. Drivers reject a mode with many different errnos, so only known unrelated
+  /// errors are excluded.
   ///
-  /// @return whether an untried mode is left
+  /// @return whether it moved to a mode that has not been tried yet
   boolean fallBack(KernelException failure) {
     if (!mayBeModeSpecific(failure)) {
       return false;

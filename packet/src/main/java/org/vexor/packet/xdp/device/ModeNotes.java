@@ -8,10 +8,14 @@ import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport.Note;
 
-/// Explains why an interface is in generic mode, and how to enable native mode.
+/// Creates the operator's notes about the XDP mode of an interface: why it is in generic mode and
+/// how to enable native mode, or that its native mode may be unsafe.
 final class ModeNotes {
   private ModeNotes() {}
 
+  /// Returns the notes about the current mode of `plans`.
+  ///
+  /// @param isUpperDevice whether the interface receives through other interfaces, as a bond does
   static List<Note> of(ModeFallback plans, Link link, String driver, boolean isUpperDevice) {
     DriverPolicy policy = DriverPolicy.of(driver);
     if (plans.current().attach() != XdpMode.GENERIC) {
@@ -47,7 +51,8 @@ final class ModeNotes {
         : List.of();
   }
 
-  /// Returns a fix, based on the checks in each driver's `ndo_bpf`.
+  /// Returns a fix for a driver's rejection of native mode, based on the checks in that driver's
+  /// `ndo_bpf` function.
   private static String remedy(int errno, Link link, String driver) {
     String name = link.name();
     if (errno == Errno.ERANGE) {
@@ -62,7 +67,7 @@ final class ModeNotes {
       // CPU.
       case "ixgbe", "ice", "bnxt_en" ->
           "use fewer channels: ethtool -L %s combined N".formatted(name);
-      // mlx5e_xdp_allowed.
+      // mlx5e_xdp_allowed: native mode needs LRO and hardware GRO to be off.
       case "mlx5_core" -> "ethtool -K " + name + " lro off rx-gro-hw off";
       default -> "";
     };

@@ -9,12 +9,12 @@ import org.vexor.linux.ethtool.Ethtool;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetdevFeatures;
 
-/// Decides which modes to try for a driver, and in which order.
+/// Decides which XDP modes to try for a driver, and in which order.
 ///
 /// Native mode is used if [DriverPolicy] allows it and the driver supports redirects. It is never
-/// chosen for an upper device such as a bond: the program would run on the lower devices, and a
-/// socket accepts packets only from its own device (net/xdp/xsk.c, xsk_rcv_check), so all would be
-/// lost.
+/// chosen automatically for an upper device such as a bond. The program would run on the lower
+/// devices, and a socket accepts packets only from its own device (net/xdp/xsk.c, xsk_rcv_check),
+/// so all packets would be lost.
 final class ModePolicy {
   /// Drivers that propagate a native program to their lower devices:
   /// drivers/net/bonding/bond_main.c (bond_xdp_set), drivers/net/hyperv/netvsc_bpf.c
@@ -28,7 +28,7 @@ final class ModePolicy {
     try (Ethtool ethtool = Ethtool.open()) {
       return ethtool.driver(name).map(DriverInfo::driver).orElse("");
     } catch (KernelException e) {
-      // For example, permission denied.
+      // The driver cannot be queried, for example because permission is denied.
       return "";
     }
   }
@@ -41,7 +41,9 @@ final class ModePolicy {
         || all.stream().anyMatch(other -> other.master() == link.index());
   }
 
-  /// @param isUpperDevice see [#isUpperDevice]
+  /// Returns the modes to try, in order. An explicitly requested mode has no fallback.
+  ///
+  /// @param isUpperDevice whether the interface receives through lower devices
   static List<ModePlan> plans(
       DeviceMode requested, String driver, int interfaceIndex, boolean isUpperDevice) {
     if (isUpperDevice && requested == DeviceMode.AUTO) {
@@ -56,6 +58,7 @@ final class ModePolicy {
     };
   }
 
+  /// Returns the modes to try for [DeviceMode#AUTO].
   static List<ModePlan> automatic(String driver, String kernel, Optional<NetdevFeatures> features) {
     if (features.isPresent() && !features.get().hasRedirect()) {
       return List.of(ModePlan.GENERIC_COPY);
@@ -66,7 +69,8 @@ final class ModePolicy {
     return List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
   }
 
-  /// Returns whether the program must, and may, declare multi-buffer support to attach at this MTU.
+  /// Returns whether the program declares multi-buffer support. It does if native mode needs that
+  /// at the link's MTU, and both the driver and [DriverPolicy] allow it.
   static boolean usesMultiBuffer(Link link, String driver, ModePlan plan) {
     return plan.equals(ModePlan.NATIVE_COPY)
         && link.mtu() > DriverPolicy.SINGLE_BUFFER_MTU
@@ -74,7 +78,8 @@ final class ModePolicy {
         && features(link.index()).filter(NetdevFeatures::hasFragments).isPresent();
   }
 
-  /// Returns whether only [DriverPolicy] keeps the interface out of native mode.
+  /// Returns whether the interface appears to support native mode, but [DriverPolicy] does not
+  /// allow it.
   static boolean withholdsNative(Link link, String driver) {
     return !DriverPolicy.of(driver).nativeMode()
         && features(link.index()).map(NetdevFeatures::hasRedirect).orElse(link.kind().isEmpty());
@@ -88,7 +93,7 @@ final class ModePolicy {
     }
   }
 
-  /// Whether a version such as `6.1.0-13-amd64` is that of `major.minor` or later.
+  /// Returns whether a kernel version such as `6.1.0-13-amd64` is `major.minor` or later.
   static boolean isAtLeast(String version, int major, int minor) {
     String[] parts = version.split("[^0-9]+", 3);
     if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {

@@ -7,10 +7,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.vexor.linux.netlink.NeighbourResolver;
 
-/// Refreshes the kernel's neighbor entries of next hops in use. The kernel does not see AF_XDP
-/// traffic, so they would otherwise expire.
+/// Refreshes the kernel's neighbor (ARP and NDP) entries of the next hops in use. The kernel does
+/// not see AF_XDP traffic, so the entries would otherwise expire.
 final class NeighbourRefresher implements AutoCloseable {
-  /// An entry stays reachable for 15 to 45 s (net.ipv4.neigh.*.base_reachable_time_ms).
+  /// The refresh interval in ticks of one second. An entry stays reachable for 15 to 45 s
+  /// (net.ipv4.neigh.*.base_reachable_time_ms).
   private static final int PERIOD_TICKS = 30;
 
   private record Hop(long high, long low) {}
@@ -18,12 +19,16 @@ final class NeighbourRefresher implements AutoCloseable {
   private final Queue<long[]> reports = new ConcurrentLinkedQueue<>();
   private final NeighbourResolver resolver = NeighbourResolver.open();
 
-  /// Reports next hops in use, as two longs each. Thread-safe.
+  /// Records next hops for the next refresh. Thread-safe.
+  ///
+  /// @param hops the addresses, each as its upper and its lower half
+  /// @param count the number of addresses
   void inUse(long[] hops, int count) {
     reports.add(Arrays.copyOf(hops, 2 * count));
   }
 
-  /// Asks the kernel to resolve the reported next hops, every 30 s. Control thread only.
+  /// Asks the kernel to resolve the recorded next hops if `ticks` is a multiple of [#PERIOD_TICKS].
+  /// Called once per second, only by the device's control thread.
   void refresh(int interfaceIndex, long ticks) {
     if (ticks % PERIOD_TICKS != 0) {
       return;
@@ -35,7 +40,8 @@ final class NeighbourRefresher implements AutoCloseable {
       }
     }
     for (Hop hop : hops) {
-      // On failure the entry expires, and its datagrams are sent through the kernel socket.
+      // If this fails, the entry expires, and datagrams for that next hop are sent through the
+      // kernel socket.
       int _ = resolver.resolve(interfaceIndex, hop.high, hop.low);
     }
   }

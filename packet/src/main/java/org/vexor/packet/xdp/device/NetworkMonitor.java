@@ -12,8 +12,9 @@ import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
 
-/// The control thread of a device. It rereads the network configuration when it changes, and runs a
-/// task after each change, nudge or requested delay.
+/// The control thread of an AF_XDP device. It rereads the network configuration when that changes.
+/// It runs a task after each change, after each call of [#nudge], and when the delay that the task
+/// requested has passed.
 ///
 /// The constructor opens all descriptors, and must run in the device's network namespace. The
 /// control thread inherits the namespace of the thread that starts it.
@@ -31,7 +32,10 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
   private boolean changed;
   private volatile boolean closed;
 
-  /// @param task returns the delay in nanoseconds until it should run again
+  /// Takes the first snapshot of the network configuration, but does not start the thread.
+  ///
+  /// @param name the interface name, for the thread's name
+  /// @param task the task to run, which returns the delay in nanoseconds until it should run again
   NetworkMonitor(String name, LongSupplier task) {
     this.task = task;
     // Subscribe before taking the first snapshot, so that no change is missed.
@@ -72,7 +76,8 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
 
   @Override
   public void run() {
-    // Recovery attaches the program and binds the sockets again.
+    // The task needs capabilities to attach the XDP program and bind the sockets again after a
+    // failure.
     try (var _ = EffectiveCapabilities.raise();
         var poll = new PollSet(2)) {
       int _ = poll.add(events.file(), PollSet.POLLIN);
@@ -99,7 +104,8 @@ final class NetworkMonitor implements AutoCloseable, Runnable {
       }
       return task.getAsLong();
     } catch (KernelException e) {
-      // The tables kept changing during the dump, or the kernel is short of memory.
+      // The kernel's tables kept changing during the netlink dump, or the kernel is short of
+      // memory.
       LOG.log(
           Level.WARNING, "cannot read the network configuration, retrying: {0}", e.getMessage());
       return RETRY_NS;

@@ -7,15 +7,16 @@ import org.vexor.linux.ethtool.Channels;
 import org.vexor.linux.ethtool.Ethtool;
 import org.vexor.linux.ethtool.Rings;
 
-/// The properties of a NIC that size an engine's memory.
+/// The properties of a NIC that determine how much packet memory an AF_XDP engine needs.
 ///
-/// @param queues receive queues in use once the XDP program is attached
-/// @param ringEntries descriptors of each hardware receive ring
+/// @param queues the number of receive queues that are active once the XDP program is attached
+/// @param ringEntries the number of descriptors in each hardware receive ring
 public record NicLayout(int queues, int ringEntries) {
   private static final int ASSUMED_RING_ENTRIES = 1024;
 
-  /// Queries the driver in the calling thread's network namespace. A missing interface gives one
-  /// queue; attaching to it reports the error.
+  /// Queries the driver in the calling thread's network namespace. If the interface does not exist,
+  /// this returns a layout with one queue, and the error is reported later, when the program is
+  /// attached.
   public static NicLayout read(String name) {
     try (Ethtool ethtool = Ethtool.open()) {
       Optional<Channels> channels = ethtool.channels(name);
@@ -36,8 +37,9 @@ public record NicLayout(int queues, int ringEntries) {
     return (int) Math.max(1, numbers.stream().filter(number -> number < queues).count());
   }
 
-  /// Returns the frames per queue that must stay with the driver so that the host's own traffic
-  /// flows.
+  /// Returns the number of frames per queue that must stay with the driver. In zero-copy mode the
+  /// driver receives all packets into the engine's frames, so without this reserve the host's other
+  /// traffic could stop. The other modes need no reserve.
   public int hostFrames(DeviceMode mode) {
     return mode == DeviceMode.ZERO_COPY ? ringEntries + QueueSession.UNPUBLISHED : 0;
   }

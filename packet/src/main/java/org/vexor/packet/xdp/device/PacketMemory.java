@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.vexor.linux.xdp.Umem;
 import org.vexor.packet.frame.FrameLedger;
 
-/// The UMEM of an engine, divided into receive and transmit frames.
+/// The UMEM of an engine (the packet memory that it shares with the kernel for AF_XDP), divided
+/// into receive and transmit frames.
 ///
 /// ```
 ///   | 0 … receiveFrames-1: FrameLedger | receiveFrames …: transmit pool |
@@ -24,8 +25,8 @@ public final class PacketMemory {
   private final int[] pool;
   private int pooled;
 
-  /// The session whose socket last registered the UMEM. The attachment's other sessions share that
-  /// registration.
+  /// The session whose socket last registered the UMEM with the kernel. The other sessions of the
+  /// same XDP program share that registration.
   private Optional<QueueSession> registered = Optional.empty();
 
   /// Maps the memory, and touches every page on the calling thread.
@@ -36,7 +37,7 @@ public final class PacketMemory {
     this.receiveFrames = receiveFrames;
     receive = new FrameLedger(receiveFrames, reserve);
     frameShift = Integer.numberOfTrailingZeros(frameBytes);
-    // Round up to whole pages, which hold two 2048-byte frames.
+    // Round the frame count up to an even number, because a page holds two 2048-byte frames.
     umem = Umem.map((receiveFrames + transmitFrames + 1) & ~1, frameBytes);
     pool = new int[transmitFrames];
     for (int i = transmitFrames - 1; i >= 0; i--) {
@@ -52,8 +53,8 @@ public final class PacketMemory {
     return receiveFrames;
   }
 
-  /// Returns the session of an attachment that registered this UMEM, if it is still open.
-  /// Supervisor only.
+  /// Returns the session that registered this UMEM, if it is still open and belongs to the XDP
+  /// program with the generation number `attachment`. Called only by the [Supervisor].
   Optional<QueueSession> registered(int attachment) {
     return registered.filter(
         session ->
@@ -62,6 +63,7 @@ public final class PacketMemory {
                 && session.state() != QueueSession.State.CLOSED);
   }
 
+  /// Records that the socket of `session` has registered this UMEM.
   void registeredBy(QueueSession session) {
     registered = Optional.of(session);
   }

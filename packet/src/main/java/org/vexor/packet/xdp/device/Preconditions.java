@@ -5,13 +5,15 @@ import java.util.Optional;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.PortException;
 
-/// Precondition checks that give a clear message where the kernel would give only an errno.
+/// Checks the preconditions for using AF_XDP on an interface, to give a clear message where the
+/// kernel would give only an errno.
 final class Preconditions {
   private Preconditions() {}
 
-  /// Returns the interface. It may be down: the program attaches and waits for the link.
+  /// Returns the interface in `found`. The interface may be down, because the XDP program can be
+  /// attached before the link comes up.
   ///
-  /// @throws PortException if it does not exist
+  /// @throws PortException if the interface does not exist
   static Link requireLink(String name, Optional<Link> found) {
     return found.orElseThrow(
         () ->
@@ -20,8 +22,8 @@ final class Preconditions {
                 "choose an interface that `ip link` lists"));
   }
 
-  /// Checks that a new member's queues exist and are free, and that its frames are at least as
-  /// large as the other members'.
+  /// Checks that a new engine (`member`) can join the engines that already use the interface. Its
+  /// queues must exist and be free, and its frames must be at least as large as theirs.
   ///
   /// @throws PortException with a suggested fix
   static void check(Link link, List<Member> members, Member member) {

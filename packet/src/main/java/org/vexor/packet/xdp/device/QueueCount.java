@@ -5,10 +5,11 @@ import org.vexor.linux.ethtool.Channels;
 import org.vexor.linux.ethtool.Ethtool;
 import org.vexor.linux.netlink.Link;
 
-/// Queries the number of active receive queues of an interface. Netlink reports only the maximum:
-/// 128 for ena, one per CPU for veth.
+/// Queries the number of active receive queues of an interface through ethtool. Netlink reports
+/// only the maximum, for example 128 for the ena driver and one per CPU for veth.
 ///
-/// It uses the network namespace of the thread that created it. Supervisor only.
+/// An instance uses the network namespace of the thread that created it. It is used only by the
+/// [Supervisor].
 final class QueueCount implements AutoCloseable {
   private final Ethtool ethtool = Ethtool.open();
 
@@ -21,7 +22,7 @@ final class QueueCount implements AutoCloseable {
           .filter(count -> count > 0)
           .orElse(Math.max(1, link.rxQueues()));
     } catch (KernelException e) {
-      // For example, permission denied.
+      // The driver cannot be queried, for example because permission is denied.
       return Math.max(1, link.rxQueues());
     }
   }

@@ -48,7 +48,8 @@ public final class QueueRings {
   private int sending;
   private long completed;
 
-  @SuppressWarnings("UnusedVariable") // keeps the compiler from removing the loads of prefetch
+  // The result of prefetch() is stored here so that the compiler cannot remove its loads.
+  @SuppressWarnings("UnusedVariable")
   private int prefetched;
 
   /// @param target the number of receive frames to keep with the kernel
@@ -69,14 +70,17 @@ public final class QueueRings {
     heldByKernel = new boolean[memory.umem().frames()];
   }
 
-  /// Returns the number of frames on the fill ring, in the driver, or on the RX ring.
+  /// Returns the number of receive frames that the kernel holds: on the fill ring, in the driver,
+  /// or on the RX ring.
   public int filled() {
     return filled;
   }
 
-  /// Returns how many more packets can arrive without filling the RX ring or using reserved frames.
+  /// Returns how many more packets may be redirected to this socket without overflowing the RX ring
+  /// or using the frames reserved for the host.
   ///
-  /// @param hostFrames the frames reserved for the host's own traffic; see [NicLayout#hostFrames]
+  /// @param hostFrames the number of frames that must stay with the driver. In zero-copy mode the
+  ///   driver also receives the host's other traffic, such as SSH, into these frames
   int spare(int hostFrames) {
     int entries = receive.size() - Math.min(QueueSession.UNPUBLISHED, receive.size() / 2);
     return Math.max(0, Math.min(entries, filled - hostFrames) - receive.backlog());
@@ -145,7 +149,8 @@ public final class QueueRings {
     prefetched = sum;
   }
 
-  /// Refills the fill ring up to the target, if enough frames are missing for a batch.
+  /// Adds free frames to the fill ring until the kernel holds the target number. Does nothing if
+  /// too few frames are missing to be worth a batch.
   public void refill() {
     int wanted = target - filled;
     if (wanted < Math.min(MIN_REFILL_BATCH, Math.max(1, Math.min(target, receive.size()) / 8))) {

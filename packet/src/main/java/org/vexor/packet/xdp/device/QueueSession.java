@@ -16,8 +16,9 @@ import org.vexor.linux.xdp.program.RedirectCredit;
 ///                                                    reclaim (engine) ◀── CLOSED ◀── close (control)
 /// ```
 ///
-/// The [#state] determines the owner: the engine's thread in OPENED, BOUND and CLOSED, and
-/// otherwise the control thread (or the thread that opens or closes the engine).
+/// The [#state] determines which thread owns the session: the engine's thread in OPENED, BOUND and
+/// CLOSED, and otherwise the device's control thread (or the thread that opens or closes the
+/// engine).
 public final class QueueSession {
   /// The lifecycle state.
   public enum State {
@@ -31,7 +32,8 @@ public final class QueueSession {
   /// The kernel's default NAPI budget.
   private static final int BUSY_POLL_BUDGET = 64;
 
-  /// Packets that may be redirected but not yet visible on the RX ring: one NAPI poll, doubled.
+  /// An upper bound on the packets that the XDP program has redirected but that are not yet visible
+  /// on the RX ring. It is twice the budget of one NAPI poll.
   static final int UNPUBLISHED = 2 * BUSY_POLL_BUDGET;
 
   /// What the kernel charges to the send buffer for an MTU-sized packet, including overhead.
@@ -83,7 +85,8 @@ public final class QueueSession {
         socket.preferBusyPoll(sizes.busyPollMicros(), BUSY_POLL_BUDGET);
       }
       socket.sendBuffer(sizes.transmit() * SEND_BUFFER_BYTES_PER_PACKET);
-      // Kernels without this option send 32 frames per call, so the kick is repeated.
+      // Kernels without this option send only 32 frames per system call. The engine then calls
+      // kick() repeatedly.
       boolean _ = socket.transmitBudget(sizes.transmit());
     } catch (RuntimeException e) {
       socket.close();
@@ -111,30 +114,37 @@ public final class QueueSession {
     return rings;
   }
 
-  /// Populates the fill ring before the bind, because some Intel drivers mishandle an empty one.
-  /// Engine thread only.
+  /// Populates the fill ring before the socket is bound, because some Intel drivers mishandle an
+  /// empty one. Engine thread only.
   public void fill() {
     rings.refill();
-    // A socket without frames would swallow its queue's traffic: stay unbound until there are some.
+    // A socket without frames would drop all traffic of its queue, so it stays unbound until it has
+    // enough.
     if (rings.filled() > hostFrames / 2) {
       state = State.FILLED;
     }
   }
 
+  /// Sets the number of frames that must stay with the driver in zero-copy mode, so that it can
+  /// still receive the host's other traffic.
   void reserveForHost(int frames) {
     hostFrames = frames;
   }
 
+  /// Limits the packets that the XDP program redirects to this socket to those that [#grantCredit]
+  /// allows.
   void limitBy(RedirectCredit granted) {
     credit = Optional.of(granted);
     grantCredit();
   }
 
-  /// In zero-copy mode, lets the XDP program redirect as many packets as neither fill the RX ring
-  /// nor take the driver's last frames, even if the engine never runs again. Engine.
+  /// Updates the number of packets that the XDP program may redirect to this socket in zero-copy
+  /// mode. The limit ensures that the RX ring does not overflow and the driver keeps its reserved
+  /// frames, even if the engine never runs again. Engine thread only.
   public void grantCredit() {
     if (credit.isPresent()) {
-      // Read before the backlog, so that a packet arriving in between lowers the grant.
+      // Read this count before the RX ring's backlog, so that a packet that arrives between the two
+      // reads makes the limit lower rather than higher.
       long redirected = credit.get().redirected();
       credit.get().grantUpTo(redirected + rings.spare(hostFrames));
     }

@@ -4,19 +4,22 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.xdp.program.FilterCounts;
 
-/// Detects that AF_XDP receives nothing, by comparing what the program redirected, what the sockets
-/// received, and what engines received through kernel sockets. Supervisor only, except for
-/// [#missing].
+/// Detects that AF_XDP receives nothing. It compares the packets that the XDP program redirected,
+/// those that the AF_XDP sockets received, and those that the engines received through kernel
+/// sockets. Only the [Supervisor] may call it, except for [#missing].
 final class ReceiveWatchdog {
   /// A detected receive failure.
   ///
-  /// @param workedBefore whether this attachment has received packets, so that a rebuild may help
+  /// @param workedBefore whether AF_XDP has received packets with the current XDP program, so that
+  ///   recreating the program and the sockets may help
   /// @param description the evidence, for reports
   record Failure(boolean workedBefore, String description) {}
 
-  /// Tolerates packets that are in flight when the counters are read.
+  /// The program must have redirected this many packets before their absence counts as a failure,
+  /// because a few may be in flight when the counters are read.
   private static final int MIN_REDIRECTED = 8;
 
+  /// The number of consecutive seconds in which redirected packets must be missing.
   private static final int SILENT_TICKS = 2;
 
   private int attachment;
@@ -31,7 +34,7 @@ final class ReceiveWatchdog {
     missing = description;
   }
 
-  /// Called once per second while AF_XDP is active.
+  /// Returns a failure if one has been detected. Called once per second while AF_XDP is active.
   Optional<Failure> tick(Attachment current, List<Member> members) {
     if (current.number() != attachment) {
       attachment = current.number();

@@ -14,12 +14,14 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.Subnet;
 
-/// The addresses and ports that the XDP program redirects, kept in sync with its maps. Thread-safe.
+/// The addresses and ports that the XDP program (the *filter*) redirects to AF_XDP sockets, kept in
+/// sync with its BPF maps. Thread-safe.
 ///
-/// A wildcard port is redirected on each current address of the interface or its master. A port
-/// with a specific address is redirected while that is an address of the interface or a service
-/// address. Service addresses need an explicit bind, because the kernel may load-balance them
-/// (IPVS). An address that another socket has bound specifically is left to that socket.
+/// A wildcard port is redirected on each current address of the interface, or of its bond or
+/// bridge. A port with a specific address is redirected while that is an address of the interface
+/// or a *service address*, which is a global address on a loopback or dummy interface. A wildcard
+/// port does not match service addresses, because the kernel may load-balance them (IPVS). An
+/// address to which another socket is explicitly bound is not redirected.
 final class RedirectRules {
   /// The length of the IPv4-mapped prefix.
   private static final int IPV4_MAPPED_BITS = 96;
@@ -37,10 +39,12 @@ final class RedirectRules {
   /// Ports with SO_REUSEADDR, which other sockets may bind on specific addresses.
   private final Set<Integer> sharedPorts = new HashSet<>();
 
-  /// The specific addresses at which those ports are bound.
+  /// The addresses with one of the [#sharedPorts] to which a socket is explicitly bound. A wildcard
+  /// port does not match them.
   private Set<Endpoint> foreignBindings = Set.of();
 
-  /// Whether the filter's rules are per queue, as they are initially.
+  /// Whether the filter has separate rules for each queue, as a new filter does. Otherwise the
+  /// rules of queue 0 apply to all queues.
   private boolean perQueue = true;
 
   private final Supplier<DeviceState> device;
@@ -124,7 +128,7 @@ final class RedirectRules {
   }
 
   /// Sets the allowed senders of a port that is about to be added. If ports with the same number
-  /// disagree, the filter allows all and each port checks for itself.
+  /// have different allowlists, the filter allows all senders and each port applies its own list.
   private void restrict(int number, List<Subnet> allowed) {
     boolean first = refCounts.keySet().stream().noneMatch(other -> other.local.port() == number);
     senders.merge(number, allowed, (one, other) -> first || one.equals(other) ? other : List.of());
@@ -143,7 +147,8 @@ final class RedirectRules {
     }
   }
 
-  /// Returns whether different queues redirect different ports, which takes several engines.
+  /// Returns whether different queues redirect different ports, which happens only if several
+  /// engines share the interface.
   private boolean queuesDiffer() {
     Map<Integer, Set<Endpoint>> byQueue = new HashMap<>();
     refCounts

@@ -1,9 +1,10 @@
 package org.vexor.packet.xdp.device;
 
-/// The ring sizes of each queue of an engine, which are powers of two.
+/// The ring sizes of each AF_XDP queue of an engine, which are powers of two, and related settings.
 ///
 /// @param receive the RX ring size
-/// @param fill the fill ring size; twice `receive` bridges a pause of the engine
+/// @param fill the fill ring size. At twice `receive`, the kernel does not run out of frames while
+///   the engine pauses
 /// @param transmit the size of the TX ring and of the completion ring
 /// @param filled the number of frames to keep on the fill ring, the NIC's ring and the RX ring
 ///   together

@@ -7,11 +7,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The supervisor's transitions of a device's queue sessions.
+/// The operations with which the [Supervisor] opens, binds and closes the AF_XDP sockets
+/// ([QueueSession]) of a device's queues.
 final class Sessions {
   private Sessions() {}
 
-  /// Starts all queues of a new member, or none.
+  /// Opens and binds a socket on each active queue of a new engine. If one fails, the others are
+  /// closed again.
   static void start(Member member, Attachment program) {
     int started = 0;
     List<XdpQueue> queues = member.activeQueues(program.bindableQueues());
@@ -69,10 +71,10 @@ final class Sessions {
     }
   }
 
-  /// Closes the sessions that engines have given up, and those that were filled for a failed
-  /// attempt.
+  /// Closes the sessions that engines have given up, and the unbound ones that were prepared for an
+  /// XDP program that has since been unloaded.
   ///
-  /// @param current the attachment whose sessions are kept
+  /// @param current the generation number of the XDP program whose sessions are kept
   static void closeStale(List<Member> members, int current) {
     for (Member member : members) {
       List<XdpQueue> old = new ArrayList<>();
@@ -91,8 +93,9 @@ final class Sessions {
     }
   }
 
-  /// Opens missing sessions and binds filled ones. An engine that has not given up its old session
-  /// does not block the others; its queue uses the kernel sockets meanwhile.
+  /// Opens a session on each queue that has none, and binds the sessions whose fill ring the engine
+  /// has populated. An engine that has not given up its old session does not block the others; its
+  /// queue uses the kernel sockets meanwhile.
   ///
   /// @return whether any session is bound
   /// @throws org.vexor.linux.KernelException if a socket cannot be opened or bound

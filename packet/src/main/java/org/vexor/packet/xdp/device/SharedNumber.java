@@ -14,11 +14,12 @@ import java.util.Set;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
-/// Checks that an SO_REUSEPORT port is shared only within this process, because AF_XDP would also
-/// take the datagrams of another process's socket.
+/// Finds other sockets that are bound to the same UDP port number, because AF_XDP would also
+/// redirect the datagrams that are meant for them.
 ///
-/// Without SO_REUSEPORT, the kernel rejects the second bind itself. Reads /proc/net/udp and udp6 of
-/// the calling thread's network namespace (net/ipv4/udp.c, udp4_format_sock).
+/// This matters only with SO_REUSEPORT or SO_REUSEADDR; otherwise the kernel rejects the second
+/// bind itself. The sockets are read from /proc/net/udp and udp6 of the calling thread's network
+/// namespace (net/ipv4/udp.c, udp4_format_sock).
 public final class SharedNumber {
   private static final Path TABLES = Path.of("/proc/thread-self/net");
   private static final Path OWN_FILES = Path.of("/proc/self/fd");
@@ -88,7 +89,8 @@ public final class SharedNumber {
     return found;
   }
 
-  /// Parses an address in host-order 32-bit words and a port, such as `0100007F:1F90`.
+  /// Parses an endpoint of /proc/net/udp, such as `0100007F:1F90` for 127.0.0.1:8080. The address
+  /// consists of hexadecimal 32-bit words in host byte order.
   static Endpoint endpoint(String text) {
     int colon = text.indexOf(':');
     int port = HexFormat.fromHexDigits(text, colon + 1, text.length());
@@ -113,7 +115,7 @@ public final class SharedNumber {
             inodes.add(target.substring("socket:[".length(), target.length() - 1));
           }
         } catch (NoSuchFileException e) {
-          // Closed since the directory was listed.
+          // The descriptor was closed after the directory was listed.
         }
       }
     }

@@ -13,17 +13,17 @@ import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.PortException;
 
-/// Manages AF_XDP on a device for its member engines: it attaches the program, monitors the device,
-/// and rebuilds after a failure.
+/// Manages AF_XDP on an interface for the engines that use it (its members). It attaches the XDP
+/// program, monitors the interface, and recreates the program and the sockets after a failure.
 ///
-/// `lock` guards the slow operations (bind, attach, netlink dumps) of opening and closing threads
-/// and of the control thread. Opening a port needs only the [RedirectRules] monitor, which is never
-/// held during a slow call and is acquired after `lock`.
+/// `lock` guards the slow operations (bind, attach, netlink dumps), which run on the control thread
+/// and on the threads that open or close an engine. Opening a port needs only the [RedirectRules]
+/// monitor, which is never held during a slow call and is acquired after `lock`.
 final class Supervisor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Supervisor.class.getName());
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// The polling interval during recovery. Engines also nudge the control thread.
+  /// The polling interval during recovery. Engines also wake the control thread.
   private static final long RECOVERY_POLL_NS = 20_000_000L;
 
   /// The delay before reattaching a detached program, so that the tool that detached it, and a
@@ -49,7 +49,7 @@ final class Supervisor implements AutoCloseable {
   private final ReceiveWatchdog watchdog = new ReceiveWatchdog();
   private Optional<Attachment> attachment = Optional.empty();
 
-  /// The attachment that is being built during recovery.
+  /// The XDP program that is loaded but not yet attached during recovery.
   private Optional<Attachment> next = Optional.empty();
 
   private int attachments;
@@ -116,16 +116,18 @@ final class Supervisor implements AutoCloseable {
     monitor.nudge();
   }
 
+  /// Reports that traffic has stalled, which recreates the program and the sockets.
   void suspect(String why) {
     healthCheck.suspect(why);
     monitor.nudge();
   }
 
-  /// See [ReceiveWatchdog#missing].
+  /// Reports that datagrams arrive through kernel sockets and none through AF_XDP.
   void missing(String what) {
     watchdog.missing(what);
   }
 
+  /// Reports next hops whose neighbor entries must be refreshed.
   void inUse(long[] hops, int count) {
     neighbourRefresher.inUse(hops, count);
   }
@@ -134,6 +136,8 @@ final class Supervisor implements AutoCloseable {
     return redirectRules;
   }
 
+  /// Adds an engine and binds its queues. Attaches the program if this is the first engine.
+  ///
   /// @throws KernelException if a socket or the program cannot be set up; nothing stays open then
   void add(Member member) {
     synchronized (lock) {
@@ -200,9 +204,7 @@ final class Supervisor implements AutoCloseable {
     LOG.log(Level.INFO, "AF_XDP in use on {0}: {1}, driver={2}", name, state.mode(), driver);
   }
 
-  /// Removes the member with these queues.
-  ///
-  /// @return whether it was the last member
+  /// Removes the member with these queues, and returns whether it was the last member.
   boolean remove(List<XdpQueue> queues) {
     synchronized (lock) {
       attachment.ifPresent(program -> program.reportDrops(members));
@@ -234,9 +236,7 @@ final class Supervisor implements AutoCloseable {
     next = Optional.empty();
   }
 
-  /// Runs on the control thread after a network change, a nudge or a timeout.
-  ///
-  /// @return the delay in nanoseconds until the next run
+  /// Runs the control thread's periodic work, and returns the nanoseconds until its next run.
   private long supervise() {
     synchronized (lock) {
       if (members.isEmpty()) {
@@ -282,8 +282,8 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  /// Handles a receive failure. An attachment that worked before is rebuilt. One that never worked
-  /// falls back to the next mode, and finally to kernel sockets for good.
+  /// Handles a receive failure. If the program worked before, it is recreated. Otherwise the device
+  /// falls back to the next XDP mode or, if none is left, permanently to kernel sockets.
   private void onReceiveFailure(ReceiveWatchdog.Failure failure) {
     if (failure.workedBefore() || modes.downgrade(failure.description())) {
       healthCheck.suspect(failure.description());
@@ -353,13 +353,13 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  /// Performs the control thread's next step of a rebuild. The engines perform theirs in between.
+  /// Performs the control thread's next step in recreating the program and the sockets. Between
+  /// these steps, the engines populate the fill rings of the new sockets.
   private void rebuild() {
     if (next.isEmpty()) {
       next = Optional.of(load(state.link(), members.getFirst()));
       countQueues();
-      // Publish the generation before its sessions exist, so that engines do not treat them as
-      // stale.
+      // Publish the new generation number first, so that engines do not see its sockets as stale.
       publish(state.lost(next.get().number(), DeviceProblem.of(state), state.since()));
     }
     Attachment program = next.get();

@@ -16,9 +16,11 @@ import org.vexor.packet.PortOptions;
 /// A network interface on which this process's engines use AF_XDP.
 ///
 /// There is one instance per interface and network namespace, and the last [#leave] detaches the
-/// program. Thread-safe. Only [#state], which is one volatile read, is meant for the hot path.
+/// XDP program. A control thread monitors the interface and recovers from failures. Thread-safe.
+/// Only [#state], which is one volatile read, is meant for the hot path.
 public final class XdpDevice {
-  /// Static, because an interface can have only one XDP program.
+  /// The devices in use. The map is static because an interface can have only one XDP program,
+  /// which all engines must share.
   private static final Map<Key, XdpDevice> OPEN = new HashMap<>();
 
   private record Key(String namespace, String name) {}
@@ -134,17 +136,18 @@ public final class XdpDevice {
     supervisor.redirectRules().requireShreds(port, shredVersion);
   }
 
-  /// Cancels the confirmation timeout.
+  /// Confirms that the host is still reachable, which cancels the timeout given to [#join].
   public void confirm() {
     supervisor.confirm();
   }
 
-  /// Wakes the control thread after a session was given up, filled or reclaimed.
+  /// Wakes the control thread. An engine calls this after it has changed the state of a
+  /// [QueueSession].
   public void nudge() {
     supervisor.nudge();
   }
 
-  /// Reports a stalled queue, which causes a rebuild.
+  /// Reports a stalled queue, which makes the control thread recreate the program and the sockets.
   public void suspect(String why) {
     supervisor.suspect(why);
   }
@@ -164,7 +167,10 @@ public final class XdpDevice {
     return supervisor.ticks();
   }
 
-  /// Reports next hops in use, as two longs each, so that their neighbor entries are refreshed.
+  /// Reports the next hops in use, so that their neighbor entries are refreshed.
+  ///
+  /// @param hops the addresses, each as its upper and its lower half
+  /// @param count the number of addresses
   public void inUse(long[] hops, int count) {
     supervisor.inUse(hops, count);
   }

@@ -4,10 +4,11 @@ import java.util.Optional;
 import org.vexor.linux.xdp.XdpStatistics;
 import org.vexor.linux.xdp.program.FilterDrops;
 
-/// A receive queue that an engine uses, with its current session and cumulative statistics.
+/// A NIC receive queue that an engine uses, with its current AF_XDP socket (its [QueueSession]) and
+/// cumulative statistics.
 ///
-/// The engine reads [#session] and clears it with [#forget]. The control thread opens a session
-/// when there is none.
+/// The engine reads [#session] and clears it with [#forget]. The device's control thread opens a
+/// session when there is none.
 public final class XdpQueue {
   /// The headroom that the kernel reserves before each received packet.
   private static final int XDP_PACKET_HEADROOM = 256;
@@ -23,12 +24,16 @@ public final class XdpQueue {
   private final int hostFrames;
   private volatile FilterDrops drops = FilterDrops.NONE;
 
-  /// Creates a queue for copy mode.
+  /// Creates a queue that reserves no frames for the host, as is right for copy mode.
   public XdpQueue(int number, PacketMemory memory, RingSizes sizes) {
     this(number, memory, sizes, 0);
   }
 
-  /// @param hostFrames see [NicLayout#hostFrames]
+  /// Creates a queue without a session.
+  ///
+  /// @param number the queue ID
+  /// @param hostFrames the number of frames that must stay with the driver in zero-copy mode, so
+  ///   that it can still receive the host's other traffic
   public XdpQueue(int number, PacketMemory memory, RingSizes sizes, int hostFrames) {
     this.hostFrames = hostFrames;
     this.number = number;
@@ -41,7 +46,7 @@ public final class XdpQueue {
     return number;
   }
 
-  /// Returns the current session, whose state determines its owner.
+  /// Returns the current session. Its state determines which thread may use it.
   public Optional<QueueSession> session() {
     return session;
   }
@@ -60,7 +65,8 @@ public final class XdpQueue {
     return session.isPresent() && session.get().state() == wanted;
   }
 
-  /// Opens, fills and binds a session in one step, for a thread that owns both sides.
+  /// Opens, fills and binds a session in one step. This is for an engine that is being opened,
+  /// where the calling thread acts as both the engine's thread and the control thread.
   void start(Attachment attachment, int queues) {
     open(attachment, queues);
     QueueSession opened = session.orElseThrow();
@@ -75,11 +81,14 @@ public final class XdpQueue {
     }
   }
 
+  /// Opens a session, but does not bind it yet.
+  ///
   /// @param queues the number of the engine's active queues, which share its frames
   synchronized void open(Attachment attachment, int queues) {
     RingSizes own = sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / queues));
     QueueSession opened = QueueSession.open(memory, own, attachment.number());
-    // Queues that were added later shrink every share, possibly below the NIC's ring.
+    // Queues that became active later reduce each queue's share of the frames, possibly below
+    // `hostFrames`. In that case, reserve half of the share.
     opened.reserveForHost(own.filled() > hostFrames ? hostFrames : own.filled() / 2);
     session = Optional.of(opened);
   }

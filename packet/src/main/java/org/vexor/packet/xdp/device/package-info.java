@@ -8,9 +8,9 @@
 ///         └── given up ─────────────────────────▶ closed      netlink ──▶ DeviceState (published)
 /// ```
 ///
-/// A session is owned by one thread at a time, according to its state. Slow operations never run on
-/// an engine's thread. The sockets of an engine share its UMEM, which the first one registers. The
-/// program is detached when the last engine closes or the process dies.
+/// A session is owned by one thread at a time, according to its state. Slow operations, such as
+/// recovery, run on the control thread. The sockets of an engine share its UMEM, which the first
+/// one registers. The program is detached when the last engine closes or the process dies.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.packet.xdp.device;

@@ -1,7 +1,7 @@
 package org.vexor.packet.xdp.header;
 
-/// A precomputed template of the headers for one destination, for [HeaderWriter]. Reusable. Not
-/// thread-safe.
+/// A precomputed template of the Ethernet and IP headers for one destination, which [HeaderWriter]
+/// copies into each frame. Reusable. Not thread-safe.
 public final class FrameHeader {
   boolean ipv4;
   long targetHigh;
@@ -9,17 +9,23 @@ public final class FrameHeader {
   long sourceHigh;
   long sourceLow;
 
-  /// The first 16 bytes of the frame: the Ethernet header and the start of the IP header.
+  /// Bytes 0 to 7 of the frame. With the next field, which holds bytes 8 to 15, they form the
+  /// Ethernet header and the start of the IP header.
   long first;
 
   long second;
+
+  /// The partial Internet checksum of the destination address. The next field is that of the source
+  /// address.
   long targetSum;
+
   long sourceSum;
 
-  /// Sets the destination. The addresses have the same family and are encoded as in
+  /// Sets the addresses. The IP addresses have the same family and are encoded as in
   /// [org.vexor.packet.Endpoint]; MAC addresses use the low 48 bits.
   ///
-  /// @param newSourceHigh the upper half of the source address for wildcard ports
+  /// @param newSourceHigh the upper half of the source address, which is used if the port is bound
+  ///   to the wildcard address
   public void set(
       long toMac,
       long fromMac,
@@ -33,8 +39,8 @@ public final class FrameHeader {
     sourceHigh = newSourceHigh;
     sourceLow = newSourceLow;
     first = toMac << 16 | fromMac >>> 32;
-    // EtherType, then version 4, IHL 5 and TOS 0. For IPv6, the last two bytes are overwritten
-    // later.
+    // The rest of the source MAC address, the EtherType, then for IPv4 version 4, IHL 5 and TOS 0.
+    // For IPv6, HeaderWriter overwrites the last two bytes.
     second = fromMac << 32 | (ipv4 ? 0x0800_4500L : 0x86dd_6000L);
     targetSum = InternetChecksum.ofAddress(ipv4, targetHigh, targetLow);
     sourceSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);

@@ -5,8 +5,8 @@ import java.lang.foreign.MemorySegment;
 /// A reusable parser for Ethernet frames that carry an unfragmented UDP datagram over IPv4 or IPv6,
 /// with at most one 802.1Q tag. It rejects anything else. Not thread-safe. Does not allocate.
 ///
-/// The IPv4 header checksum is always verified. The UDP checksum is optional, because frames from a
-/// virtual device (veth, virtio) may carry an incomplete one (CHECKSUM_PARTIAL).
+/// The IPv4 header checksum is always verified. Verifying the UDP checksum is optional, because
+/// frames from a virtual device (veth, virtio) may carry an incomplete one (CHECKSUM_PARTIAL).
 public final class FrameParser {
   private static final int MORE_FRAGMENTS_OR_OFFSET = 0x3fff;
   private static final long IPV4_MAPPED_PREFIX = 0xffffL << 32;
@@ -103,12 +103,14 @@ public final class FrameParser {
     sourceLow = memory.get(Wire.LONG, ip + 16);
     targetHigh = memory.get(Wire.LONG, ip + 24);
     targetLow = memory.get(Wire.LONG, ip + 32);
-    // An IPv4-mapped source address on the wire would spoof an IPv4 sender.
+    // Reject an IPv4-mapped source address, with which an IPv6 packet could spoof an IPv4 sender.
     boolean mapped = sourceHigh == 0 && sourceLow >>> 32 == 0xffff;
     return !mapped && udp(memory, ip + Wire.IPV6_BYTES, total);
   }
 
-  /// @param ipPayloadBytes the length of the IP payload, which starts at `udp`
+  /// Parses the UDP header at the offset `udp`, and returns whether it is valid.
+  ///
+  /// @param ipPayloadBytes the length of the IP payload, which starts at that offset
   private boolean udp(MemorySegment memory, long udp, int ipPayloadBytes) {
     long header = memory.get(Wire.LONG, udp);
     int length = (int) (header >>> 16) & 0xffff;
@@ -136,7 +138,7 @@ public final class FrameParser {
     return InternetChecksum.fold(sum) == 0xffff;
   }
 
-  /// Returns the offset of the payload.
+  /// Returns the offset of the UDP payload in the parsed memory.
   public long payloadOffset() {
     return payloadOffset;
   }

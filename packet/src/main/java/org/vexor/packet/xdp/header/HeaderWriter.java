@@ -15,10 +15,10 @@ public final class HeaderWriter {
   private static final int IPV4_HEADERS = Wire.IPV4_BYTES + Wire.UDP_BYTES;
   private static final int IPV6_HEADERS = Wire.IPV6_BYTES + Wire.UDP_BYTES;
 
-  /// ID 0, DF, fragment offset 0, TTL 64, protocol UDP.
+  /// Bytes 4 to 9 of the IPv4 header: ID 0, DF, fragment offset 0, TTL 64, protocol UDP.
   private static final long IPV4_REST = 0x0000_4000_4011L;
 
-  /// Next header UDP, hop limit 64.
+  /// Bytes 6 and 7 of the IPv6 header: next header UDP, hop limit 64.
   private static final long IPV6_REST = 0x1140L;
 
   /// The sum of the constant 16-bit words of the IPv4 header.
@@ -31,7 +31,10 @@ public final class HeaderWriter {
   private final long sourceSum;
   private int trafficClass;
 
-  /// @param bound whether to use the given source address rather than each [FrameHeader]'s
+  /// Creates a writer for one source port.
+  ///
+  /// @param bound true to use the source address that is given here, false to use the one in each
+  ///   [FrameHeader]
   public HeaderWriter(boolean bound, long sourceHigh, long sourceLow, int sourcePort) {
     this.bound = bound;
     this.sourceHigh = sourceHigh;
@@ -56,8 +59,11 @@ public final class HeaderWriter {
     return Wire.ETHERNET_BYTES + headerBytes(ipv4);
   }
 
-  /// Writes the headers in the [#frameBytes] bytes before the offset `payload`, which must be at
-  /// least [#HEADROOM_BYTES] into its frame.
+  /// Writes the headers into the [#frameBytes] bytes that precede the payload.
+  ///
+  /// @param payload the offset of the payload, which must be at least [#HEADROOM_BYTES] into its
+  ///   frame
+  /// @param length the length of the payload
   public void write(
       MemorySegment memory, long payload, int length, FrameHeader header, int targetPort) {
     int udpLength = length + Wire.UDP_BYTES;

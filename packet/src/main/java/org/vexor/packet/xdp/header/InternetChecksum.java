@@ -6,16 +6,19 @@ import java.nio.ByteOrder;
 
 /// The one's complement checksum of IP and UDP (RFC 1071).
 ///
-/// Partial sums are unfolded longs, which can be added together before [#fold]. Modulo 65535,
-/// 16-bit words can be summed in 32-bit groups, and swapping their bytes is a shift by eight.
+/// A *partial sum* is a long whose carries have not been folded yet. Partial sums can be added
+/// together before [#fold]. The arithmetic is modulo 65535, which allows two shortcuts: 16-bit
+/// words can be added two at a time as 32-bit values, and a sum of little-endian words becomes that
+/// of big-endian words when it is shifted left by eight bits.
 final class InternetChecksum {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private InternetChecksum() {}
 
-  /// Returns the partial sum of a range of big-endian words. A range shorter than eight bytes must
-  /// be preceded by other bytes in `memory`, as a payload is by its header.
+  /// Returns the partial sum of a range of big-endian 16-bit words. This reads eight bytes at a
+  /// time, so a shorter range must be preceded by other bytes in `memory`, as a payload is by its
+  /// header.
   static long of(MemorySegment memory, long offset, int length) {
     long even = 0;
     long odd = 0;
@@ -44,7 +47,8 @@ final class InternetChecksum {
 
   /// Folds a partial sum to 16 bits. A header carries the complement of the result.
   static int fold(long sum) {
-    // Adding the rotated value sums both halves, with the end-around carry, in the upper half.
+    // Adding a value to itself, rotated by half its width, leaves the sum of its two halves in the
+    // upper half, including the end-around carry.
     int half = (int) ((sum + Long.rotateLeft(sum, 32)) >>> 32);
     return (half + Integer.rotateLeft(half, 16)) >>> 16;
   }

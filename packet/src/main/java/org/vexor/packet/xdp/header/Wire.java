@@ -3,7 +3,8 @@ package org.vexor.packet.xdp.header;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Protocol constants and big-endian layouts.
+/// Constants of the Ethernet, IP and UDP headers, and big-endian value layouts for reading and
+/// writing them.
 final class Wire {
   static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);

@@ -30,15 +30,17 @@ public final class Destination {
         && fromHigh == otherFromHigh;
   }
 
-  /// Returns the generation of the snapshot that it was resolved from, or 0.
+  /// Returns the generation number of the network snapshot from which this entry was resolved, or 0
+  /// if it is unused.
   int generation() {
     return generation;
   }
 
-  /// Resolves a destination.
+  /// Looks up the route and the next hop's MAC address for a destination and source address, and
+  /// builds the header template.
   ///
   /// @param out the interface that AF_XDP sends on
-  /// @param newGeneration the generation of `network`
+  /// @param newGeneration the generation number of `network`
   void set(
       long newHigh,
       long newLow,
@@ -47,7 +49,7 @@ public final class Destination {
       NetworkSnapshot network,
       Link out,
       int newGeneration) {
-    // Keep the flag if only the snapshot has changed.
+    // The next hop stays marked as used if this entry is resolved again for the same addresses.
     used &= matches(newHigh, newLow, newFromHigh, newFromLow);
     high = newHigh;
     low = newLow;
@@ -101,7 +103,7 @@ public final class Destination {
     return hopLow;
   }
 
-  /// Returns and clears the flag that [#header] sets.
+  /// Returns whether [#header] has been called since the last call of this method.
   boolean takeUsed() {
     boolean result = used;
     used = false;

@@ -8,7 +8,8 @@ import org.vexor.linux.netlink.NetworkSnapshot;
 /// A miss costs a route lookup, which takes about a microsecond. Not thread-safe, and does not
 /// allocate after construction.
 public final class Destinations {
-  /// About 20 times the Turbine fanout of 200, which keeps collisions rare.
+  /// The cache size. It is about 20 times the 200 peers to which a Solana node retransmits (the
+  /// Turbine fanout), which keeps collisions rare.
   private static final int SLOTS = 4096;
 
   private final Destination[] slots = new Destination[SLOTS];
@@ -16,7 +17,9 @@ public final class Destinations {
   private NetworkSnapshot network;
   private Link out;
 
-  /// @param out the interface that AF_XDP sends on, from `network`
+  /// Creates an empty cache.
+  ///
+  /// @param out the interface that AF_XDP sends on, which is a link of `network`
   public Destinations(NetworkSnapshot network, Link out) {
     this.network = network;
     this.out = out;
@@ -25,7 +28,7 @@ public final class Destinations {
     }
   }
 
-  /// Switches to a new snapshot, which invalidates all entries.
+  /// Switches to a new snapshot of the network configuration, which invalidates all entries.
   public void use(NetworkSnapshot newest, Link newOut) {
     network = newest;
     out = newOut;
@@ -38,9 +41,8 @@ public final class Destinations {
     return find(high, low, 0, 0);
   }
 
-  /// Like [#find(long, long)], with a source address, which policy routing may depend on.
-  ///
-  /// @param fromLow with `fromHigh`, the source address; both are 0 to use the route's
+  /// Like [#find(long, long)], with a source address, on which policy routing may depend. If both
+  /// `fromHigh` and `fromLow` are 0, the route's source address is used.
   public Destination find(long high, long low, long fromHigh, long fromLow) {
     int slot = slot(high, low ^ fromLow);
     Destination found = slots[slot];
@@ -50,10 +52,11 @@ public final class Destinations {
     return found;
   }
 
-  /// Writes the next hops that were used since the last call to `hops`, as two longs each, as far
-  /// as they fit. There may be duplicates.
+  /// Writes the addresses of the next hops that were used since the last call to `hops`, until the
+  /// array is full. Each address takes two longs, its upper and its lower half. There may be
+  /// duplicates.
   ///
-  /// @return the number written
+  /// @return the number of addresses written
   public int takeUsed(long[] hops) {
     int count = 0;
     for (int slot = 0; slot < SLOTS && 2 * count < hops.length; slot++) {

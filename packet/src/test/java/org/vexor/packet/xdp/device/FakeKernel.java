@@ -15,12 +15,13 @@ import org.vexor.linux.xdp.RingOffsets;
 import org.vexor.linux.xdp.TransmitRing;
 
 /// Simulates the kernel's side of the four AF_XDP rings in plain memory, with a configurable
-/// initial index. It consumes and produces entries in random order.
+/// initial index. Each step consumes or produces a random number of entries, and frames are
+/// returned in random order.
 final class FakeKernel {
   private static final RingOffsets OFFSETS = new RingOffsets(0, 128, 320, 196);
   private static final int DESCRIPTOR_BYTES = 16;
 
-  /// XDP_PACKET_HEADROOM.
+  /// The kernel's headroom before each received packet (XDP_PACKET_HEADROOM).
   private static final int HEADROOM_BYTES = 256;
 
   private final Ring fill;
@@ -29,7 +30,8 @@ final class FakeKernel {
   private final Ring completion;
   private final SplittableRandom random;
 
-  /// The addresses of the frames that it has taken from the fill ring and from the TX ring.
+  /// The addresses of the frames taken from the fill ring. The next field holds those taken from
+  /// the TX ring.
   private final List<Long> empty = new ArrayList<>();
 
   private final List<Long> sent = new ArrayList<>();
@@ -88,7 +90,7 @@ final class FakeKernel {
     }
   }
 
-  /// Returns every frame address that it holds or that is on a ring.
+  /// Returns the address of every frame that this simulated kernel holds or that is on a ring.
   List<Long> addresses() {
     List<Long> all = new ArrayList<>(empty);
     all.addAll(sent);

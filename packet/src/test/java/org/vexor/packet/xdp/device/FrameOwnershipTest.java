@@ -146,7 +146,8 @@ final class FrameOwnershipTest {
     rings.submit(count);
   }
 
-  /// Checks that the kernel's, retained, committed and free frames partition the pool.
+  /// Checks that each frame is in exactly one place: with the kernel, retained, committed for
+  /// sending, or free.
   private void check() {
     Set<Integer> seen = new HashSet<>();
     int receiving = 0;
@@ -178,7 +179,8 @@ final class FrameOwnershipTest {
     assertTrue(free.stream().allMatch(seen::add), "a free frame is elsewhere too");
   }
 
-  /// Returns the free frames, by taking them all and giving them back.
+  /// Returns the free receive frames, or else the free transmit frames, by taking them all and
+  /// giving them back.
   private Set<Integer> free(boolean receive) {
     List<Integer> taken = new ArrayList<>();
     int frame;

@@ -69,8 +69,8 @@ final class ModePolicyTest {
 
   @Test
   void fallsBackToGenericOnAnyDriverError() {
-    // ixgbe, ice and bnxt without spare queues; veth whose peer has more queues; ena with all
-    // channels in use.
+    // Drivers reject native mode with different errors: for example ixgbe, ice and bnxt without
+    // spare queues, veth if its peer has more queues, and ena with all channels in use.
     for (int errno : new int[] {Errno.ENOMEM, Errno.ENOSPC, Errno.EINVAL, Errno.EIO}) {
       var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
       assertTrue(plans.fallBack(bindError(errno)), Errno.name(errno));

@@ -28,6 +28,9 @@ final class FrameTest {
   }
 
   /// Writes a frame with a random payload, and returns its offset.
+  ///
+  /// @param bound whether the writer supplies the source address, rather than the header template.
+  ///   The other one gets a different address, which must not appear in the frame
   private int write(Endpoint from, Endpoint to, boolean bound, int length) {
     for (int i = 0; i < length; i++) {
       memory.set(ValueLayout.JAVA_BYTE, PAYLOAD_AT + i, (byte) random.nextInt());
@@ -58,7 +61,7 @@ final class FrameTest {
       assertEquals(
           from, new Endpoint(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort()));
       assertEquals(to, new Endpoint(parser.targetHigh(), parser.targetLow(), parser.targetPort()));
-      // Ethernet pads short frames.
+      // Trailing bytes are allowed, because Ethernet pads short frames.
       assertTrue(parser.parse(memory, at, bytes + 6));
       assertFalse(parser.parse(memory, at, bytes - 1));
       flip(at + 14 + random.nextInt(bytes - 14), parser, at, bytes);
