@@ -38,8 +38,9 @@ import org.vexor.turbine.verify.SlotLeaders;
 public final class Blocks {
   private Blocks() {}
 
-  /// Returns the complete and partial blocks of a capture in slot order, with digests. Verifies PoH
-  /// and transaction signatures, but not the leader's shred signatures.
+  /// Returns the complete and partial blocks of a capture file in slot order, with their SHA-256
+  /// digests. Verifies proof of history (PoH) and transaction signatures, but not the leader's
+  /// shred signatures.
   ///
   /// @param capture a pcap, pcapng, archive or shred list; the format is detected from the content
   /// @throws IOException if the file cannot be read or is not a shred capture
@@ -81,8 +82,9 @@ public final class Blocks {
     return List.copyOf(blocks);
   }
 
-  /// Receives shreds on the fastest available backend. Call the receiver's `doWork` in a loop on
-  /// one thread, which also runs the callback, and `onClose` to close it.
+  /// Binds a UDP port with the fastest available packet I/O backend, and returns a receiver that
+  /// reassembles blocks from the shreds that arrive there. Call the receiver's `doWork` in a loop
+  /// on one thread, which also runs the `complete` callback. Call its `onClose` to close the port.
   ///
   /// @param shredVersion the cluster's shred version
   /// @param leaders the leader schedule; shreds of slots without a known leader are dropped

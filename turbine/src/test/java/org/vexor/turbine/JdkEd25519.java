@@ -15,7 +15,8 @@ import java.security.spec.NamedParameterSpec;
 public final class JdkEd25519 {
   private JdkEd25519() {}
 
-  /// Matches `SignatureVerifier`.
+  /// Verifies a signature. It has the parameters of `SignatureVerifier.verify`, so that it can be
+  /// passed as a method reference.
   public static boolean verify(
       byte[] message,
       int messageOffset,
@@ -34,7 +35,8 @@ public final class JdkEd25519 {
     }
   }
 
-  /// Matches `RootSigner`, with the seed as an additional parameter.
+  /// Signs a message with the key derived from `seed`. The other parameters are those of
+  /// `RootSigner.sign`.
   public static void sign(
       byte[] seed, byte[] message, int offset, int length, byte[] target, int targetOffset) {
     try {

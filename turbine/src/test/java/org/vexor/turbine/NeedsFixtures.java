@@ -4,8 +4,8 @@ import net.jqwik.api.lifecycle.LifecycleContext;
 import net.jqwik.api.lifecycle.SkipExecutionHook;
 import org.vexor.testkit.Fixtures;
 
-/// Skips a property, with the reason, if the fixtures are missing. An assumption would not do,
-/// because jqwik fails a property whose every try is rejected.
+/// Skips a jqwik property test if the fixture files are missing, and reports why. An assumption
+/// cannot be used instead, because jqwik fails a property if all its tries are rejected.
 public final class NeedsFixtures implements SkipExecutionHook {
   @Override
   public SkipResult shouldBeSkipped(LifecycleContext context) {

@@ -7,12 +7,13 @@ import org.vexor.turbine.fec.FecSets.Geometry;
 ///
 /// @param geometry which FEC set sizes are accepted
 /// @param codeRebuild when missing coding shreds are recovered
-/// @param maxSlots the maximum number of open slots; beyond it, one is evicted
+/// @param maxSlots the maximum number of open slots; a further slot causes an eviction
 /// @param maxBytes the maximum memory for the shreds of all open slots
-/// @param maxAgeNs the time from a slot's first shred until [BlockAssembler#expire] abandons it
-/// @param keepComplete whether complete slots stay open until [BlockAssembler#finish], so that
-///   later shreds are counted, as for a capture file. Otherwise a slot is finished as soon as it
-///   has all data shreds
+/// @param maxAgeNs the time from a slot's first shred until [BlockAssembler#expire] abandons the
+///   slot
+/// @param keepComplete if true, complete slots stay open until [BlockAssembler#finish], so that
+///   shreds that arrive later are still counted, which suits capture files. If false, a slot is
+///   finished as soon as it has all data shreds
 /// @param checks what to verify and compute for each block
 public record AssemblerOptions(
     Geometry geometry,
@@ -22,7 +23,7 @@ public record AssemblerOptions(
     long maxAgeNs,
     boolean keepComplete,
     BlockChecks checks) {
-  /// Enough memory for a few FEC sets, which need two slabs each.
+  /// The lowest valid `maxBytes`. It is enough for the shreds of a few FEC sets.
   private static final long MIN_BYTES = 1 << 20;
 
   /// Validates the limits.
@@ -34,8 +35,8 @@ public record AssemblerOptions(
     }
   }
 
-  /// Returns the options for a live node: 128 slots, 256 MiB (100 slots of 68 FEC sets), and one
-  /// minute for Turbine and repair to complete a slot.
+  /// Returns the options for a live node: at most 128 open slots and 256 MiB (enough for 100 slots
+  /// of 68 FEC sets each), and one minute for Turbine and repair to complete a slot.
   public static AssemblerOptions live(BlockChecks checks) {
     return new AssemblerOptions(
         Geometry.LIVE,
@@ -47,8 +48,9 @@ public record AssemblerOptions(
         checks);
   }
 
-  /// Returns the options for captures of any shred format. Slots stay open until the end, within 1
-  /// GiB or a third of the heap, whichever is less.
+  /// Returns the options for capture files of any shred format. Slots stay open until
+  /// [BlockAssembler#finish] is called. The memory limit is 1 GiB or a third of the heap, whichever
+  /// is less.
   public static AssemblerOptions offline(BlockChecks checks) {
     long maxBytes = Math.clamp(Runtime.getRuntime().maxMemory() / 3, MIN_BYTES, 1L << 30);
     return new AssemblerOptions(

@@ -15,20 +15,22 @@ final class BatchSplitter {
   interface Sink {
     /// Handles a batch.
     ///
-    /// @param lastIndex the index of the shred that ends it
-    /// @param bytes its first `length` bytes are the batch; valid until this method returns
+    /// @param lastIndex the index of the data shred that ends the batch
+    /// @param bytes holds the batch in its first `length` bytes; valid until this method returns
     void batch(int lastIndex, byte[] bytes, int length);
   }
 
   /// Passes each complete batch to `sink`, in order.
   ///
-  /// @param gap called where shreds are missing
+  /// @param gap called at each position where data shreds are missing
   void forEachBatch(List<FecSet> sets, Runnable gap, Sink sink) {
     forEachBatch(sets, gap, sink, false);
   }
 
-  /// @param skipsEntries whether a batch that starts with a nonzero entry count is reported as
-  ///   empty, which saves copying it
+  /// Passes each complete batch to `sink`, in order.
+  ///
+  /// @param skipsEntries if true, a batch that visibly starts with a nonzero entry count is
+  ///   reported with length 0, which saves copying it when the caller looks only for block markers
   private void forEachBatch(List<FecSet> sets, Runnable gap, Sink sink, boolean skipsEntries) {
     deshredder.clear();
     int next = 0;
@@ -66,10 +68,12 @@ final class BatchSplitter {
     }
   }
 
-  /// Returns the number of batches before the last `UpdateParent`, which discards them, or 0
-  /// without an `UpdateParent`.
+  /// Returns the number of batches that precede the slot's last `UpdateParent` marker, or 0 if
+  /// there is no such marker. A leader sends the marker when it switches to another parent block,
+  /// which discards all earlier batches of the slot.
   int countBeforeUpdateParent(List<FecSet> sets) {
-    int[] counts = new int[2]; // the total so far, and the count at the last update
+    // Element 0 counts the batches so far. Element 1 is that count at the last marker.
+    int[] counts = new int[2];
     forEachBatch(
         sets,
         () -> {},

@@ -18,12 +18,15 @@ import org.vexor.turbine.shred.ShredView;
 /// Reassembles blocks from shreds. Not thread-safe, except for [#count], [#progress],
 /// [#finishedBlocks] and [#abandonedSlots].
 ///
-/// The caller parses each shred, computes its Merkle root and, if the leader is known, verifies it.
-/// A shred is copied at most once. Only slots and summaries are allocated. When the slot or memory
-/// limit is reached, a slot ahead of the cluster is evicted, or else the lowest. During a call,
-/// memory can exceed its limit by less than one FEC set.
+/// A slot is open from its first shred until it is closed, as either finished or abandoned. The
+/// caller parses each shred, computes its Merkle root and, if the leader is known, verifies its
+/// signature. A shred is copied at most once, and only slots and summaries are allocated.
+///
+/// When the slot or memory limit is reached, the highest slot is evicted if it is ahead of the
+/// cluster, and otherwise the lowest. During a call, memory can exceed its limit by less than one
+/// FEC set.
 public final class BlockAssembler {
-  /// How many times per maximum age the open slots are checked for expiry.
+  /// The open slots are checked for expiry this many times in each period of `maxAgeNs`.
   private static final int EXPIRY_CHECKS_PER_MAX_AGE = 16;
 
   private static final byte[] NO_LEAF = {};
@@ -38,8 +41,7 @@ public final class BlockAssembler {
   private final SlotProgress progress = new SlotProgress();
   private final OpenSlots slots = new OpenSlots();
 
-  /// The counters: one per fate, then finished and abandoned slots. Written with release and read
-  /// with acquire.
+  /// One counter per [ShredFate], followed by the counters of finished and abandoned slots.
   private final AtomicLongArray counts = new AtomicLongArray(ShredFate.values().length + 2);
 
   private static final int FINISHED = ShredFate.values().length;
@@ -71,25 +73,26 @@ public final class BlockAssembler {
     nextExpiryNs = clockNs.getAsLong();
   }
 
-  /// Adds a shred.
+  /// Adds a shred, and counts and returns the outcome.
   ///
   /// @param shred a parsed shred, which is not retained
-  /// @param root its 32-byte Merkle root at `rootOffset`; ignored for a legacy shred
-  /// @return its fate, which has been counted
+  /// @param root holds the shred's 32-byte Merkle root at `rootOffset`; ignored for a legacy shred
   public ShredFate offer(ShredView shred, byte[] root, int rootOffset) {
     return offer(shred, root, rootOffset, ShredSink.NONE);
   }
 
-  /// Adds a shred, passing it to `kept` before its block is decoded, which takes milliseconds.
+  /// Like [#offer(ShredView, byte[], int)], but also passes a new shred to `kept`. That happens
+  /// before the block is decoded, because decoding takes milliseconds.
   ///
-  /// @param kept receives the shred if it is kept and was not recovered before
+  /// @param kept receives the shred if it is accepted and was not recovered before
   public ShredFate offer(ShredView shred, byte[] root, int rootOffset, ShredSink kept) {
     ShredFate fate = insert(shred, root, rootOffset, NO_LEAF, kept);
     increment(fate.ordinal());
     return fate;
   }
 
-  /// Like [#offer(ShredView, byte[], int, ShredSink)], for a node that forwards each shred once.
+  /// Like [#offer(ShredView, byte[], int, ShredSink)], but returns whether the shred is new, so
+  /// that a node can forward each shred exactly once.
   ///
   /// @param leaf the shred's Merkle leaf hash, which recovery then reuses
   /// @return whether the shred belongs to an open or just finished block, and was neither received
@@ -99,10 +102,11 @@ public final class BlockAssembler {
     return wasNew;
   }
 
-  /// Counts and discards a late shred, so that it need not be copied or verified. A shred is late
-  /// if it is the first copy of a recovered shred and carries the signature of its set.
+  /// Counts and discards a shred if it is late, so that it need not be copied or verified. A shred
+  /// is late if it was already recovered, has not been received before, and carries the signature
+  /// of its FEC set.
   ///
-  /// @param headers an unverified shred that passed the filter; only its headers are read
+  /// @param headers an unverified shred that passed the shred filter; only its headers are read
   /// @return false, with nothing counted, if the shred must be verified and offered
   public boolean discardIfLate(ShredView headers) {
     SlotAssembler open = slots.get(headers.slot());
@@ -179,8 +183,8 @@ public final class BlockAssembler {
     }
   }
 
-  /// Discards the state of a slot, whatever its outcome, so that the shreds of a certified block
-  /// can be offered next.
+  /// Discards the open or closed state of `block`'s slot, so that the shreds of `block` can be
+  /// offered next. Call it when consensus has certified another block than the one assembled.
   public void reopen(BlockRef block) {
     SlotAssembler held = slots.remove(block.slot());
     if (held != null) {
@@ -233,21 +237,23 @@ public final class BlockAssembler {
     return closed.isFinished(block.slot(), block.id());
   }
 
-  /// Returns whether more shreds can still complete the slot: it is not closed, and its shreds
-  /// agree.
+  /// Returns whether more shreds can still complete the slot: it is not closed, and no shreds with
+  /// conflicting Merkle roots have arrived for it.
   public boolean canComplete(long slot) {
     SlotAssembler open = slots.get(slot);
     return open == null ? !hasSeen(slot) : open.fates(ShredFate.ROOT_CONFLICT) == 0;
   }
 
-  /// Sets the slots of interest: closed slots from `first` on are remembered, and slots beyond the
-  /// cluster's `head` are evicted first.
+  /// Sets the range of slots that the node is working on.
+  ///
+  /// @param first closed slots from this one on are not forgotten
+  /// @param head the cluster's current slot; open slots above it are evicted first
   public void focus(long first, long head) {
     this.head = head;
     closed.retainFrom(first);
   }
 
-  /// Abandons an open slot that the finalized chain has passed.
+  /// Abandons a slot, if it is open, because the finalized chain has skipped it.
   public void skip(long slot) {
     SlotAssembler open = slots.get(slot);
     if (open != null) {
@@ -266,9 +272,7 @@ public final class BlockAssembler {
     return List.copyOf(unseenParents);
   }
 
-  /// Reports the overdue shreds of one open slot.
-  ///
-  /// @param expectedBeforeNs on the assembler's clock
+  /// Like [#missing(long, MissingSink)], but reports only the overdue data shreds of one open slot.
   public void missing(long slot, long expectedBeforeNs, MissingSink sink) {
     SlotAssembler open = slots.get(slot);
     if (open != null) {
@@ -276,10 +280,10 @@ public final class BlockAssembler {
     }
   }
 
-  /// Reports the overdue data shreds of all open slots, and unseen parents. An FEC set is overdue
-  /// if it, or a later set, was first seen before the given time.
+  /// Reports the overdue data shreds of all open slots, and the [#unseenParents]. An FEC set is
+  /// overdue if it, or a later set of its slot, was first seen before `expectedBeforeNs`.
   ///
-  /// @param expectedBeforeNs on the assembler's clock
+  /// @param expectedBeforeNs a time on the clock that was passed to the constructor
   public void missing(long expectedBeforeNs, MissingSink sink) {
     unseenParents().forEach(parent -> sink.missing(parent, 0, true));
     for (SlotAssembler slot : slots.values()) {
@@ -327,10 +331,11 @@ public final class BlockAssembler {
   }
 
   private void increment(int counter) {
-    counts.setRelease(counter, counts.getPlain(counter) + 1); // pairs with the acquire in count
+    counts.setRelease(counter, counts.getPlain(counter) + 1); // pairs with the getters
   }
 
-  /// Returns the number of shreds with a fate. The counts of all fates sum to the number offered.
+  /// Returns the number of shreds with this outcome. The counts sum to the number of shreds
+  /// offered.
   public long count(ShredFate fate) {
     return counts.getAcquire(fate.ordinal());
   }

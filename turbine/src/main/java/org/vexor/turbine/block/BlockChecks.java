@@ -7,11 +7,13 @@ import org.vexor.solana.transaction.SignatureCheck;
 /// The optional checks and computations for each block.
 ///
 /// @param digests whether to compute SHA-256 digests, which costs about 2 µs per shred
-/// @param maxPohHashes the most PoH hashes to verify per entry of a Tower block, which has millions
-///   in total; 0 disables the check. Alpenglow blocks are always checked
-/// @param signatures verifies transaction signatures individually, if present
-/// @param visitor receives each transaction, if present
-/// @param verifier verifies the signatures of each entry batch together, instead of `signatures`
+/// @param maxPohHashes the maximum number of proof-of-history (PoH) hashes to verify per entry of a
+///   block made under Tower consensus; 0 disables this check, which costs millions of hashes per
+///   block. Blocks made under Alpenglow consensus are always checked
+/// @param signatures if present, verifies transaction signatures one at a time
+/// @param visitor if present, receives each transaction
+/// @param verifier if present, verifies all transaction signatures of an entry batch together, and
+///   `signatures` is ignored
 public record BlockChecks(
     boolean digests,
     long maxPohHashes,
@@ -51,7 +53,7 @@ public record BlockChecks(
 
   /// Returns a copy that verifies transaction signatures in batches.
   ///
-  /// @param batchVerifier the verifier, used only by the assembler's thread from then on
+  /// @param batchVerifier the verifier; from now on only the assembler's thread may use it
   public BlockChecks withSignatures(SignatureVerifier batchVerifier) {
     return new BlockChecks(
         digests, maxPohHashes, Optional.empty(), visitor, Optional.of(batchVerifier));

@@ -17,11 +17,11 @@ import org.vexor.turbine.block.BlockSummary.Digests;
 /// Decodes the entry batches of a block and summarizes them. Reusable; not thread-safe. It
 /// allocates per block, not per entry or transaction.
 ///
-/// ```
-/// begin(parent's last hash) -> batch(...) for each, gap() where one is missing -> finish()
-/// ```
+/// For each block, call [#begin(Optional)], then [#batch] for each batch and [#gap] wherever shreds
+/// are missing, and finally [#finish].
 @SuppressWarnings("deprecation") // Content.markers is kept for compatibility
 public final class BlockDecoder {
+  /// The summary lists the first signature of this many transactions from the start of the block.
   private static final int FIRST_SIGNATURES = 3;
 
   private final BlockChecks checks;
@@ -30,7 +30,10 @@ public final class BlockDecoder {
   private final Optional<SignatureBatch> signatures;
   private final Sha256 signaturesDigest = new Sha256();
   private final Sha256 entriesDigest = new Sha256();
+
+  /// Covers only the entries after the last `UpdateParent` marker, which discards earlier ones.
   private final Sha256 liveEntriesDigest = new Sha256();
+
   private final Sha256 transactionsDigest = new Sha256();
   private final byte[] firstHash = new byte[Hash.LENGTH];
   private final byte[] lastHash = new byte[Hash.LENGTH];
@@ -40,7 +43,10 @@ public final class BlockDecoder {
   private List<BlockComponent> components = new ArrayList<>();
   private ParentHashes parents = (slot, blockId) -> Optional.empty();
   private int discardedBatches;
+
+  /// Whether a later `UpdateParent` marker discards the current batch.
   private boolean isDiscarded;
+
   private int entries;
   private int ticks;
   private int transactions;
@@ -65,11 +71,12 @@ public final class BlockDecoder {
     begin(parentLastHash, (slot, blockId) -> parentLastHash, 0);
   }
 
-  /// Begins a block whose `UpdateParent` position is known.
+  /// Begins a block in which the caller has already located the last `UpdateParent` marker. That
+  /// marker switches the block to another parent and discards the batches before it.
   ///
-  /// @param towerStart the PoH start hash for a Tower block, which identifies its parent by slot
-  ///   only
-  /// @param parentHashes supplies the PoH start hash for an Alpenglow block
+  /// @param towerStart the hash at which proof of history (PoH) starts in a block made under Tower
+  ///   consensus, which identifies its parent by slot only
+  /// @param parentHashes supplies the PoH start hash for a block made under Alpenglow consensus
   /// @param batchesBeforeUpdate the number of batches before the last `UpdateParent`, or 0
   void begin(Optional<Hash> towerStart, ParentHashes parentHashes, int batchesBeforeUpdate) {
     firstSignatures = new ArrayList<>();

@@ -18,13 +18,14 @@ final class BlockIdentity {
 
   private final BlockIdTree tree = new BlockIdTree(MAX_SETS);
 
-  /// A block's parent.
+  /// The parent of a block.
   ///
-  /// @param slot empty if unknown
-  /// @param blockId empty if the block does not state it
+  /// @param slot the parent's slot; empty if unknown
+  /// @param blockId the parent's block ID; empty if the block does not state it
   record Parent(OptionalLong slot, Optional<Hash> blockId) {}
 
-  /// Returns the parent from the last marker that names one, or else from the shred headers.
+  /// Returns the parent that the block's last `Header` or `UpdateParent` marker names, or, without
+  /// such a marker, the parent slot from the shred headers.
   Parent parent(SlotAssembler slot, List<FecSet> sets, List<BlockComponent> components) {
     for (BlockComponent component : components.reversed()) {
       if (component instanceof UpdateParent(long parent, Hash id) && isBefore(parent, slot)) {
@@ -46,7 +47,8 @@ final class BlockIdentity {
     return parent >= 0 && parent < slot.slot();
   }
 
-  /// A Tower block's parent ID is the chained Merkle root of its first FEC set.
+  /// Returns the parent's block ID for a block made under Tower consensus, where that ID is the
+  /// chained Merkle root in the block's first FEC set. Returns empty if there is no such root.
   private static Optional<Hash> chainedTo(List<FecSet> sets) {
     return sets.stream()
         .findFirst()

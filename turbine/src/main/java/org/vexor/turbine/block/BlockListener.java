@@ -2,20 +2,21 @@ package org.vexor.turbine.block;
 
 import org.vexor.solana.certificate.BlockRef;
 
-/// Notified on the assembler's thread when a slot is closed. For each slot with a kept shred,
-/// either [#finished] or [#abandoned] is called once. If a certified block is later fetched for the
-/// slot, [#replaced] and [#finished] follow.
+/// Receives the outcome of each slot, on the thread of the [BlockAssembler]. For each slot of which
+/// a shred was accepted, either [#finished] or [#abandoned] is called once. If consensus later
+/// certifies another block for the slot and that block is fetched, [#replaced] and [#finished]
+/// follow.
 public interface BlockListener {
   /// Called when all data shreds of a slot are present.
   void finished(BlockSummary block);
 
-  /// Called when an incomplete slot is given up.
+  /// Called when the assembler stops collecting shreds for an incomplete slot.
   ///
   /// @param partial a summary of what was received
   void abandoned(BlockSummary partial, AbandonReason reason);
 
-  /// Called when a certified block replaces a slot's earlier outcome, before the shreds of that
-  /// block are offered.
+  /// Called when the certified block `by` replaces the earlier outcome of its slot, before the
+  /// shreds of that block are offered to the assembler.
   default void replaced(BlockRef by) {}
 
   /// The reason why a slot was abandoned.
@@ -31,7 +32,7 @@ public interface BlockListener {
     CONTRADICTORY,
     /// The input ended before the slot was complete.
     END_OF_INPUT,
-    /// The finalized chain has moved past the slot without it.
+    /// The finalized chain has skipped the slot.
     SKIPPED
   }
 }

@@ -45,7 +45,7 @@ public record BlockSummary(
     Map<ShredFate, Integer> rejected,
     Optional<Hash> blockId,
     Optional<Hash> parentBlockId) {
-  /// A summary without block ids.
+  /// Creates a summary without block IDs.
   public BlockSummary(
       long slot,
       int shredVersion,
@@ -78,25 +78,26 @@ public record BlockSummary(
         Optional.empty());
   }
 
-  /// Totals over a block's entries and transactions.
+  /// Totals over a block's entries and transactions. An `UpdateParent` marker switches a block to
+  /// another parent, and discards the entries before the marker.
   ///
   /// @param entries the number of entries
   /// @param ticks the number of entries without transactions
   /// @param transactions the number of transactions
-  /// @param transactionSignaturesValid the transactions with valid signatures; empty if not checked
-  /// @param sumNumHashes the sum of the entries' hash counts
+  /// @param transactionSignaturesValid the number of transactions whose signatures are all valid;
+  ///   empty if signatures were not checked
+  /// @param sumNumHashes the sum of the entries' proof-of-history (PoH) hash counts
   /// @param firstEntryHash the hash of the first entry, if any
   /// @param lastEntryHash the hash of the last entry, which the next block builds on
-  /// @param firstSignatures the first signatures of the first three transactions
+  /// @param firstSignatures the first signature of each of the first three transactions
   /// @param lastSignature the first signature of the last transaction
   /// @param poh the result of PoH verification
-  /// @param pohFollowing the entries verified against their predecessor, which excludes the first
+  /// @param pohFollowing the number of entries whose hash was verified against the preceding entry
   /// @param markers a summary of the block markers in `components`
-  /// @param digests empty unless requested
+  /// @param digests the SHA-256 digests; empty unless [BlockChecks#digests] is set
   /// @param components the contents of the batches, in order
-  /// @param liveEntries the entries after `UpdateParent`, or all entries in a block without that
-  ///   marker
-  /// @param liveTransactions the transactions of those entries
+  /// @param liveEntries the number of entries that no `UpdateParent` marker discarded
+  /// @param liveTransactions the number of transactions in the entries that were not discarded
   @SuppressWarnings("deprecation") // `markers` is kept for compatibility
   public record Content(
       int entries,
@@ -115,7 +116,7 @@ public record BlockSummary(
       List<BlockComponent> components,
       int liveEntries,
       int liveTransactions) {
-    /// The content of a block without `UpdateParent`.
+    /// Creates the totals of a block without an `UpdateParent` marker.
     public Content(
         int entries,
         int ticks,
@@ -152,12 +153,13 @@ public record BlockSummary(
 
   /// SHA-256 digests, for comparison with other decoders.
   ///
-  /// @param firstSignatures over the first signature of each transaction
-  /// @param entries over the concatenated serialized entries, without batch counts
-  /// @param transactions over the serialized transactions
-  /// @param liveEntries like `entries`, without those that `UpdateParent` discarded
+  /// @param firstSignatures the digest of the first signature of each transaction
+  /// @param entries the digest of the serialized entries, without the entry count that starts each
+  ///   batch
+  /// @param transactions the digest of the serialized transactions
+  /// @param liveEntries like `entries`, without the entries that an `UpdateParent` marker discarded
   public record Digests(Hash firstSignatures, Hash entries, Hash transactions, Hash liveEntries) {
-    /// The digests of a block without `UpdateParent`.
+    /// Creates the digests of a block without an `UpdateParent` marker.
     public Digests(Hash firstSignatures, Hash entries, Hash transactions) {
       this(firstSignatures, entries, transactions, entries);
     }

@@ -6,13 +6,16 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.fec.ShredFate;
 
-/// The outcome of recently closed slots, for late shreds and for blocks that build on them. Slots
-/// are evicted in the order in which they closed, so a distant slot does not affect any other.
+/// Remembers how recent slots were closed: finished or abandoned. This serves to classify shreds
+/// that arrive afterwards, and to supply the parent's last entry hash to child blocks. Entries are
+/// evicted in the order in which they were added, not by slot number, so a slot far in the future
+/// cannot displace the current ones.
 final class ClosedSlots implements ParentHashes {
-  /// About 15 minutes of mainnet, and far more than the number of open slots.
+  /// The normal number of entries: about 15 minutes of mainnet slots, and far more than can be open
+  /// at once.
   private static final int CAPACITY = 4_096;
 
-  /// The maximum number of entries while a backfill exempts slots from eviction.
+  /// The maximum number of entries while [#retainFrom(long)] exempts slots from eviction.
   private static final int MAX_RETAINED = 1 << 18;
 
   private record Closed(long slot, boolean isFinished, Optional<Hash> lastHash, Hash blockId) {}
@@ -21,15 +24,17 @@ final class ClosedSlots implements ParentHashes {
   private final ArrayDeque<Closed> order = new ArrayDeque<>();
   private long retainFrom = Long.MAX_VALUE;
 
+  /// Records that a slot was closed.
+  ///
+  /// @param isFinished true if the slot was finished, false if it was abandoned
   /// @param lastHash the hash of the slot's last entry
   /// @param blockId all zeros if unknown
   void close(long slot, boolean isFinished, Optional<Hash> lastHash, Hash blockId) {
     var closed = new Closed(slot, isFinished, lastHash, blockId);
     slots.put(slot, closed);
     order.addLast(closed);
-    for (int i = 0;
-        i < 2 && order.size() > CAPACITY;
-        i++) { // up to two evictions per call, so that the table shrinks after a backfill
+    // Up to two evictions per call let the table shrink after it has grown beyond CAPACITY.
+    for (int i = 0; i < 2 && order.size() > CAPACITY; i++) {
       Closed oldest = order.removeFirst();
       if (oldest.slot() >= retainFrom && order.size() < MAX_RETAINED) {
         order.addLast(oldest);
@@ -44,7 +49,7 @@ final class ClosedSlots implements ParentHashes {
     retainFrom = slot;
   }
 
-  /// Accepts shreds of the slot again.
+  /// Removes the slot's entry, so that the slot no longer counts as closed.
   void forget(long slot) {
     slots.remove(slot);
   }
@@ -58,7 +63,7 @@ final class ClosedSlots implements ParentHashes {
     return closed.isFinished() ? ShredFate.SLOT_FINISHED : ShredFate.SLOT_ABANDONED;
   }
 
-  /// Returns whether the slot finished as this block.
+  /// Returns whether the slot was finished and its block has this ID.
   boolean isFinished(long slot, Hash blockId) {
     Closed closed = slots.get(slot);
     return closed != null && closed.isFinished() && closed.blockId().equals(blockId);

@@ -13,7 +13,7 @@ public final class Deshredder {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// The payload of one full FEC set, which fits most batches.
+  /// Slightly more than the payload of one full FEC set, which is enough for most batches.
   private static final int INITIAL_CAPACITY = 32 * 1024;
 
   private byte[] batch = new byte[INITIAL_CAPACITY];
@@ -29,6 +29,7 @@ public final class Deshredder {
   /// Appends the payload of a data shred that [org.vexor.turbine.shred.ShredView] has validated.
   /// Begins a new batch if the previous shred ended one.
   ///
+  /// @param base the offset of the shred in `bytes`
   /// @return whether this shred ends the batch
   public boolean add(byte[] bytes, int base) {
     if (ended) {
@@ -48,8 +49,9 @@ public final class Deshredder {
     return (bytes[base + FLAGS_OFFSET] & FLAG_DATA_COMPLETE) != 0;
   }
 
-  /// Whether the first shred of a batch shows that it is not a block marker, which starts with a
-  /// zero entry count.
+  /// Given the first shred of a batch, returns true if the batch certainly holds entries. A batch
+  /// starts with its entry count, which is zero for a block marker; only the count's low byte is
+  /// examined.
   static boolean startsWithEntries(byte[] bytes, int base) {
     return payloadBytes(bytes, base) > 0 && bytes[base + DATA_HEADER_BYTES] != 0;
   }

@@ -1,19 +1,20 @@
 package org.vexor.turbine.block;
 
-/// Receives the data shreds that are overdue.
+/// Receives reports of data shreds that should have arrived by now, so that they can be requested
+/// from other nodes.
 @FunctionalInterface
 public interface MissingSink {
-  /// Reports a missing shred.
+  /// Reports a missing data shred.
   ///
-  /// @param orLater whether any shred from this index on would help, because the end of the slot is
-  ///   unknown
+  /// @param orLater true if the slot's last index is unknown, so that shreds after `index` may be
+  ///   missing too
   void missing(long slot, int index, boolean orLater);
 
-  /// Reports an FEC set that cannot be recovered yet. The default reports its first `needed`
-  /// missing shreds.
+  /// Reports an FEC set that has too few shreds for recovery. The default implementation calls
+  /// [#missing] for the first `needed` missing data shreds.
   ///
-  /// @param absent bit i is set if data shred `fecSetIndex + i` is missing
-  /// @param needed how many of the missing shreds recovery needs; any will do
+  /// @param absent a bit mask in which bit i is set if data shred `fecSetIndex + i` is missing
+  /// @param needed how many more shreds recovery needs; any of the missing ones can be used
   default void missingSet(long slot, int fecSetIndex, int absent, int needed) {
     int left = absent;
     for (int i = 0; i < needed && left != 0; i++, left &= left - 1) {

@@ -27,19 +27,19 @@ final class OpenSlots {
     return slots.size();
   }
 
-  /// A live view in no particular order.
+  /// Returns a live view of the open slots, in no particular order.
   Collection<SlotAssembler> values() {
     return slots.values();
   }
 
-  /// A snapshot, lowest slot first.
+  /// Returns a copy of the open slots, in ascending order.
   List<SlotAssembler> inOrder() {
     List<SlotAssembler> ordered = new ArrayList<>(slots.values());
     ordered.sort(Comparator.comparingLong(SlotAssembler::slot));
     return ordered;
   }
 
-  /// The highest open slot, or -1 if no slot is open.
+  /// Returns the highest open slot, or -1 if no slot is open.
   long highest() {
     long highest = -1;
     for (SlotAssembler slot : slots.values()) {
@@ -48,9 +48,11 @@ final class OpenSlots {
     return highest;
   }
 
-  /// The slot to evict: the highest if it is beyond the cluster's `head`, so that a leader cannot
-  /// displace live slots with future ones of its own; otherwise the lowest.
+  /// Returns the slot to evict next. This is the highest slot if it is above `head`, so that a
+  /// leader cannot displace current slots by sending shreds for its future ones. Otherwise it is
+  /// the lowest slot.
   ///
+  /// @param head the cluster's current slot
   /// @throws IllegalStateException if no slot is open
   SlotAssembler victim(long head) {
     long highest = highest();

@@ -3,10 +3,11 @@ package org.vexor.turbine.block;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 
-/// Supplies the last entry hashes of earlier blocks.
+/// Supplies the hash of a parent block's last entry, at which the proof-of-history chain of its
+/// child starts.
 @FunctionalInterface
 interface ParentHashes {
-  /// Returns the hash of a block's last entry, or empty if it is unknown or the slot finished as
-  /// another block.
+  /// Returns the hash of the last entry of the given block. Returns empty if the hash is unknown,
+  /// or if the block that was assembled for `slot` has another ID.
   Optional<Hash> lastHash(long slot, Hash blockId);
 }

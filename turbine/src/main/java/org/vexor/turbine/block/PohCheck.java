@@ -5,9 +5,11 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.PohVerifier;
 
-/// Verifies the PoH chain of a block. In an Alpenglow block, each entry is one hash and the last
-/// entry is the only tick, so verification is cheap and always done. For a Tower block it is
-/// optional. Not thread-safe.
+/// Verifies the proof-of-history (PoH) hash chain of a block. Not thread-safe.
+///
+/// Under Alpenglow consensus each entry advances the chain by one hash, and the last entry is the
+/// only tick (an entry without transactions), so verification is cheap and always done. Under the
+/// older Tower consensus it is expensive and therefore optional.
 final class PohCheck {
   private final boolean checksTower;
   private final PohVerifier verifier;
@@ -19,8 +21,10 @@ final class PohCheck {
   private boolean invalid;
   private boolean unknown;
 
-  /// @param maxTowerHashes the most hashes to verify per entry of a Tower block; 0 disables the
-  ///   check
+  /// Creates a check.
+  ///
+  /// @param maxTowerHashes the maximum number of hashes to verify per entry of a Tower block; 0
+  ///   disables verification of Tower blocks
   PohCheck(long maxTowerHashes) {
     checksTower = maxTowerHashes > 0;
     verifier = new PohVerifier(Math.max(1, maxTowerHashes));
@@ -71,6 +75,8 @@ final class PohCheck {
     return verifiedEntries;
   }
 
+  /// Returns the result for all batches since [#begin].
+  ///
   /// @param complete whether nothing is missing after the last batch
   PohResult result(boolean complete) {
     boolean lacksFinalTick = isAlpenglow && complete && !(ticks == 1 && endsWithTick);

@@ -1,10 +1,12 @@
 package org.vexor.turbine.block;
 
-/// The result of verifying a block's PoH chain.
+/// The result of verifying a block's proof-of-history (PoH) hash chain.
 public enum PohResult {
-  /// Every entry follows from its predecessor, and the first from the parent's last entry.
+  /// The hash of every entry follows from the preceding entry, and that of the first entry from the
+  /// parent block's last entry.
   VALID,
-  /// An entry does not follow from its predecessor.
+  /// The hash of an entry does not follow from the preceding entry, or an Alpenglow block breaks
+  /// the rules for hash counts and ticks.
   INVALID,
   /// No error was found, but the parent's last hash is unknown, data is missing or malformed, or
   /// the check is disabled.

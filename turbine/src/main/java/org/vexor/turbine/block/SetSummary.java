@@ -5,13 +5,14 @@ import org.vexor.solana.Hash;
 
 /// A summary of one FEC set.
 ///
-/// @param fecSetIndex the index of its first data shred
-/// @param merkleRoot the root that the leader signed
-/// @param chainedRoot the root of the previous set; empty for an unchained set
+/// @param fecSetIndex the index of the set's first data shred
+/// @param merkleRoot the Merkle root that the leader signed
+/// @param chainedRoot the Merkle root of the previous set; empty if the shreds do not carry it
 /// @param data the number of distinct data shreds received
 /// @param code the number of distinct coding shreds received
-/// @param resigned whether its shreds end with a retransmitter signature
-/// @param discarded whether the set was discarded because recovery contradicted its root
+/// @param resigned whether the set's shreds end with a retransmitter signature
+/// @param discarded whether the set was discarded because the recovered shreds were invalid or did
+///   not match the Merkle root
 public record SetSummary(
     int fecSetIndex,
     Hash merkleRoot,

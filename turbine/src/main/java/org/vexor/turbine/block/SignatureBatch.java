@@ -8,13 +8,13 @@ import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.crypto.SignedMessage;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Collects the transaction signatures of an entry batch for batch verification, which is cheaper
-/// than verifying each. Not thread-safe.
+/// Collects the transaction signatures of an entry batch and verifies them together, which is
+/// cheaper than verifying them one at a time. Not thread-safe.
 final class SignatureBatch {
   private final SignatureVerifier verifier;
   private final List<SignedMessage> signed = new ArrayList<>();
 
-  /// The transaction index of each element of `signed`.
+  /// For each element of `signed`, the index of the transaction that it belongs to.
   private final IntArrayList transactionIndexes = new IntArrayList();
 
   private int transactions;

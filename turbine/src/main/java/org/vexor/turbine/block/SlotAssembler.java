@@ -17,7 +17,8 @@ import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.ShredView;
 
-/// The state of one open slot: its FEC sets, the data shreds that are present, and its last index.
+/// Collects the shreds of one slot, and tracks its FEC sets, which data shreds are present, and the
+/// index of its last data shred. Not thread-safe.
 final class SlotAssembler {
   private static final int UNKNOWN = -1;
   private static final int MAX_SHREDS = ShredFilter.DEFAULT_INDEX_LIMIT;
@@ -34,13 +35,16 @@ final class SlotAssembler {
   private int parentOffset = UNKNOWN;
   private int highest = UNKNOWN;
   private int lastIndex = UNKNOWN;
+
+  /// The number of data shreds that are present without a gap, starting at index 0.
   private int contiguous;
+
   private int dataPresent;
   private int dataReceived;
   private boolean contradictory;
 
-  /// For each FEC set, when it or a later set was first seen. Its missing shreds are overdue
-  /// relative to that time.
+  /// For each FEC set, in index order, the time at which a shred of that set or of a later set
+  /// first arrived. From then on, the set's missing shreds are expected to arrive.
   private long[] expectedSinceNs = new long[INITIAL_SETS];
 
   private int expectedSets;
@@ -52,19 +56,24 @@ final class SlotAssembler {
     firstSeenNs = clockNs.getAsLong();
   }
 
+  /// Adds a shred, and counts and returns the outcome.
+  ///
+  /// @param root holds the shred's Merkle root at `rootOffset`
+  /// @param leaf the shred's Merkle leaf hash, or an empty array if it is unknown
   ShredFate offer(ShredView shred, byte[] root, int rootOffset, byte[] leaf) {
     ShredFate fate = insert(shred, root, rootOffset, leaf);
     fates[fate.ordinal()]++;
     return fate;
   }
 
-  /// See [FecSet#isRecovered].
+  /// Returns whether the shred was already recovered, and has not been received since.
   boolean isRecovered(ShredView shred) {
     FecSet set = byIndex.get(shred.fecSetIndex());
     return set != null && set.isRecovered(shred);
   }
 
-  /// See [FecSet#acceptLate].
+  /// Counts the first received copy of a shred that was already recovered, and returns true.
+  /// Returns false for any other shred. See [FecSet#acceptLate].
   boolean acceptLate(ShredView headers) {
     FecSet set = byIndex.get(headers.fecSetIndex());
     if (set == null || !set.acceptLate(headers)) {
@@ -128,6 +137,8 @@ final class SlotAssembler {
     return ShredFate.KEPT;
   }
 
+  /// Records the current time in `expectedSinceNs` for the set with this ordinal and for all
+  /// earlier sets that have no time yet.
   private void expect(int set) {
     if (set < expectedSets) {
       return;
@@ -139,8 +150,8 @@ final class SlotAssembler {
     expectedSets = set + 1;
   }
 
-  /// Reports the missing shreds of FEC sets that were expected before the given time. Assumes 32:32
-  /// sets.
+  /// Reports the missing data shreds of the FEC sets that have been expected since before the given
+  /// time. Assumes that each set has 32 data and 32 coding shreds.
   void missing(long expectedBeforeNs, MissingSink sink) {
     int late = 0;
     while (late < expectedSets && expectedSinceNs[late] - expectedBeforeNs <= 0) {
@@ -271,7 +282,7 @@ final class SlotAssembler {
     return dataPresent;
   }
 
-  /// Returns the number of data shreds that the slot is known to have.
+  /// Returns the minimum number of data shreds in the slot, judging by the highest index seen.
   int dataExpected() {
     return Math.max(lastIndex, highest) + 1;
   }
@@ -280,6 +291,7 @@ final class SlotAssembler {
     return lastIndex != UNKNOWN;
   }
 
+  /// Returns how many of the offered shreds had this outcome.
   int fates(ShredFate fate) {
     return fates[fate.ordinal()];
   }
@@ -300,7 +312,7 @@ final class SlotAssembler {
     return ordered;
   }
 
-  /// Frees the shreds of a finished slot, and keeps the record of which ones it had.
+  /// Frees the shred bytes of a finished slot, but keeps the record of which shreds were received.
   void releaseShreds() {
     byIndex.values().forEach(sets::releaseShreds);
   }

@@ -5,13 +5,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// The progress of recent slots, for monitoring. The assembler's thread writes and any thread may
-/// read; the counts of an open slot may be inconsistent by one shred.
+/// The progress of recent slots, for monitoring. Only the assembler's thread writes, and other
+/// threads may read concurrently. A reader may therefore see counts of an open slot that are
+/// inconsistent by one shred.
 public final class SlotProgress {
   /// The number of slots that are tracked, a power of two.
   public static final int SLOTS = 128;
 
+  /// The number of longs that each slot occupies in `values`. The six constants that follow are
+  /// offsets within those longs.
   private static final int FIELDS = 8;
+
   private static final int SLOT = 0;
   private static final int RECEIVED = 1;
   private static final int PRESENT = 2;
@@ -66,7 +70,7 @@ public final class SlotProgress {
     values.setPlain(at + PRESENT, slot.dataPresent());
     values.setPlain(at + EXPECTED, slot.dataExpected());
     values.setPlain(at + TOOK_NS, tookNs);
-    values.setRelease(at + STATE, state.ordinal()); // pairs with the acquire in slots
+    values.setRelease(at + STATE, state.ordinal()); // pairs with getAcquire in slots()
   }
 
   /// Returns the recent slots in ascending order.

@@ -22,6 +22,9 @@ final class Summarizer {
     decoder = new BlockDecoder(checks);
   }
 
+  /// Decodes the slot's batches and returns its summary.
+  ///
+  /// @param closed earlier slots, which supply the hash of the parent block's last entry
   BlockSummary summarize(SlotAssembler slot, ClosedSlots closed) {
     List<FecSet> sets = slot.setsInOrder();
     List<BatchSummary> summaries = new ArrayList<>();
@@ -78,6 +81,8 @@ final class Summarizer {
         set.state() == FecSet.State.DISCARDED);
   }
 
+  /// Returns false if an FEC set carries a chained Merkle root that differs from the root of the
+  /// set directly before it. Sets with a gap between them are not compared.
   private static boolean isChained(List<FecSet> sets) {
     for (int i = 1; i < sets.size(); i++) {
       FecSet before = sets.get(i - 1);
@@ -94,6 +99,7 @@ final class Summarizer {
     return true;
   }
 
+  /// Returns the nonzero counts of dropped shreds, by reason.
   private static Map<ShredFate, Integer> rejected(SlotAssembler slot) {
     Map<ShredFate, Integer> rejected = new EnumMap<>(ShredFate.class);
     for (ShredFate fate : ShredFate.values()) {

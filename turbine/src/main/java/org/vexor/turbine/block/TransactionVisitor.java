@@ -11,8 +11,9 @@ public interface TransactionVisitor {
   /// @param transaction valid until this method returns
   void transaction(TransactionView transaction);
 
-  /// Handles a transaction that a later `UpdateParent` discards. The leader may include it again
-  /// after the marker.
+  /// Handles a transaction that is not part of the final block, because a later `UpdateParent`
+  /// marker switched the block to another parent. The leader may include the transaction again
+  /// after that marker.
   ///
   /// @param transaction valid until this method returns
   default void voided(TransactionView transaction) {}

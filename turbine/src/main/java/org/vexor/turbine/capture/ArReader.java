@@ -16,6 +16,7 @@ final class ArReader {
 
   private ArReader() {}
 
+  /// Returns the archive's members as datagrams, or the reason why `content` is not an archive.
   static ParseResult read(byte[] content) {
     if (content.length < MAGIC.length
         || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
@@ -45,6 +46,7 @@ final class ArReader {
         : new ParseResult.Parsed(members, 0);
   }
 
+  /// Parses the ASCII decimal size field of a member header. Returns -1 if it has no digits.
   private static long decimal(byte[] bytes, int at) {
     long value = 0;
     int digits = 0;

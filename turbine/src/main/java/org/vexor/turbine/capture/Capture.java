@@ -9,13 +9,14 @@ import java.util.stream.Collectors;
 /// The result of reading a capture file.
 public sealed interface Capture {
 
-  /// The file was read completely or, for a truncated pcap, up to its last complete record.
+  /// A file that was read completely or, if it is a truncated pcap, up to its last complete record.
   ///
-  /// @param datagrams in file order
-  /// @param framesSkipped the pcap frames without a complete UDP datagram
-  /// @param gzipped whether the file was compressed
-  /// @param framesCut the pcap frames that the snapshot length truncated
-  /// @param endsShort where and how the pcap is truncated, if it is
+  /// @param datagrams the datagrams in file order
+  /// @param framesSkipped the number of pcap frames without a complete UDP datagram
+  /// @param gzipped whether the file was compressed, with either gzip or xz
+  /// @param framesCut the number of skipped frames that the pcap's snapshot length had truncated
+  /// @param endsShort a message that says where the pcap is truncated or corrupt; empty if it is
+  ///   intact
   record Recognised(
       CaptureFormat format,
       List<byte[]> datagrams,

@@ -2,8 +2,8 @@ package org.vexor.turbine.capture;
 
 /// The formats that [CaptureReader] supports, in the order in which it tries them.
 public enum CaptureFormat {
-  /// Classic pcap in either byte order, or pcapng. UDP payloads are extracted, and coalesced shreds
-  /// are split.
+  /// Classic pcap in either byte order, or pcapng. UDP payloads are extracted, and a payload in
+  /// which GSO or GRO coalesced several shreds is split.
   PCAP("pcap"),
   /// A Unix `ar` archive with one shred per member.
   AR("ar archive"),

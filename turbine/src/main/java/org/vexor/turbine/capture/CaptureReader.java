@@ -20,27 +20,28 @@ import org.vexor.turbine.shred.ShredView;
 /// Reads capture files, detecting the format and gzip or xz compression from the content. A pcap or
 /// pcapng file is streamed; the other formats must fit in memory. Stateless.
 public final class CaptureReader {
-  /// The size limit for formats that are read into memory. A mainnet block as JSON is a tenth of
-  /// it.
+  /// The limit on the decompressed size of a file that must be read into memory. An uncompressed
+  /// file may be larger if the heap allows. A mainnet block as JSON takes a tenth of this limit.
   private static final int MAX_WHOLE_BYTES = 256 << 20;
 
+  /// The size of the nonce that follows the shred in a repair response.
   private static final int REPAIR_NONCE_BYTES = 4;
 
   private CaptureReader() {}
 
-  /// Reads a file into memory.
+  /// Reads all datagrams of a file into memory. Malformed content is reported in the result.
   ///
-  /// @throws IOException if the file cannot be read. Malformed content never throws
+  /// @throws IOException if the file cannot be read
   public static Capture read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return collect(in);
     }
   }
 
-  /// Streams a file to a sink.
+  /// Streams the datagrams of a file to a sink. Malformed content is reported in the result.
   ///
   /// @param datagrams receives each datagram; the list in the result is empty
-  /// @throws IOException if the file cannot be read. Malformed content never throws
+  /// @throws IOException if the file cannot be read
   public static Capture read(Path file, DatagramSink datagrams) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return read(in, datagrams);

@@ -44,6 +44,7 @@ public abstract sealed class CaptureWriter implements Closeable {
     out.write(bytes, offset, length);
   }
 
+  /// Writes the bytes that precede a datagram of this length in the file.
   abstract void writeHeader(long timeNs, int length) throws IOException;
 
   @Override
@@ -74,17 +75,21 @@ public abstract sealed class CaptureWriter implements Closeable {
       this.sourcePort = sourcePort;
       this.destinationPort = destinationPort;
       ByteBuffer header = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
+      // The magic number for nanosecond timestamps, version 2.4, and two reserved fields.
       header.putInt(0xa1b23c4d).putShort((short) 2).putShort((short) 4).putLong(0);
+      // The snapshot length, and link type 101 (LINKTYPE_RAW).
       header.putInt(MAX_DATAGRAM_BYTES + HEADERS).putInt(101);
       out.write(header.array());
     }
 
     @Override
     void writeHeader(long timeNs, int length) throws IOException {
+      // The 16-byte record header holds the timestamp and the captured and original lengths.
       ByteBuffer record = ByteBuffer.allocate(16 + HEADERS).order(ByteOrder.LITTLE_ENDIAN);
       record.putInt((int) (timeNs / 1_000_000_000L)).putInt((int) (timeNs % 1_000_000_000L));
       record.putInt(length + HEADERS).putInt(length + HEADERS);
       record.order(ByteOrder.BIG_ENDIAN);
+      // The IPv4 header: version 4 without options (0x45), TTL 64, protocol 17 (UDP).
       record.putShort((short) 0x4500).putShort((short) (length + HEADERS));
       record.putInt(0).put((byte) 64).put((byte) 17);
       record.putShort(ipChecksum(length + HEADERS)).putInt(LOOPBACK).putInt(LOOPBACK);

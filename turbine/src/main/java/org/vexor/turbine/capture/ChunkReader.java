@@ -7,14 +7,15 @@ import java.util.Arrays;
 
 /// Reads a stream in chunks of known length, so that a file need not fit in memory.
 final class ChunkReader {
-  /// Far larger than any frame. A greater length indicates corruption.
+  /// The maximum chunk length. It is far larger than any captured frame, so a greater length
+  /// indicates a corrupt file.
   private static final int MAX_BYTES = 16 << 20;
 
   private final InputStream in;
   private byte[] bytes = new byte[64 * 1024];
   private long position;
 
-  /// @param in must support `mark`
+  /// Creates a reader for a stream, which must support `mark`.
   ChunkReader(InputStream in) {
     this.in = in;
   }
@@ -35,6 +36,7 @@ final class ChunkReader {
 
   /// Returns the next `length` bytes as a big-endian buffer, which is valid until the next call.
   ///
+  /// @param what names the chunk in error messages, such as "a frame"
   /// @throws ShortFileException if the length is invalid or the stream ends first
   ByteBuffer next(int length, String what) throws IOException {
     if (length < 0 || length > MAX_BYTES) {

@@ -4,8 +4,9 @@ import java.util.Arrays;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Splits coalesced datagrams. With UDP GSO or GRO, a capture shows one datagram that holds many
-/// shreds of equal length, of which the last may be shorter.
+/// Splits coalesced datagrams into shreds and passes them to another sink. With UDP GSO or GRO, a
+/// capture shows one large datagram that holds many shreds. All have the same length, except that
+/// the last one may be shorter.
 final class CoalescedShredSplitter implements DatagramSink {
   /// The largest datagram that a cluster sends. Anything longer was coalesced.
   private static final int MAX_DATAGRAM_BYTES = 1232;

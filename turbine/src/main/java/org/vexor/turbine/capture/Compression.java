@@ -17,10 +17,11 @@ enum Compression {
 
   private static final int MAX_MAGIC_BYTES = 6;
 
-  /// The memory limit of the xz decoder. The strongest preset needs 65 MiB.
+  /// The memory limit of the xz decoder, 128 MiB. Files made with the highest xz preset need 65
+  /// MiB.
   private static final int XZ_MEMORY_KIB = 128 << 10;
 
-  /// One character per byte.
+  /// The first bytes of a file in this format, as an ISO 8859-1 string.
   private final String magic;
 
   Compression(String magic) {

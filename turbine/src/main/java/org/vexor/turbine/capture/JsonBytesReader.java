@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Parses `[[163,7,…],[…],…]`: one array of arrays of numbers from 0 to 255. It avoids a JSON
-/// library, which would allocate an object per byte.
+/// Parses a JSON array of datagrams, each of which is an array of numbers from 0 to 255, such as
+/// `[[163,7,0],[12,9]]`. It does not use a JSON library, which would allocate an object per byte.
 final class JsonBytesReader {
   private final byte[] text;
   private int at;
@@ -15,7 +15,8 @@ final class JsonBytesReader {
     at = hasByteOrderMark(text) ? 3 : 0;
   }
 
-  /// Some Windows editors write one, and RFC 8259 §8.1 allows parsers to ignore it.
+  /// Returns whether the text starts with a UTF-8 byte order mark. Some Windows editors write one,
+  /// and RFC 8259 §8.1 allows parsers to ignore it.
   private static boolean hasByteOrderMark(byte[] text) {
     return text.length >= 3
         && text[0] == (byte) 0xef
@@ -69,7 +70,7 @@ final class JsonBytesReader {
     return false;
   }
 
-  /// Parses a byte value, or returns -1.
+  /// Parses a number from 0 to 255. Returns -1 if there is no such number at the current position.
   private int number() {
     skipSpace();
     int start = at;

@@ -17,24 +17,29 @@ final class PcapngReader {
   private static final int SIMPLE_PACKET = 3;
   private static final int PACKET = 6;
 
-  /// The type and the two length fields.
+  /// The size of the fields that every block has: the type and the two length fields.
   private static final int BLOCK_OVERHEAD_BYTES = 12;
 
-  /// The interface ID, the timestamp, and the captured and original lengths.
+  /// The size of the fields that precede the frame in a packet block: the interface ID, the
+  /// timestamp, and the captured and original lengths.
   private static final int PACKET_HEADER_BYTES = 20;
 
-  /// `if_tsresol`, the timestamp resolution.
+  /// The code of the `if_tsresol` option, which gives an interface's timestamp resolution.
   private static final int RESOLUTION_OPTION = 9;
 
   private static final double NS_PER_SECOND = 1e9;
 
-  /// @param tickNs the unit of its timestamps
+  /// The content of an Interface Description Block.
+  ///
+  /// @param tickNs the unit of the interface's timestamps, in nanoseconds
   private record Interface(int linkType, int snapLength, double tickNs) {
     static Interface read(ByteBuffer body, int bodyBytes) {
+      // Options start at byte 8. Each has a 4-byte header and a value padded to 4 bytes.
       int at = 8;
       while (at + 4 < bodyBytes && body.getShort(at) != RESOLUTION_OPTION) {
         at += 4 + (((body.getShort(at + 2) & 0xffff) + 3) & ~3);
       }
+      // The unit is 10^-n seconds, or 2^-n if the top bit is set. The default is microseconds.
       int resolution = at + 4 < bodyBytes ? body.get(at + 4) : 6;
       double perSecond = Math.pow(resolution < 0 ? 2 : 10, resolution & 0x7f);
       return new Interface(body.getShort(0) & 0xffff, body.getInt(4), NS_PER_SECOND / perSecond);
@@ -98,7 +103,7 @@ final class PcapngReader {
       case OBSOLETE_PACKET ->
           packet(body, bodyBytes, bodyBytes < 4 ? 0 : body.getShort(0) & 0xffff);
       case SIMPLE_PACKET -> simplePacket(body, bodyBytes);
-      default -> {} // name resolution, statistics, secrets
+      default -> {} // other blocks, such as statistics, hold no frames
     }
   }
 

@@ -22,7 +22,8 @@ final class UdpFrames {
   private static final int IPV4_HEADER_BYTES = 20;
   private static final int IPV6_HEADER_BYTES = 40;
 
-  /// The MF flag and the fragment offset, which are all zero unless the packet is a fragment.
+  /// Selects the More Fragments flag and the fragment offset of an IPv4 header. Both are zero
+  /// unless the packet is a fragment.
   private static final int IPV4_FRAGMENT_MASK = 0x3fff;
 
   private final CoalescedShredSplitter output;
@@ -39,7 +40,10 @@ final class UdpFrames {
     output.captured(sinceEpochNs);
   }
 
-  /// Processes a frame whose length on the wire was `original`.
+  /// Passes the frame's UDP datagram to the sink, or counts the frame as skipped.
+  ///
+  /// @param original the frame's length on the wire, which exceeds the captured length if the
+  ///   frame was truncated
   void accept(int linkType, ByteBuffer frame, long original) {
     total++;
     if (!extractUdp(linkType, frame)) {
@@ -66,6 +70,7 @@ final class UdpFrames {
   }
 
   private boolean extractUdp(int linkType, ByteBuffer frame) {
+    // The numbers are the offsets of the EtherType, or of the IP header, in each kind of frame.
     return switch (linkType) {
       case LINKTYPE_ETHERNET -> byEtherType(frame, 12);
       case LINKTYPE_LINUX_SLL -> byEtherType(frame, 14);

@@ -2,20 +2,26 @@ package org.vexor.turbine.entries;
 
 import org.vexor.turbine.shred.ShredView;
 
-/// Decides whether a data shred should wake the listener's thread, from bit masks of recent groups
-/// of 32 shreds. A collision in the table delays a batch until the next wake-up. Not thread-safe.
+/// Decides whether the arrival of a data shred should wake the thread that assembles entry batches.
+/// Not thread-safe.
+///
+/// It divides each slot into groups of 32 consecutive data shreds, and keeps bit masks for recent
+/// groups in a direct-mapped table. A collision in the table only delays a batch until the next
+/// wake-up.
 final class ArrivalMasks {
   enum Outcome {
+    /// The shred cannot complete a batch, so no wake-up is needed.
     NOTHING,
-    /// The shred begins a new slot or may complete a batch.
+    /// Wake the thread: the shred is the first of a new slot, or may complete a batch.
     WAKE,
-    /// The next shred in order completes the group.
+    /// The shred is the 31st of its group, and only the group's last shred is still missing.
     ONE_LEFT
   }
 
   private static final int GROUPS = 8_192;
 
-  /// The table stride per slot: a prime, and more groups than a typical block has.
+  /// The distance in the table between the first groups of consecutive slots. It is prime, and
+  /// larger than the number of groups in a typical block.
   private static final int GROUPS_PER_SLOT = 67;
 
   private final long[] keys = new long[GROUPS];
@@ -23,6 +29,7 @@ final class ArrivalMasks {
   private final int[] batchEnds = new int[GROUPS];
   private long newestSlot = -1;
 
+  /// Records the arrival of a data shred, and returns whether to wake the thread.
   Outcome add(ShredView shred) {
     int group = shred.index() / Integer.SIZE;
     long key = shred.slot() << Short.SIZE | group;
@@ -38,7 +45,7 @@ final class ArrivalMasks {
     boolean isNewSlot = shred.slot() > newestSlot;
     newestSlot = Math.max(newestSlot, shred.slot());
 
-    // The part of the shred's batch that lies in this group.
+    // Compute the mask of the shreds in this group that belong to the same batch as this shred.
     int upToEnd = (Integer.lowestOneBit(batchEnds[at] & -bit) << 1) - 1;
     int previousEnd = Integer.highestOneBit(batchEnds[at] & (bit - 1));
     int batch = previousEnd == 0 ? upToEnd : upToEnd & -(previousEnd << 1);

@@ -5,20 +5,22 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Receives entries while their slot is still arriving, on the thread of the [EntryStream].
+/// Receives the entries of a slot while its shreds are still arriving. All methods are called on
+/// the thread that runs [EntryStream#doWork].
 ///
-/// A slot ends with [#finished] or [#abandoned]. After that it can still be [#replaced], or be
-/// [#abandoned] because the finalized chain skips it.
+/// A slot ends with [#finished] or [#abandoned]. After that, [#replaced] can still be called for
+/// it, or [#abandoned] if the finalized chain skips it.
 public interface EntryListener {
   /// Called when the first data shred of a block arrives, including a block that replaces another.
   default void started(long slot, long parentSlot) {}
 
-  /// Called with a batch that holds no entries: a block marker, or bytes that cannot be parsed. An
-  /// `UpdateParent` is followed by [#voided]. A block with a `Refused` batch ends as a [#gap].
+  /// Called with a batch that holds no entries: a block marker, or bytes that cannot be parsed
+  /// (`Refused`). After an `UpdateParent` marker, [#voided] is called. A block with a `Refused`
+  /// batch is eventually abandoned and reported through [#gap].
   default void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {}
 
-  /// A batch of entries. Each is delivered once, as soon as it is complete, so batches may be out
-  /// of order.
+  /// Called with a batch of entries. Each batch is delivered once, as soon as it is complete, so
+  /// batches may be out of order.
   ///
   /// @param firstIndex the index of the batch's first data shred
   /// @param lastIndex the index of its last data shred
@@ -31,19 +33,21 @@ public interface EntryListener {
   /// must be discarded, and no more of them follow. Later batches may repeat their transactions.
   void voided(long slot, int beforeIndex);
 
-  /// Called when all batches were delivered. Those that were not voided make up the block.
+  /// Called when all batches of the slot have been delivered. The block consists of those that
+  /// [#voided] did not discard.
   ///
-  /// @param blockId the id in votes and certificates, if the block has one
+  /// @param blockId the ID by which votes and certificates refer to the block, if it has one
   void finished(long slot, Optional<Hash> blockId);
 
-  /// Called when the slot's batches must be discarded; no more follow.
+  /// Called when the listener must discard all batches of the slot. No more batches of it follow.
   void abandoned(long slot);
 
   /// Called when a block is finalized, normally after [#finished].
   default void finalized(long slot, Hash blockId) {}
 
-  /// Called with slots whose blocks are missing from the stream. A gap of the finalized chain is in
-  /// order with [#finalized]; a block that the stream itself loses is reported at once.
+  /// Called with a range of slots whose blocks are missing from the stream. A gap in the finalized
+  /// chain is reported in slot order, between the calls of [#finalized]. A block that the stream
+  /// itself loses is reported immediately.
   default void gap(ChainEntry.Gap gap) {}
 
   /// Called when validators chose another block for the slot, so that its batches must be

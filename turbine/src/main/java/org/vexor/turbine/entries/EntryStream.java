@@ -25,22 +25,22 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Passes each batch of entries to a listener as soon as its shreds are complete.
+/// Passes each batch of entries to a listener as soon as all its shreds have arrived.
 ///
-/// The verifying thread supplies shreds ([ShredSink]) and the outcome of their blocks
-/// ([BlockListener]). It only copies them into a ring buffer, and never blocks. The listener's
-/// thread does the rest in [#doWork]. If that falls behind and the ring is full, shreds are dropped
-/// and counted. Their block is then completed from the [Store], or reported as a gap.
+/// The thread that verifies shreds supplies them ([ShredSink]) and the outcome of their blocks
+/// ([BlockListener]). It only copies records into a ring buffer, and never blocks. The listener's
+/// thread assembles the batches in [#doWork]. If the ring is full, shreds are dropped and counted,
+/// and their block is later completed from the [Store] or reported as a gap.
 public final class EntryStream implements ShredSink, BlockListener {
-  /// Supplies the blocks of which the stream dropped shreds.
+  /// Reads blocks from the ledger, to replace shreds that the stream dropped.
   @FunctionalInterface
   public interface Store {
-    /// Reads a block as [StoredEntries#shreds] does, without blocking. The stream pauses until the
-    /// result is there, which must be an empty list after a failure.
+    /// Starts to read a block as [StoredEntries#shreds] does, without blocking. The stream pauses
+    /// until the future completes. After a failure, it must complete normally with an empty list.
     CompletableFuture<List<byte[]>> block(long slot);
   }
 
-  /// Two seconds of mainnet.
+  /// The size of the ring, which holds about two seconds of mainnet data shreds.
   private static final int RING_BYTES = 8 << 20;
 
   /// Shreds may fill only seven eighths of the ring; the rest is reserved for the control records
@@ -52,10 +52,12 @@ public final class EntryStream implements ShredSink, BlockListener {
   private static final int MAX_NOTICES = 65_536;
   private static final int DROP_TABLE_SIZE = 1_024;
 
-  /// How long the thread spins for the last data shred of an FEC set, since a wake-up takes longer
-  /// than processing the batch. It equals the interval between two shreds on mainnet.
+  /// How long the listener's thread spins while it waits for the last data shred of an FEC set,
+  /// because a wake-up takes longer than processing a batch. This is the interval between two
+  /// shreds on mainnet.
   private static final long SPIN_NS = TimeUnit.MICROSECONDS.toNanos(400);
 
+  // The record types.
   private static final int SHRED = 1;
   private static final int FINISHED = 2;
   private static final int ABANDONED = 3;
@@ -63,14 +65,15 @@ public final class EntryStream implements ShredSink, BlockListener {
   private static final int DROPPED = 5;
   private static final int LOST = 6;
 
-  // A record is its type followed by a shred, or by a slot, an argument and an optional block id.
+  // Offsets in a record, which starts with its type. A SHRED record continues with the shred. The
+  // others (control records) have a slot, an argument and an optional block ID.
   private static final int CONTENT = Long.BYTES;
   private static final int ARGUMENT = CONTENT + Long.BYTES;
   private static final int HAS_ID = ARGUMENT + Long.BYTES;
   private static final int ID = HAS_ID + 1;
   private static final int CONTROL_BYTES = ID + Hash.LENGTH;
 
-  /// An event of the finalized chain, which is due once `after` records have been consumed.
+  /// A finality event, whose action runs after `recordsBefore` records have been consumed.
   private record Notice(long after, Runnable action) {}
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
@@ -92,10 +95,11 @@ public final class EntryStream implements ShredSink, BlockListener {
   private final ShredView arriving = new ShredView();
   private final ArrivalMasks arrivals = new ArrivalMasks();
 
-  /// Direct-mapped set of the slots that have a `DROPPED` record.
+  /// A direct-mapped set of the slots for which a `DROPPED` record has been written.
   private final long[] slotsWithDrops = new long[DROP_TABLE_SIZE];
 
-  /// The slots whose control records did not fit; empty if `lastLost` is negative.
+  /// `firstLost` to `lastLost` is the range of slots whose control records did not fit into the
+  /// ring. The range is empty if `lastLost` is negative.
   private long firstLost = Long.MAX_VALUE;
 
   private long lastLost = -1;
@@ -110,13 +114,14 @@ public final class EntryStream implements ShredSink, BlockListener {
     this(listener, work -> {});
   }
 
-  /// @param thread runs [#doWork] whenever there may be work
+  /// Creates a stream that calls [#doWork] through `thread` whenever there may be work.
   public EntryStream(EntryListener listener, Executor thread) {
     this(listener, thread, Optional.empty());
   }
 
-  /// @param thread runs [#doWork] whenever there may be work
-  /// @param store empty to report every block with dropped shreds as a gap
+  /// Creates a stream that calls [#doWork] through `thread` whenever there may be work.
+  ///
+  /// @param store if empty, every block with dropped shreds is reported as a gap
   public EntryStream(EntryListener listener, Executor thread, Optional<Store> store) {
     this.listener = listener;
     this.thread = thread;
@@ -199,7 +204,8 @@ public final class EntryStream implements ShredSink, BlockListener {
     }
   }
 
-  /// Returns false while an earlier loss is unreported; no later record may precede it.
+  /// Writes a `LOST` record if control records were lost. Returns false if it does not fit either,
+  /// in which case no other record may be written.
   private boolean reportLost() {
     if (lastLost >= 0 && write(LOST, firstLost, lastLost, Optional.empty())) {
       firstLost = Long.MAX_VALUE;
@@ -225,13 +231,13 @@ public final class EntryStream implements ShredSink, BlockListener {
   }
 
   private void workOnce() {
-    isScheduled.set(false); // first, so that a record written from now on schedules another run
+    isScheduled.set(false); // reset first, so that a later record schedules another run
     int done = doWork();
     if (done < MAX_BATCH && isOneLeft.getAndSet(false)) {
       done = awaitWork();
     }
     if (done >= MAX_BATCH) {
-      schedule(); // reschedule instead of looping, so that the thread's other tasks can run
+      schedule(); // not a loop, so that the executor's other tasks can run
     }
   }
 
@@ -245,9 +251,9 @@ public final class EntryStream implements ShredSink, BlockListener {
     return done;
   }
 
-  /// Processes a bounded number of records, and calls the listener.
+  /// Processes a bounded number of records and finality events, and calls the listener.
   ///
-  /// @return their number; 0 if there are none, or while a block is read from the [Store]
+  /// @return the number processed; 0 if there are none, or while a block is read from the [Store]
   public int doWork() {
     int done = 0;
     while (!slots.isWaiting() && done < MAX_BATCH) {
@@ -264,19 +270,18 @@ public final class EntryStream implements ShredSink, BlockListener {
     return done;
   }
 
-  /// Reports a finalized block, without the checks of [#follow]. It is dropped if 65,536 are
-  /// queued. Thread-safe.
+  /// Queues a call of [EntryListener#finalized]. Unlike [#follow], this does not check that the
+  /// block was delivered. The call is dropped if 65,536 events are already queued. Thread-safe.
   public void finalized(BlockRef block) {
     notice(() -> listener.finalized(block.slot(), block.id()));
   }
 
-  /// Reports the next entry of the finalized chain, after its contents. Slots that it skips are
-  /// abandoned, and a block that cannot be delivered is reported as a gap. Thread-safe.
+  /// Queues the next entry of the finalized chain, which the listener receives after all shreds
+  /// accepted so far. Slots that the chain skips are abandoned, and a block that cannot be
+  /// delivered is reported as a gap. Thread-safe.
   public void follow(ChainEntry entry) {
-    notice(
-        () ->
-            slots.finalized(
-                entry)); // if the queue is full, the dropped entry is later reported as a gap
+    // If the queue is full, the dropped entry is later reported as a gap.
+    notice(() -> slots.finalized(entry));
   }
 
   private void notice(Runnable action) {
@@ -284,7 +289,8 @@ public final class EntryStream implements ShredSink, BlockListener {
     schedule();
   }
 
-  /// Whether the listener is falling behind, so that optional work should wait. Thread-safe.
+  /// Returns whether the listener is falling behind, so that optional work should wait.
+  /// Thread-safe.
   public boolean isCongested() {
     return backlog() > CONGESTED_SHREDS;
   }
@@ -326,7 +332,7 @@ public final class EntryStream implements ShredSink, BlockListener {
     slots.abandonAll();
   }
 
-  /// Shreds and ends of slots that did not fit into the ring. Thread-safe.
+  /// Returns how many shreds and control records did not fit into the ring. Thread-safe.
   public long dropped() {
     return dropped.getAcquire();
   }

@@ -15,16 +15,17 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Holds the data shreds of one slot until their batch is complete. Not thread-safe.
+/// Buffers the data shreds of one slot, and passes each entry batch to an [EntryListener] as soon
+/// as all its shreds are present. Not thread-safe.
 final class SlotBatches {
-  /// The last event that the listener received for the slot.
+  /// How the slot was closed, as reported to the listener.
   sealed interface Outcome {
-    /// The listener has the whole block. `blockId` is zero for a block without an id.
+    /// The listener has received the whole block. `blockId` is zero for a block without an ID.
     record Delivered(Hash blockId) implements Outcome {}
 
     record Abandoned() implements Outcome {}
 
-    /// Reported as a gap.
+    /// The slot was reported to the listener as a gap in the stream.
     record Lost() implements Outcome {}
   }
 
@@ -37,7 +38,7 @@ final class SlotBatches {
   private final long slot;
   private final EntryListener listener;
 
-  /// Recently used shred buffers, which are likely still in the CPU cache.
+  /// A stack of free shred buffers. The most recently used one is likely still in the CPU cache.
   private final ArrayDeque<byte[]> bufferPool;
 
   /// Shreds of incomplete batches, by index.
@@ -45,18 +46,25 @@ final class SlotBatches {
 
   private final BitSet received = new BitSet();
 
-  /// Indexes that end a batch.
+  /// The indexes of the shreds that end a batch.
   private final BitSet ends = new BitSet();
 
   private int heldBytes;
   private int emittedShreds;
+
+  /// The index of the last `UpdateParent` marker, which discards all batches before it, or 0.
   private int firstValidIndex;
+
+  /// The index of the first shred of the last batch that could not be parsed.
   private int lastUnreadableIndex = UNKNOWN;
+
   private int lastIndex = UNKNOWN;
   private Optional<Hash> blockId = Optional.empty();
   private @Nullable Outcome outcome;
 
-  /// @param bufferPool shared by all slots of a thread
+  /// Creates an open slot without shreds.
+  ///
+  /// @param bufferPool free shred buffers, shared by all slots that this thread handles
   SlotBatches(long slot, EntryListener listener, ArrayDeque<byte[]> bufferPool) {
     this.slot = slot;
     this.listener = listener;
@@ -82,7 +90,7 @@ final class SlotBatches {
     }
     emitIfComplete(index, deshredder, reader);
     if (shred.isDataComplete() && received.get(index + 1)) {
-      emitIfComplete(index + 1, deshredder, reader); // the next batch's start is known only now
+      emitIfComplete(index + 1, deshredder, reader); // only now is the next batch's start known
     }
     closeIfComplete();
   }
@@ -132,7 +140,8 @@ final class SlotBatches {
     }
   }
 
-  /// The assembler has the complete block. Its last shred may follow this call.
+  /// Records the index of the block's last shred and the block's ID, once the block assembler has
+  /// completed the block. The last shred may be added after this call.
   void finished(int last, Optional<Hash> id) {
     lastIndex = last;
     blockId = id;
@@ -160,13 +169,15 @@ final class SlotBatches {
     listener.abandoned(slot);
   }
 
-  /// Retracts the slot, and reports it as a gap.
+  /// Closes the slot, notifies the listener to discard its batches, and reports it as a gap.
   void lose(ChainEntry.Reason reason) {
     close(new Outcome.Lost());
     listener.abandoned(slot);
     listener.gap(new ChainEntry.Gap(slot, slot, reason));
   }
 
+  /// Closes the slot because the block with ID `replacementId` replaces it. The listener is
+  /// notified only if a batch has been completed.
   void replace(Hash by) {
     if (emittedShreds > 0) {
       listener.replaced(slot, by);
@@ -180,11 +191,12 @@ final class SlotBatches {
     heldBytes = 0;
   }
 
-  /// Null while the slot is open.
+  /// Returns how the slot was closed, or null while it is open.
   @Nullable Outcome outcome() {
     return outcome;
   }
 
+  /// Returns the size of the buffers that hold shreds of incomplete batches.
   int heldBytes() {
     return heldBytes;
   }

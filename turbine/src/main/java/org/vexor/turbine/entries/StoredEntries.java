@@ -17,11 +17,13 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.StoreContent;
 
-/// Reads the entries of a stored block, normally hashing one shred per FEC set.
+/// Reads the entries of a block from the ledger. It checks that the stored shreds form one block,
+/// which normally costs the Merkle root of one shred per FEC set.
 public final class StoredEntries {
   private StoredEntries() {}
 
-  /// Passes a block to a listener in order, from `started` to its last batch.
+  /// Calls [EntryListener#started], and then passes all batches of a stored block to the listener,
+  /// in order.
   ///
   /// @return false, without calling the listener, if shreds are missing or belong to different
   ///   blocks
@@ -44,7 +46,8 @@ public final class StoredEntries {
     return true;
   }
 
-  /// The data shreds of a block, in order; empty if some are missing or belong to different blocks.
+  /// Returns the data shreds of a block in index order, or an empty list if some are missing or
+  /// belong to different blocks.
   public static List<byte[]> shreds(StoreContent store, long slot) throws IOException {
     var view = new ShredView();
     NavigableMap<Integer, byte[]> shreds = new TreeMap<>();
@@ -62,7 +65,8 @@ public final class StoredEntries {
         : List.copyOf(shreds.values());
   }
 
-  /// The shreds of a FEC set share a Merkle root, and each set names the root of the one before.
+  /// Returns whether the shreds form one complete block: the shreds of each FEC set share a Merkle
+  /// root, each set chains to the root of the previous set, and the last shred ends the slot.
   private static boolean isOneBlock(Collection<byte[]> shreds, ShredView view) {
     var hasher = new MerkleHasher();
     byte[] root = new byte[ShredLayout.ROOT_BYTES];
@@ -76,7 +80,8 @@ public final class StoredEntries {
         hasher.root(view, root, 0);
         firstOfSet = shred;
       } else if (!Arrays.equals(shred, 0, Signature.LENGTH, firstOfSet, 0, Signature.LENGTH)) {
-        // A leader can sign one root twice, so another signature does not imply another set.
+        // A leader can sign the same root twice, so a different signature does not prove that the
+        // shred belongs to a different set. Compare the roots instead.
         byte[] other = new byte[ShredLayout.ROOT_BYTES];
         hasher.root(view, other, 0);
         if (!Arrays.equals(root, other)) {

@@ -20,10 +20,10 @@ import org.vexor.turbine.store.ChainEntry;
 /// The per-slot state of an [EntryStream]: the open slots, and the outcome that the listener
 /// received for each closed one. Not thread-safe.
 final class StreamedSlots {
-  /// Twice the number of open slots that a live assembler allows.
+  /// The maximum number of open slots: twice as many as the block assembler of a live node allows.
   private static final int MAX_OPEN = 256;
 
-  /// Limit for the shreds of incomplete batches.
+  /// The memory limit for the shreds of incomplete batches, over all slots.
   private static final long MAX_HELD_BYTES = 64L << 20;
 
   /// Closed slots are remembered this far behind the finalized slot, up to `MAX_CLOSED` in total.
@@ -44,9 +44,14 @@ final class StreamedSlots {
   private final NavigableMap<Long, SlotBatches.Outcome> closed = new TreeMap<>();
   private @Nullable Refill refill;
   private long heldBytes;
+
+  /// The slot at which the next entry of the finalized chain should start, or -1 before the first.
   private long nextSlot = -1;
 
-  /// @param onRefilled runs on any thread when [#isWaiting] may have become false
+  /// Creates the state of a stream without slots.
+  ///
+  /// @param onRefilled called, on an arbitrary thread, when a read from `store` completes, so that
+  ///   [#isWaiting] should be called again
   StreamedSlots(EntryListener listener, Optional<EntryStream.Store> store, Runnable onRefilled) {
     this.listener = listener;
     this.store = store;
@@ -67,7 +72,7 @@ final class StreamedSlots {
     }
   }
 
-  /// Returns null if the slot is closed.
+  /// Returns the state of a slot, and opens the slot if it is new. Returns null if it is closed.
   private @Nullable SlotBatches open(Long slotNumber, long parentSlot) {
     SlotBatches slot = open.get(slotNumber);
     if (slot == null && !closed.containsKey(slotNumber)) {
@@ -89,6 +94,8 @@ final class StreamedSlots {
     }
   }
 
+  /// Records that the block assembler has completed the slot. Shreds of it that were dropped are
+  /// then read from the store.
   void finish(long slotNumber, int lastIndex, Optional<Hash> blockId) {
     update(slotNumber, slot -> slot.finished(lastIndex, blockId));
     refillIfDue(slotNumber);
@@ -120,8 +127,9 @@ final class StreamedSlots {
     }
   }
 
-  /// Applies a finished read of the ledger, and returns whether one is still running. No other
-  /// method may be called meanwhile, so that the block or its gap precedes all later data.
+  /// Returns whether a read from the ledger is in progress. If the read has completed, processes
+  /// its shreds first. While this returns true no other method may be called, so that the listener
+  /// receives the block being read, or its gap, before any later data.
   boolean isWaiting() {
     Refill current = refill;
     if (current != null && current.shreds().isDone()) {
@@ -152,6 +160,8 @@ final class StreamedSlots {
     }
   }
 
+  /// Completes a change to `slot`: adds its buffered bytes back to `heldBytes`, and moves it to
+  /// `closed` if it now has an outcome.
   private void settle(long slotNumber, SlotBatches slot) {
     heldBytes += slot.heldBytes();
     SlotBatches.Outcome outcome = slot.outcome();
@@ -164,8 +174,8 @@ final class StreamedSlots {
     }
   }
 
-  /// Reports the next entry of the chain. A block that the listener has not received is read from
-  /// the store, or is a gap.
+  /// Reports the next entry of the finalized chain to the listener. A finalized block that the
+  /// listener has not received is read from the store or, failing that, reported as a gap.
   void finalized(ChainEntry entry) {
     if (nextSlot >= 0 && nextSlot < entry.firstSlot()) {
       lost(nextSlot, entry.firstSlot() - 1);
@@ -217,6 +227,7 @@ final class StreamedSlots {
     return closed.get(slotNumber) instanceof SlotBatches.Outcome.Lost;
   }
 
+  /// Marks a slot as abandoned, and notifies the listener if the slot was open or delivered.
   private void retract(long slotNumber) {
     if (closed.get(slotNumber) instanceof SlotBatches.Outcome.Delivered) {
       listener.abandoned(slotNumber);
@@ -225,7 +236,8 @@ final class StreamedSlots {
     closed.put(slotNumber, new SlotBatches.Outcome.Abandoned());
   }
 
-  /// Reports slots about which nothing reached this thread, not even their end.
+  /// Abandons the open slots from `first` to `last`, inclusive, and reports that range as a gap.
+  /// Used when the records for these slots were lost before they reached this thread.
   void lost(long first, long last) {
     new TreeSet<>(open.keySet()).subSet(first, true, last, true).forEach(this::abandon);
     listener.gap(new ChainEntry.Gap(first, last, ChainEntry.Reason.OVERLOADED));

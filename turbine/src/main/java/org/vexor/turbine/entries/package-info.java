@@ -1,14 +1,14 @@
-/// Emits each batch of entries as soon as its shreds are complete, before the block is.
+/// Emits each batch of entries as soon as all its shreds have arrived, without waiting for the rest
+/// of the block. Start with [EntryStream].
 ///
 /// ```
 /// verifying thread                          listener's thread
 /// shreds, blocks ─▶ EntryStream ─▶ ring ─▶ SlotBatches ─▶ EntryListener
 /// ```
 ///
-/// A slow listener never delays reception. Shreds that do not fit into the ring are read from the
-/// ledger later, or reported as a gap. Memory is bounded in slots and in bytes.
-///
-/// Entry type: [EntryStream].
+/// A slow listener never delays reception. Shreds that do not fit into the ring buffer are read
+/// from the ledger later, or reported as a gap. Both the number of open slots and their memory are
+/// bounded.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.turbine.entries;

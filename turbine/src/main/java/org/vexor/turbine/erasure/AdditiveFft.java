@@ -7,13 +7,15 @@ import static org.vexor.turbine.erasure.GaloisField.multiply;
 
 import java.util.Arrays;
 
-/// Encodes and recovers 32:32 sets with the additive FFT of Lin, Chung and Han, "Novel Polynomial
-/// Basis and Its Application to Reed-Solomon Erasure Codes" (2014). Encoding takes 129 row
-/// multiplications and recovery at most 482, where interpolation takes 1,024.
+/// Encodes and recovers FEC sets of 32 data and 32 coding shards with the additive FFT of Lin,
+/// Chung and Han, "Novel Polynomial Basis and Its Application to Reed-Solomon Erasure Codes"
+/// (2014). Encoding takes 129 row multiplications and recovery at most 482, whereas Lagrange
+/// interpolation takes 1,024. Not thread-safe.
 ///
-/// Row `x` holds the values of the set's polynomial `f` at the field element `x`. The transform
-/// converts values to coefficients in a basis of products of `W(k)`: the polynomial that is 0 at
-/// the elements below `2^k` and 1 at `2^k`. Not thread-safe.
+/// A row is the bytes of one shard. Each byte position is a separate polynomial `f` over GF(2^8),
+/// and row `x` holds the value `f(x)`. The inverse transform converts these values to coefficients
+/// in a basis of products of the polynomials `W(k)`, where `W(k)` is 0 at the field elements below
+/// `2^k` and 1 at `2^k`. The forward transform converts them back.
 final class AdditiveFft {
   static final int DATA = 32;
   static final int POINTS = 2 * DATA;
@@ -21,14 +23,15 @@ final class AdditiveFft {
   private static final int LEVELS = 6;
   private static final long CODE_ROWS = -1L << DATA;
 
-  /// `W(k)` at each point.
+  /// `TWIDDLES[k][x]` is the value of `W(k)` at `x`.
   private static final int[][] TWIDDLES = new int[LEVELS][POINTS];
 
   /// The formal derivative of `W(k)`, which is a constant.
   private static final int[] DERIVATIVES = new int[LEVELS];
 
   static {
-    // The unnormalized polynomials satisfy s(k+1) = s(k) * (s(k) + s(k)(2^k)), with s(0) = x.
+    // W(k) is s(k) divided by its value at 2^k, where s(0) = x and s(k+1) = s(k) * (s(k) +
+    // s(k)(2^k)). `values` holds s(level) at each point.
     int[] values = new int[POINTS];
     Arrays.setAll(values, x -> x);
     int derivative = 1;
@@ -48,22 +51,25 @@ final class AdditiveFft {
   private final byte[][] rows;
   private final int[] logLocator = new int[POINTS];
 
-  /// @param rows at least [#POINTS] rows; their arrays may change places
+  /// Creates a transform that works in place on `rows`.
+  ///
+  /// @param rows at least [#POINTS] rows; the transform may swap elements of this array
   AdditiveFft(GaloisKernel kernel, byte[][] rows) {
     this.kernel = kernel;
     this.rows = rows;
   }
 
-  /// Computes the rows whose bits are clear in `known`, and leaves the others undefined.
+  /// Computes the missing rows from the present ones. The content of the present rows is undefined
+  /// afterwards.
   ///
-  /// @param known exactly [#DATA] bits
+  /// @param known bit `x` is set if row `x` is present; exactly [#DATA] bits must be set
   void recover(long known) {
     if (known == ~CODE_ROWS) {
       encode();
       return;
     }
-    // With L the polynomial whose roots are the unknown points, f * L is known everywhere, and
-    // f = (f * L)' / L' at those roots.
+    // Let L be the locator polynomial, whose roots are the missing points. Then f * L is known at
+    // every point, and at a missing point f equals the quotient of derivatives (f * L)' / L'.
     evaluateLocator(~known);
     for (int x = 0; x < POINTS; x++) {
       if ((known >>> x & 1) != 0) {
@@ -91,7 +97,8 @@ final class AdditiveFft {
     toValues(DATA, LEVELS - 2, CODE_ROWS);
   }
 
-  /// Computes the logarithm of `L'` at the roots, and of `L` at the other points.
+  /// Fills `logLocator`. With `L` the polynomial whose roots are the bits set in `roots`, it gets
+  /// the logarithm of the derivative `L'` at those roots, and that of `L` at the other points.
   private void evaluateLocator(long roots) {
     for (int x = 0; x < POINTS; x++) {
       int sum = 0;
@@ -102,7 +109,8 @@ final class AdditiveFft {
     }
   }
 
-  /// The inverse transform of the `2 << level` rows from `first`, skipping blocks of zeros.
+  /// Applies the inverse transform to the `2 << level` rows that start at `first`. Skips ranges
+  /// without a bit in `nonzeroMask`, because their rows are all zero.
   private void toCoefficients(int first, int level, long nonzero) {
     if (level < 0 || !intersects(nonzero, first, level)) {
       return;
@@ -120,7 +128,8 @@ final class AdditiveFft {
     }
   }
 
-  /// The transform of the `2 << level` rows from `first`, skipping blocks that are not wanted.
+  /// Applies the forward transform to the `2 << level` rows that start at `first`. Skips ranges
+  /// without a bit in `outputMask`, because their values are not needed.
   private void toValues(int first, int level, long wanted) {
     if (level < 0 || !intersects(wanted, first, level)) {
       return;
@@ -138,7 +147,8 @@ final class AdditiveFft {
     toValues(first + half, level - 1, wanted);
   }
 
-  /// Adds the derivative in place. The polynomial itself may stay: it is zero at the roots.
+  /// Adds the formal derivative of the polynomial `f * L` to its coefficients, in place. The sum
+  /// serves as the derivative, because `f * L` itself is zero at the points to be recovered.
   private void addDerivative() {
     for (int x = 0; x < POINTS; x++) {
       for (int clear = ~x & (POINTS - 1); clear != 0; clear &= clear - 1) {

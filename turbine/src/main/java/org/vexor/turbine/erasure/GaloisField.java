@@ -30,7 +30,7 @@ final class GaloisField {
     return LOG[value] & 0xff;
   }
 
-  /// Returns 2 to a power in 0..254.
+  /// Returns the generator, 2, raised to `power` in the field. `power` must be in 0..254.
   static int exp(int power) {
     return EXP[power] & 0xff;
   }

@@ -2,37 +2,39 @@ package org.vexor.turbine.erasure;
 
 import org.vexor.solana.vector.VectorModule;
 
-/// GF(2^8) arithmetic on rows, which are arrays of [#ROW_BYTES]. Factors are 0..255.
-/// Implementations are stateless.
+/// Element-wise GF(2^8) arithmetic on rows, which are arrays of [#ROW_BYTES] bytes. Factors are in
+/// 0..255. Implementations are stateless.
 interface GaloisKernel {
-  /// Holds the shard of any 32:32 set, and is a multiple of every vector size.
+  /// The length of a row. It is large enough for one shard of an FEC set with 32 data and 32 coding
+  /// shreds, and is a multiple of every SIMD vector size.
   int ROW_BYTES = 1024;
 
-  /// The name shown in reports.
+  /// Returns the name of this kernel, for reports.
   String name();
 
-  /// `a += b`
+  /// Computes `a += b`.
   void add(byte[] a, byte[] b);
 
-  /// `a *= factor`
+  /// Computes `a *= factor`.
   void multiply(byte[] a, int factor);
 
-  /// `a += factor * b`
+  /// Computes `a += factor * b`.
   void multiplyAdd(byte[] a, byte[] b, int factor);
 
-  /// `a += factor * b`, then `b += a`
+  /// Computes the FFT butterfly: `a += factor * b`, then `b += a`.
   void butterfly(byte[] a, byte[] b, int factor);
 
-  /// `b += a`, then `a += factor * b`
+  /// Reverses [#butterfly]: computes `b += a`, then `a += factor * b`.
   void inverseButterfly(byte[] a, byte[] b, int factor);
 
-  /// The fastest kernel that this JVM can run.
+  /// Returns the fastest kernel that this JVM can run.
   static GaloisKernel best() {
     if (!VectorModule.isUsable()) {
       return new ScalarKernel();
     }
     try {
-      // By reflection, so that no other class needs the incubator module to link.
+      // Load VectorKernel by reflection, so that no other class depends on the optional module
+      // jdk.incubator.vector.
       return (GaloisKernel)
           Class.forName("org.vexor.turbine.erasure.VectorKernel")
               .getDeclaredMethod("preferred")

@@ -6,13 +6,14 @@ import static org.vexor.turbine.erasure.GaloisField.log;
 
 import java.util.Arrays;
 
-/// Computes the Lagrange coefficients that give a polynomial's values at the missing shards' points
-/// from those at the present ones: `c(y, x) = A(y) / ((y - x) A'(x))`, where `A(t)` is the product
-/// of all `t - x`.
+/// Computes the Lagrange coefficients with which missing Reed-Solomon shards are recovered from
+/// present ones. Shard `x` is the value of a polynomial over GF(2^8) at the point `x`. The
+/// coefficient of the present point `x` for the missing point `y` is `A(y) / ((y - x) A'(x))`,
+/// where `A(t)` is the product of `t - x` over all present points.
 ///
-/// Only the last erasure pattern is cached, which is the one that an encoder repeats. Random losses
-/// rarely repeat one of the 10^18 patterns of 32 in 64, and the coefficients cost only 1/14 of the
-/// multiplication that follows.
+/// Only the coefficients for the last erasure pattern are cached, which helps an encoder because it
+/// always uses the same pattern. A larger cache would not help a decoder: there are 10^18 ways to
+/// lose 32 of 64 shards, and computing the coefficients takes only 1/14 as long as applying them.
 final class Interpolation {
   private final int[] from = new int[ReedSolomon.MAX_DATA];
   private final int[] to = new int[ReedSolomon.MAX_SHARDS];
@@ -54,7 +55,7 @@ final class Interpolation {
       for (int i = 0; i < fromCount; i++) {
         sum += log(point ^ from[i]);
       }
-      int logProduct = sum % ORDER + 2 * ORDER; // keeps the differences below non-negative
+      int logProduct = sum % ORDER + 2 * ORDER; // 2 * ORDER keeps logQuotient non-negative
       for (int i = 0; i < fromCount; i++) {
         int logQuotient = logProduct - log(point ^ from[i]) - logDerivative[i];
         coefficients[row * fromCount + i] = (byte) exp(logQuotient % ORDER);

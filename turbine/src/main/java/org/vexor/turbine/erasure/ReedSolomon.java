@@ -4,8 +4,8 @@ import static org.vexor.turbine.erasure.GaloisKernel.ROW_BYTES;
 
 import java.util.Arrays;
 
-/// Encoder and decoder of FEC sets of up to 67 data and 67 coding shards. Not thread-safe.
-/// Allocates nothing after construction.
+/// A Reed-Solomon encoder and decoder for FEC sets of up to 67 data and 67 coding shards. Not
+/// thread-safe. Allocates nothing after construction.
 public final class ReedSolomon {
   /// The maximum number of data shards. Current clusters use 32; old ones used up to 67.
   public static final int MAX_DATA = 67;
@@ -24,7 +24,8 @@ public final class ReedSolomon {
   private int inputCount;
   private int outputCount;
 
-  /// Creates a codec with the fastest kernel that this JVM can run.
+  /// Creates a codec with the fastest implementation of GF(2^8) arithmetic (the kernel) that this
+  /// JVM can run.
   public ReedSolomon() {
     this(GaloisKernel.best());
   }
@@ -34,7 +35,7 @@ public final class ReedSolomon {
     fft = new AdditiveFft(kernel, rows);
   }
 
-  /// The kernel's name for reports, such as "scalar" or "vector, 256 bits".
+  /// Returns the kernel's name for reports, such as "scalar" or "vector, 256 bits".
   public String kernelName() {
     return kernel.name();
   }
@@ -51,7 +52,8 @@ public final class ReedSolomon {
       return false;
     }
     for (int offset = 0; offset < length && outputCount > 0; offset += ROW_BYTES) {
-      // Columns are independent, so stale bytes after `bytes` do not affect the result.
+      // Each byte position is coded independently, so stale data in the rows beyond `chunkBytes`
+      // does not affect the result.
       int bytes = Math.min(ROW_BYTES, length - offset);
       for (int i = 0; i < inputCount; i++) {
         shards.read(inputs[i], offset, rows[inputs[i]], bytes);

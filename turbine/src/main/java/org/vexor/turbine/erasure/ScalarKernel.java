@@ -1,6 +1,6 @@
 package org.vexor.turbine.erasure;
 
-/// Multiplies one byte at a time by table lookup. Runs on any JVM.
+/// A [GaloisKernel] that multiplies one byte at a time by table lookup. Runs on any JVM.
 final class ScalarKernel implements GaloisKernel {
   private static final byte[][] PRODUCTS = new byte[256][256];
 

@@ -6,22 +6,25 @@ import static jdk.incubator.vector.VectorOperators.XOR;
 import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.VectorSpecies;
 
-/// Multiplies by looking up the products of each byte's two nibbles with a vector shuffle.
+/// A [GaloisKernel] that uses the Vector API. It multiplies a byte by a factor by looking up the
+/// products of the byte's low and high nibbles with vector shuffles, and adding them.
 ///
-/// `selectFrom` wraps its indexes, and the tables repeat every 16 bytes, so the nibbles need no
-/// mask. Each loop spells out the product, because a helper that C2 does not inline would box its
-/// vectors. There is a subclass per width because C2 needs the species to be a constant.
+/// `selectFrom` wraps its indexes, and the lookup tables repeat every 16 bytes, so the nibbles need
+/// not be masked. The multiplication is duplicated in each loop, because vectors passed to a helper
+/// method are allocated on the heap if HotSpot's C2 compiler does not inline it. There is a
+/// subclass per vector width because C2 needs the species to be a constant.
 abstract class VectorKernel implements GaloisKernel {
   private static final int MAX_VECTOR_BYTES = 64;
   private static final byte[] LOW_PRODUCTS = nibbleProducts(0);
   private static final byte[] HIGH_PRODUCTS = nibbleProducts(4);
 
-  /// The kernel with the widest vectors that HotSpot prefers on this CPU.
+  /// Returns the kernel for the vector width that HotSpot prefers on this CPU.
   static GaloisKernel preferred() {
     return of(ByteVector.SPECIES_PREFERRED.vectorBitSize());
   }
 
-  /// The widest kernel of at most `bits`. A width that the CPU lacks is correct but very slow.
+  /// Returns the kernel with the widest vectors of at most `bits` bits. A width that the CPU does
+  /// not support gives correct results, but is very slow.
   static GaloisKernel of(int bits) {
     if (bits >= 512) {
       return new Bits512();

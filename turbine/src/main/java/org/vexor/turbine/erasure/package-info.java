@@ -1,12 +1,15 @@
 /// Reed-Solomon coding over GF(2^8) for Solana's FEC sets. Start with [ReedSolomon].
 ///
-/// The code is the systematic one of Agave's `reed-solomon-erasure` crate: shard r is the value at
-/// the field element r of the polynomial of degree below k whose values at 0..k-1 are the data
-/// shards. `AdditiveFft` encodes and recovers the 32:32 sets of current clusters; other geometries
-/// use Lagrange `Interpolation`. Both run on a scalar or vector `GaloisKernel`, with equal results.
+/// The code is the systematic code of the `reed-solomon-erasure` crate that Agave uses. The k data
+/// shards are the values of a polynomial of degree below k at the field elements 0..k-1, and the
+/// coding shards are its values at the elements that follow.
 ///
-/// Only `VectorKernel` needs the module `jdk.incubator.vector`, and it is loaded only where that is
-/// available. Instances are not thread-safe.
+/// `AdditiveFft` encodes and recovers sets of 32 data and 32 coding shards, which current clusters
+/// use. Other sizes use Lagrange `Interpolation`. Both run on a scalar or a vector `GaloisKernel`,
+/// with equal results.
+///
+/// Only `VectorKernel` needs the module `jdk.incubator.vector`, and it is loaded only if that
+/// module is available. Instances are not thread-safe.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.turbine.erasure;

@@ -7,13 +7,13 @@ import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
-/// An FEC set that is being collected, which then holds its data shreds until its slot is closed.
-/// [FecSets] creates, fills and recycles it on one thread. It must not be used after
-/// [FecSets#release].
+/// The shreds of one forward error correction (FEC) set. Once the set is complete, it keeps only
+/// its data shreds. [FecSets] creates, fills and recycles instances on one thread. An instance must
+/// not be used after [FecSets#release].
 ///
-/// A set is identified by its Merkle root, which fixes the content of every leaf: a second shred
-/// with the same root and position is a duplicate, even if it carries another valid signature.
-/// Recovered shreds get the signature of the first shred.
+/// A set is identified by its Merkle root, which determines the content of every shred in it. A
+/// second shred with the same root and position is therefore a duplicate, even if it carries
+/// another valid signature. Recovered shreds get the signature of the first shred received.
 public final class FecSet {
   /// The state of a set.
   public enum State {
@@ -45,17 +45,19 @@ public final class FecSet {
   final byte[] signature = new byte[SIGNATURE_BYTES];
   final byte[] chainedRoot = new byte[ROOT_BYTES];
 
-  /// Leaf hashes from verification and from proofs, so that recovery need not compute them again.
+  /// The Merkle leaf hashes already known from signature verification and from Merkle proofs, so
+  /// that recovery need not compute them again.
   final LeafHashes leaves = new LeafHashes();
 
-  /// The data and coding shreds that were received.
+  /// The positions of the data shreds, and below of the coding shreds, that were received.
   final ShredBits receivedData = new ShredBits();
 
   final ShredBits receivedCode = new ShredBits();
 
-  /// The data shreds in the slab, whether received or recovered.
+  /// The positions of the data shreds in `dataSlab`, whether received or recovered.
   final ShredBits data = new ShredBits();
 
+  // A slab is a pooled array that stores shreds in fixed-size rows, one row per position.
   byte[] dataSlab = EMPTY;
   byte[] codeSlab = EMPTY;
   long slot;
@@ -67,7 +69,10 @@ public final class FecSet {
   int dataCount;
   int codeCount;
   int firstCodeIndex;
+
+  /// Whether Reed-Solomon recovery has run and succeeded.
   boolean rebuilt;
+
   State state = State.COLLECTING;
   DiscardReason discardReason = DiscardReason.NONE;
 
@@ -135,8 +140,8 @@ public final class FecSet {
         : position < codeCount && !receivedCode.has(position);
   }
 
-  /// Records the arrival of a late shred: one that [#isRecovered] and has the signature and variant
-  /// of this set. Reads only the headers, because the recovered copy is the one in use.
+  /// Marks a shred as received if it [#isRecovered] and has the signature and variant of this set.
+  /// Reads only the headers: the payload is not needed, because the recovered copy is kept.
   ///
   /// @return false, with nothing changed, for any other shred
   public boolean acceptLate(ShredView shred) {
@@ -184,7 +189,8 @@ public final class FecSet {
     return receivedCode.has(shred.position()) ? ShredFate.DUPLICATE : ShredFate.KEPT;
   }
 
-  /// Records the set's properties from a shred that passed [#check].
+  /// Copies the properties that all shreds of a set share, such as the root and the shred counts,
+  /// from a shred that passed [#check].
   void adopt(ShredView shred, byte[] shredRoot, int rootOffset) {
     if (isEmpty()) {
       System.arraycopy(shredRoot, rootOffset, root, 0, ROOT_BYTES);
@@ -302,8 +308,8 @@ public final class FecSet {
     return dataCount;
   }
 
-  /// Returns whether the data shred at position `position` is present, whether received or
-  /// recovered.
+  /// Returns whether the data shred at this zero-based position in the set is present, whether
+  /// received or recovered.
   public boolean hasData(int position) {
     return data.has(position);
   }
@@ -313,7 +319,7 @@ public final class FecSet {
     return dataSlab;
   }
 
-  /// Returns the offset in [#dataBytes] of the data shred at position `position`.
+  /// Returns the offset in [#dataBytes] of the data shred at this position in the set.
   public int dataOffset(int position) {
     return rowOffset(position);
   }

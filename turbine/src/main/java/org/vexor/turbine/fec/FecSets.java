@@ -6,29 +6,34 @@ import java.util.ArrayDeque;
 import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.shred.ShredView;
 
-/// Creates, fills, recovers and recycles [FecSet]s. A set with N data shreds is recovered as soon
-/// as any N of its shreds have arrived. Not thread-safe.
+/// Creates, fills, recovers and recycles [FecSet]s. Not thread-safe. In a set whose leader created
+/// N data shreds, the missing shreds are recovered as soon as N distinct shreds have arrived,
+/// counting both data and coding shreds.
 ///
-/// A collecting set holds up to two pooled slabs of 39,296 bytes, each taken with its first shred.
-/// A complete set keeps only the data slab.
+/// Shreds are stored in slabs, which are pooled arrays of 39,296 bytes. A set takes one slab when
+/// its first data shred arrives, and another when its first coding shred arrives. A complete set
+/// keeps only the data slab.
 public final class FecSets {
   /// The FEC set sizes that are accepted.
   public enum Geometry {
     /// 32 data and 32 coding shreds, the only size that current clusters accept (SIMD-0317).
     LIVE,
-    /// Any size that the coding shreds declare, up to 67:67, as in old captures.
+    /// Any size that the coding shreds declare, up to 67 data and 67 coding shreds, as found in old
+    /// captures.
     ANY
   }
 
   /// When missing coding shreds are recovered.
   public enum CodeRebuild {
-    /// Only if data shreds are missing too, because verifying their recovery needs all leaves.
+    /// Only if data shreds are missing too. The coding shreds are then needed to check the
+    /// recovered data shreds against the Merkle root.
     WITH_MISSING_DATA,
     /// Even if all data shreds were received, so that all 64 shreds of each set are available.
     ALWAYS
   }
 
-  /// The number of free slabs to pool: enough for the collecting sets of one large mainnet slot.
+  /// The maximum number of free slabs, and of free sets, that are pooled. It is enough for the
+  /// incomplete sets of one large mainnet slot.
   private static final int FREE_SLABS = 128;
 
   private final Geometry geometry;
@@ -81,12 +86,12 @@ public final class FecSets {
     releaseCode(set);
   }
 
-  /// Offers a parsed shred with the set's slot and FEC set index. The shred is copied if it is
-  /// needed.
+  /// Offers a parsed shred to `set`, whose slot and FEC set index the shred must have. The shred is
+  /// copied if it is needed. The set may become complete or discarded as a result.
   ///
-  /// @param root the shred's 32-byte Merkle root at `rootOffset`. The caller has verified its
-  ///   signature, if the leader is known
-  /// @return the shred's fate. The set may have become complete or discarded
+  /// @param root holds the shred's 32-byte Merkle root at `rootOffset`. The caller has verified the
+  ///   leader's signature of that root, if the leader is known
+  /// @return whether the shred was kept, or why it was not
   public ShredFate offer(FecSet set, ShredView shred, byte[] root, int rootOffset) {
     return offer(set, shred, root, rootOffset, FecSet.EMPTY);
   }

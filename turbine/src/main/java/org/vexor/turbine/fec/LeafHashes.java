@@ -2,8 +2,8 @@ package org.vexor.turbine.fec;
 
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 
-/// The known hashes of the first 64 Merkle leaves of an FEC set, truncated to the 20 bytes that
-/// inner nodes are computed from.
+/// Caches the hashes of the first 64 Merkle leaves of an FEC set. Each is truncated to 20 bytes,
+/// because the inner nodes of the tree use only those.
 final class LeafHashes {
   private final byte[] hashes = new byte[Long.SIZE * PROOF_ENTRY_BYTES];
   private long known;

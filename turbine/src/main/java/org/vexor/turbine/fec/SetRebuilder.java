@@ -36,8 +36,10 @@ final class SetRebuilder {
     return reedSolomon.kernelName();
   }
 
-  /// Recovers into the set's slabs, which must both be allocated. Requires at least `dataCount`
-  /// shreds.
+  /// Recovers the missing shreds into the set's data and coding buffers, which must both be
+  /// allocated. At least `set.dataCount` shreds must have been received.
+  ///
+  /// @return [DiscardReason#NONE] on success, or else why the set is invalid
   DiscardReason rebuild(FecSet set) {
     int count = set.dataCount + set.codeCount;
     shards.reset(set.dataCount, set.codeCount);
@@ -82,8 +84,8 @@ final class SetRebuilder {
       System.arraycopy(set.chainedRoot, 0, bytes, base + bodyEnd(variant), ROOT_BYTES);
     }
     if (ShredLayout.isResigned(variant)) {
-      // The retransmitter signature is not covered by the leader's. Like Agave, copy it from a
-      // received shred.
+      // The leader's signature does not cover the retransmitter signature, and it cannot be
+      // recovered. As Agave does, copy it from a received shred.
       int donor =
           set.receivedData.first() >= 0
               ? set.receivedData.first()
@@ -127,7 +129,8 @@ final class SetRebuilder {
     return DiscardReason.NONE;
   }
 
-  /// A leader can sign arbitrary parity, so a recovered shred is validated like a received one.
+  /// Returns whether a recovered data shred is well-formed and belongs to the set. This check is
+  /// needed because a leader can sign coding shreds that decode to arbitrary bytes.
   private boolean isValid(FecSet set, int position) {
     int length = shredBytes(set.dataVariant);
     if (view.parse(set.dataSlab, FecSet.rowOffset(position), length) != ShredRefusal.NONE

@@ -25,6 +25,7 @@ final class SlabPool {
     free = new ArrayDeque<>(maxFree);
   }
 
+  /// Returns a slab with space for at least `rows` shreds. Its content is undefined.
   byte[] take(int rows) {
     byte[] slab;
     if (rows > SET_SHREDS) {
@@ -44,6 +45,7 @@ final class SlabPool {
     }
   }
 
+  /// Returns the total size of the slabs that were taken and not yet released.
   long usedBytes() {
     return usedBytes;
   }

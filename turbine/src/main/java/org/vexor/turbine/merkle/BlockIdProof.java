@@ -13,7 +13,7 @@ public final class BlockIdProof {
   private final MerkleHasher hasher = new MerkleHasher();
   private final byte[] node = new byte[ROOT_BYTES];
 
-  /// Returns whether the proof shows that a block has this parent and this number of FEC sets.
+  /// Returns whether the proof shows that the block `blockId` has this parent and `sets` FEC sets.
   public boolean isParent(
       Hash blockId, long parentSlot, Hash parentBlockId, int sets, byte[] proof) {
     byte[] parent = BlockIdTree.parent(parentSlot, parentBlockId, sets);
@@ -21,10 +21,11 @@ public final class BlockIdProof {
     return verify(blockId, sets, sets, proof);
   }
 
-  /// Returns whether the proof shows that the Merkle root of a block's FEC set starts with these 20
-  /// bytes.
+  /// Returns whether the proof shows that an FEC set of the block `blockId` has this Merkle root.
   ///
+  /// @param set the zero-based position of the set among the block's FEC sets
   /// @param sets the block's number of FEC sets, as verified by [#isParent]
+  /// @param root the set's Merkle root, of which only the first 20 bytes are checked
   public boolean isSet(Hash blockId, int set, int sets, byte[] root, byte[] proof) {
     System.arraycopy(root, 0, node, 0, PROOF_ENTRY_BYTES);
     return verify(blockId, set, sets, proof);

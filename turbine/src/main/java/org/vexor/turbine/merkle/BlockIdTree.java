@@ -7,25 +7,27 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import org.vexor.solana.Hash;
 
-/// The Merkle tree whose root is an Alpenglow block's ID. Its leaves are the roots of the block's
-/// FEC sets, followed by the parent. Reusable; not thread-safe.
+/// The Merkle tree whose root is the ID of a block under Alpenglow consensus. Its leaves are the
+/// Merkle roots of the block's FEC sets, followed by one leaf that identifies the parent block.
+/// Reusable; not thread-safe.
 ///
-/// Votes, certificates and repair identify a block by this ID. The ID of a Tower block is the root
-/// of its last FEC set. Source: Agave, ledger/src/blockstore.rs.
+/// Votes, certificates and repair identify a block by this ID. Under the older Tower consensus, the
+/// ID is instead the root of the block's last FEC set. Source: Agave, ledger/src/blockstore.rs.
 public final class BlockIdTree {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// Parent slot, parent block id, number of sets.
+  /// The size of the data that is hashed into the last leaf: the parent's slot, the parent's block
+  /// ID, and this block's number of FEC sets.
   private static final int PARENT_BYTES = Long.BYTES + Hash.LENGTH + Integer.BYTES;
 
   private final MerkleHasher hasher = new MerkleHasher();
   private final MerkleTree tree;
   private int sets;
 
-  /// @param maxSets the maximum number of FEC sets per block
+  /// Creates a tree for blocks of at most `maxSets` FEC sets.
   public BlockIdTree(int maxSets) {
     tree = new MerkleTree(hasher, maxSets + 1);
   }
@@ -42,7 +44,7 @@ public final class BlockIdTree {
 
   /// Builds the tree and returns the block ID. Proofs are available until [#clear].
   ///
-  /// @param parentSlot the parent slot, after any `UpdateParent`
+  /// @param parentSlot the parent slot, as changed by an `UpdateParent` marker if the block has one
   /// @throws IllegalArgumentException if there are no sets, or more than `maxSets`
   public Hash blockId(long parentSlot, Hash parentBlockId) {
     if (sets == 0) {
@@ -54,7 +56,7 @@ public final class BlockIdTree {
     return Hash.of(tree.bytes(), tree.rootAt());
   }
 
-  /// Returns the preimage of the last leaf.
+  /// Returns the bytes that are hashed into the last leaf.
   static byte[] parent(long slot, Hash blockId, int sets) {
     byte[] parent = new byte[PARENT_BYTES];
     LONG.set(parent, 0, slot);

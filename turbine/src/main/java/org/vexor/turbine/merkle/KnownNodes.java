@@ -7,12 +7,13 @@ import static org.vexor.turbine.shred.ShredLayout.SET_PROOF_ENTRIES;
 import java.util.Arrays;
 import org.vexor.turbine.shred.ShredView;
 
-/// A cache of the verified Merkle nodes of one 32:32 FEC set, which shortens the verification of
-/// its later shreds.
+/// A cache of the verified Merkle nodes of one FEC set with 32 data and 32 coding shreds, which
+/// shortens the verification of the set's later shreds.
 ///
-/// A verified shred reveals the nodes on its path and their siblings. The next shred is hashed only
-/// up to the first known node, and the rest of its proof is compared with the cache. That is as
-/// strict as hashing to the root, because all siblings above a known node are known too.
+/// Verifying a shred verifies the nodes on its path to the root, and their siblings. The next shred
+/// is hashed only up to the first cached node, and the rest of its proof is compared with the
+/// cache. That is as strict as hashing to the root, because the siblings on the path above a cached
+/// node are cached too.
 ///
 /// Nodes are stored in heap order: 1 is the root, and the children of n are 2n and 2n+1. Reusable;
 /// not thread-safe.
@@ -23,7 +24,7 @@ public final class KnownNodes {
   private final byte[] nodes = new byte[2 * LEAVES * PROOF_ENTRY_BYTES];
   private final byte[] path = new byte[(SET_PROOF_ENTRIES + 1) * ROOT_BYTES];
   private final byte[] root = new byte[ROOT_BYTES];
-  // Bit n of the two words is set if node n is known.
+  // A 128-bit set in which bit n is set if node n is cached.
   private long knownLow;
   private long knownHigh;
 
@@ -31,8 +32,8 @@ public final class KnownNodes {
     this.hasher = hasher;
   }
 
-  /// Resets the cache to the root and the nodes of this shred. The caller must verify the root's
-  /// signature, and discard the cache if that fails.
+  /// Clears the cache, computes the Merkle root from this shred, and caches the shred's nodes. The
+  /// caller must verify the root's signature, and must not use the cache if that fails.
   public void begin(ShredView shred) {
     knownLow = 0;
     knownHigh = 0;
@@ -51,8 +52,8 @@ public final class KnownNodes {
     System.arraycopy(path, 0, target, 0, ROOT_BYTES);
   }
 
-  /// Returns whether the shred hashes to the root, and caches its nodes if so. Requires the proof
-  /// length of a 32:32 set.
+  /// Returns whether the shred hashes to [#root()], and caches its nodes if so. The shred's proof
+  /// must have six entries.
   public boolean accepts(ShredView shred) {
     int position = LEAVES + shred.leafIndex();
     int level = climb(position, shred);
@@ -67,7 +68,8 @@ public final class KnownNodes {
     return same;
   }
 
-  /// Hashes from the leaf up to the first known node or the root, and returns that level.
+  /// Hashes from the leaf up to the first cached node or the root, and returns the level reached,
+  /// where the leaf is level 0. Stores the hash of each level in `path`.
   private int climb(int position, ShredView shred) {
     int proofAt = shred.base() + shred.proofOffset();
     byte[] bytes = shred.bytes();

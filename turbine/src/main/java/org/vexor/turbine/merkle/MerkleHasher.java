@@ -11,8 +11,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.vexor.turbine.shred.ShredView;
 
-/// Computes the leaf, node and root hashes of a shred's Merkle tree into the caller's arrays. Not
-/// thread-safe. Does not allocate.
+/// Computes the leaf, node and root hashes of the Merkle tree over an FEC set's shreds. Each method
+/// writes its hash to `out` at `outOffset`. Not thread-safe. Does not allocate.
 public final class MerkleHasher {
   private static final byte[] LEAF_PREFIX =
       "\0SOLANA_MERKLE_SHREDS_LEAF".getBytes(StandardCharsets.US_ASCII);
@@ -35,7 +35,8 @@ public final class MerkleHasher {
     }
   }
 
-  /// Writes the 32-byte leaf hash of a Merkle shred, over its bytes from the variant to the proof.
+  /// Writes the 32-byte leaf hash of a Merkle shred. The hash covers the shred from its variant
+  /// byte up to, but not including, its proof.
   public void leaf(ShredView shred, byte[] out, int at) {
     leaf(
         shred.bytes(),
@@ -68,8 +69,8 @@ public final class MerkleHasher {
     digest(out, at);
   }
 
-  /// Writes the 32-byte root that a Merkle shred's leaf and proof hash to. Parsing has checked that
-  /// the proof is long enough for the leaf index.
+  /// Writes the 32-byte Merkle root that results from a shred's leaf hash and proof. The shred must
+  /// have been parsed successfully, which ensures that the proof is long enough.
   public void root(ShredView shred, byte[] out, int at) {
     leaf(shred, out, at);
     climb(
@@ -81,9 +82,10 @@ public final class MerkleHasher {
         at);
   }
 
-  /// Replaces the node at `out[at]` with its ancestor `levels` levels up.
+  /// Replaces the node hash at `outOffset` in `out` with that of its ancestor `levels` levels up,
+  /// taking the sibling of each level from `proof`.
   ///
-  /// @param index the node's index within its level; an even one is a left child
+  /// @param index the node's index within its level; an even index is a left child
   void climb(int index, byte[] proof, int proofAt, int levels, byte[] out, int at) {
     for (int level = 0; level < levels; level++) {
       int sibling = proofAt + level * PROOF_ENTRY_BYTES;

@@ -3,15 +3,16 @@ package org.vexor.turbine.merkle;
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 
-/// A complete Merkle tree, for creating or recovering shreds: write the leaves, call [#build], then
-/// read the root and the proofs. Reusable; not thread-safe. Allocates only at construction.
+/// A Merkle tree that holds all its nodes, for creating or recovering shreds. Write the leaves,
+/// call [#build], and then read the root and the proofs. Reusable; not thread-safe. Allocates only
+/// at construction.
 public final class MerkleTree {
   private final MerkleHasher hasher;
   private final int maxLeaves;
   private final byte[] nodes;
   private int leaves;
 
-  /// @param maxLeaves the maximum number of leaves, at least 1
+  /// Creates a tree with space for `maxLeaves` leaves, which must be at least 1.
   public MerkleTree(MerkleHasher hasher, int maxLeaves) {
     this.hasher = hasher;
     this.maxLeaves = maxLeaves;
@@ -37,6 +38,7 @@ public final class MerkleTree {
     return nodes;
   }
 
+  /// Returns the offset in [#bytes] of the leaf with this index.
   public int leafAt(int index) {
     return index * ROOT_BYTES;
   }

@@ -18,16 +18,18 @@ import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Fetches one block by its id: first its parent and FEC set count, then each set's root, then the
-/// set's shreds. Every response must have a Merkle proof that leads to the id. Not thread-safe.
+/// Fetches one block by its block ID. It requests the block's parent and FEC set count first, then
+/// the Merkle root of each FEC set, and then that set's data shreds. Each response is accepted only
+/// if its Merkle proof ties it to the block ID. Not thread-safe.
 final class BlockFetch {
   private static final int MAX_SETS = ShredFilter.DEFAULT_INDEX_LIMIT / SET_SHREDS;
   private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final byte[] MISSING = {};
 
-  /// One request.
+  /// A part of the block that one request fetches.
   ///
-  /// @param index of a data shred; for a set's root, that of its first shred
+  /// @param index the index of the requested data shred or, for the root of an FEC set, of the
+  ///   set's first data shred
   record Part(BlockRef block, RepairRequest.Kind kind, int index) {}
 
   private final BlockRef block;
@@ -36,13 +38,14 @@ final class BlockFetch {
   private final ShredView view = new ShredView();
   private final byte[] root = new byte[Hash.LENGTH];
 
-  /// An empty array marks a missing element.
+  /// The Merkle root of each FEC set and, below, each data shred. An element is an empty array
+  /// until it is received. Both arrays are empty until the number of FEC sets is known.
   private byte[][] roots = {};
 
   private byte[][] shreds = {};
 
-  /// The time of the last request, by shred index. A set's first index also stands for its root,
-  /// and index 0 initially for the parent.
+  /// The time of the last request for each data shred. Requests for an FEC set's root use the
+  /// element of the set's first shred, and requests for the parent use element 0.
   private long[] requestedNs = new long[1];
 
   private int missingShreds;
@@ -52,7 +55,8 @@ final class BlockFetch {
     requestedNs[0] = nowNs - RETRY_NS;
   }
 
-  /// The next request; empty while all missing parts await a response.
+  /// Returns the next part to request, and records it as requested. Returns empty if all missing
+  /// parts have been requested recently.
   Optional<Part> next(long nowNs) {
     for (int i = 0; i < requestedNs.length; i++) {
       if (nowNs - requestedNs[i] >= RETRY_NS) {
@@ -80,9 +84,10 @@ final class BlockFetch {
         : Optional.empty();
   }
 
-  /// Verifies and stores a response, without its nonce.
+  /// Verifies and stores the response to a request for `part`.
   ///
-  /// @return whether it matches the request and has a valid proof
+  /// @param response the response packet without its trailing nonce
+  /// @return whether the response matches the request and has a valid proof
   boolean accept(Part part, byte[] response, long nowNs) {
     ByteBuffer in = ByteBuffer.wrap(response).order(ByteOrder.LITTLE_ENDIAN);
     try {
@@ -93,10 +98,11 @@ final class BlockFetch {
         case SHRED, HIGHEST, ORPHAN -> false;
       };
     } catch (BufferUnderflowException e) {
-      return false; // truncated
+      return false; // the response is truncated
     }
   }
 
+  /// Handles the response with the block's parent and FEC set count, whose type tag is 0.
   private boolean acceptParent(ByteBuffer in, long nowNs) {
     int tag = in.getInt();
     int sets = in.getInt();
@@ -121,6 +127,7 @@ final class BlockFetch {
     return isValid;
   }
 
+  /// Handles the response with the first 20 bytes of an FEC set's root, whose type tag is 1.
   private boolean acceptRoot(int index, ByteBuffer in, long nowNs) {
     int tag = in.getInt();
     byte[] start = bytes(in, PROOF_ENTRY_BYTES);
@@ -162,7 +169,7 @@ final class BlockFetch {
     return bytes;
   }
 
-  /// All data shreds of the block; empty while some are missing.
+  /// Returns all data shreds of the block, or empty while some are missing.
   Optional<List<byte[]>> completeShreds() {
     return roots.length > 0 && missingShreds == 0 ? Optional.of(List.of(shreds)) : Optional.empty();
   }

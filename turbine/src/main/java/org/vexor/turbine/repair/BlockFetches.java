@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.vexor.solana.certificate.BlockRef;
 
-/// The blocks that are being fetched by their ids. Not thread-safe.
+/// Manages the blocks that are being fetched from repair peers by block ID, and delivers each
+/// completed block to the [RepairDesk]. Not thread-safe.
 final class BlockFetches {
   private static final int MAX_FETCHES = 8;
 
@@ -22,8 +23,11 @@ final class BlockFetches {
     this.desk = desk;
   }
 
-  /// Starts fetching these blocks in order, at most [#MAX_FETCHES] at once, and cancels the fetches
-  /// of all others.
+  /// Sets the blocks to fetch, and cancels the fetches of all others. Fetches start in the given
+  /// order, at most [#MAX_FETCHES] at a time.
+  ///
+  /// @param forReceiver the blocks that the shred receiver needs
+  /// @param damaged the blocks whose copy in the ledger is damaged
   void setWanted(Set<BlockRef> forReceiver, List<BlockRef> damaged, long nowNs) {
     damagedBlocks = damaged;
     Set<BlockRef> wanted = new LinkedHashSet<>(forReceiver);
@@ -41,7 +45,7 @@ final class BlockFetches {
     return fetches.isEmpty();
   }
 
-  /// The next part of a block to request.
+  /// Returns the next part of a block to request, if one is due.
   Optional<BlockFetch.Part> next(long nowNs) {
     for (BlockFetch fetch : fetches.values()) {
       Optional<BlockFetch.Part> part = fetch.next(nowNs);
@@ -52,7 +56,7 @@ final class BlockFetches {
     return Optional.empty();
   }
 
-  /// Adds a response, and returns whether it was verified to be the requested part.
+  /// Handles a response, and returns whether it is a valid response for `part`.
   boolean accept(BlockFetch.Part part, byte[] response, long nowNs) {
     BlockFetch fetch = fetches.get(part.block());
     if (fetch == null || !fetch.accept(part, response, nowNs)) {

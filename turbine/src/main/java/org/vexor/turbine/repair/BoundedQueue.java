@@ -13,7 +13,7 @@ final class BoundedQueue<T> {
     free = new AtomicInteger(capacity);
   }
 
-  /// Returns false if the queue is full.
+  /// Appends an element, or returns false if the queue is full.
   boolean offer(T element) {
     if (free.decrementAndGet() < 0) {
       free.incrementAndGet();
@@ -22,7 +22,7 @@ final class BoundedQueue<T> {
     return elements.add(element);
   }
 
-  /// The oldest element; null if the queue is empty.
+  /// Removes and returns the oldest element, or returns null if the queue is empty.
   @Nullable T poll() {
     T element = elements.poll();
     if (element != null) {
@@ -31,7 +31,7 @@ final class BoundedQueue<T> {
     return element;
   }
 
-  /// Free capacity.
+  /// Returns the number of elements that can still be added.
   int remaining() {
     return free.get();
   }

@@ -22,14 +22,16 @@ import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.SuspectSlots;
 
-/// Checks a store's [SuspectSlots] against its finalized chain, and fetches damaged blocks from
-/// peers by their ids. The id proves a block's content, so its leader schedule is not needed. An
-/// agent for a thread that may wait for the disk; the counters are thread-safe.
+/// Repairs damaged blocks in the ledger. For each slot in [SuspectSlots], it checks that the stored
+/// shreds form the finalized block, and otherwise fetches that block from peers by its ID. The ID
+/// authenticates the block's content, so no leader schedule is needed.
+///
+/// Run this agent on a thread that may block on disk I/O. The counters are thread-safe.
 public final class LedgerRepair implements Agent {
   private static final System.Logger LOG = System.getLogger(LedgerRepair.class.getName());
 
-  /// Half of the repair client's limit on concurrent fetches, so that the live chain is not
-  /// delayed.
+  /// The maximum number of blocks fetched at once. It is half of the repair client's limit, so that
+  /// fetches for current slots are not delayed.
   private static final int MAX_FETCHES = 4;
 
   private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -37,7 +39,8 @@ public final class LedgerRepair implements Agent {
 
   private static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(2);
 
-  /// The timeout for fetching a block. It allows for the discovery of peers after a start.
+  /// The timeout for fetching a block. It is long enough for a node that has just started to
+  /// discover peers.
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
   private final StoreContent content;
@@ -54,9 +57,12 @@ public final class LedgerRepair implements Agent {
   private long nextCheckNs;
   private long nextPollNs;
 
+  /// Creates the agent.
+  ///
+  /// @param content the ledger to check
   /// @param store receives the shreds of repaired blocks
-  /// @param desk empty if the node does not repair; damage is then only reported
-  /// @param clockNs monotonic nanoseconds
+  /// @param desk the connection to the repair client; if empty, damage is only logged and counted
+  /// @param clockNs a monotonic clock in nanoseconds
   public LedgerRepair(
       StoreContent content, ShredSink store, Optional<RepairDesk> desk, LongSupplier clockNs) {
     this.content = content;
@@ -68,7 +74,8 @@ public final class LedgerRepair implements Agent {
     publish();
   }
 
-  /// The parent of a block; empty unless exactly that block is stored completely.
+  /// Returns the parent of a block, or empty unless the stored shreds of its slot form exactly that
+  /// block.
   ///
   /// @throws UncheckedIOException if the store cannot be read
   public static Optional<BlockRef> parentOf(StoreContent content, BlockRef block) {
@@ -111,15 +118,15 @@ public final class LedgerRepair implements Agent {
         giveUp(suspect.getAsLong(), "cannot be read: " + e.getMessage());
       } finally {
         publish();
-        content
-            .suspects()
-            .remove(suspect.getAsLong()); // removed last, since the check may add the slot again
+        // Remove the slot only now, because reading it in check() may add it again.
+        content.suspects().remove(suspect.getAsLong());
       }
     }
     publish();
     return 0;
   }
 
+  /// Passes the blocks being fetched to the repair client, and marks their slots as under repair.
   private void publish() {
     if (desk.isPresent()) {
       desk.get().wantForLedger(List.copyOf(deadlinesNs.keySet()));
@@ -154,6 +161,7 @@ public final class LedgerRepair implements Agent {
     }
   }
 
+  /// Counts a failed repair, and logs it if the count is a power of two.
   private void giveUp(long slot, String reason) {
     if (Long.bitCount(lost.incrementAndGet()) == 1) {
       LOG.log(
@@ -164,18 +172,18 @@ public final class LedgerRepair implements Agent {
     }
   }
 
-  /// Blocks the agent's thread until the next duty cycle is due.
+  /// Parks the calling thread until [#doWork] should be called again.
   public void await() {
     boolean isIdle = deadlinesNs.isEmpty() && content.suspects().last().isEmpty();
     LockSupport.parkNanos(isIdle ? POLL_NS / 4 : CHECK_NS);
   }
 
-  /// Damaged blocks that were fetched again.
+  /// Returns the number of damaged blocks that were fetched again.
   public long repaired() {
     return repaired.get();
   }
 
-  /// The number of times that a damaged block could not be fetched.
+  /// Returns the number of times that a damaged block could not be repaired.
   public long lost() {
     return lost.get();
   }

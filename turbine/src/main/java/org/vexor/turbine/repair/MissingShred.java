@@ -1,7 +1,7 @@
 package org.vexor.turbine.repair;
 
-/// A data shred to request.
+/// A data shred to request from a repair peer.
 ///
-/// @param orLater whether to request the slot's highest shred from this index on, because its last
-///   index is unknown
+/// @param orLater if true, the slot's last index is unknown, and the request is for the highest
+///   shred that the peer has, provided that its index is at least `index`
 public record MissingShred(long slot, int index, boolean orLater) {}

@@ -6,17 +6,20 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Requests that await a response, by nonce. Bounded by the request rate. Not thread-safe.
+/// Tracks the repair requests that await a response, by nonce. Its size is bounded by the request
+/// rate limit, because requests expire. Not thread-safe.
 final class OutstandingRequests {
-  /// A response is still accepted after its timeout, up to this age.
+  /// A response that arrives after its request timed out is still accepted until the request
+  /// reaches this age.
   private static final long MAX_AGE_NS = TimeUnit.SECONDS.toNanos(2);
 
-  /// What a request is for.
+  /// Handles the outcome of a request.
   interface Purpose {
-    /// Takes a response without its nonce, and returns whether it matches the request.
+    /// Handles a response, given without its nonce, and returns whether it matches the request.
     boolean accept(byte[] response, long nowNs);
 
-    /// Whether a timeout counts against the peer; false if the requested shred may not exist.
+    /// Returns whether a timeout counts as the peer's failure. It does not if the requested shred
+    /// may not exist.
     default boolean expectsResponse() {
       return false;
     }
@@ -53,7 +56,8 @@ final class OutstandingRequests {
     inFlight++;
   }
 
-  /// Returns whether the response matches a request.
+  /// Passes a response to the request with this nonce, and returns whether that request accepted
+  /// it.
   boolean respond(int nonce, byte[] response, long nowNs) {
     Request request = byNonce.get(nonce);
     if (request == null || !request.purpose.accept(response, nowNs)) {
@@ -65,7 +69,8 @@ final class OutstandingRequests {
     return true;
   }
 
-  /// Handles a ping from a peer, which has then probably dropped the requests in flight.
+  /// Handles a ping from a peer. A peer that pings has probably dropped the requests sent to it, so
+  /// they no longer count as in flight.
   void pinged(WarmPeer peer, long nowNs) {
     for (Request request : byNonce.values()) {
       if (request.peer == peer) {
@@ -79,7 +84,8 @@ final class OutstandingRequests {
     }
   }
 
-  /// Returns how many requests timed out.
+  /// Ends the requests whose deadline has passed, and returns how many of them count as a timeout
+  /// of their peer.
   int expire(long nowNs) {
     int expired = 0;
     while (!byDeadline.isEmpty() && nowNs - byDeadline.element().deadlineNs >= 0) {
@@ -96,6 +102,7 @@ final class OutstandingRequests {
     return expired;
   }
 
+  /// Stops counting a request as in flight. Returns false if that had already happened.
   private boolean settle(Request request) {
     if (request.isSettled) {
       return false;

@@ -9,7 +9,8 @@ import org.vexor.base.BoundedMaps;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// Tracks which requesters have proved their address by answering a ping. Not thread-safe.
+/// Tracks which senders of repair requests have proved that they own their address, by answering a
+/// ping with a pong. Not thread-safe.
 ///
 /// A ping token is a keyed hash of the requester and the time, so no state is kept for requesters
 /// that never respond.
@@ -17,15 +18,16 @@ final class PingCache {
   private static final int CAPACITY = 65_536;
   private static final long VALID_NS = TimeUnit.SECONDS.toNanos(1280);
 
-  /// From this age on, responses are accompanied by a new ping.
+  /// Once a requester's last pong is this old, its requests trigger a new ping.
   private static final long RENEW_NS = VALID_NS / 2;
 
-  /// A token is valid in the period of its creation and in the next.
+  /// Time is divided into periods of this length. A token is valid in the period of its creation
+  /// and in the next one.
   private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int SECRET_BYTES = 32;
 
-  /// An identity at an address.
+  /// The sender of a request: a node identity together with its source address.
   record Requester(Pubkey identity, Endpoint address) {}
 
   private final byte[] secret = new byte[SECRET_BYTES];
@@ -35,10 +37,12 @@ final class PingCache {
     new SecureRandom().nextBytes(secret);
   }
 
+  /// Returns whether the requester's last pong is still valid, so that its requests may be served.
   boolean isVerified(Requester requester, long nowNs) {
     return isYounger(requester, nowNs, VALID_NS);
   }
 
+  /// Returns whether the requester's last pong is so recent that no new ping is due.
   boolean isFresh(Requester requester, long nowNs) {
     return isYounger(requester, nowNs, RENEW_NS);
   }
@@ -48,7 +52,7 @@ final class PingCache {
     return since != null && nowNs - since < ageNs;
   }
 
-  /// The 32-byte token for a ping sent now.
+  /// Returns the 32-byte token for a ping sent now.
   byte[] token(Requester requester, long nowNs) {
     return tokenOf(requester, Math.floorDiv(nowNs, PERIOD_NS));
   }
@@ -61,16 +65,17 @@ final class PingCache {
     return RepairPackets.sha256().digest(in.array());
   }
 
-  /// Whether a pong's hash answers a recent ping. Much cheaper than checking its signature.
+  /// Returns whether the hash in a pong answers a recent ping. This is much cheaper than verifying
+  /// the pong's signature, so do it first.
   boolean expects(Requester requester, byte[] hash, long nowNs) {
     long period = Math.floorDiv(nowNs, PERIOD_NS);
     return Arrays.equals(hash, RepairPackets.pongHash(tokenOf(requester, period), 0))
         || Arrays.equals(hash, RepairPackets.pongHash(tokenOf(requester, period - 1), 0));
   }
 
-  /// Records an expected pong with a valid signature.
+  /// Records a pong that passed [#expects] and has a valid signature.
   void recordPong(Requester requester, long nowNs) {
-    pongNs.remove(requester); // reinserted, so that it is evicted last
+    pongNs.remove(requester); // so that put() moves it to the end of the eviction order
     pongNs.put(requester, nowNs);
   }
 }

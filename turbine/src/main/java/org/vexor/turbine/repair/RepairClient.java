@@ -23,16 +23,17 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.SignatureVerifier;
 
-/// Requests missing shreds from peers, within rate limits, and hands the responses to a receiver.
-/// An agent that drives and closes its engine; the counters are thread-safe.
+/// Requests missing shreds from peers, within rate limits, and passes the responses to the shred
+/// receiver through a [RepairDesk]. This agent polls and closes the packet engine that it is given.
+/// The counters are thread-safe.
 public final class RepairClient implements Agent {
-  /// Six times mainnet's rate of data shreds.
+  /// The total request rate limit, which is six times the rate of data shreds on mainnet.
   private static final int REQUESTS_PER_SECOND = 16_000;
 
   private static final int BURST = 256;
 
-  /// Backlog requests pause at this many requests in flight, so that a slow link or host limits
-  /// their rate.
+  /// Requests for older slots (the backlog) pause while this many requests are in flight, so that
+  /// their rate adapts to a slow link or host.
   private static final int BACKLOG_IN_FLIGHT = 1_536;
 
   private static final long PACING_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -43,11 +44,12 @@ public final class RepairClient implements Agent {
 
   /// The client's dependencies.
   ///
-  /// @param signer of this node's identity, used only on the client's thread
-  /// @param peers the current repair peers; called once a second
-  /// @param clockNs monotonic nanoseconds
-  /// @param unixMs Unix time in milliseconds; peers reject requests that are ten minutes off
-  /// @param wanted certified blocks to fetch by id; called once a second
+  /// @param signer signs with this node's identity; used only on the client's thread
+  /// @param peers supplies the current repair peers; called once a second
+  /// @param clockNs a monotonic clock in nanoseconds
+  /// @param unixMs Unix time in milliseconds; peers reject requests whose timestamp is off by more
+  ///   than ten minutes
+  /// @param wanted supplies the certified blocks to fetch by ID; called once a second
   public record Wiring(
       PacketEngine engine,
       PortOptions port,
@@ -140,7 +142,7 @@ public final class RepairClient implements Agent {
     return work;
   }
 
-  /// How long the caller may wait in the engine after a duty cycle without work.
+  /// Returns how long the caller may block in the engine after [#doWork] found no work.
   public long idleNs() {
     boolean hasRequests =
         nextUrgent < plan.urgent().size()
@@ -152,7 +154,8 @@ public final class RepairClient implements Agent {
         : Math.max(1, nextRoundNs - wiring.clockNs().getAsLong());
   }
 
-  /// Drains the port, so that responses that waited during a pause do not count as timeouts.
+  /// Receives the queued packets. This precedes the timeout check, so that responses that arrived
+  /// while this thread was paused do not count as timeouts.
   private int receiveAll() {
     int work = 0;
     int batch;
@@ -179,11 +182,8 @@ public final class RepairClient implements Agent {
     }
     shreds.prune(now);
     List<BlockRef> wanted = List.copyOf(wiring.wanted().get());
-    wantedInBothRounds =
-        wanted.stream()
-            .filter(wantedLastRound::contains)
-            .toList(); // only blocks that are still wanted after a round; most arrive through
-    // turbine before that
+    // Fetch only blocks that were also needed a second ago. Most arrive over Turbine by then.
+    wantedInBothRounds = wanted.stream().filter(wantedLastRound::contains).toList();
     wantedLastRound = wanted;
     updateBlocks(now);
   }
@@ -194,7 +194,8 @@ public final class RepairClient implements Agent {
     blocks.setWanted(wanted, wiring.desk().wantedForLedger(), now);
   }
 
-  /// Returns false if a rate limit was reached.
+  /// Sends the plan's urgent requests, then the individually queued ones. Returns false if a rate
+  /// limit was reached.
   private boolean requestUrgent(long now) {
     for (; nextUrgent < plan.urgent().size(); nextUrgent++) {
       if (!shreds.request(plan.urgent().get(nextUrgent), 1, now)) {
@@ -266,7 +267,7 @@ public final class RepairClient implements Agent {
     outstanding.add(nonce, peer, purpose, now);
   }
 
-  /// A request that the port refuses times out like a lost one.
+  /// Sends a packet. If the port rejects it, the request times out as if it had been lost.
   private void send(byte[] packet, WarmPeer peer) {
     if (!port.send(MemorySegment.ofArray(packet), 0, packet.length, peer.contact().repair())) {
       dropped.incrementAndGet();
@@ -312,7 +313,7 @@ public final class RepairClient implements Agent {
     wiring.engine().close();
   }
 
-  /// Requests one shred. Thread-safe.
+  /// Queues a request for one shred. Thread-safe.
   ///
   /// @return false if the queue is full
   public boolean request(MissingShred shred) {
@@ -324,33 +325,33 @@ public final class RepairClient implements Agent {
     return "repair";
   }
 
-  /// Requests sent. Thread-safe.
+  /// Returns the number of requests sent. Thread-safe.
   public long asked() {
     return asked.get();
   }
 
-  /// Shreds received and passed to the receiver. Thread-safe.
+  /// Returns the number of shreds received and passed to the receiver. Thread-safe.
   public long answered() {
     return answered.get();
   }
 
-  /// Known repair peers. Thread-safe.
+  /// Returns the number of known repair peers. Thread-safe.
   public int peers() {
     return peerCount;
   }
 
-  /// Peers in use that currently respond. Thread-safe.
+  /// Returns how many of the peers in use currently respond. Thread-safe.
   public int responsivePeers() {
     return responsiveCount;
   }
 
-  /// Requests for a specific shred that timed out. Thread-safe.
+  /// Returns the number of requests for a specific shred that timed out. Thread-safe.
   public long timeouts() {
     return timeouts.get();
   }
 
-  /// Packets that could not be sent, matched no request or found the receiver's queue full.
-  /// Thread-safe.
+  /// Returns the number of packets that could not be sent, matched no request, or were dropped
+  /// because the receiver's queue was full. Thread-safe.
   public long dropped() {
     return dropped.get();
   }

@@ -6,10 +6,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.certificate.BlockRef;
 
-/// The thread-safe exchange between a receiver and its [RepairClient]: plans one way, repaired
-/// shreds the other. Neither side blocks; a shred that does not fit is requested again.
+/// The queues between a shred receiver and its [RepairClient]. The receiver publishes what is
+/// missing, and the client returns repaired shreds and blocks. Thread-safe; neither side blocks. A
+/// shred that is dropped because its queue is full is requested again.
 public final class RepairDesk {
-  /// More shreds than can be in flight.
+  /// The capacity of the shred queues, which exceeds the number of requests that can be in flight.
   private static final int SHRED_CAPACITY = 4096;
 
   private static final int BLOCK_CAPACITY = 16;
@@ -33,7 +34,7 @@ public final class RepairDesk {
     }
   }
 
-  /// The plan published since the last call, if any.
+  /// Returns the latest plan if one was published since the last call, or else null.
   @Nullable RepairPlan nextPlan() {
     return plan.getAndSet(null);
   }
@@ -43,6 +44,7 @@ public final class RepairDesk {
     wakeReceiver = wakeup;
   }
 
+  /// Sets how to wake the client when there is something to request.
   void onPlan(Runnable wakeup) {
     wakeClient = wakeup;
   }
@@ -51,12 +53,13 @@ public final class RepairDesk {
     wakeReceiver.run();
   }
 
-  /// Applies back pressure: only live slots are repaired while `congested`, which is called on the
-  /// client's thread, returns true.
+  /// Sets the back pressure signal. While `congested` returns true, only urgent requests are sent,
+  /// and those for older slots wait. It is called on the client's thread.
   public void pauseBacklogWhile(BooleanSupplier congested) {
     isCongested = congested;
   }
 
+  /// Returns whether the receiver keeps up well enough for older slots to be requested.
   boolean acceptsBacklog() {
     return repaired.remaining() > SHRED_CAPACITY * 3 / 4 && !isCongested.getAsBoolean();
   }
@@ -70,22 +73,23 @@ public final class RepairDesk {
     return isQueued;
   }
 
-  /// The next missing shred; null if the queue is empty.
+  /// Returns the next shred queued by [#report], or null if there is none.
   @Nullable MissingShred nextMissing() {
     return missing.poll();
   }
 
-  /// Queues a repaired shred; false if the queue is full.
+  /// Queues a repaired shred, or returns false if the queue is full.
   boolean deliver(byte[] shred) {
     return repaired.offer(shred);
   }
 
-  /// Queues a block that was fetched by its id; false if the queue is full.
+  /// Queues a block that was fetched by its ID, or returns false if the queue is full.
   boolean deliver(RepairedBlock block, boolean isForLedger) {
     return (isForLedger ? ledgerBlocks : blocks).offer(block);
   }
 
-  /// Sets the blocks to fetch for the ledger instead of the receiver.
+  /// Sets the damaged ledger blocks to fetch. They are delivered to [#nextForLedger], not to the
+  /// receiver.
   void wantForLedger(List<BlockRef> wanted) {
     wantedForLedger = wanted;
   }
@@ -98,12 +102,12 @@ public final class RepairDesk {
     return ledgerBlocks.poll();
   }
 
-  /// The next block that was fetched by its id; null if the queue is empty.
+  /// Returns the next block that was fetched by its ID, or null if there is none.
   public @Nullable RepairedBlock nextBlock() {
     return blocks.poll();
   }
 
-  /// The next repaired shred; null if the queue is empty.
+  /// Returns the next repaired shred, or null if there is none.
   public byte @Nullable [] nextRepaired() {
     return repaired.poll();
   }

@@ -13,14 +13,17 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.SignatureVerifier;
 
-/// Encodes and verifies repair requests, pings and pongs. Not thread-safe; a shred request is valid
-/// until the next call.
+/// Encodes and verifies repair requests, pings and pongs. Not thread-safe. The packets have these
+/// little-endian layouts, with sizes in bytes:
 ///
 /// ```
 /// request   u32 tag | signature 64 | sender 32 | recipient 32 | u64 unix ms | u32 nonce | u64 slot | u64 index
 /// ping      u32 0   | sender 32 | token 32 | signature 64 of the token
-/// pong      u32 7   | sender 32 | SHA-256("SOLANA_PING_PONG" | token) | signature 64 of that
+/// pong      u32 7   | sender 32 | hash 32 | signature 64 of the hash
 /// ```
+///
+/// The hash is the SHA-256 of "SOLANA_PING_PONG" followed by the token. In a ping or pong, the
+/// sender is at offset 4, the token or hash at 36, and the signature at 68.
 final class RepairPackets {
   static final int REQUEST_BYTES = 160;
   static final int PING_BYTES = 132;
@@ -29,7 +32,8 @@ final class RepairPackets {
   private static final int HIGHEST_SHRED = 9;
   private static final int PONG = 7;
 
-  /// The tag of a ping that replaces the response to a block id request.
+  /// The tag of a ping that is sent instead of the response to a request for a block's parent or
+  /// for the root of an FEC set.
   private static final int BLOCK_PING = 2;
 
   private static final int SIGNATURE_AT = 4;
@@ -44,14 +48,14 @@ final class RepairPackets {
   private final Ed25519Signer signer;
   private final byte[] packet = new byte[REQUEST_BYTES];
 
-  /// The request without its signature, which is what is signed.
+  /// A buffer for the bytes that are signed: the request without its signature field.
   private final byte[] signed = new byte[REQUEST_BYTES - Signature.LENGTH];
 
   RepairPackets(Ed25519Signer signer) {
     this.signer = signer;
   }
 
-  /// A request of [#REQUEST_BYTES].
+  /// Returns a signed request for a shred. The array is reused by the next call on this object.
   byte[] request(MissingShred shred, Pubkey recipient, long unixMs, int nonce) {
     INT.set(packet, 0, shred.orLater() ? HIGHEST_SHRED : SHRED);
     signer.publicKey().copyTo(packet, SIGNED_FROM);
@@ -66,7 +70,7 @@ final class RepairPackets {
     return packet;
   }
 
-  /// A request for a part of a block, in a new array.
+  /// Returns a signed request for a part of a block, in a new array.
   byte[] request(BlockFetch.Part part, Pubkey recipient, long unixMs, int nonce) {
     byte[] request = part.kind().packet();
     ByteBuffer out = ByteBuffer.wrap(request).order(ByteOrder.LITTLE_ENDIAN);
@@ -82,7 +86,7 @@ final class RepairPackets {
     return request;
   }
 
-  /// Whether the bytes are a ping from that node with a valid signature.
+  /// Returns whether the bytes are a ping from the node `from` with a valid signature.
   static boolean isPing(byte[] bytes, Pubkey from, SignatureVerifier verifier) {
     return bytes.length == PING_BYTES
         && ((int) INT.get(bytes, 0) == 0 || (int) INT.get(bytes, 0) == BLOCK_PING)
@@ -90,7 +94,7 @@ final class RepairPackets {
         && verifier.verify(bytes, 36, 32, bytes, 68, bytes, 4);
   }
 
-  /// The pong for a ping, [#PING_BYTES] long.
+  /// Returns the signed pong that answers a ping.
   byte[] pong(byte[] ping) {
     INT.set(packet, 0, PONG);
     signer.publicKey().copyTo(packet, 4);
@@ -99,7 +103,7 @@ final class RepairPackets {
     return Arrays.copyOf(packet, PING_BYTES);
   }
 
-  /// A ping, [#PING_BYTES] long.
+  /// Returns a signed ping.
   ///
   /// @param tag see [RepairRequest.Kind#pingTag]
   byte[] ping(int tag, byte[] token) {
@@ -110,14 +114,14 @@ final class RepairPackets {
     return Arrays.copyOf(packet, PING_BYTES);
   }
 
-  /// Whether the bytes are a pong with a valid signature of its sender.
+  /// Returns whether the bytes are a pong with a valid signature of its sender.
   static boolean isPong(byte[] bytes, SignatureVerifier verifier) {
     return bytes.length == PING_BYTES
         && (int) INT.get(bytes, 0) == PONG
         && verifier.verify(bytes, 36, 32, bytes, 68, bytes, 4);
   }
 
-  /// Whether a request is signed by its sender.
+  /// Returns whether a request has a valid signature of its sender.
   static boolean isSigned(byte[] request, SignatureVerifier verifier) {
     byte[] message = signed(request);
     return verifier.verify(message, 0, message.length, request, SIGNATURE_AT, request, SIGNED_FROM);
@@ -130,7 +134,7 @@ final class RepairPackets {
     return message;
   }
 
-  /// The hash that the pong for this token must contain.
+  /// Returns the hash that the pong for this token must contain.
   static byte[] pongHash(byte[] token, int offset) {
     MessageDigest sha256 = sha256();
     sha256.update(PING_PONG);

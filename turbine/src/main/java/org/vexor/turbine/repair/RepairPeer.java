@@ -3,8 +3,8 @@ package org.vexor.turbine.repair;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// A node that serves repair.
+/// A node that serves repair requests.
 ///
-/// @param repair its serve-repair address
-/// @param stake in lamports; peers are drawn in proportion to it
+/// @param repair the address to which repair requests are sent
+/// @param stake the node's stake in lamports; peers are sampled in proportion to it
 public record RepairPeer(Pubkey identity, Endpoint repair, long stake) {}

@@ -3,21 +3,26 @@ package org.vexor.turbine.repair;
 import java.util.List;
 import org.vexor.solana.certificate.BlockRef;
 
-/// Everything that a receiver lacks at one moment. Each plan replaces the previous one, so requests
-/// are never stale.
+/// A snapshot of the shreds and blocks that a receiver is missing. Each plan replaces the previous
+/// one, so that shreds that have arrived in the meantime are not requested.
 ///
-/// @param urgent needs of live slots, and discovery; requested first, with spare shreds
-/// @param backlog needs of older slots, oldest first
-/// @param blocks finalized blocks to fetch whole, by their ids
-/// @param recentSlot a slot that a healthy peer is likely to have
+/// @param urgent the shreds missing from current slots, and probes for slots of which nothing has
+///   arrived. They are requested first, with one extra shred each to cover packet loss
+/// @param backlog the shreds missing from older slots, oldest first
+/// @param blocks finalized blocks to fetch completely, by their IDs
+/// @param recentSlot a slot that a healthy peer is likely to have, for requests whose only purpose
+///   is to trigger the ping handshake
 public record RepairPlan(
     List<Need> urgent, List<Need> backlog, List<BlockRef> blocks, long recentSlot) {
   static final RepairPlan EMPTY = new RepairPlan(List.of(), List.of(), List.of(), 0);
 
-  /// A request for any `count` of up to 32 consecutive data shreds.
+  /// The missing shreds among up to 32 consecutive data shreds of a slot.
   ///
-  /// @param absent bit i is set if shred `index + i` is missing
-  /// @param orLater whether to request the slot's highest shred from `index` on
+  /// @param index the index of the first shred of the range
+  /// @param absent a bit mask in which bit i is set if shred `index + i` is missing
+  /// @param count how many of the missing shreds are needed; it does not matter which ones
+  /// @param orLater if true, request the slot's highest shred, provided that its index is at least
+  ///   `index`
   public record Need(long slot, int index, int absent, int count, boolean orLater) {}
 
   /// Copies the lists.

@@ -8,10 +8,10 @@ import org.vexor.solana.Pubkey;
 
 /// A repair request from another node.
 ///
-/// @param sender the identity that must have signed it
-/// @param nonce echoed in the response
-/// @param index of a data shred; 0 for request kinds without an index
-/// @param block the block id; zero for request kinds without one
+/// @param sender the identity that must have signed the request
+/// @param nonce a number that the response must echo
+/// @param index the index of a data shred; 0 for request kinds without an index
+/// @param block the block ID; zero for request kinds without one
 record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index, Hash block) {
   static final int SIGNED_FROM = 68;
   static final int MAX_BYTES = 188;
@@ -24,12 +24,24 @@ record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index,
   /// The maximum clock skew between the two nodes.
   private static final long MAX_SKEW_MS = 600_000;
 
+  /// The request types, each with its wire tag and its packet length in bytes.
   enum Kind {
+    /// Requests the data shred with an index.
     SHRED(8, 160),
+
+    /// Requests the slot's highest data shred, if it has at least the given index.
     HIGHEST(9, 160),
+
+    /// Requests the highest data shred of a slot and of each of its nearest ancestors.
     ORPHAN(10, 152),
+
+    /// Requests the parent and the FEC set count of a block, by block ID.
     PARENT(12, 184),
+
+    /// Requests the Merkle root of one FEC set of a block, by block ID.
     SET_ROOT(13, 188),
+
+    /// Requests a data shred of a block, by block ID.
     SHRED_OF_BLOCK(14, 188);
 
     private final int tag;
@@ -40,14 +52,15 @@ record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index,
       this.bytes = bytes;
     }
 
-    /// A zeroed packet of this kind, with its tag set.
+    /// Returns a packet of this kind's length that holds only the tag.
     byte[] packet() {
       byte[] packet = new byte[bytes];
       packet[0] = (byte) tag;
       return packet;
     }
 
-    /// The tag of a ping that replaces the response; it depends on the response's enum in Agave.
+    /// Returns the tag of a ping that is sent instead of the response. Agave encodes that ping as a
+    /// variant of the response's enum type, so the tag depends on the kind of request.
     int pingTag() {
       return this == PARENT || this == SET_ROOT ? 2 : 0;
     }
@@ -55,9 +68,9 @@ record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index,
 
   /// Parses a request, without verifying its signature.
   ///
-  /// @param self the required recipient
-  /// @param nowMs Unix time
-  /// @return empty if it is malformed, stale or addressed to another node
+  /// @param self this node's identity, which must be the request's recipient
+  /// @param nowMs the Unix time in milliseconds
+  /// @return empty if the request is malformed, stale or addressed to another node
   static Optional<RepairRequest> read(byte[] packet, Pubkey self, long nowMs) {
     if (packet.length < BODY_AT + Long.BYTES) {
       return Optional.empty();

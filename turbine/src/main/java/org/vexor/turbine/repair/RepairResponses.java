@@ -11,16 +11,19 @@ import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.merkle.MerkleTree;
 
-/// Builds the responses to repair requests from a store. Not thread-safe.
+/// Builds the responses to repair requests from the stored blocks. Not thread-safe. The responses
+/// have these little-endian layouts, with sizes in bytes:
 ///
 /// ```
-/// shred                  the shred | u32 nonce
-/// parent and set count   u32 0 | u32 sets | u64 parent slot | parent block id 32 | proof | u32 nonce
-/// root of a set          u32 1 | first 20 bytes of the root                      | proof | u32 nonce
-/// proof                  u64 length in bytes | 20 bytes a level, lowest first
+/// shred         the shred | u32 nonce
+/// parent        u32 0 | u32 FEC sets | u64 parent slot | parent block ID 32 | proof | u32 nonce
+/// FEC set root  u32 1 | first 20 bytes of the root | proof | u32 nonce
 /// ```
+///
+/// A proof is a u64 length in bytes, followed by 20 bytes per Merkle tree level, lowest first.
 final class RepairResponses {
-  /// The maximum number of slots in the response to an orphan request.
+  /// The maximum number of slots in the response to an orphan request, which is a request for the
+  /// highest shred of a slot and of each of its ancestors.
   private static final int MAX_ANCESTORS = 11;
 
   private static final int PARENT_HEADER_BYTES = 2 * Integer.BYTES + Long.BYTES + Hash.LENGTH;
@@ -32,8 +35,8 @@ final class RepairResponses {
     this.blocks = blocks;
   }
 
-  /// The response packets; none if the data is not stored, since the protocol has no negative
-  /// response.
+  /// Returns the response packets. The list is empty if the data is not stored, because the
+  /// protocol has no negative response.
   List<byte[]> responsesTo(RepairRequest request) {
     if (request.kind() == RepairRequest.Kind.ORPHAN) {
       return ancestors(request);

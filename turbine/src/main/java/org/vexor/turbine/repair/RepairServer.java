@@ -26,23 +26,27 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.store.StoreContent;
 
-/// Serves repair requests from a store, within rate limits. A requester that has not answered a
-/// ping is sent only a ping. An agent for a dedicated thread, which drives and closes the engine;
-/// the counters are thread-safe.
+/// Serves repair requests from a store, within rate limits. A requester counts as verified once it
+/// has answered a ping; until then it is sent only pings.
+///
+/// Run this agent on a dedicated thread. It polls and closes the packet engine that it is given.
+/// The counters are thread-safe.
 public final class RepairServer implements Agent {
-  /// Agave's limits: response bytes per second, and requests per batch.
+  /// The rate limit for response bytes. This limit and the batch size below are those of Agave.
   private static final int BYTES_PER_SECOND = 12_000_000;
 
   private static final int MAX_BATCH = 1024;
 
-  /// The rate limit for failed signature checks. It is far below the limits for all checks, so that
-  /// invalid signatures cannot exhaust those.
+  /// The rate limit for failed signature checks. It is far below the limits on all signature
+  /// checks, so that packets with invalid signatures cannot use those up.
   private static final int WASTED_PER_SECOND = 200;
 
-  /// The queue capacity. Each batch takes the queued requests with the highest stake.
+  /// The capacity of the request queue. Each call of [#doWork] serves the `MAX_BATCH` queued
+  /// requests with the highest stake, and drops the rest.
   private static final int MAX_QUEUED = 4 * MAX_BATCH;
 
-  /// Signature checks per second for verified requesters, and for all others: half a core in total.
+  /// The rate limit for signature checks of verified requesters and, below, of all others. Together
+  /// they take half a CPU core.
   private static final int CHECKS_PER_SECOND = 10_000;
 
   private static final int UNVERIFIED_CHECKS_PER_SECOND = 1_000;
@@ -52,10 +56,10 @@ public final class RepairServer implements Agent {
 
   /// The server's dependencies.
   ///
-  /// @param signer of this node's identity, used only on the server's thread
+  /// @param signer signs with this node's identity; used only on the server's thread
   /// @param content the store to serve
-  /// @param stakes lamports by identity; called once a second
-  /// @param clockNs monotonic nanoseconds
+  /// @param stakes supplies each node's stake in lamports; called once a second
+  /// @param clockNs a monotonic clock in nanoseconds
   /// @param unixMs Unix time in milliseconds
   public record Wiring(
       PacketEngine engine,
@@ -153,7 +157,8 @@ public final class RepairServer implements Agent {
     } else if (queue.size() == MAX_QUEUED) {
       shed.incrementAndGet();
     } else {
-      // Anyone can claim a staked identity: it counts only at an address that answered a ping.
+      // The signature is not checked yet, so the sender's stake counts only if this address has
+      // answered a ping for that identity. Other requests get -1, and are served last.
       var requester = new PingCache.Requester(request.get().sender(), datagram.source());
       long stake =
           pings.isVerified(requester, wiring.clockNs().getAsLong())
@@ -166,11 +171,12 @@ public final class RepairServer implements Agent {
   private void receivePong(byte[] packet, Endpoint from) {
     long now = wiring.clockNs().getAsLong();
     long source = SourceKey.of(from.high(), from.low());
+    // A pong has its sender's identity at offset 4, and the token's hash at offsets 36 to 67.
     PingCache.Requester requester = new PingCache.Requester(Pubkey.of(packet, 4), from);
     if (!pings.expects(requester, Arrays.copyOfRange(packet, 36, 68), now)) {
       reject(refused, source);
     } else if (pings.isFresh(requester, now)) {
-      return; // a duplicate
+      return; // a duplicate pong
     } else if (!budget.admits(source, now) && !budget.admitsPriority(now)) {
       reject(shed, source);
     } else if (RepairPackets.isPong(packet, wiring.verifier())) {
@@ -238,32 +244,34 @@ public final class RepairServer implements Agent {
     return "serve-repair";
   }
 
-  /// The serve-repair port.
+  /// Returns the port on which requests are received.
   public PacketPort port() {
     return port;
   }
 
-  /// Requests from nodes that have answered a ping. Thread-safe.
+  /// Returns the number of requests served for verified requesters. Thread-safe.
   public long asked() {
     return asked.get();
   }
 
-  /// Response packets sent. Thread-safe.
+  /// Returns the number of response packets sent. Thread-safe.
   public long answered() {
     return answered.get();
   }
 
-  /// Packets that were malformed, stale, addressed to another node or badly signed. Thread-safe.
+  /// Returns the number of packets that were malformed, stale, addressed to another node or had an
+  /// invalid signature. Thread-safe.
   public long refused() {
     return refused.get();
   }
 
-  /// Requests and responses dropped by a rate limit. Thread-safe.
+  /// Returns the number of requests and responses dropped by a rate limit or a full queue.
+  /// Thread-safe.
   public long shed() {
     return shed.get();
   }
 
-  /// The addresses with the most rejected requests and pongs, highest first. Thread-safe.
+  /// Returns the addresses with the most rejected requests and pongs, highest first. Thread-safe.
   public Map<String, Long> topRejectedSources(int limit) {
     return TopSources.top(List.of(rejected), limit);
   }

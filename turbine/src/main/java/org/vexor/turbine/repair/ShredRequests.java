@@ -13,7 +13,8 @@ import org.vexor.turbine.shred.ShredView;
 
 /// Chooses which shreds of a [RepairPlan.Need] to request, and when to retry each. Not thread-safe.
 final class ShredRequests {
-  /// How long the receiver has to accept a response before the shred is requested again.
+  /// The time that the receiver gets to verify and accept a repaired shred. If it still reports the
+  /// shred as missing after that, the shred is requested again.
   private static final long VERIFY_NS = TimeUnit.MILLISECONDS.toNanos(700);
 
   private static final long MAX_BACKOFF_NS = TimeUnit.SECONDS.toNanos(1);
@@ -24,7 +25,7 @@ final class ShredRequests {
 
   /// Sends requests.
   interface Sender {
-    /// Returns false if the request cannot be sent now.
+    /// Sends a request, or returns false if the rate limit does not allow it now.
     boolean send(
         MissingShred shred, WarmPeer peer, OutstandingRequests.Purpose purpose, long nowNs);
   }
@@ -41,6 +42,7 @@ final class ShredRequests {
     this.repaired = repaired;
   }
 
+  /// The retry state of the requests for one shred.
   private final class Attempt implements OutstandingRequests.Purpose {
     private final MissingShred shred;
     private @Nullable WarmPeer peer;
@@ -81,10 +83,10 @@ final class ShredRequests {
     }
   }
 
-  /// Requests the shreds of `need` that are not in flight yet.
+  /// Requests those shreds of `need` that are not in flight yet.
   ///
-  /// @param spare how many extra shreds to request, so that one lost packet does not cost a retry
-  /// @return false if a rate limit interrupted it
+  /// @param spare how many extra shreds to request, so that a lost packet does not require a retry
+  /// @return false if a rate limit prevented some of the requests
   boolean request(RepairPlan.Need need, int spare, long nowNs) {
     int wanted = need.count() + spare;
     List<Attempt> due = new ArrayList<>();
@@ -114,6 +116,7 @@ final class ShredRequests {
     if (peer == null || !sender.send(attempt.shred, peer, attempt, nowNs)) {
       return false;
     }
+    // The shred is still missing although the last peer responded, so that response was bad.
     if (attempt.isAnswered && attempt.peer != null) {
       attempt.peer.rejected();
     }

@@ -23,7 +23,7 @@ import org.vexor.turbine.shred.ShredView;
 
 /// The stored data shreds of one slot, and the id of the block that they form. Not thread-safe.
 final class StoredBlock {
-  /// More than the largest block.
+  /// The memory limit for reassembling the block, which exceeds the size of the largest block.
   private static final long MAX_BYTES = 256L << 20;
 
   private final long slot;
@@ -33,7 +33,10 @@ final class StoredBlock {
   private boolean isIdentified;
   private long bytes;
 
-  /// An Alpenglow block's id, its parent, and the Merkle tree over its FEC sets.
+  /// The ID of a block under Alpenglow consensus, and the values from which it is computed.
+  ///
+  /// @param sets the number of FEC sets
+  /// @param tree the Merkle tree whose root is `blockId`
   record Identity(Hash blockId, long parentSlot, Hash parentBlockId, int sets, MerkleTree tree) {}
 
   StoredBlock(long slot) {
@@ -63,7 +66,7 @@ final class StoredBlock {
     return shreds.isEmpty() ? -1 : shreds.lastKey();
   }
 
-  /// The parent slot in the shred headers.
+  /// Returns the parent slot that the shred headers state. There must be at least one shred.
   long parentSlot() {
     byte[] any = shreds.firstEntry().getValue();
     ShredRefusal _ = view.parse(any, 0, any.length);
@@ -74,7 +77,8 @@ final class StoredBlock {
     return bytes;
   }
 
-  /// The block's identity; empty while shreds are missing, and for Tower blocks.
+  /// Returns the block's identity, which is computed on the first call. Returns empty if shreds are
+  /// missing, or if the block was made under the older Tower consensus.
   Optional<Identity> identity() {
     if (!isIdentified) {
       isIdentified = true;

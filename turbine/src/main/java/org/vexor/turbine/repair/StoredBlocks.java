@@ -15,10 +15,12 @@ import org.vexor.turbine.store.StoreContent;
 final class StoredBlocks {
   private static final int READS_PER_SECOND = 50;
 
-  /// Index lookups for older slots, each of which may read from disk.
+  /// The rate limit for index lookups of slots that are not recent, each of which may read from
+  /// disk.
   private static final int LOOKUPS_PER_SECOND = 1_000;
 
-  /// The indexes of this many of the newest slots are in memory or in the page cache.
+  /// This many of the newest slots count as recent. Their indexes are in memory or in the page
+  /// cache, so looking them up is not rate limited.
   private static final int RECENT_SLOTS = 1_024;
 
   private static final long MAX_BYTES = 64L << 20;
@@ -45,8 +47,8 @@ final class StoredBlocks {
     lookups = new FixedWindow(TimeUnit.SECONDS.toNanos(1), refreshNs);
   }
 
-  /// The stored shreds of a slot; empty if there are none, or if a read would exceed the rate
-  /// limit.
+  /// Returns the stored shreds of a slot. Returns empty if there are none, or if the slot is not
+  /// cached and reading it would exceed a rate limit.
   Optional<StoredBlock> of(long slot) {
     long now = clockNs.getAsLong();
     if (now - refreshNs >= 0) {
@@ -78,7 +80,7 @@ final class StoredBlocks {
     try {
       content.standing(slot).forEach(block::add);
     } catch (IOException e) {
-      // Served as empty; the writer reports disk failures.
+      // Treat the slot as empty. The store's writer reports disk failures.
     }
     Cached read = new Cached(block, records, now);
     Cached before = cache.put(slot, read);

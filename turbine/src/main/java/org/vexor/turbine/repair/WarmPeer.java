@@ -2,9 +2,12 @@ package org.vexor.turbine.repair;
 
 import org.vexor.base.TokenBucket;
 
-/// A repair peer in use: its round-trip time, loss and rate limit. Not thread-safe.
+/// A repair peer with which the client keeps the ping handshake current, so that the peer serves
+/// requests without delay. Tracks the peer's round-trip time, loss rate and request rate limit. Not
+/// thread-safe.
 final class WarmPeer {
-  /// Agave serves 12 MB/s and counts bytes tenfold while it is leader: 970 shreds a second.
+  /// The request rate limit per peer. Agave serves 12 MB/s, but counts each byte ten times while it
+  /// is the leader, which then allows 970 shreds per second.
   static final int REQUESTS_PER_SECOND = 900;
 
   private static final int BURST = 48;
@@ -25,7 +28,10 @@ final class WarmPeer {
   private final RepairPeer contact;
   private final TokenBucket pacer;
   private long roundTripNs = 150 * MS;
+
+  /// A moving average of the fraction of requests that fail, from 0 to 1.
   private double loss;
+
   private int inFlight;
   private int timeouts;
   private boolean isResponsive;
@@ -53,7 +59,8 @@ final class WarmPeer {
         && inFlight < (isResponsive ? MAX_IN_FLIGHT : UNRESPONSIVE_IN_FLIGHT);
   }
 
-  /// Expected nanoseconds until a useful response; requests in flight count, to spread the load.
+  /// Returns the expected time until a useful response, in nanoseconds. Each request in flight adds
+  /// a millisecond, which spreads the load over the peers.
   double cost() {
     return roundTripNs + loss * SECOND + inFlight * (double) MS;
   }
@@ -62,8 +69,8 @@ final class WarmPeer {
     return Math.clamp(2 * roundTripNs + 50 * MS, 100 * MS, SECOND);
   }
 
-  /// Returns whether a request is due only to complete or renew the ping handshake, and records it
-  /// as sent if so.
+  /// Returns whether the caller should send a request just to start or renew the ping handshake. If
+  /// so, records that request as sent.
   boolean tryStartHandshake(long nowNs) {
     isResponsive &= nowNs - lastResponseNs < KEEPALIVE_NS;
     if (isResponsive || nowNs - lastHandshakeNs < SECOND) {
@@ -83,7 +90,7 @@ final class WarmPeer {
     inFlight++;
   }
 
-  /// Records that a request was answered or timed out.
+  /// Records that a request is no longer in flight, because it was answered or timed out.
   void settled() {
     inFlight--;
   }

@@ -10,9 +10,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;
 
-/// The few dozen peers that repair uses, sampled by stake. A peer drops requests until its ping has
-/// been answered, so peers are contacted in advance and kept while they perform well. Not
-/// thread-safe.
+/// The pool of up to 48 peers to which repair requests are sent, sampled by stake from all known
+/// peers. A peer drops a node's requests until that node has answered its ping, so the pool's peers
+/// are contacted in advance, and kept while they perform well. Not thread-safe.
 final class WarmPeers {
   static final int SIZE = 48;
 
@@ -21,7 +21,7 @@ final class WarmPeers {
 
   private static final int MAX_EVICTIONS = 8;
 
-  /// The weight of an unstaked peer: 1 SOL.
+  /// The minimum sampling weight, which gives unstaked peers a chance: 1 SOL in lamports.
   private static final double MIN_WEIGHT = 1e9;
 
   private final RandomGenerator random;
@@ -32,7 +32,8 @@ final class WarmPeers {
     this.random = random;
   }
 
-  /// Replaces peers that left or perform badly. Called once a second.
+  /// Replaces the peers that are no longer in `knownPeers` or that perform badly, and fills the
+  /// pool. Called once a second.
   void refresh(List<RepairPeer> known, long nowNs) {
     Map<Pubkey, RepairPeer> unused = LinkedHashMap.newLinkedHashMap(known.size());
     known.forEach(peer -> unused.put(peer.identity(), peer));
@@ -72,11 +73,12 @@ final class WarmPeers {
     return Math.max(MIN_WEIGHT, (double) peer.stake());
   }
 
-  /// The peer for the next request; null while all are at their limits.
+  /// Returns the peer for the next request, or null if all peers are at their limits.
   ///
-  /// @param previous was sent the last request for the same shred, and is avoided
-  /// @param pickRandomly picks at random instead of the fastest, to find a shred that few peers
-  ///   have
+  /// @param previous the peer that got the last request for the same shred; it is chosen only if no
+  ///   other is available
+  /// @param pickRandomly whether to pick a random peer instead of the fastest, which helps to find
+  ///   a shred that few peers have
   @Nullable WarmPeer select(@Nullable WarmPeer previous, boolean pickRandomly, long nowNs) {
     boolean mustBeResponsive = responsive() > 0;
     WarmPeer best = null;

@@ -1,4 +1,5 @@
-/// The repair protocol: requesting missing shreds from peers, and serving those of a store.
+/// The repair protocol: [RepairClient] requests missing shreds from peers, and [RepairServer]
+/// serves stored shreds to them. Source: Agave, core/src/repair.
 ///
 /// ```
 /// receiver ─ RepairPlan, every 20 ms ─▶ RepairDesk ─▶ RepairClient ─┬ ShredRequests: by index ─┬▶ WarmPeers
@@ -7,10 +8,13 @@
 /// request ─▶ RepairServer: signature, ping handshake, rate limits ─▶ StoredBlocks ─▶ shreds, roots with proofs
 /// ```
 ///
-/// Invariants: rate limits hold per peer and in total, whatever is missing; live slots go first; a
-/// response counts only with the nonce of its request, and is verified like any shred; an address
-/// that has not answered a ping is sent only a ping, which is smaller than its request. Entry
-/// types: [RepairClient], [RepairServer]. Source: agave core/src/repair.
+/// Invariants:
+///
+/// - The rate limits per peer and in total hold, however many shreds are missing.
+/// - Shreds of current slots are requested before those of older slots.
+/// - A response is accepted only with the nonce of its request, and is verified like any shred.
+/// - An address that has not answered a ping is sent only a ping, which is smaller than the
+///   request.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.repair;

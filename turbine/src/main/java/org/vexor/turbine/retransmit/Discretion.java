@@ -5,15 +5,18 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Decides which shreds may be forwarded. A shred from a source that forbids forwarding is withheld
-/// until another source delivers it, and so is every shred that was recovered from its FEC set.
+/// The forwarding policy, which decides which shreds may be forwarded to other nodes. A shred from
+/// a private source, one that forbids forwarding, is withheld until another source delivers the
+/// same shred. The same applies to all shreds that are recovered from its FEC set.
 ///
-/// Used only by the verifying thread. Does not allocate after construction.
+/// Used only by the thread that verifies shreds. Does not allocate after construction.
 public final class Discretion {
-  /// Ten seconds of mainnet. An evicted shred is never forwarded.
+  /// The number of withheld shreds that are remembered: ten seconds of mainnet. A withheld shred
+  /// that has been forgotten is not forwarded even if another source delivers it.
   private static final int MAX_WITHHELD_SHREDS = 1 << 17;
 
-  /// Ten minutes of mainnet, which is longer than any set stays open.
+  /// The number of FEC sets with withheld shreds that are remembered: ten minutes of mainnet, which
+  /// is longer than any set stays incomplete.
   private static final int MAX_WITHHELD_SETS = 1 << 16;
 
   private final ShredSink forward;
@@ -24,9 +27,11 @@ public final class Discretion {
   private final ShredView rebuilt = new ShredView();
   private boolean isCurrentShredWithheld;
 
+  /// Creates a policy.
+  ///
   /// @param forward receives each shred that may be forwarded, once
-  /// @param retransmit receives the recovered shreds that may be forwarded; received ones reach it
-  ///   by another path
+  /// @param retransmit receives the recovered shreds that may be forwarded; the caller passes
+  ///   received shreds to it directly
   /// @param hasPrivateSource whether any source forbids forwarding
   public Discretion(ShredSink forward, ShredSink retransmit, boolean hasPrivateSource) {
     this.forward = forward;
@@ -36,14 +41,15 @@ public final class Discretion {
     withheldSets = new RecentKeys(hasPrivateSource ? MAX_WITHHELD_SETS : 1);
   }
 
-  /// Called before a received shred is offered to the assembler.
+  /// Must be called before a received shred is offered to the block assembler, because the offer
+  /// may cause shreds to be recovered.
   ///
-  /// @param forbidsForwarding whether its source forbids forwarding
+  /// @param forbidsForwarding whether the shred's source forbids forwarding
   public void offering(boolean forbidsForwarding) {
     isCurrentShredWithheld = forbidsForwarding;
   }
 
-  /// Called after the shred was offered.
+  /// Must be called after the shred was offered to the block assembler. Forwards or withholds it.
   public void offered(ShredView shred, ShredFate fate) {
     if (!isCurrentShredWithheld) {
       if (fate == ShredFate.KEPT || (hasPrivateSource && withheldShreds.remove(shredKey(shred)))) {
@@ -56,7 +62,7 @@ public final class Discretion {
     isCurrentShredWithheld = false;
   }
 
-  /// Called with each recovered shred.
+  /// Must be called with each recovered shred. Forwards or withholds it.
   public void rebuilt(byte[] bytes, int offset, int length) {
     if (hasPrivateSource) {
       if (rebuilt.parse(bytes, offset, length) != ShredRefusal.NONE) {
@@ -75,7 +81,8 @@ public final class Discretion {
     return shred.slot() << Short.SIZE | shred.fecSetIndex();
   }
 
-  /// Data and coding shreds have separate indexes.
+  /// Returns a key for the shred's slot, index and type. The type is included because data and
+  /// coding shreds are indexed separately.
   private static long shredKey(ShredView shred) {
     return (shred.slot() << Short.SIZE | shred.index()) << 1 | (shred.isData() ? 1 : 0);
   }

@@ -2,8 +2,9 @@ package org.vexor.turbine.retransmit;
 
 import org.agrona.collections.LongHashSet;
 
-/// A set of at least the last `capacity` keys that were added, in two generations. Not thread-safe.
-/// Does not allocate after construction.
+/// A set that remembers at least the last `capacity` keys that were added. New keys go into a young
+/// generation; when that is full it becomes the old generation, and the previous old one is
+/// discarded. Not thread-safe. Does not allocate after construction.
 final class RecentKeys {
   private static final float LOAD = 0.5f;
 

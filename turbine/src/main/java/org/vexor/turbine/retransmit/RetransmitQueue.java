@@ -6,10 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
 
-/// A queue of shreds from the verifying thread to the retransmitter. If it is full, shreds are
-/// dropped and counted.
+/// A single-producer, single-consumer queue that passes shreds from the thread that verifies them
+/// to the [Retransmitter]. If the queue is full, shreds are dropped and counted.
 public final class RetransmitQueue implements ShredSink {
-  /// Holds 6,000 shreds, which is one second of mainnet.
+  /// The size of the queue. It holds 6,000 shreds, which is one second of mainnet.
   private static final int RING_BYTES = 8 << 20;
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
@@ -32,14 +32,15 @@ public final class RetransmitQueue implements ShredSink {
     ring.await(timeoutNs);
   }
 
-  /// Passes queued shreds to `reader` in order. Consumer thread only.
+  /// Passes up to `limit` queued shreds to `reader`, in order. Only the consumer may call this.
   ///
-  /// @return the number of shreds
+  /// @return the number of shreds passed
   public int read(ByteRing.Reader reader, int most) {
     return ring.read(reader, most);
   }
 
-  /// Copies the shred that is being read to the start of an array.
+  /// Copies a shred from the queue to the start of `target`. Call it from the reader passed to
+  /// [#read], with the position and length that the reader received.
   public void copy(int at, int length, byte[] to) {
     MemorySegment.copy(ring.memory(), ValueLayout.JAVA_BYTE, at, to, 0, length);
   }

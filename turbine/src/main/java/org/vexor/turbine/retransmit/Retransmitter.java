@@ -23,14 +23,14 @@ import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.tree.TurbineTree;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Retransmits shreds to this node's children in the Turbine tree. It is an agent for a dedicated
-/// thread, and drives and closes its engine. The counters are thread-safe.
+/// Retransmits shreds to this node's children in the Turbine tree. Run this agent on a dedicated
+/// thread. It polls and closes the packet engine that it is given. The counters are thread-safe.
 public final class Retransmitter implements Agent {
   private static final int BATCH_SIZE = 64;
   private static final int MAX_TREES = 8;
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Agave refreshes its cluster nodes at the same interval.
+  /// How often the trees are rebuilt from the currently known nodes. Agave uses the same interval.
   private static final long TREE_REFRESH_NS = TimeUnit.SECONDS.toNanos(5);
 
   /// The dependencies of a retransmitter.
@@ -75,7 +75,8 @@ public final class Retransmitter implements Agent {
           seed);
     }
 
-    /// The tree of a wiring that has the same stakes in all epochs.
+    /// Returns a supplier of the tree of epoch 0, which is correct only if all epochs have the same
+    /// stakes.
     ///
     /// @deprecated trees depend on the epoch; use [#topology]
     @Deprecated
@@ -84,11 +85,11 @@ public final class Retransmitter implements Agent {
     }
   }
 
-  /// This node's role in the epoch of the latest shred.
+  /// This node's role in the Turbine trees of an epoch.
   public enum Role {
-    /// It has children for some shreds.
+    /// The node has children for some shreds.
     RELAY,
-    /// It has no children for any shred, like every unstaked node on a public cluster.
+    /// The node has no children for any shred, like every unstaked node on a public cluster.
     LEAF,
     /// The stakes of the epoch are unknown, so nothing is sent.
     NO_STAKES
@@ -117,6 +118,8 @@ public final class Retransmitter implements Agent {
   private long budgetEndsNs;
   private long budget;
 
+  /// Opens the port from which shreds are sent.
+  ///
   /// @throws org.vexor.packet.PortException if the port cannot be bound
   public Retransmitter(Wiring wiring) {
     this.wiring = wiring;
@@ -238,18 +241,19 @@ public final class Retransmitter implements Agent {
     return packets.get();
   }
 
-  /// Packets that exceeded the rate limit or the send queue, or that the kernel refused, and shreds
-  /// that found the input queue full. Thread-safe.
+  /// Returns the number of packets dropped by the rate limit, a full send queue or a kernel error,
+  /// plus the number of shreds dropped by a full input queue. Thread-safe.
   public long unsent() {
     return unsent.get() + wiring.queue().dropped() + port.counters().sendFailures();
   }
 
-  /// Packets for excluded addresses, and shreds of epochs with unknown stakes. Thread-safe.
+  /// Returns the number of packets not sent because [Topology#mayContact] excludes their address,
+  /// plus the number of shreds of epochs with unknown stakes. Thread-safe.
   public long withheld() {
     return withheld.get();
   }
 
-  /// This node's role in the epoch of the latest shred. Thread-safe.
+  /// Returns this node's role in the epoch of the latest shred. Thread-safe.
   public Role role() {
     return role;
   }

@@ -4,20 +4,22 @@ import java.util.Optional;
 import org.vexor.packet.Endpoint;
 import org.vexor.turbine.tree.TurbineTree;
 
-/// The cluster as a [Retransmitter] sees it. Called on the retransmitter's thread.
+/// Supplies a [Retransmitter] with the Turbine tree of each epoch. All methods are called on the
+/// retransmitter's thread.
 @FunctionalInterface
 public interface Topology {
-  /// The tree of the currently known nodes, weighted by the stakes of an epoch; empty if these are
-  /// unknown. Called about every five seconds for each epoch in use.
+  /// Returns the tree of the currently known nodes, weighted by the stakes of `epoch`, or empty if
+  /// those stakes are unknown. Called about every five seconds for each epoch in use.
   Optional<TurbineTree> tree(long epoch);
 
-  /// The epoch of a slot; by default all slots have the same stakes. Must not allocate.
+  /// Returns the epoch of a slot. The default returns 0, so that all slots use the same stakes.
+  /// Must not allocate.
   default long epoch(long slot) {
     return 0;
   }
 
-  /// Whether shreds may be sent to an address. A node that is excluded keeps its position in the
-  /// tree, since all nodes must compute the same one. Must not allocate.
+  /// Returns whether shreds may be sent to an address. An excluded node keeps its position in the
+  /// tree, because all nodes must compute the same tree. Must not allocate.
   default boolean mayContact(Endpoint address) {
     return true;
   }

@@ -1,12 +1,13 @@
-/// Turbine retransmission. Start with [Retransmitter].
+/// Turbine retransmission: forwarding shreds to this node's children in the broadcast tree. Start
+/// with [Retransmitter]. Source: Agave, turbine/src/retransmit_stage.rs.
 ///
 /// ```
 /// verifying thread ──▶ RetransmitQueue ──▶ Retransmitter (own thread and port) ──▶ children in the tree
 /// ```
 ///
-/// Shreds from Turbine and recovered shreds are retransmitted, within a rate limit; repaired shreds
-/// never are. [Discretion] withholds shreds from sources that forbid forwarding. The verifying
-/// thread never blocks. Source: Agave, turbine/src/retransmit_stage.rs.
+/// Shreds received over Turbine and shreds recovered by erasure coding are retransmitted, within a
+/// rate limit. Shreds obtained through repair requests are not. [Discretion] withholds shreds from
+/// sources that forbid forwarding. The thread that verifies shreds never blocks on the queue.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.turbine.retransmit;

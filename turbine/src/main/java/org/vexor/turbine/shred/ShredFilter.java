@@ -5,11 +5,12 @@ import static org.vexor.turbine.shred.ShredLayout.*;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
-/// Applies the shred filter of current validators to parsed shreds: SIMD-0504, in the order of
-/// Agave's `ledger/src/shred/filter.rs`. One thread calls [#check]; another may advance the root.
+/// Checks parsed shreds against the rules by which current validators accept them (SIMD-0504), in
+/// the same order as Agave's `ledger/src/shred/filter.rs`. One thread calls [#check], and another
+/// may update the root slot, which is the latest finalized slot.
 public final class ShredFilter {
-  /// The maximum number of data or coding shreds in a slot of the longest duration; see
-  /// [SlotLimits].
+  /// The maximum number of data shreds, and of coding shreds, in a 400 ms slot. Shorter slots have
+  /// lower limits; see [SlotLimits].
   public static final int DEFAULT_INDEX_LIMIT = 32_768;
 
   private static final VarHandle ROOT;
@@ -26,9 +27,11 @@ public final class ShredFilter {
   private final long slotsAhead;
   private volatile int indexLimit;
 
-  @SuppressWarnings("FieldMayBeFinal") // written through ROOT
+  @SuppressWarnings("FieldMayBeFinal") // written through the VarHandle ROOT
   private long root;
 
+  /// Creates a filter.
+  ///
   /// @param shredVersion the cluster's shred version
   /// @param rootSlot the latest finalized slot; only later slots are accepted
   /// @param slotsAhead how far beyond the root a slot may be; Agave uses max(500, half an epoch)

@@ -4,17 +4,26 @@ package org.vexor.turbine.shred;
 /// `ledger/src/shred/merkle.rs`; Firedancer, `src/ballet/shred/fd_shred.h`).
 ///
 /// ```
-/// 0          64      65    73     77       79         83       88 | 89
-/// | signature|variant| slot| index| version| fec index| by kind| body | chained root | proof | retransmitter signature |
-///   64         1       8     4      2        4          5 | 6            32 if chained  20·p    64 if resigned
+/// field                     offset   bytes
+/// signature                 0        64
+/// variant                   64       1
+/// slot                      65       8
+/// index                     73       4
+/// shred version             77       2
+/// FEC set index             79       4
+/// data or coding header     83       5 (data) or 6 (coding)
+/// body                      88, 89   the remainder
+/// chained Merkle root                32, if chained
+/// Merkle proof                       20 per entry
+/// retransmitter signature            64, if resigned
 /// ```
 ///
-/// The high nibble of the variant is the type, and the low nibble is the number p of proof entries;
-/// the two legacy variants use the whole byte. Numbers are little-endian, and offsets are relative
-/// to the start of the shred. The methods take a variant in 0..255, and are defined only for known
-/// variants.
+/// The high nibble of the variant byte is the type, and the low nibble is the number of proof
+/// entries; the two legacy variants use the whole byte. Numbers are little-endian, and offsets are
+/// relative to the start of the shred. The methods take a variant in 0..255, and are defined only
+/// for known variants.
 public final class ShredLayout {
-  /// The leader's Ed25519 signature over the Merkle root of the FEC set.
+  /// The offset of the leader's Ed25519 signature over the Merkle root of the FEC set.
   public static final int SIGNATURE_OFFSET = 0;
 
   public static final int SIGNATURE_BYTES = 64;
@@ -27,11 +36,13 @@ public final class ShredLayout {
   /// The size of the header that data and coding shreds share.
   public static final int COMMON_HEADER_BYTES = 83;
 
+  // The header of a data shred. Its "parent offset" field is the distance to the parent slot.
   public static final int PARENT_OFFSET_OFFSET = 83;
   public static final int FLAGS_OFFSET = 85;
   public static final int SIZE_OFFSET = 86;
   public static final int DATA_HEADER_BYTES = 88;
 
+  // The header of a coding shred.
   public static final int DATA_COUNT_OFFSET = 83;
   public static final int CODE_COUNT_OFFSET = 85;
   public static final int POSITION_OFFSET = 87;
@@ -56,16 +67,17 @@ public final class ShredLayout {
   /// (SIMD-0317).
   public static final int SET_SHREDS = 32;
 
-  /// The number of proof entries for a 32:32 set, whose 64 leaves make 6 levels.
+  /// The number of Merkle proof entries in each shred of a set with 32 data and 32 coding shreds.
   public static final int SET_PROOF_ENTRIES = 6;
 
-  /// Bits 0 to 5 of the flags: the slot's PoH tick when the shred was created, saturating at 63.
+  /// Bits 0 to 5 of the flags: the proof-of-history tick within the slot at which the shred was
+  /// created, saturating at 63.
   public static final int REFERENCE_TICK_MASK = 0x3f;
 
-  /// The shred ends an entry batch.
+  /// The flag of a data shred that ends an entry batch.
   public static final int FLAG_DATA_COMPLETE = 0x40;
 
-  /// The shred ends the slot. These two bits include [#FLAG_DATA_COMPLETE].
+  /// The flags of the data shred that ends the slot. These two bits include [#FLAG_DATA_COMPLETE].
   public static final int FLAG_LAST_IN_SLOT = 0xc0;
 
   /// The variant bytes of legacy shreds, which have no Merkle proof (removed in Agave 3.0).

@@ -1,7 +1,8 @@
 package org.vexor.turbine.shred;
 
-/// The reason why a datagram is rejected as a shred. *Parser* errors come from [ShredView], and
-/// *filter* errors from [ShredFilter#check].
+/// The reason why a datagram is rejected as a shred. Each constant states whether it comes from the
+/// parser, [ShredView], or from the filter, [ShredFilter#check]. The root is the latest finalized
+/// slot.
 public enum ShredRefusal {
   /// The shred is accepted.
   NONE,
@@ -11,22 +12,23 @@ public enum ShredRefusal {
   UNKNOWN_VARIANT,
   /// Parser: the slot does not fit in 63 bits.
   SLOT_OUT_OF_RANGE,
-  /// Parser: the leaf index is too large for the length of the proof.
+  /// Parser: the shred's Merkle leaf index is too large for the length of its proof.
   LEAF_OUT_OF_TREE,
   /// Parser: the index is below the FEC set index.
   INDEX_BEFORE_SET,
-  /// Parser: `size` ends inside the headers or beyond the body.
+  /// Parser: the data shred's size field is smaller than its headers or exceeds its capacity.
   SIZE_OUT_OF_RANGE,
-  /// Parser: the parent would precede slot 0. Filter: the parent offset is 0 outside slot 0, or
-  /// non-zero in it.
+  /// Parser: the parent would precede slot 0. Filter: the distance to the parent slot is 0 in a
+  /// slot other than 0, or is nonzero in slot 0.
   PARENT_OFFSET,
   /// Parser: LAST_IN_SLOT is set without DATA_COMPLETE.
   FLAGS,
-  /// Parser: the set has no data shreds, no coding shreds, or more than 256 in total. Filter: it is
-  /// not 32:32.
+  /// Parser: the FEC set has no data shreds, no coding shreds, or more than 256 in total. Filter:
+  /// the set does not have 32 data and 32 coding shreds.
   GEOMETRY,
-  /// Parser: the position is not below the number of coding shreds, or exceeds the index. Filter:
-  /// it differs from the index minus the FEC set index.
+  /// Parser: a coding shred's position in its FEC set is not below the number of coding shreds, or
+  /// exceeds the shred's index. Filter: the position differs from the index minus the FEC set
+  /// index.
   POSITION,
   /// Filter: the shred version is that of another cluster, or from before a restart.
   WRONG_VERSION,

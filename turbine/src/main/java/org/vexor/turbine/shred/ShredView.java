@@ -8,12 +8,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// A reusable flyweight for parsing one shred at a time. Not thread-safe. Does not allocate after
+/// A reusable flyweight that parses one shred at a time. Not thread-safe. Does not allocate after
 /// construction.
 ///
-/// After [#parse(byte[], int, int)], the view reads the caller's array, and is valid while that is
-/// unchanged. [#parse(MemorySegment, long, int)] copies a well-formed shred into the view's own
-/// array, because hashing needs an array; the frame can then be released at once.
+/// After [#parse(byte[], int, int)], the view reads the caller's array, and is valid while that
+/// array is unchanged. [#parse(MemorySegment, long, int)] instead copies a well-formed shred into
+/// the view's own array, because hashing needs an array; the caller can then reuse the segment
+/// immediately.
 ///
 /// The accessors are defined only after a parse that returned [ShredRefusal#NONE], and some only
 /// for data or for coding shreds. Offsets are relative to the start of the shred, which is at
@@ -26,7 +27,7 @@ public final class ShredView {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// The limit of Reed-Solomon over GF(2^8).
+  /// The maximum number of shreds in an FEC set that Reed-Solomon coding over GF(2^8) allows.
   private static final int MAX_SET_SHREDS = 256;
 
   private final byte[] buffer = new byte[MAX_SHRED_BYTES];
@@ -39,9 +40,9 @@ public final class ShredView {
   private int fecSetIndex;
 
   /// Parses the shred at the start of a datagram of `length` bytes. Trailing bytes, such as a
-  /// repair nonce or padding, are ignored.
+  /// repair nonce or padding, are ignored. Malformed content does not cause an exception.
   ///
-  /// @return [ShredRefusal#NONE], or why the shred is malformed. Malformed content never throws
+  /// @return [ShredRefusal#NONE], or why the shred is malformed
   public ShredRefusal parse(byte[] datagram, int offset, int length) {
     bytes = datagram;
     base = offset;
@@ -160,10 +161,12 @@ public final class ShredView {
     return ShredLayout.isLegacy(variant);
   }
 
+  /// Returns whether the shred contains the Merkle root of the previous FEC set.
   public boolean isChained() {
     return ShredLayout.isChained(variant);
   }
 
+  /// Returns whether the shred ends with a retransmitter signature.
   public boolean isResigned() {
     return ShredLayout.isResigned(variant);
   }
@@ -202,7 +205,8 @@ public final class ShredView {
     return bytes[base + FLAGS_OFFSET] & 0xff;
   }
 
-  /// Returns the PoH tick within the slot, saturating at 63. Data shreds only.
+  /// Returns the proof-of-history tick within the slot at which the shred was created, saturating
+  /// at 63. Data shreds only.
   public int referenceTick() {
     return flags() & REFERENCE_TICK_MASK;
   }
@@ -218,7 +222,8 @@ public final class ShredView {
   }
 
   /// Returns the end offset of the payload, which starts at [ShredLayout#DATA_HEADER_BYTES]. Data
-  /// shreds only; unreliable in legacy ones, the earliest of which lack the field.
+  /// shreds only. The value is unreliable in legacy shreds, because the earliest of them lack this
+  /// field.
   public int size() {
     return unsignedShort(SIZE_OFFSET);
   }
@@ -248,6 +253,7 @@ public final class ShredView {
     return isData() ? index - fecSetIndex : dataCount() + position();
   }
 
+  /// Returns the number of hashes in the Merkle proof, or 0 for a legacy shred.
   public int proofEntries() {
     return ShredLayout.proofEntries(variant);
   }
@@ -267,10 +273,12 @@ public final class ShredView {
     return ShredLayout.proofEnd(variant);
   }
 
+  /// Returns the offset of the part of the shred that Reed-Solomon coding covers.
   public int erasureOffset() {
     return ShredLayout.erasureOffset(variant);
   }
 
+  /// Returns the size of the part of the shred that Reed-Solomon coding covers.
   public int erasureBytes() {
     return ShredLayout.erasureBytes(variant);
   }

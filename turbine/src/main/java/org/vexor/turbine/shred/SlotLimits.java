@@ -3,7 +3,7 @@ package org.vexor.turbine.shred;
 /// The size limits of a slot, which scale with its duration (Agave, `runtime/src/slot_params.rs`).
 ///
 /// @param shreds the maximum number of data shreds, and of coding shreds
-/// @param entryBytes the maximum total size of the block's components
+/// @param entryBytes the maximum total size of the block's entry batches and markers
 public record SlotLimits(int shreds, int entryBytes) {
   private static final int MAX_SLOT_MS = 400;
   private static final int MIN_SLOT_MS = 200;
@@ -13,7 +13,8 @@ public record SlotLimits(int shreds, int entryBytes) {
   /// The limits of the longest slots, which are an upper bound for every cluster.
   public static final SlotLimits LONGEST = ofSlotTime(MAX_SLOT_MS);
 
-  /// Returns the limits for a slot duration, rounded up to the next one that a cluster can have.
+  /// Returns the limits for a slot duration. The duration is first clamped to 200..400 ms and
+  /// rounded up to a multiple of 50 ms, because clusters use only those values.
   ///
   /// @param slotMs the configured or measured slot duration
   public static SlotLimits ofSlotTime(long slotMs) {

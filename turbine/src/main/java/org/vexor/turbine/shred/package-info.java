@@ -2,8 +2,9 @@
 /// ([ShredFilter]).
 ///
 /// The parser accepts every well-formed variant, including obsolete ones; the filter accepts only
-/// what current validators do. Both return a [ShredRefusal], decide from the first 89 bytes, and do
-/// not allocate. After a successful parse, every offset of the view is within the shred.
+/// what current validators accept. Both return a [ShredRefusal], read only the shred's headers (at
+/// most 89 bytes), and do not allocate. After a successful parse, every offset that the view
+/// returns is within the shred.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.shred;

@@ -12,7 +12,8 @@ import org.vexor.turbine.merkle.BlockIdTree;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Shreds Alpenglow blocks incrementally, one after another. Not thread-safe.
+/// Turns blocks into signed shreds for a leader under Alpenglow consensus, one block after another
+/// and while each is being produced. Not thread-safe.
 ///
 /// ```
 /// shredder.begin(slot, new Header(parentSlot, parentBlockId), parentRoot, output);
@@ -21,12 +22,14 @@ import org.vexor.turbine.shred.ShredLayout;
 /// byte[] root = shredder.lastRoot();                                 // the next block's parentRoot
 /// ```
 ///
-/// Each entry is one PoH hash, and the final tick is the block's only one. Each call emits whole
-/// FEC sets, so the header, the footer and the tick take one each.
+/// Each entry must advance the proof-of-history chain by one hash, and the last entry must be the
+/// block's only tick (an entry without transactions). Every batch is padded to whole FEC sets, so
+/// the header, the footer and the tick take one set each.
 public final class BlockShredder {
   private static final int MAX_SETS = ShredFilter.DEFAULT_INDEX_LIMIT / ShredLayout.SET_SHREDS;
 
-  /// As in Agave, the reference tick stays at 0 until the block ends.
+  /// The reference tick in the shreds' flags. As in Agave, it stays at 0 until the footer, and is
+  /// `LAST_TICK` from there on.
   private static final int FIRST_TICK = 0;
 
   private static final int LAST_TICK = ShredLayout.REFERENCE_TICK_MASK;
@@ -60,14 +63,15 @@ public final class BlockShredder {
     component(EntryBatches.serialize(entries), FIRST_TICK, false, output);
   }
 
-  /// Switches the block to another parent. The entries so far are discarded, and the next one must
-  /// follow that parent's last entry.
+  /// Switches the block to another parent. Receivers discard the entries emitted so far, and the
+  /// next entry must follow the new parent's last entry.
   public void update(UpdateParent update, ShredOutput output) {
     parent = new Header(update.parentSlot(), update.parentBlockId());
     marker(update, output);
   }
 
-  /// Appends another marker, such as the genesis certificate of the first Alpenglow block.
+  /// Appends a block marker that has no method of its own, such as the genesis certificate of the
+  /// first Alpenglow block.
   public void marker(Marker marker, ShredOutput output) {
     component(marker.serialize(), FIRST_TICK, false, output);
   }

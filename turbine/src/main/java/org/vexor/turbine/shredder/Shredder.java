@@ -13,8 +13,9 @@ import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.merkle.MerkleTree;
 import org.vexor.turbine.shred.ShredKind;
 
-/// Shreds the entry batches of a Tower leader incrementally, slot after slot. For Alpenglow blocks,
-/// use [BlockShredder]. Not thread-safe. Only the [RootSigner] may allocate.
+/// Turns entry batches into signed shreds for a leader under Tower consensus, slot after slot. For
+/// Alpenglow consensus, use [BlockShredder]. Not thread-safe. Shredding does not allocate, unless
+/// the [RootSigner] does.
 public final class Shredder {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
@@ -23,7 +24,8 @@ public final class Shredder {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// The spacing of a set's shreds in the buffer, in which the data shreds come first.
+  /// The distance in bytes between consecutive shreds in `setBuffer`, which holds the data shreds
+  /// of one FEC set followed by its coding shreds.
   private static final int STRIDE = 1280;
 
   private static final int SHREDS = 2 * SET_SHREDS;
@@ -77,12 +79,15 @@ public final class Shredder {
     System.arraycopy(parentRoot, 0, chainedRoot, 0, ROOT_BYTES);
   }
 
-  /// Shreds an entry batch into one or more FEC sets, the last of which ends with DATA_COMPLETE.
+  /// Shreds an entry batch into one or more FEC sets. The last data shred gets the DATA_COMPLETE
+  /// flag.
   ///
   /// @param batch holds the serialized batch at `[offset, offset + length)`
-  /// @param referenceTick the slot's PoH tick; non-negative, saturating at 63
+  /// @param referenceTick the current proof-of-history tick within the slot; non-negative,
+  ///   saturating at 63
   /// @param lastInSlot whether the batch ends the slot. If so, its last 28,768 bytes form a
-  ///   resigned set, and any padding goes into the set before that
+  ///   resigned FEC set, whose shreds have space for a retransmitter signature. The set before that
+  ///   one is padded if necessary
   /// @throws IllegalStateException if no slot is in progress
   public void shred(
       byte[] batch,
@@ -108,9 +113,10 @@ public final class Shredder {
     }
   }
 
-  /// Like [#shred], but without a resigned last set, as Alpenglow leaders do.
+  /// Shreds a batch as Alpenglow leaders do: like [#shred], except that the slot's last FEC set has
+  /// no space for a retransmitter signature.
   ///
-  /// @param roots receives the Merkle root of each set
+  /// @param roots receives the Merkle root of each FEC set
   void shredPlain(
       byte[] batch, int tick, boolean lastInSlot, BlockIdTree roots, ShredOutput output) {
     beginBatch(lastInSlot);
@@ -135,8 +141,8 @@ public final class Shredder {
     return bodyEnd(type | SET_PROOF_ENTRIES) - DATA_HEADER_BYTES;
   }
 
-  /// Returns a copy of the 32-byte Merkle root of the last FEC set, or of the parent's if there is
-  /// none yet.
+  /// Returns a copy of the 32-byte Merkle root of the last FEC set created or, if this slot has
+  /// none yet, of the parent block's last set.
   public byte[] lastRoot() {
     return chainedRoot.clone();
   }

@@ -1,14 +1,15 @@
-/// Creates signed shreds from entry batches. Use [BlockShredder] for Alpenglow and [Shredder] for
-/// Tower clusters. Sources: Agave, `ledger/src/shredder.rs` and `ledger/src/shred/merkle.rs`;
-/// Firedancer, `src/disco/shred/fd_shredder.c`.
+/// Creates signed shreds from entry batches. Use [BlockShredder] for clusters with Alpenglow
+/// consensus, and [Shredder] for those with Tower consensus. Sources: Agave,
+/// `ledger/src/shredder.rs` and `ledger/src/shred/merkle.rs`; Firedancer,
+/// `src/disco/shred/fd_shredder.c`.
 ///
-/// ```
-/// batch -> sets of 32 x 963 bytes (32 x 899 if resigned) -> Reed-Solomon 32:32 -> MerkleTree
-///       -> leader signs the root -> 64 shreds -> ShredOutput
-/// ```
+/// A batch is split into FEC sets of 32 data shreds. Each holds 963 bytes of the batch, or 899 if
+/// it has space for a retransmitter signature, and a set that is not full is padded with empty
+/// shreds. Reed-Solomon coding adds 32 coding shreds. The leader signs the Merkle root of the 64
+/// shreds, which then go to a [ShredOutput].
 ///
-/// Each set's root is the chained root of the next. Sets are padded with empty shreds. The output
-/// is deterministic.
+/// The shreds of each set also carry the Merkle root of the previous set. The output is
+/// deterministic.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.shredder;

@@ -2,10 +2,11 @@ package org.vexor.turbine.source;
 
 import org.vexor.turbine.shred.ShredView;
 
-/// Records which source delivered each shred first, in a direct-mapped cache. Not thread-safe. Does
-/// not allocate after construction.
+/// Records which source delivered each shred first, and updates the sources' statistics. It
+/// remembers recent shreds in a direct-mapped cache. Not thread-safe. Does not allocate after
+/// construction.
 final class FirstArrivals {
-  /// Ten seconds of mainnet.
+  /// The cache has 2^17 entries, which is the number of shreds in ten seconds of mainnet.
   private static final int INDEX_BITS = 17;
 
   private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
@@ -18,9 +19,10 @@ final class FirstArrivals {
 
   private final Standing[] first = new Standing[1 << INDEX_BITS];
 
-  /// Records the arrival of a copy.
+  /// Records that `source` delivered this shred. Repeated deliveries by one source are ignored.
   void record(ShredView shred, Standing source, long receivedNs) {
-    // Never 0, because the low bits are 2 for data and 3 for coding shreds.
+    // The key is never 0, which marks an unused entry: its low bits are 2 for data shreds and 3 for
+    // coding shreds.
     long key = (shred.slot() << Short.SIZE | shred.index()) << 2 | (shred.isData() ? 2 : 3);
     int index = (int) ((key * HASH_MULTIPLIER) >>> (Long.SIZE - INDEX_BITS));
     long bit = 1L << source.number();

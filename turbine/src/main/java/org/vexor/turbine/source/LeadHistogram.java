@@ -3,8 +3,8 @@ package org.vexor.turbine.source;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// A log-linear histogram of durations, with eight buckets per power of two. One thread writes; any
-/// may read.
+/// A histogram of the times by which a shred source was ahead of the others. It is log-linear, with
+/// eight buckets per power of two. One thread writes, and other threads may read concurrently.
 final class LeadHistogram {
   private static final int SUB_BUCKET_BITS = 3;
   private static final int SUB_BUCKETS = 1 << SUB_BUCKET_BITS;
@@ -14,7 +14,7 @@ final class LeadHistogram {
 
   void add(long ns) {
     int bucket = bucket(Math.max(0, ns));
-    counts.setRelease(bucket, counts.getPlain(bucket) + 1); // pairs with the acquire in median
+    counts.setRelease(bucket, counts.getPlain(bucket) + 1); // pairs with median()
   }
 
   private static int bucket(long ns) {

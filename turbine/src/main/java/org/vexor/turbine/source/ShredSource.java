@@ -6,13 +6,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.frame.FrameQueue;
 
-/// An additional source of shreds, besides Turbine and repair. One application thread offers
-/// unvalidated datagrams, and the verifying thread consumes them.
+/// An additional source of shreds, besides Turbine and repair. It is a queue: one application
+/// thread offers unvalidated datagrams, and the thread that verifies shreds consumes them.
 public final class ShredSource {
-  /// Holds 3,000 shreds, which is a third of a second of mainnet.
+  /// The size of the queue. It holds 3,000 shreds, which is a third of a second of mainnet.
   private static final int RING_BYTES = 4 << 20;
 
-  /// Longer than any shred, including trailing bytes.
+  /// Datagrams are truncated to this length, which exceeds that of any shred with its trailing
+  /// bytes.
   private static final int MAX_DATAGRAM_BYTES = 1500;
 
   private final String name;
@@ -22,8 +23,10 @@ public final class ShredSource {
   private final ByteRing.Reader deliver = this::deliver;
   private FrameQueue.Taker taker = (_, _, _, _) -> {};
 
+  /// Creates a source with an empty queue.
+  ///
   /// @param name the display name
-  /// @param staysHere whether its shreds must not be forwarded
+  /// @param staysHere true if the source is private, so that its shreds must not be forwarded
   public ShredSource(String name, boolean staysHere) {
     this.name = name;
     this.staysHere = staysHere;
@@ -33,14 +36,15 @@ public final class ShredSource {
     return name;
   }
 
-  /// Returns whether its shreds must not be forwarded.
+  /// Returns whether the source is private, so that its shreds must not be forwarded to other
+  /// nodes.
   public boolean staysHere() {
     return staysHere;
   }
 
   /// Copies a datagram into the queue. Must always be called on the same thread.
   ///
-  /// @param receivedNs from `System.nanoTime`
+  /// @param receivedNs the arrival time, from `System.nanoTime`
   /// @return false if the queue is full
   public boolean offer(MemorySegment from, long offset, int length, long receivedNs) {
     int copied = Math.min(length, MAX_DATAGRAM_BYTES);
@@ -54,7 +58,8 @@ public final class ShredSource {
     return true;
   }
 
-  /// Counts a rejected datagram that the caller will not offer again. Thread-safe.
+  /// Counts a datagram as dropped. Call it if [#offer] returned false and the datagram will not be
+  /// offered again. Thread-safe.
   public void lose() {
     lost.incrementAndGet();
   }
@@ -64,9 +69,10 @@ public final class ShredSource {
     return lost.get();
   }
 
-  /// Passes queued datagrams to `to` in order. Verifying thread only.
+  /// Passes up to `limit` queued datagrams to `target`, in order. Only the thread that verifies
+  /// shreds may call this.
   ///
-  /// @return their number
+  /// @return the number of datagrams passed
   int drain(FrameQueue.Taker to, int limit) {
     taker = to;
     return ring.read(deliver, limit);

@@ -9,13 +9,14 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.retransmit.Discretion;
 import org.vexor.turbine.shred.ShredView;
 
-/// A receiver's shred sources, with their statistics and forwarding policy. Used by the verifying
-/// thread; [#standings] is thread-safe.
+/// The shred sources of a receiver: Turbine, repair and any additional [ShredSource]s. It keeps
+/// statistics for each source, and applies the forwarding policy. Only the thread that verifies
+/// shreds may use it, except that [#standings] is thread-safe.
 public final class ShredSources {
   /// The maximum number of additional sources.
   public static final int MOST = 16;
 
-  /// The maximum number of datagrams per source and duty cycle.
+  /// The maximum number of datagrams that one call of [#drain] passes on.
   private static final int DRAIN_LIMIT = 64;
 
   private final List<ShredSource> sources;
@@ -23,9 +24,12 @@ public final class ShredSources {
   private final Discretion discretion;
   private final Optional<FirstArrivals> arrivals;
 
+  /// Creates the sources of a receiver.
+  ///
+  /// @param sources the additional sources
   /// @param forward receives each received, repaired or recovered shred that may be forwarded, once
-  /// @param retransmit receives the recovered shreds that may be forwarded; the receiver passes it
-  ///   the received ones directly
+  /// @param retransmit receives the recovered shreds that may be forwarded; the receiver passes
+  ///   received shreds to it directly
   public ShredSources(List<ShredSource> sources, ShredSink forward, ShredSink retransmit) {
     if (sources.size() > MOST) {
       throw new IllegalArgumentException(
@@ -56,17 +60,19 @@ public final class ShredSources {
     return sources.get(index);
   }
 
-  /// Passes the queued datagrams of an additional source to `taker`, in order.
+  /// Passes queued datagrams of an additional source to `taker`, in order.
   ///
-  /// @return their number
+  /// @return the number of datagrams passed
   public int drain(int index, FrameQueue.Taker taker) {
     return sources.get(index).drain(taker, DRAIN_LIMIT);
   }
 
+  /// Returns the statistics of the shreds that arrived over Turbine.
   public Standing turbine() {
     return standings.get(0);
   }
 
+  /// Returns the statistics of the shreds that arrived in repair responses.
   public Standing repair() {
     return standings.get(1);
   }
@@ -82,14 +88,17 @@ public final class ShredSources {
     return sources.isEmpty() ? List.of() : List.copyOf(standings);
   }
 
-  /// Called before a verified shred is offered to the assembler.
+  /// Must be called before a verified shred is offered to the block assembler.
   ///
-  /// @param staysHere whether its source forbids forwarding
+  /// @param staysHere whether the shred's source forbids forwarding
   public void offering(boolean staysHere) {
     discretion.offering(staysHere);
   }
 
-  /// Called after the shred was offered.
+  /// Must be called after the shred was offered to the block assembler. Forwards the shred if that
+  /// is allowed, and updates the statistics.
+  ///
+  /// @param by the statistics of the source that delivered the shred
   public void offered(ShredView shred, ShredFate fate, Standing by, long receivedNs) {
     discretion.offered(shred, fate);
     if (arrivals.isPresent()) {

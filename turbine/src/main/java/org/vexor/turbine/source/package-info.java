@@ -1,9 +1,9 @@
-/// Additional shred sources besides Turbine and repair, and statistics on which is fastest. Start
-/// with [ShredSources].
+/// Additional shred sources besides Turbine and repair, and statistics on which source is fastest.
+/// Start with [ShredSources].
 ///
-/// Each source's thread offers datagrams to a ring, which the verifying thread drains. Neither
-/// blocks, and nothing is allocated per shred. The first valid copy of a shred is used, whatever
-/// its source.
+/// Each source's thread writes datagrams to a ring buffer, which the thread that verifies shreds
+/// drains. Neither thread blocks, and nothing is allocated per shred. The first valid copy of a
+/// shred is used, whatever its source.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.source;

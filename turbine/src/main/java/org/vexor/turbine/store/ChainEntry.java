@@ -3,16 +3,17 @@ package org.vexor.turbine.store;
 import java.util.Locale;
 import org.vexor.solana.certificate.BlockRef;
 
-/// One step of the finalized chain: a block or a gap. The slot ranges of consecutive entries
-/// adjoin.
+/// An entry in the sequence of finalized blocks: either a block, or a gap whose blocks are
+/// unavailable. Each entry covers a range of slots that starts directly after that of the previous
+/// entry.
 public sealed interface ChainEntry {
-  /// The first slot that the entry accounts for.
+  /// Returns the first slot that the entry covers.
   long firstSlot();
 
-  /// The last slot that the entry accounts for.
+  /// Returns the last slot that the entry covers.
   long lastSlot();
 
-  /// A finalized block. The slots between it and its parent were skipped.
+  /// A finalized block. The entry also covers the skipped slots between the block and its parent.
   record Block(BlockRef block, long parentSlot) implements ChainEntry {
     @Override
     public long firstSlot() {
@@ -25,27 +26,28 @@ public sealed interface ChainEntry {
     }
   }
 
-  /// Slots whose finalized blocks were not delivered. Some of them may have been skipped.
+  /// A range of slots whose finalized blocks are unavailable. Some of the slots may have been
+  /// skipped, and so have no block.
   record Gap(long firstSlot, long lastSlot, Reason reason) implements ChainEntry {
-    /// The range and the reason, for a message.
+    /// Returns a description of the range and the reason, for log messages.
     public String describe() {
       return "gap in slots %d to %d: %s".formatted(firstSlot, lastSlot, reason.description);
     }
   }
 
-  /// Why there is a gap. Stored by ordinal: append only.
+  /// The reason for a gap. The ordinals are stored on disk, so add new constants only at the end.
   enum Reason {
     /// Repair timed out.
     UNAVAILABLE("no peer served the missing blocks in time"),
-    /// The slots lie further back than repair may reach.
+    /// The slots are older than the limit up to which the node fetches past blocks.
     BACKFILL_LIMIT("beyond the backfill limit"),
-    /// Turbine lost blocks and the node does not repair.
+    /// The blocks did not arrive over Turbine, and repair is disabled.
     REPAIR_DISABLED("blocks were lost and repair is off"),
     /// The ledger could not record the blocks.
     NOT_STORED("the blocks are not in the ledger"),
-    /// A stream dropped entries of the blocks.
+    /// An entry stream dropped shreds of the blocks because its consumer was too slow.
     OVERLOADED("the stream could not keep up"),
-    /// A stream cannot parse a batch of the block.
+    /// An entry stream could not parse a batch of the block.
     UNREADABLE("a batch is invalid or has an unknown format; upgrade Vexor");
 
     private final String description;
@@ -54,7 +56,7 @@ public sealed interface ChainEntry {
       this.description = description;
     }
 
-    /// The name in JSON and metrics.
+    /// Returns the name used in JSON and metrics.
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }

@@ -3,15 +3,17 @@ package org.vexor.turbine.store;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Two positions that outlast a restart, in `index/checkpoint`: the slot up to which the finalized
-/// chain is purged, and the slot up to which the unverified chain is stored. Not thread-safe.
+/// Persists two slot numbers of a ledger in the file `index/checkpoint`. Not thread-safe.
+///
+/// - The purged slot: the [FinalityLog] hides its entries up to this slot.
+/// - The unverified slot: a node that cannot verify finality has stored the chain up to this slot.
 final class Checkpoint {
   private final IndexFile file;
   private final FinalityLog finality;
   private long savedPurgedSlot = -1;
   private long savedUnverifiedSlot = -1;
 
-  /// Reads the file, and applies the purge to the log.
+  /// Reads the file, if it exists, and purges `finality` up to the saved slot.
   Checkpoint(Path directory, FinalityLog finality) throws IOException {
     this.finality = finality;
     file = new IndexFile(directory, "checkpoint");
@@ -23,13 +25,12 @@ final class Checkpoint {
     }
   }
 
-  /// The slot up to which the unverified chain is stored; negative if no unverified chain is
-  /// stored.
+  /// Returns the saved unverified slot, or a negative number if there is none.
   long unverifiedSlot() {
     return savedUnverifiedSlot;
   }
 
-  /// Writes the file if a position has changed.
+  /// Saves `unverifiedSlot` and the finality log's purged slot, if either has changed.
   void save(long unverifiedSlot) throws IOException {
     long purgedSlot = finality.purgedSlot();
     if (purgedSlot != savedPurgedSlot || unverifiedSlot != savedUnverifiedSlot) {

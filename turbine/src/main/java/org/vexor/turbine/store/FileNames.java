@@ -2,7 +2,7 @@ package org.vexor.turbine.store;
 
 import java.nio.file.Path;
 
-/// The names of a ledger's numbered files: a prefix, 16 digits and a suffix.
+/// Formats and parses the names of a ledger's numbered files: a prefix, 16 digits and a suffix.
 final class FileNames {
   private static final int DIGITS = 16;
 
@@ -13,7 +13,7 @@ final class FileNames {
     return prefix + "0".repeat(DIGITS - digits.length()) + digits + suffix;
   }
 
-  /// The number in a file's name; negative if the name has another form.
+  /// Returns the number in a file's name, or -1 if the name does not have this form.
   static long number(Path file, String prefix, String suffix) {
     String name = String.valueOf(file.getFileName());
     if (name.length() != prefix.length() + DIGITS + suffix.length()

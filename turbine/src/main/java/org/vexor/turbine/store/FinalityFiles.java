@@ -23,19 +23,22 @@ import org.vexor.base.DurableFile;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 
-/// The files of a [FinalityLog]. `finalized.log` is appended to; when it is full it is renamed to
-/// `finalized-N.log`, which is deleted when its slots are purged, so nothing is ever compacted.
-/// [#read] is thread-safe; all else belongs to one thread.
+/// Reads and writes the files of a [FinalityLog]. Records are appended to `finalized.log`. When
+/// that file is full, it is rotated to `finalized-N.log`, which is deleted once all its slots are
+/// purged, so no file needs compaction. [#read] is thread-safe; only one thread may call the other
+/// methods. All numbers are little-endian:
 ///
 /// ```
-/// header   "VEXFINAL", u32 version, u32 0                                        little-endian
-/// record   u32 CRC-32C of the rest, u32 kind, u64 first slot, u64 last slot, block id 32
-///          kind 0: a block in the last slot; 1 + n: a gap with reason n, and an id of zeros
+/// header   "VEXFINAL", u32 version, u32 0
+/// record   u32 CRC-32C of the rest, u32 kind, u64 first slot, u64 last slot, 32-byte block ID
 /// ```
+///
+/// Kind 0 is a block in the record's last slot. Kind 1 + n is a gap whose reason has the ordinal n,
+/// and its block ID is all zeros.
 final class FinalityFiles {
   static final String CURRENT = "finalized.log";
 
-  /// About an hour of mainnet.
+  /// The number of records after which a file is rotated: about an hour of mainnet blocks.
   static final int RECORDS_PER_FILE = 16_384;
 
   private static final String PREFIX = "finalized-";
@@ -49,12 +52,13 @@ final class FinalityFiles {
 
   /// The position of a record.
   ///
-  /// @param file the number that the file has, or will have when it is full
+  /// @param file the N in the name that the file has, or will have after it is rotated
+  /// @param record the zero-based index of the record in that file
   record Position(long file, long record) {}
 
   /// Receives the records of a scan.
   interface Visitor {
-    /// Takes one record.
+    /// Handles one record.
     ///
     /// @param entry null if the record is corrupt
     void record(long file, long record, @Nullable ChainEntry entry) throws IOException;
@@ -65,17 +69,17 @@ final class FinalityFiles {
   private final List<Path> corruptHeaders = new ArrayList<>();
   private volatile long current = 1;
 
-  /// The records of the current file, up to its last valid one.
+  /// The number of records in the current file, up to and including its last valid one.
   private long records;
 
-  /// Whether the current file has a header and nothing after `records`.
+  /// Whether the current file is known to have a header and to end after [#records] records.
   private boolean isPrepared;
 
   FinalityFiles(Path directory) {
     this.directory = directory;
   }
 
-  /// The log's files in a directory.
+  /// Returns the paths of the log's files in a directory.
   static List<Path> list(Path directory) throws IOException {
     List<Path> paths = new ArrayList<>();
     try (DirectoryStream<Path> files =
@@ -87,7 +91,8 @@ final class FinalityFiles {
     return paths;
   }
 
-  /// Visits all records, oldest first. Returns false if a writer rotated the log meanwhile.
+  /// Visits all records, oldest first. Returns false if a writer rotated the log during the scan,
+  /// which must then be repeated.
   boolean scan(Visitor visitor) throws IOException {
     rotated.clear();
     corruptHeaders.clear();
@@ -118,7 +123,7 @@ final class FinalityFiles {
         }
       }
     } catch (NoSuchFileException _) {
-      // Not written yet, or purged by the writer.
+      // The file has not been created yet, or the writer has purged it.
     }
     return valid;
   }
@@ -214,7 +219,7 @@ final class FinalityFiles {
     corruptHeaders.clear();
   }
 
-  /// Deletes the records from a position on.
+  /// Deletes the record at `end` and all later ones.
   void truncate(Position end) throws IOException {
     while (current > end.file() && !rotated.isEmpty()) {
       DurableFile.move(rotatedPath(rotated.last()), directory.resolve(CURRENT));
@@ -227,7 +232,7 @@ final class FinalityFiles {
     }
   }
 
-  /// Deletes the rotated files before this one.
+  /// Deletes the rotated files whose number is below `file`.
   void deleteBefore(long file) throws IOException {
     while (!rotated.isEmpty() && rotated.first() < file) {
       Files.deleteIfExists(rotatedPath(rotated.first()));

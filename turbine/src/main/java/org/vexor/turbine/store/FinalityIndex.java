@@ -10,20 +10,23 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 import org.vexor.turbine.store.FinalityFiles.Position;
 
-/// A sparse index of the written records of a [FinalityLog]: one heap entry per page of consecutive
-/// records. Pages are read from disk outside the lock, and a few are cached. One thread modifies
-/// it; any may query.
+/// A sparse in-memory index of the records that a [FinalityLog] has written. It holds one object
+/// per page, which is a run of up to 256 consecutive records. The records themselves are read from
+/// disk without holding this object's monitor, and those of a few pages are cached. One thread
+/// modifies the index, and other threads may query it concurrently.
 final class FinalityIndex {
   private static final int PAGE_RECORDS = 256;
   private static final int CACHED_PAGES = 32;
 
-  /// Consecutive records of one file whose slot ranges adjoin.
+  /// A run of consecutive records in one file that together cover `firstSlot` to `lastSlot`.
+  ///
+  /// @param hasGaps whether any of the records may be a [ChainEntry.Gap]
   record Page(Position start, int count, long firstSlot, long lastSlot, boolean hasGaps) {}
 
   private final FinalityFiles files;
   private final Map<Page, List<ChainEntry>> cache = BoundedMaps.lru(CACHED_PAGES);
 
-  /// By last slot, without [#tail].
+  /// All pages except the newest one, which is [#tail], keyed by their last slot.
   private final NavigableMap<Long, Page> pages = new TreeMap<>();
 
   private @Nullable Page tail;
@@ -32,7 +35,7 @@ final class FinalityIndex {
     this.files = files;
   }
 
-  /// Adds a record, which replaces the entries from its last slot on.
+  /// Adds a record. Earlier entries that end in or after the new entry's last slot are removed.
   void add(long file, long record, ChainEntry entry) throws IOException {
     if (entry.lastSlot() <= lastSlot()) {
       var _ = truncate(entry.lastSlot());
@@ -61,7 +64,8 @@ final class FinalityIndex {
     }
   }
 
-  /// Forgets the entries that end in `slot` or later, and returns the position of the first.
+  /// Removes the entries that end in `slot` or later, and returns the position of the first of
+  /// them, or empty if there are none.
   Optional<Position> truncate(long slot) throws IOException {
     Page page = ceiling(slot);
     if (page == null) {
@@ -81,7 +85,7 @@ final class FinalityIndex {
     return Optional.of(new Position(page.start().file(), page.start().record() + kept.size()));
   }
 
-  /// Forgets the pages that end in `slot` or earlier, except the newest.
+  /// Removes the pages that end in `slot` or earlier, except the newest page.
   synchronized void purge(long slot) {
     pages.headMap(slot, true).clear();
   }
@@ -92,12 +96,12 @@ final class FinalityIndex {
     tail = null;
   }
 
-  /// The last slot of the newest record; negative if there are no records.
+  /// Returns the last slot of the newest record, or -1 if there are no records.
   synchronized long lastSlot() {
     return tail == null ? -1 : tail.lastSlot();
   }
 
-  /// The first page that ends in `slot` or later.
+  /// Returns the first page that ends in `slot` or later, or null if there is none.
   synchronized @Nullable Page ceiling(long slot) {
     Map.Entry<Long, Page> found = pages.ceilingEntry(slot);
     if (found != null) {
@@ -106,7 +110,8 @@ final class FinalityIndex {
     return tail != null && tail.lastSlot() >= slot ? tail : null;
   }
 
-  /// The last slot of the last page that ends before `slot`; negative if no page does.
+  /// Returns the last slot of the last page that ends before `slot`, or -1 if there is no such
+  /// page.
   synchronized long endBefore(long slot) {
     if (tail != null && tail.lastSlot() < slot) {
       return tail.lastSlot();
@@ -115,7 +120,7 @@ final class FinalityIndex {
     return end == null ? -1 : end;
   }
 
-  /// The entries of a page, without those that have become corrupt.
+  /// Returns the entries of a page, omitting those whose record is corrupt.
   List<ChainEntry> entries(Page page) throws IOException {
     List<ChainEntry> entries;
     synchronized (this) {

@@ -17,12 +17,12 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.FinalityFiles.Position;
 import org.vexor.turbine.store.FinalityIndex.Page;
 
-/// The finalized chain of a store. A block is recorded after its shreds, and the entries cover
-/// every slot between the first and the last. Queries are thread-safe. The newest entries are in
-/// memory; a query for an older one may read from disk.
+/// The persistent log of a ledger's finalized blocks. A block is recorded after its shreds have
+/// been stored, and the entries cover every slot between the first and the last. Queries are
+/// thread-safe. The newest entries are in memory; a query for an older one may read from disk.
 ///
-/// A record replaces earlier ones from its last slot on. A corrupt or unreadable record reads as a
-/// gap.
+/// A record supersedes earlier records that end in or after its own last slot. A corrupt or
+/// unreadable record is reported as a gap.
 public final class FinalityLog {
   static final String FILE = FinalityFiles.CURRENT;
 
@@ -31,10 +31,10 @@ public final class FinalityLog {
   /// The maximum number of unwritten entries kept while writes fail; older ones become a gap.
   private static final int MAX_UNWRITTEN = 65_536;
 
-  /// Consecutive corrupt records of one file.
+  /// A run of consecutive corrupt records in one file.
   ///
-  /// @param afterSlot the last slot of the record before them; negative if no record precedes them
-  /// @param next the first valid record after them
+  /// @param afterSlot the last slot of the valid record before the run; negative if there is none
+  /// @param next the first valid entry after the run; null if there is none
   private record Damage(Position start, int count, long afterSlot, @Nullable ChainEntry next) {}
 
   private final FinalityFiles files;
@@ -42,7 +42,7 @@ public final class FinalityLog {
   private final Consumer<IOException> onReadFailure;
   private final List<Damage> damage = new ArrayList<>();
 
-  /// The newest entries by last slot, including all unwritten ones.
+  /// The newest entries, keyed by their last slot, including all that are not written yet.
   private final NavigableMap<Long, ChainEntry> recent = new ConcurrentSkipListMap<>();
 
   private final ArrayDeque<ChainEntry> unwritten = new ArrayDeque<>();
@@ -97,7 +97,8 @@ public final class FinalityLog {
     }
   }
 
-  /// Records entries. If the write fails they are still visible, and the next call writes them.
+  /// Appends entries. If the write fails, queries still see the entries, and the next call tries to
+  /// write them again.
   void append(List<ChainEntry> entries) throws IOException {
     for (ChainEntry entry : entries) {
       if (entry.lastSlot() <= last().map(ChainEntry::lastSlot).orElse(-1L)) {
@@ -140,7 +141,7 @@ public final class FinalityLog {
     return end;
   }
 
-  /// Deletes the entries from a slot on.
+  /// Deletes the entries that end in `slot` or later.
   void truncate(long slot) throws IOException {
     Optional<Position> end = forget(slot);
     if (end.isPresent()) {
@@ -149,7 +150,8 @@ public final class FinalityLog {
     }
   }
 
-  /// Hides the entries up to a slot. The newest entry stays, as the point to resume from.
+  /// Hides the entries that end in `slot` or earlier. The newest entry is never hidden, because the
+  /// node resumes from it after a restart.
   void purge(long slot) {
     purgedSlot =
         Math.max(purgedSlot, Math.min(slot, last().map(last -> last.lastSlot() - 1).orElse(-1L)));
@@ -178,7 +180,7 @@ public final class FinalityLog {
     purgedSlot = -1;
   }
 
-  /// The corruption found when the log was opened, one line each.
+  /// Returns one message for each corruption that was found when the log was opened.
   List<String> faults() {
     List<String> faults = new ArrayList<>();
     files.corruptHeaders().forEach(path -> faults.add(path + ": the header is corrupt"));
@@ -194,10 +196,11 @@ public final class FinalityLog {
     return faults;
   }
 
-  /// Rewrites corrupt records from the parent ids of the blocks after them (SIMD-0337). What cannot
-  /// be derived stays a gap. Must precede the first [#append].
+  /// Rewrites corrupt records by following the parent IDs in the blocks that come after them
+  /// (SIMD-0337). Slots that cannot be derived this way remain a gap. Must be called before the
+  /// first [#append].
   ///
-  /// @param parentOf the parent of a block; empty unless exactly that block is stored
+  /// @param parentOf returns the parent of a block, or empty unless exactly that block is stored
   void rebuild(Function<BlockRef, Optional<BlockRef>> parentOf) throws IOException {
     files.rewriteCorruptHeaders();
     if (damage.isEmpty()) {
@@ -211,7 +214,7 @@ public final class FinalityLog {
         files.truncate(each.start());
         continue;
       }
-      // Damage across a file boundary continues where its later part ended.
+      // If corruption spans two files, resume from the oldest entry rebuilt in the later file.
       oldest = oldest != null && next.equals(previousNext) ? oldest : next;
       previousNext = next;
       var entries = new ArrayDeque<ChainEntry>();
@@ -219,7 +222,7 @@ public final class FinalityLog {
         if (oldest.firstSlot() > each.afterSlot() + 1 && oldest instanceof ChainEntry.Block child) {
           oldest = parentEntry(child, parentOf).orElse(oldest);
         }
-        entries.addFirst(oldest); // a repeated record replaces itself
+        entries.addFirst(oldest); // may repeat an entry, which is harmless
       }
       files.overwrite(each.start(), List.copyOf(entries));
     }
@@ -235,8 +238,8 @@ public final class FinalityLog {
             parent -> parentOf.apply(parent).map(its -> new ChainEntry.Block(parent, its.slot())));
   }
 
-  /// The entry that accounts for a slot, or the first if the log begins later; empty if it ends
-  /// earlier.
+  /// Returns the entry that covers `slot`, or the first entry if the log begins after `slot`.
+  /// Returns empty if the log ends before `slot`.
   public Optional<ChainEntry> from(long slot) {
     long purged = purgedSlot;
     long wanted = Math.max(slot, purged + 1);
@@ -244,7 +247,8 @@ public final class FinalityLog {
     if (newer == null) {
       return Optional.empty();
     }
-    // After the lookup, so that an eviction in between cannot hide the right entry.
+    // Read the oldest in-memory entry after the lookup above. If it is at or before the target
+    // slot, no concurrent eviction can have made that lookup miss the right entry.
     Map.Entry<Long, ChainEntry> oldestRecent = recent.firstEntry();
     if (oldestRecent != null && oldestRecent.getKey() <= wanted) {
       return Optional.of(newer.getValue());
@@ -268,14 +272,16 @@ public final class FinalityLog {
     return Optional.of(notStored(previous + 1, page.lastSlot()));
   }
 
-  /// The entry, or the missing slots after `previous` if `slot` is among them.
+  /// Returns `entry`, unless `slot` lies in the uncovered range between the slot `previous` and
+  /// that entry. In that case returns a gap for the range.
   private static ChainEntry orGapBefore(ChainEntry entry, long slot, long previous) {
     return previous >= 0 && entry.firstSlot() > slot
         ? notStored(previous + 1, entry.firstSlot() - 1)
         : entry;
   }
 
-  /// The entries whose last slot is from `first` to `last`, read as they are iterated.
+  /// Returns the entries whose last slot is between `first` and `last`, inclusive. They are read
+  /// lazily during iteration.
   Iterable<ChainEntry> between(long first, long last) {
     return () ->
         Stream.iterate(
@@ -307,12 +313,12 @@ public final class FinalityLog {
     listener = callback;
   }
 
-  /// The newest entry.
+  /// Returns the newest entry, or empty if the log is empty.
   public Optional<ChainEntry> last() {
     return Optional.ofNullable(recent.lastEntry()).map(Map.Entry::getValue);
   }
 
-  /// The gaps, oldest first.
+  /// Returns all gaps, oldest first.
   public List<ChainEntry.Gap> gaps() {
     List<ChainEntry.Gap> gaps = new ArrayList<>();
     for (var entry = from(0); entry.isPresent(); ) {

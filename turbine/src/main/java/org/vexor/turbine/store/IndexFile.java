@@ -13,10 +13,10 @@ import java.util.zip.CRC32C;
 import org.vexor.base.DurableFile;
 
 /// A file of 64-bit numbers in a ledger's `index` directory. These files are optional: one that is
-/// missing, corrupt or of another version is ignored.
+/// missing, corrupt or of another version is ignored. The layout is little-endian:
 ///
 /// ```
-/// "VEXTABLE", u32 version, u32 CRC-32C of the rest, u64 values                   little-endian
+/// "VEXTABLE", u32 version, u32 CRC-32C of the values, u64 values
 /// ```
 final class IndexFile {
   static final String DIRECTORY = "index";

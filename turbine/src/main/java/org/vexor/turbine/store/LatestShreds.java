@@ -7,9 +7,9 @@ import java.util.Map;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Selects the current shreds of a slot that was stored more than once: a later shred replaces an
-/// earlier one with the same index, and shreds beyond the latest last-in-slot shred belong to
-/// another block. Not thread-safe.
+/// Selects the current shreds of a slot for which more than one block may have been stored. A shred
+/// replaces an earlier one of the same type and index. Shreds beyond the most recently added
+/// last-in-slot shred are omitted, because they belong to another block. Not thread-safe.
 final class LatestShreds {
   /// The shreds by index; a coding shred's key is the bitwise complement of its index.
   private final Map<Integer, byte[]> byIndex = new LinkedHashMap<>();
@@ -25,11 +25,11 @@ final class LatestShreds {
       lastIndex = view.index();
     }
     int key = view.isData() ? view.index() : ~view.index();
-    byIndex.remove(key); // so that the insertion order is that of the latest copy
+    byIndex.remove(key); // so that put() moves the key to the end of the order
     byIndex.put(key, shred);
   }
 
-  /// The current shreds, in the order of their arrival.
+  /// Returns the current shreds, in the order in which they were added.
   List<byte[]> all() {
     List<byte[]> all = new ArrayList<>(byIndex.size());
     for (byte[] shred : byIndex.values()) {

@@ -6,12 +6,14 @@ import java.util.function.Consumer;
 /// Finds the blocks that a power failure may have lost or damaged, when a store is opened for
 /// writing.
 final class PowerFailureRecovery {
-  /// The newest slots of the finalized chain whose blocks a power failure may have cut off.
+  /// A power failure may have damaged the blocks of this many slots at the end of the finalized
+  /// chain.
   private static final int UNSYNCED_SLOTS = 128;
 
   private PowerFailureRecovery() {}
 
-  /// Truncates the trailing blocks of the finality log whose shreds never reached the disk.
+  /// Removes blocks from the end of the finality log for as long as their shreds are incomplete on
+  /// disk.
   static void dropUnstoredFinality(StoreContent content) throws IOException {
     FinalityLog log = content.finality();
     long firstDropped = -1;
@@ -27,12 +29,15 @@ final class PowerFailureRecovery {
     }
   }
 
-  /// Marks the blocks that may be unsynced as suspect. Linux writes unsynced pages in any order, so
-  /// any block of the unsealed segment may be damaged, or lost together with its index entry.
+  /// Schedules a check of the finalized blocks that may not have been synced to disk. Linux writes
+  /// dirty pages in any order, so any block in `segment` may be damaged or missing entirely.
+  ///
+  /// @param segment the segment file that was still being written when the store stopped
   static void suspectUnsyncedBlocks(StoreContent content, Segment segment) {
     Consumer<ChainEntry> suspect = entry -> content.suspects().add(entry.lastSlot());
     FinalityLog log = content.finality();
     long last = log.last().map(ChainEntry::lastSlot).orElse(-1L);
+    // The array holds pairs of first and last slot.
     long[] spans = segment.spans;
     for (int i = 0; i < spans.length; i += 2) {
       log.between(spans[i] - 1, spans[i + 1] + 1).forEach(suspect);

@@ -14,12 +14,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// One segment file and a summary of its content. One thread modifies it; any may read.
+/// One of the files in which a ledger stores shreds, with a summary of its content. A segment is
+/// appended to until it is sealed, which writes an index of its slots at the end of the file. One
+/// thread modifies this object, and other threads may read it concurrently.
 final class Segment {
   private static final String PREFIX = "segment-";
   private static final String SUFFIX = ".shreds";
 
-  /// Slots further apart than this belong to different spans.
+  /// Stored slots that are further apart than this start a new range in [#spans].
   private static final int MAX_SPAN_GAP = 64;
 
   static final int MIN_SHRED_BYTES = ShredLayout.DATA_SHRED_BYTES;
@@ -27,26 +29,29 @@ final class Segment {
   private final Path directory;
   final long sequence;
 
-  /// The length of the complete records, or of the sealed file.
+  /// The file offset at which the last complete record ends or, once sealed, the file's size.
   volatile long length = HEADER_BYTES;
 
-  /// Whether the segment is sealed.
+  /// Whether the segment is closed for writing.
   volatile boolean isSealed;
 
-  /// Why the whole segment is unreadable; empty if it is not.
+  /// The reason why the whole segment is unreadable, or an empty string if it is readable.
   String damage = "";
 
   volatile long shreds;
+
+  /// The arrival time of the newest shred, in nanoseconds since the Unix epoch.
   long newestNs;
 
   /// The file's modification time when it was summarized; see [SegmentCatalog].
   long modifiedNs;
 
-  /// Pairs of first and last slot that cover all slots. Stored slots are nearly consecutive, so
-  /// there is one pair, and another for each backfill or distant slot.
+  /// The ranges that contain all stored slots, as pairs of first and last slot. Stored slots are
+  /// nearly consecutive, so there is usually one range. Older slots that were fetched later, and
+  /// slots far from the others, add further ranges.
   volatile long[] spans = {};
 
-  /// The in-memory index, while the file has no valid one.
+  /// The index of the segment's slots while the file does not hold a valid one; otherwise null.
   volatile @Nullable SlotIndex inMemoryIndex = new SlotIndex();
 
   Segment(Path directory, long sequence) {
@@ -58,14 +63,14 @@ final class Segment {
     return directory.resolve(FileNames.of(PREFIX, sequence, SUFFIX));
   }
 
-  /// The sequence number in a file's name; negative if the file is not a segment.
+  /// Returns the sequence number in a file's name, or -1 if the file is not a segment.
   static long sequenceOf(Path file) {
     return FileNames.number(file, PREFIX, SUFFIX);
   }
 
   /// Summarizes an existing file from its index, or else from its records.
   ///
-  /// @throws IOException also if its format is newer than this code
+  /// @throws IOException if the file cannot be read, or has another format version
   void load() throws IOException {
     try (FileChannel file = FileChannel.open(path(), StandardOpenOption.READ)) {
       long size = file.size();
@@ -92,7 +97,8 @@ final class Segment {
     }
   }
 
-  /// Reads the index of a sealed segment. If it has become corrupt, rebuilds it and keeps it.
+  /// Reads the index of a sealed segment. If the index is corrupt, rebuilds it from the records and
+  /// keeps the result in [#inMemoryIndex].
   SlotIndex readIndex() throws IOException {
     try (FileChannel file = FileChannel.open(path(), StandardOpenOption.READ)) {
       Optional<Content> indexed = readIndexRecord(file, length);
@@ -138,7 +144,7 @@ final class Segment {
     return new Content(index, newestNs, scan.intactEnd());
   }
 
-  /// Sets the spans and the number of shreds.
+  /// Computes [#spans] and the number of shreds from the segment's index.
   void summarize(SlotIndex index) {
     List<SlotRange> ranges = index.all();
     long[] pairs = new long[2 * ranges.size()];
@@ -156,7 +162,8 @@ final class Segment {
     shreds = count;
   }
 
-  /// Whether the segment may have a slot from `first` to `last`, without reading its index.
+  /// Returns whether the segment may contain a slot from `first` to `last`, inclusive. Does not
+  /// read from disk.
   boolean mayContain(long first, long last) {
     if (inMemoryIndex != null) {
       return true;

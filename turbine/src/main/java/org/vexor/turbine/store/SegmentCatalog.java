@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/// Lists a ledger's segments. `index/segments` caches the summaries of sealed ones, so that opening
-/// a ledger does not read them. A summary counts only while its file has the same length and
-/// modification time. Not thread-safe.
+/// Lists a ledger's segment files. The file `index/segments` caches the summaries of sealed
+/// segments, so that opening a ledger need not read them. A cached summary is used only if its
+/// segment file still has the same length and modification time. Not thread-safe.
 ///
-/// ```
-/// per segment: sequence, length, modification time, newest shred time, shreds, n, n span bounds
-/// ```
+/// For each segment, the cache holds six 64-bit values: the sequence number, the length, the
+/// modification time, the time of the newest shred, the number of shreds, and the length of
+/// [Segment#spans]. The elements of that array follow.
 final class SegmentCatalog {
-  /// The file is rewritten when this many sealed segments are missing from it.
+  /// The cache file is rewritten when this many sealed segments are missing from it.
   private static final int MAX_UNLISTED = 128;
 
   private static final int FIXED_FIELDS = 6;
@@ -36,14 +36,14 @@ final class SegmentCatalog {
     file = new IndexFile(directory, "segments");
   }
 
-  /// The segments in the directory, oldest first.
+  /// Returns the segments in the directory, oldest first.
   List<Segment> load() throws IOException {
     Map<Long, Segment> listed = parse(file.read().orElse(new long[0]));
     LongStream.Builder sequences = LongStream.builder();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       files.forEach(path -> sequences.add(Segment.sequenceOf(path)));
     }
-    // Oldest first: a concurrent writer has then finished every segment but the last.
+    // Load the oldest first. Even with a concurrent writer, all but the last are then complete.
     List<Segment> segments = new ArrayList<>();
     for (long sequence : sequences.build().filter(each -> each >= 0).sorted().toArray()) {
       var segment = new Segment(directory, sequence);
@@ -61,7 +61,7 @@ final class SegmentCatalog {
           unlisted += segment.inMemoryIndex == null ? 1 : 0;
         }
       } catch (NoSuchFileException _) {
-        // Purged by the writer since it was listed.
+        // The writer has purged the segment since the directory was listed.
       }
     }
     return segments;
@@ -88,13 +88,13 @@ final class SegmentCatalog {
     return segments;
   }
 
-  /// Notes that a segment has been sealed.
+  /// Records that a segment has been sealed.
   void sealed(Segment segment) throws IOException {
     segment.modifiedNs = Files.getLastModifiedTime(segment.path()).to(TimeUnit.NANOSECONDS);
     unlisted++;
   }
 
-  /// Rewrites the file if it lacks many segments.
+  /// Rewrites the cache file if at least `MAX_UNLISTED` sealed segments are missing from it.
   void saveIfDue(SegmentTable table) throws IOException {
     if (unlisted < MAX_UNLISTED) {
       return;

@@ -4,17 +4,19 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/// The layout of a segment file, little-endian. Every later release reads version 1.
+/// The layout of a segment, which is a file in which a ledger stores shreds. All numbers are
+/// little-endian. Future releases must remain able to read version 1.
 ///
 /// ```
 /// header   "VEXSHRED", u32 version, u32 0, u64 sequence, u64 0
-/// record   u32 CRC-32C of the rest, u8 kind, u24 length, u64 unix nanoseconds, body
-///          kind 1: a shred
-///          kind 2: the index, last in a sealed segment: for each slot u64 slot, u32 first, u32 end, u32 shreds, u32 0
-/// trailer  u64 offset of the index record, "VEXINDEX"; only after an index
+/// record   u32 CRC-32C of the rest, u8 kind, u24 body length, u64 Unix nanoseconds, body
+/// trailer  u64 offset of the index record, "VEXINDEX"
 /// ```
 ///
-/// `first` and `end` are file offsets that enclose all records of the slot.
+/// The body of a kind 1 record is a shred. Kind 2 is the index, which is written as the last record
+/// when the segment is sealed, and is followed by the trailer. For each slot the index holds: u64
+/// slot, u32 offset of the slot's first record, u32 offset after its last record, u32 number of
+/// shreds, u32 0.
 final class SegmentFormat {
   static final int VERSION = 1;
   static final int HEADER_BYTES = 32;
@@ -50,12 +52,12 @@ final class SegmentFormat {
         .flip();
   }
 
-  /// Whether a header has the magic number of a segment, of any version.
+  /// Returns whether a header has the magic number of a segment, of any version.
   static boolean hasMagic(ByteBuffer header) {
     return header.limit() == HEADER_BYTES && header.getLong(0) == MAGIC;
   }
 
-  /// Writes a record at the buffer's position. The caller ensures the capacity.
+  /// Writes a record at the buffer's position. The buffer must have enough space.
   static void putRecord(
       ByteBuffer buffer, CRC32C crc, int kind, long timeNs, byte[] bytes, int offset, int length) {
     int at = buffer.position();

@@ -9,7 +9,8 @@ import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Iterates over the records between two offsets of a segment, skipping corrupt bytes. Not
+/// Iterates over the records between two offsets of a segment file, skipping corrupt bytes. The
+/// accessors describe the record that [#next()] found. See [SegmentFormat] for the layout. Not
 /// thread-safe; does not close the file.
 final class SegmentScan {
   private static final int READ_BYTES = 256 << 10;
@@ -19,7 +20,7 @@ final class SegmentScan {
   private final CRC32C crc = new CRC32C();
   private ByteBuffer window;
 
-  /// The file offset of the window.
+  /// The file offset of the bytes that are buffered in `window`.
   private long windowAt;
 
   private long recordAt;
@@ -37,7 +38,7 @@ final class SegmentScan {
     window.order(ByteOrder.LITTLE_ENDIAN).limit(0);
   }
 
-  /// Advances to the next intact record; false if no intact record remains.
+  /// Advances to the next record with a valid checksum, or returns false if there is none.
   boolean next() throws IOException {
     for (long at = next; at + RECORD_HEADER_BYTES <= end; at++) {
       if (isIntact(at)) {
@@ -70,8 +71,9 @@ final class SegmentScan {
     return window.getInt(start) == (int) crc.getValue();
   }
 
-  /// Whether a record at this offset can have this length. Without the bound, each corrupt byte
-  /// could cause a checksum over megabytes.
+  /// Returns whether a record at this offset can have this kind and length. An index has at most
+  /// one entry per shred that precedes it. Without these bounds, each corrupt byte could cause a
+  /// checksum over megabytes.
   private static boolean isPlausible(int kind, int length, long at) {
     return switch (kind) {
       case KIND_SHRED -> length <= ShredLayout.MAX_SHRED_BYTES;
@@ -80,7 +82,8 @@ final class SegmentScan {
     };
   }
 
-  /// Fills the window with `length` bytes from `at`; false if the range ends earlier.
+  /// Ensures that `window` holds the `length` bytes at `offset`. Returns false if the scanned range
+  /// or the file ends before them.
   private boolean load(long at, int length) throws IOException {
     if (at + length > end) {
       return false;
@@ -118,12 +121,12 @@ final class SegmentScan {
     return kind() == KIND_SHRED && length() >= Segment.MIN_SHRED_BYTES;
   }
 
-  /// The slot of the current record, which must be a shred.
+  /// Returns the slot of the current record, which must be a shred.
   long slot() {
     return window.getLong(start() + RECORD_HEADER_BYTES + ShredLayout.SLOT_OFFSET);
   }
 
-  /// A copy of the record's bytes.
+  /// Returns a copy of the current record's body.
   byte[] bytes() {
     byte[] copy = new byte[length()];
     window.get(start() + RECORD_HEADER_BYTES, copy);
@@ -134,12 +137,12 @@ final class SegmentScan {
     return recordAt;
   }
 
-  /// The offset after the last intact record.
+  /// Returns the file offset after the last valid record found so far.
   long intactEnd() {
     return intactEnd;
   }
 
-  /// The number of corrupt bytes skipped.
+  /// Returns the number of corrupt bytes skipped so far.
   long damagedBytes() {
     return damagedBytes;
   }

@@ -12,15 +12,17 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.vexor.base.BoundedMaps;
 
-/// Finds the segments that contain a slot. Only a summary of each segment is on the heap; the
-/// indexes are read from disk, outside the lock, and a few are cached. Thread-safe.
+/// Maps slots to the segment files that contain their shreds. Only a summary of each segment is
+/// kept in memory. The segments' slot indexes are read from disk without holding this object's
+/// monitor, and a few are cached. Thread-safe.
 final class SegmentTable {
-  /// A bucket lists the segments of 1,024 consecutive slots, about ten on mainnet.
+  /// Each bucket covers 2^10 consecutive slots, and lists the segments that contain any of them. On
+  /// mainnet that is about ten segments.
   private static final int BUCKET_BITS = 10;
 
   private static final int CACHED_INDEXES = 64;
 
-  /// A slot's records in one segment.
+  /// The location of one slot's records within one segment.
   record Part(Segment segment, SlotRange range) {}
 
   private final NavigableMap<Long, Segment> bySequence = new TreeMap<>();
@@ -62,7 +64,7 @@ final class SegmentTable {
     bytes += addedBytes;
   }
 
-  /// Removes a segment that is no longer written.
+  /// Removes a segment, which must not be the one being written.
   synchronized void remove(Segment segment) {
     if (!bySequence.remove(segment.sequence, segment)) {
       return;
@@ -82,7 +84,7 @@ final class SegmentTable {
     }
   }
 
-  /// All segments, oldest first.
+  /// Returns all segments, oldest first.
   synchronized List<Segment> all() {
     return new ArrayList<>(bySequence.values());
   }
@@ -99,7 +101,8 @@ final class SegmentTable {
     return bytes;
   }
 
-  /// The records of the slots from `first` to `last`; those of one slot are in the order written.
+  /// Returns the locations of the slots from `first` to `last`, inclusive. If a slot is in several
+  /// segments, its locations are in the order in which they were written.
   List<Part> parts(long first, long last) throws IOException {
     List<Part> parts = new ArrayList<>();
     for (var bucket = ceilingBucket(first >> BUCKET_BITS);
@@ -116,7 +119,7 @@ final class SegmentTable {
     return parts;
   }
 
-  /// The lowest stored slot that is not below `slot`.
+  /// Returns the lowest stored slot that is not below `slot`.
   OptionalLong ceiling(long slot) throws IOException {
     for (var bucket = ceilingBucket(slot >> BUCKET_BITS);
         bucket.isPresent();
@@ -137,7 +140,7 @@ final class SegmentTable {
     return OptionalLong.empty();
   }
 
-  /// The highest stored slot.
+  /// Returns the highest stored slot.
   OptionalLong last() throws IOException {
     long first;
     synchronized (this) {
@@ -157,7 +160,7 @@ final class SegmentTable {
     return Optional.ofNullable(buckets.ceilingEntry(bucket));
   }
 
-  /// A segment's index; empty if the file has been purged.
+  /// Returns a segment's slot index, which is empty if the file has been deleted.
   SlotIndex index(Segment segment) throws IOException {
     SlotIndex index = segment.inMemoryIndex;
     if (index == null) {

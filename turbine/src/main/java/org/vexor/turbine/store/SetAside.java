@@ -15,8 +15,9 @@ import org.vexor.base.DurableFile;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// The ledger of the previous cluster, in the subdirectory `other-cluster`. It counts towards the
-/// store's size and is purged first. Not thread-safe.
+/// Manages the subdirectory `other-cluster`, to which a ledger's files are moved when they turn out
+/// to belong to another cluster. These files count towards the ledger's size limit, and are the
+/// first to be deleted. Not thread-safe.
 final class SetAside {
   private static final System.Logger LOG = System.getLogger(SetAside.class.getName());
 
@@ -46,7 +47,7 @@ final class SetAside {
     return sizes;
   }
 
-  /// Moves a store's contents here if it has shreds of another shred version.
+  /// Moves a ledger's files to the subdirectory if it has shreds of another shred version.
   void moveIfOtherCluster(StoreContent content, int shredVersion) throws IOException {
     Set<Integer> versions = versions(content);
     versions.remove(shredVersion);
@@ -59,11 +60,13 @@ final class SetAside {
     }
   }
 
-  /// Moves segments and the finality log here, replacing the previous contents.
+  /// Moves segments and the finality log to the subdirectory, replacing its previous contents.
+  ///
+  /// @param reason completes the warning that starts with "the ledger"
   void moveHere(StoreContent content, List<Segment> segments, String reason) throws IOException {
     while (purgeOldest()) {}
     DurableFile.createDirectories(directory);
-    // The log goes first: after a crash, the remaining segments cause another attempt.
+    // Move the log first. After a crash, the segments left behind then trigger the move again.
     content.checkpoint().clear();
     content.finality().moveTo(directory);
     mayHaveLog = true;
@@ -78,8 +81,8 @@ final class SetAside {
     LOG.log(Level.WARNING, "the ledger " + reason + ": moved it to " + directory);
   }
 
-  /// Returns the shred versions of the lowest and the highest slot. Both are sampled, since earlier
-  /// releases could mix clusters.
+  /// Returns the shred versions of the lowest and the highest slot. Both are sampled, because
+  /// earlier releases could store shreds of several clusters in one ledger.
   private static Set<Integer> versions(StoreContent content) throws IOException {
     Set<Integer> versions = new TreeSet<>();
     var view = new ShredView();
@@ -97,7 +100,8 @@ final class SetAside {
     return versions;
   }
 
-  /// Deletes one segment; false if none is left.
+  /// Deletes the oldest segment in the subdirectory, and any finality log there. Returns false if
+  /// no segment is left.
   boolean purgeOldest() throws IOException {
     if (segmentSizes.isEmpty()) {
       return false;

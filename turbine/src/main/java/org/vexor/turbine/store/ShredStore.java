@@ -23,10 +23,10 @@ import org.vexor.base.DurableFile;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Writes a store. Not thread-safe, but other threads may read [#content].
+/// Writes shreds to a ledger directory. Not thread-safe, but other threads may read [#content].
 ///
-/// [#append] only fills a buffer. Committed shreds survive the death of the process; sealed
-/// segments also survive a power failure.
+/// [#append] only fills a buffer. Committed shreds survive a process crash. A full segment file is
+/// sealed (indexed and synced), and then also survives a power failure.
 public final class ShredStore implements Closeable {
   private static final System.Logger LOG = System.getLogger(ShredStore.class.getName());
   private static final int BUFFER_BYTES = 1 << 20;
@@ -77,14 +77,14 @@ public final class ShredStore implements Closeable {
     if (shredVersion.isPresent()
         && segment.shreds > 0
         && Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
-      seal(); // so that no segment mixes two runs
+      seal(); // so that no segment holds shreds of two process runs
     }
     firstSequence = segment.sequence;
     saveIndexFiles();
   }
 
-  /// Sets earlier runs aside if a finalized block contradicts their chain: the cluster was reset
-  /// and kept its shred version, as a localnet does.
+  /// Moves the data of earlier runs to `other-cluster` if `entry` contradicts their finalized
+  /// chain. This happens if a cluster, such as a localnet, is reset but keeps its shred version.
   void setAsideIfContradicted(ChainEntry entry) throws IOException {
     if (entry instanceof ChainEntry.Block
         && content
@@ -104,10 +104,10 @@ public final class ShredStore implements Closeable {
   }
 
   /// Rebuilds corrupt records of the finalized chain from the stored blocks that follow them. Call
-  /// it before anything is recorded.
+  /// it before any new chain entry is recorded.
   ///
-  /// @param parentOf the parent of a block; empty unless exactly that block is stored
-  /// @return the corruption that was found, one line each
+  /// @param parentOf returns the parent of a block, or empty unless exactly that block is stored
+  /// @return one message for each corruption that was found
   public List<String> rebuildFinality(Function<BlockRef, Optional<BlockRef>> parentOf)
       throws IOException {
     List<String> faults = content.finality().faults();
@@ -115,8 +115,7 @@ public final class ShredStore implements Closeable {
     return faults;
   }
 
-  /// The slot up to which an earlier run without a validator set stored the chain; negative if
-  /// there was none.
+  /// Returns the slot last saved through [StoreRecorder#unverified], or -1 if there is none.
   public long unverifiedSlot() {
     return content.checkpoint().unverifiedSlot();
   }
@@ -146,7 +145,7 @@ public final class ShredStore implements Closeable {
   public static ShredStore open(Path directory, StoreOptions options, OptionalInt shredVersion)
       throws IOException {
     DurableFile.createDirectories(directory);
-    // Created here, so that it belongs to the writer even if root requests a repair.
+    // Create it now, so that this user owns it even if root later writes a repair request to it.
     DurableFile.createDirectories(directory.resolve(IndexFile.DIRECTORY));
     FileChannel channel =
         FileChannel.open(
@@ -162,7 +161,7 @@ public final class ShredStore implements Closeable {
     }
   }
 
-  /// The size of a store's segments, including those set aside, without opening it.
+  /// Returns the size in bytes of a ledger's segments, including those in `other-cluster`.
   public static long sizeOf(Path directory) throws IOException {
     var sizes = SetAside.segmentSizes(directory);
     sizes.putAll(SetAside.segmentSizes(directory.resolve(SetAside.NAME)));
@@ -173,7 +172,7 @@ public final class ShredStore implements Closeable {
     try {
       return channel.tryLock() != null;
     } catch (OverlappingFileLockException e) {
-      return false; // another store of this process
+      return false; // another instance in this process holds the lock
     }
   }
 
@@ -254,7 +253,7 @@ public final class ShredStore implements Closeable {
     table.grow(segment, buffer.limit(), pending.size());
   }
 
-  /// Ends the segment with its index, syncs it and begins the next.
+  /// Appends the segment's index, syncs the file, and begins the next segment.
   private void seal() throws IOException {
     SlotIndex slots = table.index(segment);
     byte[] index = slots.toBytes();
@@ -288,8 +287,8 @@ public final class ShredStore implements Closeable {
     saveIndexFiles();
   }
 
-  /// After a failed sync, Linux marks the pages clean, and a second sync succeeds without writing
-  /// them. Writing them again makes them dirty; any that were evicted fail their checksums.
+  /// Rewrites the segment after a failed sync. Linux marks the pages clean on failure, so a second
+  /// sync would skip them. Any pages that it has evicted meanwhile will fail their checksums.
   private void rewriteSegment() throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(BUFFER_BYTES);
     for (long at = 0;
@@ -315,14 +314,14 @@ public final class ShredStore implements Closeable {
     }
   }
 
-  /// Deletes a segment, and the finalized chain up to the last block that has shreds in it.
+  /// Deletes a segment, and the finalized chain entries up to the last block with shreds in it.
   private void purge(Segment oldest) throws IOException {
     FinalityLog log = content.finality();
     List<SlotRange> ranges = List.of();
     try {
       ranges = table.index(oldest).all();
     } catch (IOException e) {
-      // An unreadable segment must still go; the next purge covers its part of the chain.
+      // Delete the segment anyway. The next purge also removes its finalized chain entries.
       content.readFailed(e);
     }
     for (SlotRange range : ranges.reversed()) {
@@ -353,7 +352,7 @@ public final class ShredStore implements Closeable {
     return true;
   }
 
-  /// Segments purged below the size limit because the disk was full. Thread-safe.
+  /// Returns how many segments were purged early because the disk was full. Thread-safe.
   public long purgedForSpace() {
     return purgedForSpace.get();
   }
@@ -375,17 +374,17 @@ public final class ShredStore implements Closeable {
     }
   }
 
-  /// The number of shreds committed since the store was opened.
+  /// Returns the number of shreds committed since the store was opened.
   public long committed() {
     return committed;
   }
 
-  /// A live, thread-safe view of the committed data.
+  /// Returns a live, thread-safe view of the committed data.
   public StoreContent content() {
     return content;
   }
 
-  /// Commits, and releases the lock.
+  /// Commits the buffered shreds, and releases the directory lock.
   @Override
   public void close() throws IOException {
     try (lock) {

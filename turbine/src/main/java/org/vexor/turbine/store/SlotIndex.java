@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The slots of one segment in ascending order, in the layout of its index record. Thread-safe.
+/// The index of one segment file: for each slot, in ascending order, where its records lie in the
+/// file and how many shreds it has. The entries are kept in the on-disk layout that [SegmentFormat]
+/// describes. Thread-safe.
 final class SlotIndex {
   private static final int FIRST = 8;
   private static final int END = 12;
@@ -29,7 +31,8 @@ final class SlotIndex {
     size = bytes.length / INDEX_ENTRY_BYTES;
   }
 
-  /// Reads an index record; empty if it is not sorted or points outside the segment's records.
+  /// Parses the body of an index record. Returns empty if the slots are not sorted, or if an offset
+  /// lies outside the segment's shred records, which end at `recordsEnd`.
   static Optional<SlotIndex> parse(byte[] bytes, long recordsEnd) {
     var index = new SlotIndex(bytes);
     for (int i = 0; i < index.size; i++) {
@@ -44,7 +47,8 @@ final class SlotIndex {
     return Optional.of(index);
   }
 
-  /// Adds a record that follows all earlier ones, and returns whether it is the slot's first.
+  /// Adds a shred record, which must lie after all records added before. Returns whether it is the
+  /// first record of its slot.
   synchronized boolean add(long slot, int recordAt, int recordEnd) {
     int position = ceilingPosition(slot);
     int at = position * INDEX_ENTRY_BYTES;
@@ -62,13 +66,13 @@ final class SlotIndex {
     return isNew;
   }
 
-  /// The lowest slot that is not below `slot`.
+  /// Returns the entry of the lowest slot that is not below `slot`, or null if there is none.
   synchronized @Nullable SlotRange ceiling(long slot) {
     int position = ceilingPosition(slot);
     return position == size ? null : get(position);
   }
 
-  /// The slots from `first` to `last`, inclusive.
+  /// Returns the entries of the slots from `first` to `last`, inclusive.
   synchronized List<SlotRange> between(long first, long last) {
     List<SlotRange> ranges = new ArrayList<>();
     for (int i = ceilingPosition(first); i < size && slot(i) <= last; i++) {
@@ -81,7 +85,7 @@ final class SlotIndex {
     return between(Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
-  /// The body of the index record.
+  /// Returns the body of the index record.
   synchronized byte[] toBytes() {
     return Arrays.copyOf(entries.array(), size * INDEX_ENTRY_BYTES);
   }

@@ -15,11 +15,12 @@ import java.util.function.LongConsumer;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Reads a store. Thread-safe. In a process other than the writer's, it shows the store as it was
-/// when it was opened.
+/// Reads the shreds and the finalized chain in a ledger directory. Thread-safe. An instance from
+/// [ShredStore#content] sees new data as it is committed; one from [#open] shows the ledger as it
+/// was when it was opened.
 ///
 /// Queries read indexes from disk. Those that declare no `IOException` treat an unreadable index as
-/// empty, and report it through [#takeReadFailure].
+/// empty, and report the failure through [#takeReadFailure].
 public final class StoreContent {
   private final Path directory;
   private final AtomicReference<Optional<String>> readFailure =
@@ -31,12 +32,12 @@ public final class StoreContent {
   private final Checkpoint checkpoint;
   private volatile long firstUnsettledSlot = Long.MAX_VALUE;
 
-  /// The result of a verification.
+  /// The result of [StoreContent#verify()].
   ///
-  /// @param shreds intact records
-  /// @param damaged bytes that belong to no intact record
-  /// @param faults one line each; damage that has been repaired is not a fault
-  /// @param damagedSlots the finalized blocks that lack shreds
+  /// @param shreds the number of intact shred records
+  /// @param damaged the number of bytes that belong to no intact record
+  /// @param faults one message per problem; damage that has been repaired is not listed
+  /// @param damagedSlots the slots of the finalized blocks that lack shreds
   public record Check(long shreds, long damaged, List<String> faults, List<Long> damagedSlots) {
     public Check {
       faults = List.copyOf(faults);
@@ -51,7 +52,7 @@ public final class StoreContent {
 
   private StoreContent(Path directory) throws IOException {
     this.directory = directory;
-    // The log is read first, so that it names no block newer than the segments.
+    // Read the finality log first, so that it lists no block newer than the loaded segments.
     finality = FinalityLog.open(directory, this::readFailed);
     catalog = new SegmentCatalog(directory);
     catalog.load().forEach(table::add);
@@ -77,28 +78,28 @@ public final class StoreContent {
     return checkpoint;
   }
 
-  /// The finalized chain, as far as it was recorded.
+  /// Returns the log of finalized blocks.
   public FinalityLog finality() {
     return finality;
   }
 
-  /// The slots that may be damaged and have not been checked or repaired yet.
+  /// Returns the slots that may be damaged and have not been checked or repaired yet.
   public SuspectSlots suspects() {
     return suspects;
   }
 
-  /// Sets the lowest slot whose block the node still repairs if it is missing.
+  /// Sets the lowest slot for which the node still fetches missing shreds from peers.
   public void repairsFrom(long slot) {
     firstUnsettledSlot = slot;
   }
 
-  /// Whether a block that is missing or damaged now may still be stored, so that a reader should
-  /// wait for it.
+  /// Returns whether the slot's block, if it is missing or damaged now, may still be fetched and
+  /// stored, so that a reader should wait for it.
   public boolean isBeingRepaired(long slot) {
     return slot >= firstUnsettledSlot || suspects.isPending(slot);
   }
 
-  /// Whether all data shreds of a slot are stored. Reads them.
+  /// Reads the shreds of a slot, and returns whether all its data shreds are stored.
   boolean isComplete(long slot) throws IOException {
     var view = new ShredView();
     int count = 0;
@@ -112,18 +113,18 @@ public final class StoreContent {
     return count > last;
   }
 
-  /// The store's directory.
+  /// Returns the ledger directory.
   public Path folder() {
     return directory;
   }
 
-  /// The number of shreds of every stored slot. Reads all indexes, and takes about 80 bytes of heap
-  /// per slot; prefer [#slots(long, long)], [#ceilingSlot] and [#lastSlot].
+  /// Returns the number of shreds of every stored slot. This reads all indexes and takes about 80
+  /// bytes of heap per slot; prefer [#slots(long, long)], [#ceilingSlot] and [#lastSlot].
   public NavigableMap<Long, Integer> slots() {
     return slots(Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
-  /// The number of shreds of each stored slot from `first` to `last`, inclusive.
+  /// Returns the number of shreds of each stored slot from `first` to `last`, inclusive.
   public NavigableMap<Long, Integer> slots(long first, long last) {
     NavigableMap<Long, Integer> counts = new TreeMap<>();
     for (SegmentTable.Part part : parts(first, last)) {
@@ -132,17 +133,17 @@ public final class StoreContent {
     return counts;
   }
 
-  /// The lowest stored slot that is not below `slot`.
+  /// Returns the lowest stored slot that is not below `slot`.
   public OptionalLong ceilingSlot(long slot) {
     return query(() -> table.ceiling(slot), OptionalLong.empty());
   }
 
-  /// The highest stored slot.
+  /// Returns the highest stored slot.
   public OptionalLong lastSlot() {
     return query(table::last, OptionalLong.empty());
   }
 
-  /// The number of stored shreds of a slot.
+  /// Returns the number of stored shreds of a slot.
   public int shreds(long slot) {
     int count = 0;
     for (SegmentTable.Part part : parts(slot, slot)) {
@@ -172,25 +173,25 @@ public final class StoreContent {
     readFailure.set(Optional.of(e.toString()));
   }
 
-  /// The latest failure to read an index since the previous call.
+  /// Returns and clears the message of the latest failure to read an index.
   public Optional<String> takeReadFailure() {
     return readFailure.getAndSet(Optional.empty());
   }
 
-  /// The size of all segments.
+  /// Returns the total size of the segment files, in bytes.
   public long bytes() {
     return table.bytes();
   }
 
-  /// The number of segments.
+  /// Returns the number of segment files.
   public int files() {
     return table.size();
   }
 
-  /// Passes the shreds of a slot in the order of their arrival, duplicates included. If some are
-  /// corrupt, the slot is added to [#suspects].
+  /// Passes the shreds of a slot to `sink` in the order of their arrival, including duplicates. If
+  /// some are corrupt, the slot is added to [#suspects].
   ///
-  /// @return the number of shreds
+  /// @return the number of shreds passed
   public int read(long slot, StoredShreds sink) throws IOException {
     int count = 0;
     int expected = 0;
@@ -205,7 +206,7 @@ public final class StoreContent {
           }
         }
       } catch (NoSuchFileException _) {
-        // Purged since the lookup.
+        // The writer has purged the segment since the lookup.
       }
     }
     if (count < expected) {
@@ -214,8 +215,8 @@ public final class StoreContent {
     return count;
   }
 
-  /// The current shreds of a slot. If two blocks were stored, these belong to the later one, which
-  /// was fetched because it was finalized.
+  /// Returns the current shreds of a slot, without duplicates. If two different blocks were stored
+  /// for the slot, these are the shreds of the one stored later, which is the finalized one.
   public List<byte[]> standing(long slot) throws IOException {
     LatestShreds standing = new LatestShreds();
     int _ = read(slot, (timeNs, shred) -> standing.add(shred));

@@ -2,12 +2,12 @@ package org.vexor.turbine.store;
 
 import java.time.Duration;
 
-/// The size and retention limits of a store.
+/// The size and retention limits of a ledger, which stores shreds in files called segments.
 ///
-/// @param maxBytes the maximum size on disk; the oldest segment is purged when a new one would
+/// @param maxBytes the maximum size on disk; the oldest segment is deleted when a new one would
 ///   exceed it
-/// @param maxAge a segment is purged when its newest shred is older
-/// @param segmentBytes the length at which a segment is sealed
+/// @param maxAge a segment is deleted when its newest shred is older than this
+/// @param segmentBytes the length at which a segment is closed and the next one is started
 public record StoreOptions(long maxBytes, Duration maxAge, int segmentBytes) {
   private static final int DEFAULT_SEGMENT_BYTES = 64 << 20;
   private static final int MIN_SEGMENT_BYTES = 4 << 10;
@@ -28,7 +28,7 @@ public record StoreOptions(long maxBytes, Duration maxAge, int segmentBytes) {
     }
   }
 
-  /// A size limit without a retention limit.
+  /// Returns options with this size limit and, in effect, no age limit.
   public static StoreOptions ofBytes(long maxBytes) {
     long segment = Math.clamp(maxBytes / 8, MIN_SEGMENT_BYTES, DEFAULT_SEGMENT_BYTES);
     return new StoreOptions(maxBytes, Duration.ofDays(36_500), (int) segment);

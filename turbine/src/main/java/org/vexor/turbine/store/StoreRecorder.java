@@ -18,11 +18,12 @@ import org.agrona.concurrent.Agent;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
 
-/// Passes shreds from the receiving threads to a store. [#accept] is thread-safe: it copies into a
-/// ring without locking or allocating, and drops and counts if the ring is full. The agent writes
-/// the ring to disk, on a thread that may block.
+/// Passes shreds from the receiving threads to a [ShredStore]. [#accept] is thread-safe: it copies
+/// the shred into a ring buffer without locking or allocating, or drops and counts the shred if the
+/// ring is full. As an agent, this class writes the ring's content to disk, so run it on a thread
+/// that may block.
 public final class StoreRecorder implements ShredSink, Agent {
-  /// Two seconds of mainnet.
+  /// The size of the ring, which holds two seconds of mainnet shreds.
   private static final int RING_BYTES = 16 << 20;
 
   private static final int MAX_BATCH = 4096;
@@ -44,13 +45,13 @@ public final class StoreRecorder implements ShredSink, Agent {
   private final AtomicInteger queued = new AtomicInteger();
   private volatile String trouble = "";
 
-  /// After a drop, each block is read back before it is recorded, until the chain has passed the
-  /// slots that were stored at the time of the drop.
+  /// The value of `dropped` when it was last checked. After it changes, each finalized block up to
+  /// `checkUpToSlot` is read back to check that it is complete before it is recorded.
   private long checkedDrops;
 
   private long checkUpToSlot = -1;
 
-  /// Shreds read from the ring, and those of them that could not be written.
+  /// The number of shreds read from the ring and, below, how many of those could not be written.
   private long dequeued;
 
   private long unwritten;
@@ -93,22 +94,22 @@ public final class StoreRecorder implements ShredSink, Agent {
   /// Records the next entry of the finalized chain, after the shreds accepted so far. A block that
   /// could not be stored is recorded as a gap. Thread-safe.
   public void finalized(ChainEntry entry) {
-    boolean _ = chain.offer(entry); // the log turns a missing entry into a gap
+    boolean _ = chain.offer(entry); // if the queue is full, the log records a gap
     ring.wakeup();
   }
 
-  /// Records that the chain is stored up to a slot, by the leaders' unverified claims; see
-  /// [ShredStore#unverifiedSlot]. Thread-safe.
+  /// Records that blocks are stored up to `slot`, whose finality is claimed by leaders but could
+  /// not be verified. After a restart, [ShredStore#unverifiedSlot] returns it. Thread-safe.
   public void unverified(long slot) {
     unverifiedSlot = slot;
   }
 
-  /// Whether the disk is falling behind, so that optional work should wait. Thread-safe.
+  /// Returns whether the disk is falling behind, so that optional work should wait. Thread-safe.
   public boolean isCongested() {
     return queued.get() > MAX_BATCH;
   }
 
-  /// Blocks the agent's thread after a duty cycle without work, until there may be some.
+  /// Parks the calling thread until there may be work. Call it when [#doWork] returned 0.
   public void await() {
     if (dequeued > stored.get() + unwritten || !chain.isEmpty() || queued.get() > 0) {
       LockSupport.parkNanos(COMMIT_NS / 2);
@@ -124,9 +125,8 @@ public final class StoreRecorder implements ShredSink, Agent {
     if (now - backoffUntilNs < 0) {
       return 0;
     }
-    int entries =
-        chain.size(); // counted before the ring is read, so that the shreds of these entries are
-    // already in it
+    // Count the chain entries before reading the ring, so that their shreds are already in it.
+    int entries = chain.size();
     long unverified = unverifiedSlot;
     int read = ring.read(append, MAX_BATCH);
     queued.addAndGet(-read);
@@ -216,7 +216,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     backoffUntilNs = clockNs.getAsLong() + BACKOFF_NS;
   }
 
-  /// Adds the reason where the JDK's message is only a file name.
+  /// Returns a message for a failure, and adds the reason if the JDK's message is only a file name.
   private static String describe(IOException failure) {
     return switch (failure) {
       case NoSuchFileException missing -> "No such file or directory: " + missing.getFile();
@@ -243,17 +243,19 @@ public final class StoreRecorder implements ShredSink, Agent {
     return "ledger";
   }
 
-  /// Shreds committed. Thread-safe.
+  /// Returns the number of shreds committed. Thread-safe.
   public long stored() {
     return stored.get();
   }
 
-  /// Shreds dropped because the disk was too slow or a write failed. Thread-safe.
+  /// Returns the number of shreds dropped because the disk was too slow or a write failed.
+  /// Thread-safe.
   public long dropped() {
     return dropped.get();
   }
 
-  /// Why writes currently fail; empty if they succeed. Thread-safe.
+  /// Returns the message of the current write error, or an empty string if writes succeed.
+  /// Thread-safe.
   public String trouble() {
     return trouble;
   }

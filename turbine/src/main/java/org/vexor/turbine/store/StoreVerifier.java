@@ -16,10 +16,11 @@ import java.util.function.LongConsumer;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// One verification of a store: checks the checksum of every record, and finds the finalized blocks
-/// that are damaged. Not thread-safe.
+/// Performs one verification of a ledger: checks the checksum of every record, and finds the
+/// finalized blocks that are damaged. Not thread-safe.
 final class StoreVerifier {
-  /// Shreds of slots this far apart may be interleaved, so damage to one may extend to the other.
+  /// Shreds of slots up to this far apart may be interleaved on disk, so the blocks within this
+  /// distance of damaged data are checked too.
   private static final int NEARBY_SLOTS = 16;
 
   private final StoreContent content;
@@ -43,7 +44,7 @@ final class StoreVerifier {
         verify(segment, segment.sequence == segments.getLast().sequence);
         verifiedBytes.accept(segment.length);
       } catch (NoSuchFileException _) {
-        // Purged by the writer since the store was opened.
+        // The writer has purged the segment since the ledger was opened.
       }
     }
     if (!segments.isEmpty()) {
@@ -72,6 +73,7 @@ final class StoreVerifier {
     long intact = 0;
     long invalid = 0;
     long corruptBytes;
+    // Corrupt bytes are harmless if they lie among finalized blocks that are all complete again.
     boolean isRepaired = true;
     try (FileChannel file = FileChannel.open(segment.path(), StandardOpenOption.READ)) {
       // Only the newest segment may end in a partial record.
@@ -126,7 +128,8 @@ final class StoreVerifier {
         .isPresent();
   }
 
-  /// Reads the finalized blocks of a range, and returns whether all are complete.
+  /// Reads the finalized blocks in a range of slots, adds the incomplete ones to `damagedSlots`,
+  /// and returns whether all are complete.
   private boolean checkBlocks(long first, long last) throws IOException {
     boolean areComplete = true;
     for (ChainEntry entry : finality.between(first, last)) {
@@ -139,9 +142,10 @@ final class StoreVerifier {
     return areComplete;
   }
 
-  /// Finds the finalized blocks of which nothing is stored, as after the loss of a segment.
+  /// Finds the finalized blocks of which no shred is stored, as happens if a segment file is lost.
   ///
-  /// @param hasPurged whether the oldest blocks of the log may have been purged
+  /// @param hasPurged whether old segments may have been purged, in which case blocks that are
+  ///   absent at the start of the log do not count as damaged
   private void findAbsentBlocks(boolean hasPurged) throws IOException {
     boolean isLeading = hasPurged;
     boolean wasAbsent = false;

@@ -5,7 +5,7 @@ package org.vexor.turbine.store;
 public interface StoredShreds {
   /// Called for each shred, in the order of arrival.
   ///
-  /// @param timeNs its arrival, as Unix time in nanoseconds
-  /// @param bytes owned by the callee
+  /// @param timeNs the shred's arrival time, as Unix time in nanoseconds
+  /// @param bytes the shred; the implementation may keep this array
   void shred(long timeNs, byte[] bytes);
 }

@@ -8,8 +8,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The slots of a store that may have lost shreds: a read found corrupt records, the slot was never
-/// synced, or another process asked for a repair. Bounded and thread-safe.
+/// The set of a ledger's slots that may have lost shreds, and so need to be checked. A slot is
+/// added if a read finds corrupt records, if it may not have been synced to disk, or if another
+/// process requests its repair. Bounded and thread-safe.
 public final class SuspectSlots {
   private static final int CAPACITY = 65_536;
 
@@ -19,14 +20,14 @@ public final class SuspectSlots {
 
   SuspectSlots() {}
 
-  /// When full, drops the oldest slot, which peers are least likely to have.
+  /// Adds a slot. If the set is full, drops the lowest slot, which peers are least likely to have.
   synchronized void add(long slot) {
     if (slots.add(slot) && slots.size() > CAPACITY) {
       slots.removeFirst();
     }
   }
 
-  /// The highest slot.
+  /// Returns the highest suspect slot, or empty if there is none.
   public synchronized OptionalLong last() {
     return slots.isEmpty() ? OptionalLong.empty() : OptionalLong.of(slots.last());
   }
@@ -36,23 +37,25 @@ public final class SuspectSlots {
     slots.remove(slot);
   }
 
-  /// Sets the slots that are being fetched from peers.
+  /// Sets the slots that are being fetched from peers. The first call also marks repair as enabled.
   public synchronized void fetching(Set<Long> current) {
     fetching = Set.copyOf(current);
     hasRepair = true;
   }
 
-  /// Whether the slot is being fetched or is queued for that; always false if repair is off.
+  /// Returns whether the slot is being fetched or is waiting to be checked. Always returns false if
+  /// repair is disabled.
   synchronized boolean isPending(long slot) {
     return hasRepair && (slots.contains(slot) || fetching.contains(slot));
   }
 
-  /// Asks the node that writes a store, now or at its next start, to repair these slots.
+  /// Writes a repair request for these slots to the ledger directory `store`. The node that writes
+  /// the ledger picks it up while it runs, or at its next start.
   public static void request(Path store, Collection<Long> damaged) throws IOException {
     requests(store).write(damaged.stream().mapToLong(Long::longValue).toArray());
   }
 
-  /// Adds the slots of a pending [#request].
+  /// Adds the slots of the repair request that [#request] wrote, if any, and deletes the request.
   public void takeRequest(Path store) throws IOException {
     IndexFile file = requests(store);
     long[] requested = file.read().orElse(null);

@@ -1,20 +1,19 @@
-/// The ledger: an append-only store of shreds and of the finalized chain, purged oldest first.
+/// The ledger: an append-only store of shreds and of the finalized chain, from which the oldest
+/// data is purged first.
+///
+/// [ShredStore] writes a ledger, [StoreRecorder] feeds it from other threads, and [StoreContent]
+/// reads it. One process writes while any number read. The caller verifies shreds before it stores
+/// them. The directory contains:
 ///
 /// ```
-/// any thread: StoreRecorder.accept -> ring -> its agent -> ShredStore.append, commit
-///
-/// segment-N.shreds   records with checksums; a sealed segment ends with the index of its slots
+/// segment-N.shreds   shred records with checksums; a full segment ends with an index of its slots
 /// finalized*.log     the finalized chain
 /// index/             optional: segment summaries, the checkpoint, repair requests
-///
-/// any thread, any process: StoreContent
 /// ```
 ///
-/// Committed shreds survive the death of the process. A partial record is cut off at the next
-/// start, and readers see only intact records. The heap holds a summary per segment and per 256
-/// finalized blocks, never an entry per slot. One process writes while any number read.
-///
-/// Entry point: [ShredStore]. The caller verifies shreds before it stores them.
+/// Committed shreds survive a process crash. A partial record is truncated at the next start, and
+/// readers see only intact records. The heap holds one summary per segment and one per 256
+/// finalized blocks, rather than an entry per slot.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.store;

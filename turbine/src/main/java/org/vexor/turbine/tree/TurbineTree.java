@@ -22,8 +22,12 @@ import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.WeightedShuffle;
 import org.vexor.turbine.shred.ShredKind;
 
-/// Computes the Turbine tree of each shred for a set of nodes. Create an instance when the set
-/// changes, at most every few seconds. Not thread-safe. Queries do not allocate.
+/// Computes the Turbine broadcast tree for a set of nodes. Each shred has its own tree: the shred
+/// seeds a stake-weighted shuffle of the nodes, and a node's position in that order determines its
+/// parent and children.
+///
+/// Construction is costly, so create a new instance at most every few seconds when the set of nodes
+/// changes. Not thread-safe. Queries do not allocate.
 ///
 /// ```
 /// if (tree.find(self, leader, slot, index, kind)) {
@@ -42,7 +46,8 @@ public final class TurbineTree {
   private static final byte DATA = (byte) 0xa5;
   private static final byte CODE = 0x5a;
 
-  /// Slot, kind, index, leader.
+  /// The size of the data that is hashed to seed the shuffle: the slot, the shred type, the shred
+  /// index and the leader.
   private static final int SEED_BYTES = 8 + 1 + 4 + Pubkey.LENGTH;
 
   private final List<TreeNode> nodes;
@@ -54,13 +59,15 @@ public final class TurbineTree {
   private final byte[] seed = new byte[SEED_BYTES];
   private final byte[] hash = new byte[Hash.LENGTH];
 
-  /// The node indexes in shuffle order, as far as they have been drawn.
+  /// Indexes into `nodes`, in shuffle order. Only the first `drawnCount` have been computed.
   private final int[] order;
 
-  /// The number of leading positions that have children.
+  /// The number of positions at the start of the shuffle order whose nodes have children.
   private final int innerPositions;
 
   private int drawn;
+
+  /// The position in `order` of the node last found.
   private int position;
 
   /// Creates trees with the fanout of public clusters, and one recipient per IP address.
@@ -95,8 +102,8 @@ public final class TurbineTree {
     }
   }
 
-  /// Sorts by descending stake. Staked nodes without an address stay, because every node's shuffle
-  /// includes them.
+  /// Returns the tree's nodes by descending stake, without unusable or duplicate addresses. A
+  /// staked node without an address is kept, because all other nodes include it in their shuffle.
   private static List<TreeNode> arrange(Collection<TreeNode> nodes, boolean onePerIpAddress) {
     List<TreeNode> sorted = new ArrayList<>(nodes);
     sorted.sort(
@@ -120,9 +127,9 @@ public final class TurbineTree {
     return new Endpoint(address.high(), address.low(), 0);
   }
 
-  /// Computes a shred's tree as far as the node's children.
+  /// Computes as much of a shred's tree as is needed to know the position and children of `node`.
   ///
-  /// @return whether the node is in the tree, which the leader is not
+  /// @return whether the node is in the tree; the leader never is
   public boolean find(Pubkey node, Pubkey leader, long slot, int index, ShredKind kind) {
     begin(leader, slot, index, kind);
     Integer nodeIndex = indexes.get(node);
@@ -160,9 +167,9 @@ public final class TurbineTree {
     return false;
   }
 
-  /// Returns whether the node has children in the tree of any shred. Unstaked nodes are drawn after
-  /// all staked ones, so they have none if the staked nodes other than the leader fill the inner
-  /// positions.
+  /// Returns whether the node can have children in the tree of some shred. The shuffle places
+  /// unstaked nodes after all staked ones, so they have no children if there are enough staked
+  /// nodes, besides the leader, to fill all positions with children.
   public boolean canHaveChildren(Pubkey node) {
     Integer index = indexes.get(node);
     return index != null
@@ -170,8 +177,8 @@ public final class TurbineTree {
         && (nodes.get(index).stake() != 0 || nodes.get(innerPositions).stake() == 0);
   }
 
-  /// Returns the root of a shred's tree, to which the leader sends it, or empty if there is no
-  /// other node.
+  /// Returns the root of a shred's tree, which is the node to which the leader sends the shred.
+  /// Returns empty if the leader is the only node.
   public Optional<TreeNode> root(Pubkey leader, long slot, int index, ShredKind kind) {
     begin(leader, slot, index, kind);
     position = 0;
@@ -242,8 +249,8 @@ public final class TurbineTree {
     return distance;
   }
 
-  /// Returns the position of a child. Siblings interleave their children, which spreads the load
-  /// evenly.
+  /// Returns the position of the found node's child with this zero-based number. The children of
+  /// sibling nodes are interleaved in the shuffle order, which spreads the load evenly.
   private int childAt(int number) {
     if (position == 0) {
       return number + 1;

@@ -1,13 +1,13 @@
 /// The Turbine tree, which determines the nodes to which each node retransmits a shred. Start with
-/// [TurbineTree].
+/// [TurbineTree]. Source: Agave, turbine/src/cluster_nodes.rs.
 ///
 /// ```
 /// leader ─▶ root ─▶ 200 nodes ─▶ up to 200 each ─▶ …
 /// ```
 ///
 /// Each shred seeds a stake-weighted shuffle of the nodes, so every node computes the same tree
-/// independently, and higher stakes tend to be nearer the root. A node with a different node list
-/// sends some shreds to the wrong peers. Source: Agave, turbine/src/cluster_nodes.rs.
+/// independently. Nodes with more stake tend to be nearer the root. A node whose list of nodes
+/// differs from that of the others sends some shreds to the wrong peers.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.turbine.tree;

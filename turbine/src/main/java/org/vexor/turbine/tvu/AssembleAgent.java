@@ -9,13 +9,14 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// The last stage after [VerifyWorker]s: assembles blocks, and verifies what repair and additional
-/// sources deliver.
+/// The last stage of a receiver with several verification threads. It assembles blocks from the
+/// shreds that the [VerifyWorker]s have verified. It also verifies and assembles the shreds from
+/// repair and from additional sources.
 final class AssembleAgent implements Stage {
   private static final int RING_BYTES = 16 << 20;
   private static final int LIMIT = 64;
 
-  // A message: receive time, Merkle root, leaf hash, shred.
+  // Offsets in a queued message, which holds the receive time, Merkle root, leaf hash and shred.
   private static final long ROOT = Long.BYTES;
   private static final long LEAF = ROOT + ShredLayout.ROOT_BYTES;
   private static final int SHRED = (int) LEAF + ShredLayout.ROOT_BYTES;
@@ -31,7 +32,7 @@ final class AssembleAgent implements Stage {
     this.stage = stage;
   }
 
-  /// Queues a verified shred; false when the queue is full. Thread-safe.
+  /// Queues a verified shred, or returns false if the queue is full. Thread-safe.
   boolean offer(ShredView verified, byte[] shredRoot, byte[] shredLeaf, long receivedNs) {
     int at = ring.claim(SHRED + verified.length());
     if (at == ByteRing.FULL) {

@@ -6,25 +6,29 @@ import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.verify.ShredVerifier;
 import org.vexor.turbine.verify.VerifyOutcome;
 
-/// Verifies shreds so that a flood of invalid ones costs a bounded share of the thread.
-///
-/// Shreds of a verified FEC set and repair responses are always verified. Any other shred needs the
-/// [VerificationBudget]'s permission, or else waits in [DeferredShreds]. Several different shreds
-/// with one signature get priority, which helps when source addresses are spoofed or shared. Not
+/// Verifies shred signatures, and limits the CPU time that a flood of invalid shreds can take. Not
 /// thread-safe.
+///
+/// Repair responses, and shreds whose FEC set is already verified, are always verified. Any other
+/// shred is verified only if the [VerificationBudget] admits its sender. Otherwise it waits in
+/// [DeferredShreds] until another shred of its set is verified. Once several different deferred
+/// shreds carry the same signature, they may use the budget's priority allowance. That helps if the
+/// senders' addresses are spoofed or shared with an attacker.
 final class BudgetedVerifier {
-  // Values of `input`; a non-negative value is the index of an additional source.
+  // Values of the `origin` parameters. A non-negative value is the index of an additional source.
   static final int TURBINE = -1;
   static final int REPAIR = -2;
 
-  /// The rate of wasted signature checks allowed in each of the budget's four buckets; a check
-  /// takes about 50 microseconds.
+  /// The rate of wasted signature checks that each of the four token buckets of the
+  /// [VerificationBudget] allows. A check is wasted if its shred is invalid or a replay, and takes
+  /// about 50 microseconds.
   private static final int WASTED_PER_SECOND = 500;
 
+  /// The number of different deferred shreds with one signature that earns a priority check.
   private static final int SHREDS_FOR_PRIORITY = 8;
 
   interface Sink {
-    /// Takes a verified shred, and returns whether it was useful rather than a replay.
+    /// Handles a verified shred, and returns whether it was useful rather than a replay.
     boolean onVerified(ShredView shred, byte[] root, byte[] leaf, int input, long receivedNs);
   }
 
@@ -45,10 +49,11 @@ final class BudgetedVerifier {
     deferred = new DeferredShreds(nowNs, this::shed);
   }
 
-  /// Verifies or defers a complete shred that passed the filter.
+  /// Verifies or defers a shred that passed the filter and was parsed in full, not just its
+  /// headers.
   ///
-  /// @param source a [org.vexor.packet.overload.SourceKey] or, for inputs other than Turbine, the
-  ///   input
+  /// @param source the sender's [org.vexor.packet.overload.SourceKey] for a shred from Turbine, and
+  ///   otherwise the same value as `origin`
   void offer(ShredView shred, long source, int input, long receivedNs) {
     if (verifier.knowsSetOf(shred)) {
       boolean _ = verify(shred, source, input, receivedNs);
@@ -79,7 +84,7 @@ final class BudgetedVerifier {
     if (verifier.knowsSetOf(shred)) {
       boolean _ = verify(shred, source, input, receivedNs);
     } else {
-      shed(source); // a hash collision
+      shed(source); // it matched only through a hash collision
     }
   }
 
@@ -116,7 +121,7 @@ final class BudgetedVerifier {
     deferred.expire(timeNs);
   }
 
-  /// Counts what is still deferred as shed.
+  /// Drops the shreds that are still deferred, and counts them as shed.
   void finish() {
     deferred.clear();
   }

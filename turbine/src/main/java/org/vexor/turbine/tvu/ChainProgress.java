@@ -3,19 +3,23 @@ package org.vexor.turbine.tvu;
 import java.util.List;
 import org.vexor.solana.certificate.BlockRef;
 
-/// What the owner of the finalized chain knows and still needs. It anchors a receiver's slot window
-/// and directs repair.
+/// Describes how far the node has followed the finalized chain, and which blocks it still lacks. A
+/// [TvuReceiver] uses it to choose the slots that it accepts and the shreds that it repairs.
 ///
-/// @param firstSlot where the chain began; nothing is known about earlier slots
-/// @param nextSlot the lowest slot that has been neither delivered nor passed over
-/// @param finalizedSlot the highest slot with a verified certificate
+/// @param firstSlot the slot at which the node began to follow the chain
+/// @param nextSlot the lowest slot that has not yet been delivered as a block, or passed as skipped
+///   or unavailable
+/// @param finalizedSlot the highest slot with a verified finalization certificate
 /// @param holes the ranges up to `finalizedSlot` that lack blocks, lowest first
 public record ChainProgress(long firstSlot, long nextSlot, long finalizedSlot, List<Hole> holes) {
-  /// No certificate has been verified.
+  /// The progress before any certificate has been verified.
   public static final ChainProgress UNKNOWN =
       new ChainProgress(Long.MAX_VALUE, Long.MAX_VALUE, -1, List.of());
 
-  /// A missing finalized block, and the slots before it that may hold its ancestors.
+  /// A range of slots whose finalized blocks are missing.
+  ///
+  /// @param firstSlot the lowest slot that may hold a missing ancestor of `last`
+  /// @param last the missing finalized block that ends the range
   public record Hole(long firstSlot, BlockRef last) {}
 
   /// Copies the list.
@@ -23,7 +27,8 @@ public record ChainProgress(long firstSlot, long nextSlot, long finalizedSlot, L
     holes = List.copyOf(holes);
   }
 
-  /// Whether the chain needs nothing more of the slot.
+  /// Returns whether the slot is within the followed chain and outside all holes, so that no more
+  /// shreds of it are needed.
   boolean isSettled(long slot) {
     if (slot < firstSlot || slot > finalizedSlot) {
       return false;

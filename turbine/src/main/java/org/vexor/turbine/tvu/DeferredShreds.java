@@ -8,10 +8,14 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Shreds that got no signature check, kept briefly in case another shred proves their FEC set. A
-/// ring whose entries are chained by a hash of slot, set and signature. Not thread-safe.
+/// Briefly holds shreds whose signature check was postponed because of overload. If another shred
+/// with the same FEC set and signature is verified, they need no check of their own. Not
+/// thread-safe.
+///
+/// The shreds are kept in a ring. A hash table, keyed by slot, FEC set index and signature, points
+/// to the newest entry of each bucket, and each entry links to the previous one.
 final class DeferredShreds {
-  /// 50 ms of a flood of 80,000 shreds a second.
+  /// The maximum number of shreds held, which is 50 ms of a flood of 80,000 shreds per second.
   private static final int CAPACITY = 4096;
 
   private static final long MAX_AGE_NS = 200_000_000;
@@ -42,14 +46,19 @@ final class DeferredShreds {
   private long head;
   private long tail;
 
-  /// @param dropped takes the source of each shred that leaves without being released
+  /// Creates an empty buffer.
+  ///
+  /// @param seed varies the hash function
+  /// @param dropped receives the source of each shred that expires or is evicted before it is
+  ///   released
   DeferredShreds(long seed, LongConsumer dropped) {
     this.seed = seed;
     this.dropped = dropped;
     Arrays.fill(newest, -1);
   }
 
-  /// The Merkle leaves, one bit each, that were deferred with this shred's set and signature.
+  /// Returns a bit mask of the Merkle leaf indexes of the shreds that were deferred with the same
+  /// FEC set and signature as this shred.
   long leaves(ShredView shred) {
     long key = key(shred);
     long at = newest[bucket(key)];
@@ -63,13 +72,15 @@ final class DeferredShreds {
     return 0;
   }
 
-  /// Copies a shred, dropping the oldest if the ring is full.
+  /// Copies a shred into the ring, dropping the oldest one if the ring is full.
+  ///
+  /// @param leaves the result of [#leaves] for this shred, with the shred's own bit added
   void add(ShredView shred, long leaves, long source, int input, long receivedNs, long nowNs) {
     if (head - tail == CAPACITY) {
       dropOldest();
     }
     if (entries.size() < CAPACITY) {
-      entries.add(new Entry()); // allocated on demand, so that only a flooded node needs the memory
+      entries.add(new Entry()); // lazily, so that only a flooded node needs the memory
     }
     Entry entry = entry(head);
     System.arraycopy(shred.bytes(), shred.base(), entry.bytes, 0, shred.length());
@@ -84,7 +95,7 @@ final class DeferredShreds {
     newest[bucket(entry.key)] = head++;
   }
 
-  /// Hands over the shreds that have the set and signature of a verified one.
+  /// Passes to `handler` the waiting shreds that have the same FEC set and signature as `verified`.
   void release(ShredView verified, Handler handler) {
     long key = key(verified);
     for (long at = newest[bucket(key)]; at >= tail; at = entry(at).previous) {

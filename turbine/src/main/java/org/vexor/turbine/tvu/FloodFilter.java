@@ -5,9 +5,9 @@ import java.util.function.LongSupplier;
 import org.vexor.packet.PacketPort;
 import org.vexor.turbine.shred.ShredRefusal;
 
-/// Moves the size and shred version checks into the XDP program while invalid packets flood the
-/// port. At other times they stay in the receiver, which can report the senders' addresses. Not
-/// thread-safe.
+/// Enables the shred size and version checks in the kernel's XDP program while invalid packets
+/// flood the port, and disables them afterwards. Without a flood the receiver does these checks
+/// itself, because it can then report the senders' addresses. Not thread-safe.
 final class FloodFilter {
   private static final long PERIOD_NS = 5_000_000_000L;
   private static final long FLOOD_PACKETS_PER_PERIOD = 10_000;
@@ -25,6 +25,7 @@ final class FloodFilter {
     periodStartNs = clockNs.getAsLong();
   }
 
+  /// Counts a rejected packet, and enables the XDP checks if the flood threshold is reached.
   void refused(PacketPort port, ShredRefusal refusal) {
     boolean isFilterable =
         refusal == ShredRefusal.TOO_SHORT
@@ -37,6 +38,8 @@ final class FloodFilter {
     }
   }
 
+  /// Starts a new measurement period if one is due, and disables the XDP checks if the flood has
+  /// ended.
   void tick() {
     long nowNs = clockNs.getAsLong();
     if (nowNs - periodStartNs < PERIOD_NS) {
@@ -46,6 +49,7 @@ final class FloodFilter {
       PacketPort port = filtering.get();
       long filtered = port.counters().filteredTooShort() + port.counters().filteredWrongVersion();
       if (invalidPackets + filtered - filteredBefore < FLOOD_PACKETS_PER_PERIOD) {
+        // A negative shred version disables the checks.
         boolean _ = port.requireShreds(-1);
         filtering = Optional.empty();
       }

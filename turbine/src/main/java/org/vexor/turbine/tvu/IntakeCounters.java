@@ -14,14 +14,15 @@ import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.verify.VerifyOutcome;
 
-/// Counts the outcome of every received datagram. Each stage has its own counters, and any thread
-/// may read the totals.
+/// Counts the outcome of every datagram that a [TvuReceiver] receives. Each of its threads writes
+/// to its own instance, and the public methods return the totals. Those methods are thread-safe.
 public final class IntakeCounters {
   private static final ShredRefusal[] REFUSALS = ShredRefusal.values();
   private static final VerifyOutcome[] OUTCOMES = VerifyOutcome.values();
 
   private static final ShedReason[] SHEDS = ShedReason.values();
 
+  // Indexes into `counts`. The last three each start a range with one counter per enum constant.
   private static final int RECEIVED = 0;
   private static final int REPAIRED = 1;
   private static final int SOURCED = 2;
@@ -29,7 +30,7 @@ public final class IntakeCounters {
   private static final int SHED = REFUSED + REFUSALS.length;
   private static final int UNVERIFIED = SHED + SHEDS.length;
 
-  // An instance has one writer. Readers add those of the other threads and of the XDP program.
+  // Only one thread writes `counts`. Readers add the counts of `otherThreads` and of `ports`.
   private final AtomicLongArray counts = new AtomicLongArray(UNVERIFIED + OUTCOMES.length);
   private final TopSources rejectedSources = new TopSources();
   private final List<IntakeCounters> others = new CopyOnWriteArrayList<>();
@@ -40,12 +41,14 @@ public final class IntakeCounters {
     this.assembler = assembler;
   }
 
+  /// Creates counters for another thread to write, which are included in this instance's totals.
   IntakeCounters forAnotherThread() {
     var other = new IntakeCounters(assembler);
     others.add(other);
     return other;
   }
 
+  /// Includes in the totals the packets that the XDP program drops for this port.
   void include(TrafficCounters port) {
     ports.add(port);
   }
@@ -134,8 +137,9 @@ public final class IntakeCounters {
     return sum(REPAIRED);
   }
 
-  /// Returns the number of first copies of shreds of open slots. They are verified, except for late
-  /// copies of recovered shreds, which are discarded.
+  /// Returns the number of shreds that arrived for the first time while their slot was being
+  /// assembled. All were verified, except those that had already been recovered and were therefore
+  /// discarded.
   public long kept() {
     return assembler.count(ShredFate.KEPT);
   }
@@ -145,12 +149,12 @@ public final class IntakeCounters {
     return assembler.count(ShredFate.DUPLICATE);
   }
 
-  /// Returns the number of datagrams that the parser or the filter rejected for a reason.
+  /// Returns the number of datagrams that the parser or the filter rejected for the given reason.
   public long refused(ShredRefusal refusal) {
     return sum(REFUSED + refusal.ordinal()) + filtered(refusal);
   }
 
-  /// Returns the number of shreds that were shed before verification for a reason.
+  /// Returns the number of shreds that were dropped under overload for the given reason.
   public long shedCount(ShedReason reason) {
     return sum(SHED + reason.ordinal());
   }

@@ -4,13 +4,14 @@ import java.util.List;
 import org.vexor.packet.PacketEngine;
 import org.vexor.solana.crypto.SignatureVerifier;
 
-/// Threads of a [TvuReceiver] beyond those of its [ThreadingMode].
+/// Configures a [TvuReceiver] to receive and verify on several threads.
 ///
-/// @param moreEngines one for each further receive thread, see
-///   [org.vexor.packet.select.PacketEngines#openGroup]; the receiver drives and closes them
-/// @param verifiers one for each verification thread; blocks are then assembled on another thread
+/// @param moreEngines one engine for each receive thread after the first; see
+///   [org.vexor.packet.select.PacketEngines#openGroup]. The receiver polls and closes them
+/// @param verifiers one signature verifier for each verification thread. If there are any, blocks
+///   are assembled on a separate thread
 public record Parallelism(List<PacketEngine> moreEngines, List<SignatureVerifier> verifiers) {
-  /// No further threads.
+  /// No additional threads, so that the receiver's [ThreadingMode] applies.
   public static final Parallelism NONE = new Parallelism(List.of(), List.of());
 
   /// Copies the lists.

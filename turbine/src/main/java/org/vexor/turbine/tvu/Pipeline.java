@@ -11,7 +11,7 @@ import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.verify.ShredVerifier;
 
-/// Connects a receiver's stages and opens its ports.
+/// Creates and connects the stages of a [TvuReceiver], and opens its ports.
 final class Pipeline {
   /// The capacity of the verification queue: 80 ms at 100,000 shreds per second.
   static final int QUEUE_CAPACITY = 8192;
@@ -33,6 +33,7 @@ final class Pipeline {
     this.verification = verification;
   }
 
+  /// Returns a single stage that receives, verifies and assembles.
   List<Stage> shared() {
     ReceiveAgent.Next next =
         (datagram, headers) ->
@@ -46,6 +47,7 @@ final class Pipeline {
         new SharedAgent(receive(wiring.engine(), wiring.port(), counters, next), verification));
   }
 
+  /// Returns a receive stage and a stage that verifies and assembles, connected by a queue.
   List<Stage> dedicated() {
     var queue = new FrameQueue(wiring.engine(), QUEUE_CAPACITY);
     IntakeCounters stageCounters = counters.forAnotherThread();
@@ -62,6 +64,7 @@ final class Pipeline {
         new VerifyAgent(queue, window, verification, counters));
   }
 
+  /// Returns one receive stage per engine, one stage per verifier, and an assembly stage.
   List<Stage> parallel(Parallelism parallelism) {
     var assemble = new AssembleAgent(verification);
     List<VerifyWorker> workers = new ArrayList<>();
@@ -78,7 +81,8 @@ final class Pipeline {
     PortOptions options =
         parallelism.moreEngines().isEmpty() ? wiring.port() : wiring.port().withReusePort();
     if (options.reusePort() && !wiring.port().reusePort()) {
-      // Fails if another node has the port, which SO_REUSEPORT would silently share.
+      // Test the port without SO_REUSEPORT first, which fails if another node is using it. With
+      // SO_REUSEPORT, both nodes would silently share the port.
       wiring.engine().open(wiring.port(), (_, _) -> {}).close();
     }
     stages.add(distribute(wiring.engine(), options, workers));
@@ -90,6 +94,7 @@ final class Pipeline {
     return stages;
   }
 
+  /// Creates a receive stage that sends all shreds of an FEC set to the same worker.
   private ReceiveAgent distribute(
       PacketEngine engine, PortOptions options, List<VerifyWorker> workers) {
     IntakeCounters stageCounters = counters.forAnotherThread();
@@ -116,8 +121,8 @@ final class Pipeline {
             new FloodFilter(wiring.shredVersion(), wiring.clockNs()),
             next);
     PacketPort port = engine.open(options, agent);
-    // Another thread may enable the XDP filter for all queues. This call makes the port collect the
-    // filter's counts for its own queues.
+    // Another thread may enable the XDP shred filter for all receive queues. Passing -1 leaves the
+    // filter off, but makes this port collect the filter's drop counts for its own queues.
     boolean _ = port.requireShreds(-1);
     ports.add(port);
     counters.include(port.counters());

@@ -8,10 +8,10 @@ import org.vexor.packet.overload.SourceKey;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// The first stage: drives an engine and filters datagrams by their headers. Copies only the
-/// headers and allocates nothing.
+/// The first stage of a [TvuReceiver]: polls a packet engine, and filters datagrams by their shred
+/// headers. Copies only the headers, and allocates nothing.
 final class ReceiveAgent implements Stage, DatagramHandler {
-  /// The next stage.
+  /// The next stage, which receives each datagram that passes the filter.
   interface Next {
     void accept(Datagram datagram, ShredView headers);
   }
@@ -64,7 +64,7 @@ final class ReceiveAgent implements Stage, DatagramHandler {
     return "tvu-receive";
   }
 
-  /// Closes the engine; queued frames stay valid.
+  /// Closes the engine. Datagrams that are already queued for the next stage remain valid.
   @Override
   public void onClose() {
     engine.close();

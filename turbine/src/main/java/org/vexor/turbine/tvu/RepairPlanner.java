@@ -11,40 +11,44 @@ import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.block.MissingSink;
 import org.vexor.turbine.repair.RepairPlan;
 
-/// Turns the assembler's state into a [RepairPlan]. Not thread-safe.
+/// Determines from the block assembler's state which shreds and blocks to request from peers, and
+/// returns them as a [RepairPlan]. The head is the cluster's current slot. Not thread-safe.
 ///
-/// A run of slots without any shred is discovered from its oldest end, by requests for the highest
-/// shred of many slots at once: a response gives the block's size, and a skipped slot gives none.
-/// Each fetched block carries a certificate for its predecessors, so the chain is verified as it
-/// grows. If the oldest slots stay unanswered, samples across the run find where peers have blocks.
+/// Slots of which no shred has arrived are probed, by requesting their highest shred. The response
+/// gives the block's size; a skipped slot gets no response. A run of such slots is probed from its
+/// oldest end, many slots at a time, because each block carries a certificate for earlier ones and
+/// so lets the chain be verified as it grows. If the oldest slots get no response, slots sampled
+/// across the run are probed to find where peers have blocks.
 final class RepairPlanner {
-  /// How long to wait for turbine to complete an FEC set, from the first shred of that set or of a
-  /// later one.
+  /// How long to wait for Turbine to complete an FEC set before requesting its shreds, measured
+  /// from the first shred of that set or of a later one.
   private static final long TURBINE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// Turbine is no longer expected to deliver slots that are further behind the head than this.
+  /// For slots that are more than this far behind the head, repair does not wait for Turbine.
   private static final int TURBINE_SLOTS = 3;
 
-  /// Slots this close to the head take priority over the backlog.
+  /// Slots at most this far behind the head are live, and are repaired first. Older slots form the
+  /// backlog.
   private static final int LIVE_SLOTS = 8;
 
   private static final int PROBES = 16;
 
-  /// Discovery pauses at this many open backlog slots, or at `MAX_OPEN_SLOTS` while the backlog
-  /// makes no progress.
+  /// Probing of old slots pauses while this many backlog slots are being assembled. The limit rises
+  /// to `MAX_OPEN_SLOTS` while the backlog makes no progress.
   private static final int OPEN_SLOTS = 16;
 
   private static final int MAX_OPEN_SLOTS = 80;
 
   private static final long NO_PROGRESS_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(600);
 
-  /// A finalized block that stays incomplete this long is fetched by its id.
+  /// A finalized block that stays incomplete this long is fetched by its block ID.
   private static final long FETCH_BY_ID_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
   private final BlockAssembler assembler;
   private final SlotWindow window;
 
-  /// When probing began for each run of unseen slots, by its first slot.
+  /// For each run of slots without shreds, keyed by its first slot, the time at which probing
+  /// began.
   private Map<Long, Long> probedSinceNs = Map.of();
 
   private Map<BlockRef, Long> openSinceNs = Map.of();
@@ -106,11 +110,15 @@ final class RepairPlanner {
         Math.max(0, chain.finalizedSlot() < 0 ? head - 1 : chain.finalizedSlot()));
   }
 
-  /// Probes the runs of unseen slots in the chain's holes, and those that end in a missing parent.
+  /// Probes the runs of slots without shreds that lie in a hole of the finalized chain, or that end
+  /// in the missing parent of a finished block.
+  ///
+  /// @param budget the number of old slots that may be probed
   private void discover(ChainProgress chain, int budget, Needs probes, long nowNs) {
     var ends = new TreeSet<>(assembler.unseenParents());
     for (ChainProgress.Hole hole : chain.holes()) {
-      // A slot seen inside a hole may be a dead fork, which says nothing about the slots before it.
+      // Find the last slot of every run in the hole. A slot with shreds may be on an abandoned
+      // fork, so the slots before it must be probed too.
       boolean wasSeen = true;
       for (long slot = hole.last().slot(); slot >= hole.firstSlot(); slot--) {
         boolean isSeen = assembler.hasSeen(slot);
@@ -156,7 +164,8 @@ final class RepairPlanner {
     probedSinceNs = probed;
   }
 
-  /// Finalized blocks that requests by index cannot complete.
+  /// Returns the finalized blocks to fetch by ID, because requests by shred index cannot complete
+  /// them or have taken too long.
   private List<BlockRef> blocksToFetchById(ChainProgress chain, long nowNs) {
     List<BlockRef> blocks = new ArrayList<>();
     Map<BlockRef, Long> open = new HashMap<>();

@@ -1,6 +1,6 @@
 package org.vexor.turbine.tvu;
 
-/// All stages on one thread.
+/// Runs all stages of a [TvuReceiver] on one thread.
 record SharedAgent(ReceiveAgent receive, VerifyStage verify) implements Stage {
   @Override
   public int doWork() {

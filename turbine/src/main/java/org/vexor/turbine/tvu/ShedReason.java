@@ -2,15 +2,16 @@ package org.vexor.turbine.tvu;
 
 import java.util.Locale;
 
-/// The reason why a well-formed shred was dropped before verification. FEC recovery and repair make
-/// up for the loss.
+/// The reason why a well-formed shred was dropped under overload (load shedding). FEC recovery and
+/// repair make up for the loss.
 public enum ShedReason {
   /// The verification queue was full.
   VERIFY_QUEUE_FULL,
-  /// The engine had no spare frame to retain the shred in.
+  /// The packet engine had no spare receive buffer, so the shred could not be queued for
+  /// verification.
   NO_FRAME_TO_SPARE,
-  /// Invalid shreds had exhausted the signature verification budget, and no other shred verified
-  /// its FEC set.
+  /// Invalid shreds had used up the rate limit on signature checks, and no other shred of the same
+  /// FEC set was verified in time.
   SIGNATURE_BUDGET;
 
   /// Returns the name used in counters, such as `verify_queue_full`.

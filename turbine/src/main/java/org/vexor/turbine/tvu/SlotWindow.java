@@ -4,27 +4,35 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.SlotLimits;
 
-/// Tracks the cluster's current slot (the head), and limits the shred filter to a range of slots
-/// around it. Owned by the verifying thread unless stated otherwise.
+/// Tracks the cluster's current slot, called the head, and configures the shred filter to accept
+/// only slots near the head. Only the thread that verifies shreds may call the methods, unless they
+/// are marked thread-safe.
 ///
-/// Any leader can sign a shred for a distant slot of its own, so shreds move the head only in small
-/// steps. The head jumps in two cases: to the slot of a verified certificate, or, during a stall,
-/// to the slot that most shreds agree on, once that slot has been advancing for seconds. During a
-/// stall the filter accepts a wider range, so a wrong head cannot keep the cluster's shreds out.
+/// Any leader can validly sign a shred for one of its own slots far in the future, so a single
+/// shred advances the head by at most [#MAX_STEP]. The head moves further in only two cases:
+///
+/// - A certificate has finalized a higher slot.
+/// - The head is stalled, which means that it has not moved for a second, and most arriving shreds
+///   belong to another slot range that keeps advancing for at least two seconds.
+///
+/// While the head is stalled, the filter has no upper slot limit, so that a wrong head cannot cause
+/// the cluster's real shreds to be rejected.
 final class SlotWindow {
-  /// Slots behind the head, or behind an unfinished backfill, that are still accepted.
+  /// The filter accepts this many slots before the head, or before the oldest slot that the
+  /// finalized chain still needs if that is lower.
   private static final long SLOTS_BEHIND = 512;
 
-  /// Half an epoch of 432,000 slots, as in Agave.
+  /// The filter accepts slots up to this far above [#root]: half an epoch, as in Agave.
   private static final long SLOTS_AHEAD = 216_000;
 
-  /// The furthest that one shred moves the head.
+  /// The maximum number of slots by which one shred advances the head.
   static final long MAX_STEP = 32;
 
   private static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A jump needs evidence from more slots than two leader windows have, over a longer time than a
-  /// skipped window lasts.
+  /// A stalled head jumps to a candidate slot only after the candidate has advanced through this
+  /// many slots, which is more than two leaders' turns of four slots each. `JUMP_NS` must also have
+  /// passed, which is longer than the stall caused by one absent leader.
   private static final int JUMP_SLOTS = 9;
 
   private static final long JUMP_NS = TimeUnit.SECONDS.toNanos(2);
@@ -38,7 +46,7 @@ final class SlotWindow {
   private long nowNs;
   private long movedNs;
 
-  // A majority vote over the shreds that arrive during a stall.
+  // The state of a Boyer-Moore majority vote over the slots of the shreds that arrive in a stall.
   private long candidate;
   private int candidateVotes;
   private int candidateSlots;
@@ -50,7 +58,7 @@ final class SlotWindow {
     wideFilter = new ShredFilter(shredVersion, 0, Long.MAX_VALUE);
   }
 
-  /// The filter to apply now. Thread-safe.
+  /// Returns the filter to apply now. Thread-safe.
   ShredFilter filter() {
     return isStalled ? wideFilter : narrowFilter;
   }
@@ -70,7 +78,7 @@ final class SlotWindow {
     return chain;
   }
 
-  /// Records a verified shred that was not requested.
+  /// Updates the head from the slot of a verified shred that did not come from repair.
   void seen(long slot) {
     long current = head;
     if (current < 0 || (slot > current && slot - current <= MAX_STEP)) {
@@ -99,7 +107,8 @@ final class SlotWindow {
     }
   }
 
-  /// Applies the time and the progress of the finalized chain.
+  /// Sets the current time, advances the head to the finalized slot if that is higher, and detects
+  /// a stall. Call it periodically.
   void tick(long timeNs) {
     nowNs = timeNs;
     ChainProgress progress = chain;
@@ -122,17 +131,17 @@ final class SlotWindow {
     isStalled = false;
   }
 
-  /// The highest slot that is too old.
+  /// Returns the filter's root: the highest slot that is too old to be accepted.
   long root() {
     return Math.max(0, Math.min(head, chain.nextSlot()) - SLOTS_BEHIND);
   }
 
-  /// The cluster's current slot; negative before the first verified shred. Thread-safe.
+  /// Returns the cluster's current slot, or -1 before the first verified shred. Thread-safe.
   long head() {
     return head;
   }
 
-  /// Whether the head has stopped moving, so that it may not be the cluster's current slot.
+  /// Returns whether the head has stopped moving, so that it may not be the cluster's current slot.
   boolean isStalled() {
     return isStalled;
   }

@@ -1,10 +1,12 @@
 package org.vexor.turbine.tvu;
 
-/// How a receiver's stages are assigned to threads. The terms are Aeron's.
+/// How the stages of a [TvuReceiver] are assigned to threads. The constants are named after the
+/// threading modes of the Aeron messaging library.
 public enum ThreadingMode {
   /// All stages run on one thread.
   SHARED,
-  /// One thread receives and filters, and another verifies and assembles. A burst then waits in the
-  /// engine's many frames instead of the kernel's buffer.
+  /// One thread receives and filters shreds, and another verifies them and assembles blocks. A
+  /// burst then waits in the packet engine's own buffers, which hold more than the kernel's socket
+  /// buffer.
   DEDICATED
 }

@@ -21,13 +21,15 @@ import org.vexor.turbine.source.Standing;
 import org.vexor.turbine.verify.ShredVerifier;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Receives Turbine shreds on one port and reports blocks to a listener. Run it as a single agent,
+/// The receiving part of the transaction validation unit (TVU): receives Turbine shreds on one UDP
+/// port, verifies them, and reports the reassembled blocks to a listener. Run it as a single agent,
 /// or run each of its [#stages] on its own thread.
 ///
-/// It owns its engine, and so drives all ports that are open on it.
+/// The receiver owns its packet engine, so it also polls any other port that is open on that
+/// engine.
 public final class TvuReceiver implements Agent {
-  /// With AF_XDP, half of these frames can hold unprocessed packets. That is 80 ms of a mainnet
-  /// burst of 100,000 shreds per second, which outlasts a GC pause.
+  /// The number of receive buffers. With AF_XDP, half of them can hold unprocessed packets. That is
+  /// 80 ms of a mainnet burst of 100,000 shreds per second, which is longer than a GC pause.
   private static final int RECEIVE_FRAMES = 16_384;
 
   private final PacketEngine engine;
@@ -38,18 +40,19 @@ public final class TvuReceiver implements Agent {
   private final List<Stage> stages;
   private final ShredSources sources;
 
-  /// The dependencies of a receiver.
+  /// The dependencies of a receiver. The sinks are called on the thread that assembles blocks.
   ///
-  /// @param engine driven and closed by the receiver. For [ThreadingMode#DEDICATED], size it with
+  /// @param engine polled and closed by the receiver. For [ThreadingMode#DEDICATED], size it with
   ///   [#engineOptions]
   /// @param clockNs a monotonic clock
-  /// @param recovered receives every recovered shred, on the verifying thread
+  /// @param recovered receives every shred that erasure coding recovers
   /// @param kept receives every verified shred of an open slot that was neither received nor
-  ///   recovered before, on the same thread
+  ///   recovered before
   /// @param repair exchanges repair plans and repaired shreds with the repair client
-  /// @param turbine receives every verified shred that did not come from repair, on the same
-  ///   thread. It may get duplicates, and may miss a shred that `recovered` already had
-  /// @param sources additional shred sources, which the receiver takes over
+  /// @param turbine receives the verified shreds to retransmit, which excludes those from repair
+  ///   and from private sources. It may get duplicates, and may not get a shred that was already
+  ///   passed to `recovered`
+  /// @param sources additional shred sources; from now on only the receiver may drain them
   public record Wiring(
       PacketEngine engine,
       PortOptions port,
@@ -122,7 +125,7 @@ public final class TvuReceiver implements Agent {
           ShredSink.NONE);
     }
 
-    /// Creates a wiring that also has no repair and no sink for kept shreds.
+    /// Creates a wiring without additional sources, retransmission, repair or a `kept` sink.
     public Wiring(
         PacketEngine engine,
         PortOptions port,
@@ -162,10 +165,11 @@ public final class TvuReceiver implements Agent {
     this(wiring, threading, Parallelism.NONE);
   }
 
-  /// Opens the port on every engine. The first [#stages] drive the engines, in order.
+  /// Opens the port on every engine. The list of [#stages] starts with one stage per engine, in the
+  /// order of the engines.
   ///
-  /// @param threading applies when `parallelism` has no verifiers
-  /// @throws org.vexor.packet.PortException when the port cannot be bound
+  /// @param threading applies only if `parallelism` has no verifiers
+  /// @throws org.vexor.packet.PortException if the port cannot be bound
   public TvuReceiver(Wiring wiring, ThreadingMode threading, Parallelism parallelism) {
     engine = wiring.engine();
     sources = wiring.sources();
@@ -204,7 +208,7 @@ public final class TvuReceiver implements Agent {
     return List.copyOf(stages);
   }
 
-  /// Runs one duty cycle of every stage.
+  /// Calls `doWork` of every stage once.
   @Override
   public int doWork() {
     int work = 0;
@@ -237,8 +241,8 @@ public final class TvuReceiver implements Agent {
     return engine;
   }
 
-  /// Wakes the verifying thread if it is waiting in the engine. Call it after offering to a source.
-  /// Thread-safe.
+  /// Wakes the receiver if it runs on one thread and is blocked in the engine. Call it after
+  /// offering a datagram to an additional source. Thread-safe.
   public void wakeup() {
     if (stages.size() == 1) {
       engine.wakeup();
@@ -255,8 +259,8 @@ public final class TvuReceiver implements Agent {
     return counters;
   }
 
-  /// Sets the cluster's slot duration, which determines the maximum size of a slot. Until then, the
-  /// limits of the longest slots apply. Thread-safe.
+  /// Sets the cluster's slot duration, which determines the maximum number of shreds per slot.
+  /// Until this is called, the limit for 400 ms slots applies. Thread-safe.
   public void slotTime(long slotMs) {
     window.limit(SlotLimits.ofSlotTime(slotMs));
   }
@@ -266,14 +270,14 @@ public final class TvuReceiver implements Agent {
     return assembler.finishedBlocks();
   }
 
-  /// Returns the cluster's current slot according to verified shreds, ignoring isolated distant
-  /// ones; negative before the first. Thread-safe.
+  /// Returns the cluster's current slot according to verified shreds, ignoring isolated shreds of
+  /// distant slots. Returns -1 before the first shred. Thread-safe.
   public long newestSlot() {
     return window.head();
   }
 
-  /// Anchors the slot window to the finalized chain, and directs repair to what that lacks.
-  /// Thread-safe.
+  /// Passes the progress of the finalized chain to the receiver, which uses it to choose the slots
+  /// that it accepts and the blocks that it repairs. Thread-safe.
   public void follow(ChainProgress progress) {
     window.follow(progress);
   }

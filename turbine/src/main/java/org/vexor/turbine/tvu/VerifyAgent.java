@@ -5,10 +5,10 @@ import org.vexor.packet.frame.FrameQueue;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// The second stage on a dedicated thread: verifies the shreds that passed the filter, and
-/// assembles blocks.
+/// The second stage in [ThreadingMode#DEDICATED]: takes the shreds that passed the filter from a
+/// queue, verifies them, and assembles blocks.
 final class VerifyAgent implements Stage, FrameQueue.Taker {
-  /// The maximum number of frames per duty cycle. Each takes a few microseconds.
+  /// The maximum number of shreds per call of [#doWork]. Each takes a few microseconds.
   private static final int LIMIT = 64;
 
   private final FrameQueue queue;
@@ -28,7 +28,8 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
   public void onFrame(MemorySegment segment, long offset, int length, long receivedNs) {
     ShredRefusal refusal = headers.parseHeaders(segment, offset, length);
     if (refusal == ShredRefusal.NONE) {
-      // Filter again, because the window may have moved while the shred was queued.
+      // Filter again, because the range of accepted slots may have moved while the shred was
+      // queued.
       refusal = window.filter().check(headers);
     }
     if (refusal == ShredRefusal.NONE) {
@@ -53,7 +54,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
   public void onClose() {
     queue.close();
     while (queue.drain(this, LIMIT) > 0) {
-      // Terminates, because the queue is closed.
+      // The loop ends, because a closed queue accepts no new shreds.
     }
     stage.finish();
   }

@@ -20,7 +20,8 @@ import org.vexor.turbine.verify.ShredVerifier;
 final class VerifyStage {
   private static final long PLAN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// Repaired shreds per duty cycle, so that a backfill cannot starve turbine.
+  /// The maximum number of repaired shreds per call of [#poll], so that a large repair backlog
+  /// cannot delay the shreds from Turbine.
   private static final int REPAIRED_LIMIT = 64;
 
   private final SlotWindow window;
@@ -60,13 +61,15 @@ final class VerifyStage {
     this.verifier = new BudgetedVerifier(verifier, counters, this::assemble, nextPlanNs);
   }
 
-  /// Takes a datagram from turbine that passed the filter.
+  /// Handles a datagram from Turbine that passed the filter.
   ///
-  /// @param headers the datagram's headers; the rest is copied only if it is needed
+  /// @param headers the datagram's parsed headers; the rest is copied only if it is needed
+  /// @param sender the [org.vexor.packet.overload.SourceKey] of the sender's address
   void onShred(
       ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
-    // With additional sources, even a late copy must be verified: it counts in its source's
-    // statistics, and allows a withheld shred to be forwarded.
+    // A shred that was already recovered can be discarded unverified, unless there are additional
+    // sources. Then it counts in the source statistics, and may release a withheld copy for
+    // forwarding, so it must be verified.
     if (sources.size() == 0 && assembler.discardIfLate(headers)) {
       return;
     }
@@ -75,6 +78,9 @@ final class VerifyStage {
   }
 
   /// Adds a verified shred to its block, and returns whether it was new.
+  ///
+  /// @param input [BudgetedVerifier#TURBINE], [BudgetedVerifier#REPAIR] or the index of an
+  ///   additional source
   boolean assemble(ShredView shred, byte[] root, byte[] leaf, int input, long receivedNs) {
     boolean forbidsForwarding = input >= 0 && sources.source(input).staysHere();
     if (input != BudgetedVerifier.REPAIR) {

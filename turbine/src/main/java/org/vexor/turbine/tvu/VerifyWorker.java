@@ -11,17 +11,19 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.verify.ShredVerifier;
 
-/// One of several verification threads. Each FEC set belongs to one worker, so its signature is
-/// checked once. Shreds are copied in from the receive threads, and out to [AssembleAgent].
+/// Runs one of several threads that verify shred signatures. All shreds of an FEC set go to the
+/// same worker, so the set's signature is checked only once. The receive threads copy shreds into
+/// the worker's queue, and the worker copies the verified ones to the [AssembleAgent].
 final class VerifyWorker implements Stage {
   private static final int RING_BYTES = 8 << 20;
   private static final int LIMIT = 64;
 
-  /// A worker does not learn whether a shred was new, so it treats shreds further behind the head
-  /// than this as replays.
+  /// A worker cannot tell whether a shred is new. It therefore treats a shred that is more than
+  /// this many slots behind the cluster's current slot as a replay, whose signature check counts
+  /// against the sender's rate limit.
   private static final int RECENT_SLOTS = 8;
 
-  // A message: receive time, source key, shred.
+  // Offsets in a queued message, which holds the receive time, the sender's key and the shred.
   private static final long SOURCE = 8;
   private static final int SHRED = 16;
 
@@ -48,7 +50,8 @@ final class VerifyWorker implements Stage {
     verifier = new BudgetedVerifier(signatures, counters, sink, clockNs.getAsLong());
   }
 
-  /// Queues the first `length` bytes of a datagram; false when the queue is full. Thread-safe.
+  /// Queues the first `length` bytes of a datagram, or returns false if the queue is full.
+  /// Thread-safe.
   boolean offer(Datagram datagram, int length) {
     int at = ring.claim(SHRED + length);
     if (at == ByteRing.FULL) {

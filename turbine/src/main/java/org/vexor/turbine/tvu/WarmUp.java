@@ -27,15 +27,16 @@ import org.vexor.turbine.verify.SlotLeaders;
 ///
 /// It does no network I/O and shares nothing with a running receiver. Run it on its own thread.
 public final class WarmUp {
-  /// About 10,000 shreds, which is enough for C2 to compile the hot path.
+  /// The rounds process about 10,000 shreds in total, which is enough for HotSpot's optimizing
+  /// compiler to compile the hot path.
   private static final int ROUNDS = 16;
 
   private static final int SLOTS = 4;
   private static final int BATCH_BYTES = 80_000;
   private static final int VERSION = 1;
 
-  /// Small engines: every round opens two, and zeroing larger ones would take longer than
-  /// processing the shreds.
+  /// The packet engines have few buffers, because every round opens two, and zeroing larger ones
+  /// would take longer than processing the shreds.
   private static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(256, 128);
 
   /// Every fifth shred is dropped, to exercise recovery.
@@ -68,7 +69,7 @@ public final class WarmUp {
   /// Runs the warm-up, which takes about a second.
   ///
   /// @param threading the mode of the real receiver
-  /// @param stop polled between rounds
+  /// @param stop polled between rounds; the warm-up ends early if it returns true
   /// @return the number of blocks completed
   public static long run(ThreadingMode threading, BooleanSupplier stop) {
     var warmUp = new WarmUp();

@@ -1,18 +1,19 @@
-/// The receive pipeline of the TVU, from datagrams to blocks. Start with [TvuReceiver], and run
-/// [WarmUp] before the first burst.
+/// The receive pipeline of the transaction validation unit (TVU), from datagrams to blocks. Start
+/// with [TvuReceiver], and run [WarmUp] before the first shreds arrive. There are three ways to
+/// assign the stages to threads; `==>` is a queue between threads:
 ///
 /// ```
 ///  SHARED     PacketPort -> parse -> ShredFilter -> ShredVerifier -> BlockAssembler -> BlockListener
 ///  DEDICATED  ReceiveAgent (headers, filter) ==FrameQueue==> VerifyAgent (verify, assemble)
-///  parallel   ReceiveAgent (N) ==by FEC set==> VerifyWorker (M) ==> AssembleAgent
+///  parallel   N ReceiveAgents ==by FEC set==> M VerifyWorkers ==> AssembleAgent
 /// ```
 ///
-/// With repair, the verifying stage publishes what is missing to a
+/// If repair is enabled, the receiver publishes what is missing to a
 /// [org.vexor.turbine.repair.RepairDesk]. Repaired shreds are treated like received ones, but are
 /// not retransmitted.
 ///
-/// Every datagram is counted exactly once in [IntakeCounters]: as rejected, shed, unverified, or
-/// under a fate of the assembler.
+/// Every datagram is counted exactly once in [IntakeCounters]: as rejected by the parser or filter,
+/// dropped under overload, failing verification, or under its outcome in the block assembler.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.turbine.tvu;

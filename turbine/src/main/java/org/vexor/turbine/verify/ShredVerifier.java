@@ -10,10 +10,11 @@ import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredView;
 
 /// Verifies the leader's signature on shreds. It caches recently verified FEC sets and recently
-/// rejected signatures, so that neither costs a second Ed25519 check. Not thread-safe. Only the
-/// [SignatureVerifier] may allocate.
+/// rejected signatures, so that neither costs a second Ed25519 check. Not thread-safe. Verification
+/// does not allocate, unless the [SignatureVerifier] does.
 public final class ShredVerifier {
-  /// About 25 mainnet slots of 40 FEC sets each, which takes about 3 MB.
+  /// The default number of verified FEC sets to cache. It covers about 25 mainnet slots of 40 sets
+  /// each, and takes about 3 MB.
   public static final int DEFAULT_SETS = 1024;
 
   private static final int REJECTED_CACHE_SIZE = 256;
@@ -37,7 +38,9 @@ public final class ShredVerifier {
     this(leaders, signatures, DEFAULT_SETS);
   }
 
-  /// @param sets the number of verified sets to cache, a power of two
+  /// Creates a verifier.
+  ///
+  /// @param sets the number of verified FEC sets to cache, a power of two
   public ShredVerifier(SlotLeaders leaders, SignatureVerifier signatures, int sets) {
     if (Integer.bitCount(sets) != 1) {
       throw new IllegalArgumentException(
@@ -110,8 +113,8 @@ public final class ShredVerifier {
     return root;
   }
 
-  /// Returns the 32-byte leaf hash of the last shred, if it was VERIFIED and has the proof length
-  /// of a 32:32 set. The next call overwrites it.
+  /// Returns the 32-byte Merkle leaf hash of the last shred, if it was VERIFIED and its FEC set has
+  /// the current size of 64 shreds. The next call of [#verify] overwrites it.
   public byte[] leaf() {
     return leaf;
   }
@@ -122,9 +125,9 @@ public final class ShredVerifier {
   }
 
   private int cacheIndex(ShredView shred) {
-    // A slot's sets take consecutive entries, and consecutive slots start a golden ratio of the
-    // table apart, so that even large recent slots rarely overlap. A collision costs one more
-    // check.
+    // The sets of a slot take consecutive entries. Consecutive slots start 0.618 of the table apart
+    // (the golden ratio), so that even large recent slots rarely overlap. A collision costs one
+    // more signature check.
     long mixed = shred.slot() * (verified.length * 618L / 1000 | 1) + shred.fecSetIndex() / 32L;
     return (int) mixed & (verified.length - 1);
   }

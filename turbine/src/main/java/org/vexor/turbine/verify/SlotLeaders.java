@@ -12,7 +12,7 @@ public interface SlotLeaders {
   /// @return false if the leader is unknown; `target` is then undefined
   boolean leader(long slot, byte[] target);
 
-  /// One leader for every slot.
+  /// Returns a lookup in which every slot has the same leader.
   static SlotLeaders always(Pubkey leader) {
     return (slot, target) -> {
       leader.copyTo(target, 0);

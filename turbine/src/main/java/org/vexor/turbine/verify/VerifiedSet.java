@@ -13,7 +13,8 @@ import org.vexor.turbine.shred.ShredView;
 final class VerifiedSet {
   final KnownNodes nodes;
 
-  /// Whether `nodes` is in use, which it is only for 32:32 sets.
+  /// Whether `nodes` is in use, which is so only for sets of 32 data and 32 coding shreds. For
+  /// other sets the root is in `uncachedRoot`.
   boolean hasNodes;
 
   private final byte[] uncachedRoot = new byte[ROOT_BYTES];

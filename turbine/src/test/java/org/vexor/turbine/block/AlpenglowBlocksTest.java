@@ -80,7 +80,7 @@ final class AlpenglowBlocksTest {
     assertEquals(
         expected.get("last_entry_hash").textValue(),
         content.lastEntryHash().orElseThrow().toString());
-    // The shreds do not contain the PoH start hash of the first block.
+    // The first block's proof of history cannot be verified, because its parent is not captured.
     assertEquals(isFirst ? PohResult.UNKNOWN : PohResult.VALID, content.poh());
     JsonNode components = expected.get("components");
     assertEquals(components.size(), content.components().size());
@@ -147,7 +147,8 @@ final class AlpenglowBlocksTest {
     return HexFormat.of().formatHex(hash.bytes());
   }
 
-  /// An Alpenglow block's PoH chain is cheap to verify, so that is not optional.
+  /// The proof-of-history chain of an Alpenglow block is cheap to verify, so it is verified even
+  /// with `BlockChecks.NONE`.
   @Test
   void theHashChainIsAlwaysChecked() {
     decode(ShredFixtures.datagrams("alpenglow/update-parent.shreds.gz"), BlockChecks.NONE);
@@ -158,6 +159,7 @@ final class AlpenglowBlocksTest {
 
   @Test
   void transactionsBeforeUpdateParentAreReportedAsVoided() {
+    // Element 0 counts the transactions that remain valid, and element 1 the voided ones.
     var counts = new int[2];
     var visitor =
         new TransactionVisitor() {
@@ -183,6 +185,8 @@ final class AlpenglowBlocksTest {
     List<byte[]> shreds =
         new ArrayList<>(ShredFixtures.datagrams("alpenglow/certificates.shreds.gz"));
     Collections.shuffle(shreds, new Random(5));
+    // Keep the 1,228-byte coding shreds. Drop a third of the data shreds, by their index at byte
+    // 73.
     List<byte[]> remaining =
         shreds.stream().filter(shred -> shred.length == 1228 || shred[73] % 3 != 0).toList();
     assertTrue(remaining.size() < shreds.size());

@@ -16,7 +16,8 @@ import org.vexor.turbine.fec.FecSets.Geometry;
 import org.vexor.turbine.fec.SetMaker;
 import org.vexor.turbine.fec.ShredSink;
 
-/// Jazzer targets. Without Jazzer, each runs its seeds.
+/// Fuzz tests of the block assembler and decoder. Unless the Jazzer fuzzer is enabled, each test
+/// runs only on its seed inputs.
 final class BlockAssemblerFuzzTest {
   private static final BlockChecks CHECKS = new BlockChecks(true, 100, Optional.empty());
 
@@ -64,6 +65,7 @@ final class BlockAssemblerFuzzTest {
   }
 
   static Stream<Arguments> batches() {
+    // An entry count of 1, one 48-byte entry without transactions, and 9 bytes of padding.
     byte[] entry = new byte[8 + 48 + 9];
     entry[0] = 1;
     byte[] marker = {0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 9, 1, 0, 5};
@@ -73,6 +75,7 @@ final class BlockAssemblerFuzzTest {
   }
 
   private static List<byte[]> block() {
+    // An entry count of 1, and one 48-byte entry without transactions.
     byte[] payload = new byte[8 + 48];
     payload[0] = 1;
     return new SetMaker(3, 1, 1).set(payload, true, true, true);

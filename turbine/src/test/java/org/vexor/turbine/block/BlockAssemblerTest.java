@@ -98,7 +98,7 @@ final class BlockAssemblerTest {
       SyntheticBlock.offer(assembler, shred);
     }
     assertEquals(1, recorder.finished.size());
-    assertEquals(32, assembler.count(ShredFate.SLOT_FINISHED)); // the coding shreds of the last set
+    assertEquals(32, assembler.count(ShredFate.SLOT_FINISHED)); // the last set's coding shreds
     assertEquals(1, assembler.finishedBlocks());
     assertEquals(0, assembler.slotsInFlight());
     assertEquals(ShredFate.SLOT_FINISHED, SyntheticBlock.offer(assembler, block.shreds.getFirst()));
@@ -146,6 +146,7 @@ final class BlockAssemblerTest {
       SyntheticBlock.offer(assembler, maker.set(new byte[9], false, true, false).getFirst());
       assertTrue(assembler.heldBytes() <= 1 << 20);
     }
+    // Each open slot holds one shred buffer of 39,296 bytes.
     assertEquals(30 - (1 << 20) / 39_296, recorder.abandoned.size());
     assertEquals(AbandonReason.TOO_MUCH_MEMORY, recorder.reasons.getFirst());
     assertEquals(1, recorder.abandoned.getFirst().slot());
@@ -184,6 +185,7 @@ final class BlockAssemblerTest {
     assertEquals(ShredFate.VERSION_CONFLICT, SyntheticBlock.offer(assembler, otherVersion.get(1)));
     assertEquals(ShredFate.PARENT_CONFLICT, SyntheticBlock.offer(assembler, otherParent.get(1)));
     byte[] far = first.get(1).clone();
+    // Set the shred index (offset 73) and the FEC set index (offset 79) beyond the maximum.
     ByteBuffer.wrap(far).order(ByteOrder.LITTLE_ENDIAN).putInt(73, 32_768).putInt(79, 32_768);
     assertEquals(ShredFate.SLOT_TOO_LARGE, SyntheticBlock.offer(assembler, far));
     assembler.finish();
@@ -197,7 +199,7 @@ final class BlockAssemblerTest {
     assertAllCounted(assembler, 7);
   }
 
-  /// Recovery yields data shreds beyond the last index that was received.
+  /// The set that is recovered from coding shreds lies after a received shred that ends the slot.
   @Test
   void abandonsSlotWhoseRecoveredShredsContradictReceivedOnes() {
     BlockAssembler assembler = live(128, 256 << 20);
@@ -213,7 +215,7 @@ final class BlockAssemblerTest {
   void decodesTheBatchesAroundAGap() {
     BlockAssembler assembler = live(128, 256 << 20);
     SetMaker maker = new SetMaker(5, SyntheticBlock.VERSION, 1);
-    byte[] payload = new byte[8 + 48]; // one entry of zeros
+    byte[] payload = new byte[8 + 48]; // an entry count, and one 48-byte entry of zeros
     payload[0] = 1;
     List<byte[]> shreds = new ArrayList<>();
     for (int set = 0; set < 3; set++) {

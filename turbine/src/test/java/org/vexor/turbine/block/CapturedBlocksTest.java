@@ -52,7 +52,7 @@ final class CapturedBlocksTest {
     compare("sig/testnet-417955322.expected.json");
     BlockSummary block = recorder.finished.getFirst();
     assertTrue(block.chained());
-    assertEquals(102, block.content().pohFollowing()); // all but the first
+    assertEquals(102, block.content().pohFollowing()); // all entries but the first
   }
 
   @Test

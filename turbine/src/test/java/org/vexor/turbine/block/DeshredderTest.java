@@ -23,6 +23,7 @@ final class DeshredderTest {
     new Random(1).nextBytes(payload);
     List<byte[]> shreds = new SetMaker(5, 1, 1).block(List.of(payload, new byte[10]));
     Deshredder deshredder = new Deshredder();
+    // Data shreds have 1,203 bytes; coding shreds are longer.
     List<byte[]> data = shreds.stream().filter(shred -> shred.length == 1203).toList();
     for (int i = 0; i < 64; i++) {
       assertEquals(i == 63, deshredder.add(data.get(i), 0));
@@ -40,6 +41,7 @@ final class DeshredderTest {
     BatchSummary markerBatch = decoder.batch(31, marker, marker.length);
     assertEquals(0, markerBatch.entries());
     assertEquals(EntryRefusal.NONE, markerBatch.refusal());
+    // An entry count of 1, one 48-byte entry without transactions, and 300 bytes of padding.
     byte[] padded = new byte[8 + 48 + 300];
     padded[0] = 1;
     BatchSummary batch = decoder.batch(63, padded, padded.length);
@@ -53,6 +55,7 @@ final class DeshredderTest {
   void reportsMalformedBatch() {
     BlockDecoder decoder = new BlockDecoder(new BlockChecks(true, 10, Optional.empty()));
     decoder.begin(Optional.of(Hash.ZERO));
+    // The entry count is 2, but there is only one 48-byte entry.
     byte[] broken = new byte[8 + 48];
     broken[0] = 2;
     BatchSummary batch = decoder.batch(31, broken, broken.length);

@@ -4,8 +4,8 @@ import org.vexor.turbine.fec.Roots;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Offers every shred that parses. Half get a constant root, so that shreds with different content
-/// can land in one set.
+/// Offers arbitrary shreds to a block assembler. Half of them are offered with a constant Merkle
+/// root, so that shreds with different content can end up in the same FEC set.
 final class FuzzFeed {
   private static final byte[] SAME_ROOT = new byte[32];
 
@@ -17,7 +17,7 @@ final class FuzzFeed {
     this.assembler = assembler;
   }
 
-  /// Every second shred is offered with its real root.
+  /// Offers a shred if it can be parsed. Every second one is offered with its real Merkle root.
   void offer(byte[] shred) {
     if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE) {
       return;

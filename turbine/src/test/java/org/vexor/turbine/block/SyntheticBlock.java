@@ -13,7 +13,8 @@ import org.vexor.turbine.fec.SetMaker;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredView;
 
-/// A synthetic block of ticks, with one to three batches of one to three FEC sets.
+/// A block for tests that holds only ticks, which are entries without transactions. It has one to
+/// three batches, each of which takes one to three FEC sets.
 final class SyntheticBlock {
   static final int VERSION = 7;
 
@@ -39,8 +40,8 @@ final class SyntheticBlock {
     lastHash = chain.current();
   }
 
-  /// Returns the shreds with a recoverable number of each set removed and some duplicated, in
-  /// random order.
+  /// Returns the shreds in random order, with up to 32 of each FEC set's 64 removed, so that the
+  /// set is still recoverable, and with some of the others duplicated.
   List<byte[]> damaged(Random random) {
     List<byte[]> damaged = new ArrayList<>();
     for (int set = 0; set < shreds.size() / 64; set++) {

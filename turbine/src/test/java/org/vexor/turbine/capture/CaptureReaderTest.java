@@ -93,7 +93,7 @@ final class CaptureReaderTest {
   @Test
   void countsFramesWithoutUdpDatagram() throws IOException {
     byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
-    pcap[24 + 16 + 9] = 6; // the first packet becomes TCP
+    pcap[24 + 16 + 9] = 6; // sets the first packet's IP protocol to TCP
     Capture.Recognised read = assertInstanceOf(Capture.Recognised.class, CaptureReader.read(pcap));
     assertEquals(1, read.framesSkipped());
     assertEquals(50, read.datagrams().getFirst().length);
@@ -139,7 +139,7 @@ final class CaptureReaderTest {
     return times;
   }
 
-  /// As after the writer was killed, or its disk filled up.
+  /// A pcap is truncated like this if its writer was killed, or the disk filled up.
   @Test
   void readsTruncatedPcapUpToLastRecord() throws IOException {
     byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
@@ -155,14 +155,14 @@ final class CaptureReaderTest {
   void countsFramesTruncatedBySnapshotLength() throws IOException {
     byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
     pcap[24 + 12] =
-        (byte) (pcap[24 + 12] + 100); // the first frame was longer on the wire than in the file
-    pcap[24 + 16 + 25] = (byte) (pcap[24 + 16 + 25] + 100); // and so was its datagram
+        (byte) (pcap[24 + 12] + 100); // raises the first frame's original length
+    pcap[24 + 16 + 25] = (byte) (pcap[24 + 16 + 25] + 100); // raises its UDP length
     Capture.Recognised read = read(pcap);
     assertEquals(1, read.framesCut());
     assertEquals(50, read.datagrams().getFirst().length);
   }
 
-  /// As in a capture with UDP GSO or GRO.
+  /// A capture made with UDP GSO or GRO shows several shreds as one datagram.
   @Test
   void splitsCoalescedShreds() throws IOException {
     List<byte[]> shreds = syntheticShreds();
@@ -190,9 +190,11 @@ final class CaptureReaderTest {
     byte[] frame = Arrays.copyOfRange(written(List.of(new byte[41]), true), 24 + 16, 24 + 16 + 69);
     ByteOrder order = littleEndian ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN;
     ByteBuffer file = ByteBuffer.allocate(4096).order(order);
+    // A section header block, and an interface block with link type 101 (raw IP).
     file.putInt(0x0a0d0d0a).putInt(28).putInt(0x1a2b3c4d).putInt(1).putLong(-1).putInt(28);
     file.putInt(1).putInt(20).putInt(101 << (littleEndian ? 0 : 16)).putInt(0).putInt(20);
     file.putInt(5).putInt(16).putInt(7).putInt(16); // a statistics block, which is ignored
+    // The same frame in an enhanced packet block (type 6) and a simple packet block (type 3).
     file.putInt(6).putInt(104).putInt(0).putLong(5).putInt(69).putInt(69);
     file.put(frame).position(file.position() + 3).putInt(104);
     file.putInt(3).putInt(88).putInt(69).put(frame).position(file.position() + 3).putInt(88);
@@ -265,6 +267,9 @@ final class CaptureReaderTest {
     return new SetMaker(5, 1, 1).block(List.of(new byte[100]));
   }
 
+  /// Returns a capture file with these datagrams, as a pcap or as a list with u16 lengths. A pcap
+  /// has a 24-byte file header, and before each datagram a 16-byte record header and 28 bytes of IP
+  /// and UDP headers.
   private static byte[] written(List<byte[]> datagrams, boolean pcap) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (CaptureWriter writer =

@@ -44,7 +44,8 @@ final class EntryStreamTest {
           stream,
           stream);
 
-  /// Records what a client would hold of each slot.
+  /// Records the batches of each slot, and discards them when the stream says so, as a client
+  /// would.
   private static final class Recorder implements EntryListener {
     final Map<Long, TreeMap<Integer, byte[]>> live = new HashMap<>();
     final Map<Long, Optional<Hash>> finished = new HashMap<>();

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.testkit.Fixtures;
 
 final class GaloisFieldTest {
-  /// The fixture holds i16 log[256], then u8 antilog[-512..511].
+  /// The fixture holds Firedancer's tables: 256 logarithms of 16 bits each, followed by one byte
+  /// for each power of 2 from -512 to 511.
   @Test
   void tablesMatchFiredancer() {
     ByteBuffer tables =

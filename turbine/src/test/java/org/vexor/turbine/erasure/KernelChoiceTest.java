@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The kernel is chosen by the JVM's module options.
+/// Checks in child JVMs that the module options determine which [GaloisKernel] is used.
 final class KernelChoiceTest {
   @Test
   void usesVectorKernelWithAddModules() throws Exception {

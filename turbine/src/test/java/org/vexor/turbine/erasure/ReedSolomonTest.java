@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.testkit.Fixtures;
 
 final class ReedSolomonTest {
-  /// Encoding unit vectors yields the columns of the parity matrix.
+  /// Encoding unit vectors yields the parity matrix, which is the last 1,024 bytes of Firedancer's
+  /// 2,560-byte table of constants.
   @Test
   void parityMatrixMatchesFiredancer() {
     byte[] constants = Fixtures.solanaBytes("firedancer/generic_constants.bin");
@@ -38,8 +39,8 @@ final class ReedSolomonTest {
     }
   }
 
-  /// An unchained 7:21 mainnet set of which 11 shreds were received. The expected shreds were
-  /// recovered by Agave's blockstore.
+  /// Uses a mainnet FEC set of 7 data and 21 coding shreds, of which 11 were received. The expected
+  /// shreds were recovered by Agave's blockstore.
   @Test
   void recoversTheErasureShardsOfAMainnetSet() {
     List<byte[]> received = u32List("sig/mainnet_recovery_284737905.received.bin");
@@ -126,7 +127,8 @@ final class ReedSolomonTest {
     return rows;
   }
 
-  /// A 32:33 set is interpolated, and its first 64 shards are those of the 32:32 set.
+  /// A set with 32 data and 33 coding shards is encoded by interpolation. Its first 64 shards equal
+  /// those of the set with 32 coding shards, which is recovered by the FFT.
   @Property(tries = 100)
   void fftAgreesWithInterpolation(
       @ForAll @IntRange(min = 1, max = 1100) int length,
@@ -210,6 +212,7 @@ final class ReedSolomonTest {
     assertTrue(codec.reconstruct(table, length));
   }
 
+  /// Reads a fixture in which each shred is preceded by its length as a u32.
   private static List<byte[]> u32List(String name) {
     ByteBuffer file = ByteBuffer.wrap(Fixtures.solanaBytes(name)).order(ByteOrder.LITTLE_ENDIAN);
     List<byte[]> shreds = new ArrayList<>();
@@ -221,10 +224,13 @@ final class ReedSolomonTest {
     return shreds;
   }
 
+  /// Returns whether the top bit of the variant byte marks this as a data shred.
   private static boolean isData(byte[] shred) {
     return (shred[64] & 0x80) != 0;
   }
 
+  /// Returns a shred's shard number: the index minus the FEC set index for a data shred, and the
+  /// data count plus the position for a coding shred.
   private static int shardOf(byte[] shred) {
     ByteBuffer fields = ByteBuffer.wrap(shred).order(ByteOrder.LITTLE_ENDIAN);
     return isData(shred)
@@ -232,7 +238,9 @@ final class ReedSolomonTest {
         : fields.getShort(83) + fields.getShort(87);
   }
 
-  /// Returns the size of the erasure-coded part of an unchained shred.
+  /// Returns the size of the erasure-coded part of a shred without a chained Merkle root. That part
+  /// starts at byte 64 of a 1,203-byte data shred or at byte 89 of a 1,228-byte coding shred, and
+  /// ends where the Merkle proof starts.
   private static int erasureLength(List<byte[]> shreds) {
     byte[] shred = shreds.getFirst();
     int proof = (shred[64] & 0x0f) * 20;

@@ -30,7 +30,8 @@ final class FecSetsTest {
   private final ShredView view = new ShredView();
   private FecSets sets = sets(Geometry.LIVE, CodeRebuild.WITH_MISSING_DATA);
 
-  /// 11 shreds of an unchained 7:21 mainnet set, and the 17 that Agave recovered from them.
+  /// The fixtures hold 11 shreds of a mainnet set of 7 data and 21 coding shreds, and the 17 that
+  /// Agave recovered from them.
   @Test
   void recoversAMainnetSetByteForByte() {
     sets = sets(Geometry.ANY, CodeRebuild.WITH_MISSING_DATA);
@@ -84,7 +85,8 @@ final class FecSetsTest {
     }
   }
 
-  /// Ignores the retransmitter signature, which recovery copies from another shred.
+  /// Compares two shreds except for the retransmitter signature, which recovery copies from another
+  /// shred.
   private static boolean equalsIgnoringRetransmitter(byte[] a, byte[] b) {
     if (a.length != b.length) {
       return false;
@@ -172,7 +174,7 @@ final class FecSetsTest {
   void discardsSetWithInconsistentParity() {
     SetMaker maker = new SetMaker(5, 1, 1);
     List<byte[]> shreds = maker.set(new byte[100], false, true, false);
-    shreds.get(63)[500] ^= 1; // corrupt the parity before signing
+    shreds.get(63)[500] ^= 1; // corrupts a coding shred before the set is signed
     maker.sign(shreds);
     FecSet set = open(shreds.getFirst());
     List<byte[]> order = shreds.subList(32, 64);
@@ -189,7 +191,7 @@ final class FecSetsTest {
   void discardsSetWithInvalidRecoveredShred() {
     SetMaker maker = new SetMaker(5, 1, 1);
     List<byte[]> shreds = maker.set(new byte[100], false, true, false);
-    shreds.get(7)[73] ^= 1; // a wrong index
+    shreds.get(7)[73] ^= 1; // gives a data shred the wrong index
     SetMaker.encode(shreds);
     maker.sign(shreds);
     FecSet set = open(shreds.getFirst());
@@ -236,6 +238,9 @@ final class FecSetsTest {
     return sets.offer(set, view, root, 0);
   }
 
+  /// Returns a copy of a shred with the byte at `offset` XORed with `xorMask`. The header offsets
+  /// are 64 variant, 73 index, 77 version, 83 parent offset or data count, and 85 coding count. The
+  /// chained Merkle root of a data shred is at 1051.
   private static byte[] changed(byte[] shred, int offset, int difference) {
     byte[] changed = shred.clone();
     changed[offset] ^= (byte) difference;

@@ -12,8 +12,9 @@ import org.vexor.turbine.merkle.MerkleTree;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
-/// Builds chained 32:32 FEC sets for tests. The signature is a fake that is derived from the root,
-/// so it is the same within a set and differs between sets.
+/// Builds chained FEC sets of 32 data and 32 coding shreds for tests, independently of the
+/// production shredder. The numeric offsets are those of [ShredLayout]. The signature is a fake
+/// that is derived from the Merkle root, so it is the same within a set and differs between sets.
 public final class SetMaker {
   private static final int SET = ShredLayout.SET_SHREDS;
 
@@ -30,7 +31,8 @@ public final class SetMaker {
     this.parentOffset = parentOffset;
   }
 
-  /// Returns the payload capacity of a data shred.
+  /// Returns the payload capacity of a data shred, which is smaller if the shred is resigned, that
+  /// is, ends with a retransmitter signature.
   public static int capacity(boolean resigned) {
     return resigned ? 899 : 963;
   }
@@ -59,7 +61,10 @@ public final class SetMaker {
     return shreds;
   }
 
-  /// Returns the 32 data and 32 coding shreds for a payload.
+  /// Returns the 32 data and 32 coding shreds of the slot's next FEC set.
+  ///
+  /// @param dataComplete whether the set ends an entry batch
+  /// @param last whether the set ends the slot
   public List<byte[]> set(byte[] payload, boolean resigned, boolean dataComplete, boolean last) {
     int fecSetIndex = nextIndex;
     nextIndex += SET;
@@ -94,7 +99,7 @@ public final class SetMaker {
     return shred;
   }
 
-  /// Computes the parity of the coding shreds.
+  /// Computes the Reed-Solomon parity in the coding shreds of a set from its data shreds.
   static void encode(List<byte[]> shreds) {
     ShardTable table = new ShardTable();
     table.reset(SET, SET);

@@ -18,7 +18,7 @@ final class BlockIdTreeTest {
     return bytes;
   }
 
-  /// The expected IDs were computed independently.
+  /// The expected IDs were computed by an independent implementation.
   @Test
   void computesIdsForOneToThreeSets() {
     BlockIdTree tree = new BlockIdTree(3);

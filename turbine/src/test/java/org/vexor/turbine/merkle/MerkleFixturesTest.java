@@ -148,7 +148,8 @@ final class MerkleFixturesTest {
     }
   }
 
-  /// For any order and corruption, the cache must agree with hashing to the root.
+  /// Whatever the order of the shreds and however they are corrupted, [KnownNodes] must accept
+  /// exactly those that hash to the verified root.
   @AddLifecycleHook(NeedsFixtures.class)
   @Property(tries = 40)
   void nodeCacheIsAsStrictAsFullVerification(@ForAll long seed) {

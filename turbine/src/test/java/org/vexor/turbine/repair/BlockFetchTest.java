@@ -79,8 +79,8 @@ final class BlockFetchTest {
             Optional.of(desk)));
   }
 
-  /// The leader equivocated: turbine delivered one block, and the cluster certified the other.
-  /// Packet loss is 20 %.
+  /// The leader produced two blocks for one slot: Turbine delivered one, and the cluster certified
+  /// the other. Repair runs with 20% packet loss.
   @Test
   void fetchesTheCertifiedBlockToReplaceAnother(@TempDir Path directory) throws IOException {
     Map<Long, List<byte[]>> agreed = RepairNode.blocks(LEADER, 100, 3);

@@ -37,7 +37,7 @@ import org.vexor.turbine.store.StoreRecorder;
 import org.vexor.turbine.store.SuspectSlots;
 
 final class LedgerRepairTest {
-  /// Three blocks fill a segment.
+  /// With these options three blocks fill a segment file, so segment 2 holds slots 103 to 105.
   private static final StoreOptions OPTIONS =
       new StoreOptions(1 << 30, Duration.ofDays(36_500), 300 << 10);
 
@@ -101,6 +101,9 @@ final class LedgerRepairTest {
     }
   }
 
+  /// Opens the ledger and runs its repair for a simulated time.
+  ///
+  /// @param isServed whether the repair peer has the blocks to serve
   private LedgerRepair runNode(int seconds, boolean isServed) throws IOException {
     if (isServed) {
       for (List<byte[]> shreds : BLOCKS.values()) {
@@ -174,7 +177,7 @@ final class LedgerRepairTest {
           if (i == 5) {
             shred[ShredLayout.SIGNATURE_OFFSET] ^= 1;
             shred[ShredLayout.DATA_HEADER_BYTES] ^=
-                (byte) (slot - 100); // in slot 101, another root too
+                (byte) (slot - 100); // in slot 101, this changes the Merkle root too
           }
           store.append(1, shred, 0, shred.length);
         }
@@ -203,6 +206,7 @@ final class LedgerRepairTest {
     Path log = directory.resolve("finalized.log");
     byte[] intact = Files.readAllBytes(log);
     byte[] corrupt = intact.clone();
+    // Flip a bit in the fifth record. The header has 16 bytes, and each record 56.
     corrupt[16 + 4 * 56 + 30] ^= 1;
     Files.write(log, corrupt);
     assertFalse(verify().faults().isEmpty());

@@ -68,7 +68,7 @@ final class RepairClientTest {
             Optional.of(desk)));
   }
 
-  /// Turbine loses two thirds of the shreds and some whole blocks; repair loses 20 % of its
+  /// Turbine loses two thirds of the shreds and some whole blocks, and the network drops 20% of the
   /// packets.
   @Test
   void repairsEveryBlockThatTurbineLost(@TempDir Path directory) throws IOException {

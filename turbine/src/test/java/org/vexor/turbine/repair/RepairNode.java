@@ -23,8 +23,10 @@ import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
-/// A repair server with its own store, and a generator of blocks.
+/// A repair server with its own ledger on a simulated network, for tests. It also has static
+/// helpers that generate keys and blocks.
 final class RepairNode {
+  /// The Unix time in milliseconds at which the simulated clock is zero.
   static final long START_MS = 1_800_000_000_000L;
 
   final RepairServer server;
@@ -54,7 +56,7 @@ final class RepairNode {
     return Keypair.fromSeed(seed);
   }
 
-  /// A chain of empty blocks, as data and coding shreds by slot.
+  /// Returns a chain of blocks without transactions, as the data and coding shreds of each slot.
   static Map<Long, List<byte[]>> blocks(Keypair leader, long first, int slots) {
     BlockShredder shredder = new BlockShredder(new Ed25519Signer(leader)::sign, 7);
     EntryChain chain = new EntryChain(Hash.ZERO);

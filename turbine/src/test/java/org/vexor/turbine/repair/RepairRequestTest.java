@@ -53,7 +53,8 @@ final class RepairRequestTest {
     assertTrue(RepairRequest.read(request, REQUESTER.publicKey(), NOW_MS).isEmpty());
   }
 
-  /// The recipient and time are made valid, so that the input reaches the body's parser.
+  /// Overwrites the recipient (at offset 100) and the timestamp (at offset 132) with valid values,
+  /// so that the fuzzed input reaches the parser of the request's body.
   @MethodSource("packets")
   @FuzzTest
   void neverThrows(byte[] packet) {
@@ -67,6 +68,7 @@ final class RepairRequestTest {
   }
 
   static Stream<Arguments> packets() {
+    // Tag 14 requests a shred by block ID, and tag 10 is an orphan request.
     byte[] byBlock = Arrays.copyOf(request(5, 6, false, 7), 188);
     byBlock[0] = 14;
     byte[] orphan = Arrays.copyOf(request(5, 6, false, 7), 152);

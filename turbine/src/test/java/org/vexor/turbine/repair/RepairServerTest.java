@@ -71,6 +71,11 @@ final class RepairServerTest {
     return List.copyOf(responses);
   }
 
+  /// Returns a signed request, built independently of the production encoder.
+  ///
+  /// @param tag 8 for a shred, 9 for the highest shred, 10 for an orphan's ancestors, 12 for a
+  ///   block's parent, 13 for an FEC set's root, or 14 for a shred by block ID
+  /// @param rest the bytes that follow the slot
   private static byte[] request(int tag, long slot, byte[] rest) {
     byte[] packet =
         ByteBuffer.allocate(152 + rest.length)
@@ -94,6 +99,7 @@ final class RepairServerTest {
     return ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(index).array();
   }
 
+  /// Completes the ping handshake, after which the server responds to requests.
   private void answerPing() {
     byte[] ping = send(request(10, 105, new byte[0])).getFirst();
     assertEquals(List.of(), send(new RepairPackets(new Ed25519Signer(REQUESTER)).pong(ping)));
@@ -105,7 +111,7 @@ final class RepairServerTest {
     return answer;
   }
 
-  /// The data shreds of a slot, by index.
+  /// Returns the data shreds of a slot in index order. They are the shreds of 1,203 bytes.
   private List<byte[]> data(long slot) {
     return blocks.getOrDefault(slot, List.of()).stream()
         .filter(shred -> shred.length == 1203)
@@ -115,6 +121,7 @@ final class RepairServerTest {
   @Test
   void anUnverifiedRequesterGetsOnlyAPing() {
     for (int i = 0; i < 3; i++) {
+      // A ping has 132 bytes.
       List<byte[]> got = send(request(8, 105, index(3)));
       assertEquals(List.of(132), got.stream().map(packet -> packet.length).toList());
     }
@@ -142,7 +149,8 @@ final class RepairServerTest {
     assertEquals(List.of(), send(request(8, 105, index(-1))));
   }
 
-  /// The expected id is the parent id in the next block's header.
+  /// Checks the parent and FEC set proofs against the block's ID, which is taken from the parent ID
+  /// in the next block's header.
   @Test
   void provesSetsAndParentOfABlock() {
     answerPing();

@@ -16,7 +16,7 @@ final class WarmPeersTest {
   private static final long MS = 1_000_000;
   private final WarmPeers peers = new WarmPeers(new Random(1));
 
-  /// Of mainnet's 3,000 repair peers, 680 have stake.
+  /// The peers resemble mainnet's: 3,000 nodes, of which 680 have stake.
   private final List<RepairPeer> known =
       IntStream.range(0, 3_000)
           .mapToObj(

@@ -178,7 +178,8 @@ final class RetransmitterTest {
     assertEquals((NODES - 1L) * SHREDS, packets());
   }
 
-  /// Over four hops, the last nodes miss a third of the shreds and must recover them.
+  /// With 10% loss on each of four hops, the deepest nodes miss a third of the shreds and must
+  /// recover them.
   @Test
   void recoveryCompensatesForLossOnEveryHop() {
     network.impair(Impairment.NONE.withLoss(0.1).withDelay(1_000_000, 3_000_000));

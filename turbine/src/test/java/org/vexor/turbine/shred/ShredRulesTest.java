@@ -19,8 +19,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.turbine.ShredFixtures;
 
 final class ShredRulesTest {
+  /// The variant byte of a chained data shred with six proof entries. With a retransmitter
+  /// signature it is 0xb6.
   private static final int DATA = 0x96;
+
+  /// The variant byte of a chained coding shred with six proof entries. With a retransmitter
+  /// signature it is 0x76.
   private static final int CODE = 0x66;
+
   private final ShredView view = new ShredView();
 
   private static void putLittleEndian(byte[] shred, int offset, long value, int width) {
@@ -59,6 +65,8 @@ final class ShredRulesTest {
     return new ShredFilter(7, 90, 500);
   }
 
+  /// Writes `value` to the `width` bytes at `offset` of a valid shred, and asserts the result of
+  /// parsing and filtering it. Offset 64 is the variant byte.
   private void assertRefused(
       ShredRefusal expected, int variant, int offset, long value, int width) {
     assertEquals(expected, refusal(variant, s -> putLittleEndian(s, offset, value, width)));
@@ -187,7 +195,7 @@ final class ShredRulesTest {
     byte[] cut = Arrays.copyOf(validShred(DATA), 83);
     assertNotEquals(ShredRefusal.NONE, view.parse(cut, 0, cut.length));
     byte[] zeroProof = validShred(DATA);
-    zeroProof[64] = (byte) (DATA & 0xf0); // the low bits of the variant are the proof size
+    zeroProof[64] = (byte) (DATA & 0xf0); // the variant's low nibble is the proof length
     ShredRefusal refusal = view.parse(zeroProof, 0, zeroProof.length);
     if (refusal == ShredRefusal.NONE) {
       refusal = new ShredFilter(view.version(), 0, Long.MAX_VALUE).check(view);

@@ -31,8 +31,8 @@ import org.vexor.turbine.shred.ShredView;
 final class BlockShredderTest {
   private final ShredView view = new ShredView();
 
-  /// Reshredding the components of blocks from Agave's code must reproduce its shreds, including
-  /// the signatures.
+  /// Takes blocks that Agave shredded, and shreds their entries and markers again. The result must
+  /// equal Agave's shreds, including the signatures.
   @ParameterizedTest
   @ValueSource(strings = {"alpenglow", "certificates", "update-parent"})
   void reproducesAgaveShreds(String name) throws NoSuchAlgorithmException {

@@ -31,7 +31,7 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
 final class ShredderTest {
-  /// For tests that ignore signatures.
+  /// A signer that writes nothing, for tests that ignore signatures.
   private static final RootSigner UNSIGNED = (message, offset, length, target, at) -> {};
 
   private final ShredView view = new ShredView();
@@ -45,7 +45,7 @@ final class ShredderTest {
   void reproducesFiredancerShreds() {
     byte[] batch = Fixtures.solanaBytes("firedancer/demo-shreds.bin");
     byte[] seed = Arrays.copyOf(Fixtures.solanaBytes("firedancer/demo-shreds.key"), 32);
-    // Firedancer's test uses the bytes 1 to 15 and 0, twice.
+    // Firedancer's test uses this parent root: the bytes 1 to 15 and then 0, repeated twice.
     byte[] parentRoot = new byte[32];
     for (int i = 0; i < 32; i++) {
       parentRoot[i] = (byte) ((i + 1) % 16);
@@ -185,6 +185,7 @@ final class ShredderTest {
     assertEquals(32 + actual.size() / 2, shredder.nextIndex());
   }
 
+  // The slot's last FEC set holds 28,768 bytes, and every other set 30,816.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 28_768, 28_769, 30_816, 30_817, 59_584, 59_585})
   void usesMinimumNumberOfSets(int length) {

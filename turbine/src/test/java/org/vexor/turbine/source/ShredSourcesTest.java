@@ -102,9 +102,9 @@ final class ShredSourcesTest {
   void creditsSourceOfFirstCopy() {
     List<byte[]> shreds = shreds(100);
     deliver(publicSource, shreds, 5 * MS);
-    turbine(shreds.subList(0, 100)); // a millisecond later
+    turbine(shreds.subList(0, 100)); // arrives a millisecond later
     deliver(privateSource, shreds.subList(0, 50), 9 * MS);
-    deliver(publicSource, shreds.subList(0, 10), 9 * MS); // duplicates
+    deliver(publicSource, shreds.subList(0, 10), 9 * MS); // duplicates from the same source
     assertEquals(1, finished.size());
     assertEquals(shreds.size(), standing("open").shreds());
     assertEquals(shreds.size(), standing("open").first());
@@ -179,7 +179,7 @@ final class ShredSourcesTest {
               MemorySegment.ofArray(bytes), 0, bytes.length, receiver.port().localEndpoint()));
       senderEngine.doWork();
     }
-    nowNs[0] += MS; // makes all datagrams in flight due
+    nowNs[0] += MS; // advances the clock, so that the network delivers the datagrams
     drain();
   }
 
@@ -190,7 +190,7 @@ final class ShredSourcesTest {
     }
   }
 
-  /// Identifies a shred by its size, variant, slot and index.
+  /// Returns a string that identifies a shred by its size, variant, slot and index.
   private static String name(byte[] bytes, int at, int length) {
     return length + " " + Arrays.toString(Arrays.copyOfRange(bytes, at + 64, at + 77));
   }

@@ -8,9 +8,11 @@ import java.util.List;
 import org.vexor.turbine.fec.SetMaker;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// A process that writes slots until it is killed, and prints each one after its commit.
+/// A child process for tests that writes slots to a ledger until it is killed. It prints each slot
+/// number after committing the slot.
 final class EndlessWriter {
-  /// Small segments, so that a kill can also hit a rotation.
+  /// Options with small segment files, so that the process may also be killed while it switches to
+  /// a new one.
   static final StoreOptions OPTIONS =
       new StoreOptions(1 << 30, StoreOptions.ofBytes(1 << 30).maxAge(), 64 << 10);
 
@@ -34,7 +36,7 @@ final class EndlessWriter {
     }
   }
 
-  /// How many shreds a slot has.
+  /// Returns the number of shreds that this process writes for a slot.
   static int shreds(long slot) {
     return (int) (slot * 7 % SHREDS.size()) + 1;
   }

@@ -34,6 +34,8 @@ final class FinalityLogFormatTest {
     return new ChainEntry.Block(new BlockRef(slot, Hash.of(id)), parent);
   }
 
+  /// Returns [#CHAIN] as a log file of format version 1: a 16-byte header and three 56-byte
+  /// records.
   private static byte[] sample() throws IOException {
     try (InputStream in = FinalityLogFormatTest.class.getResourceAsStream("finalized-v1.dat")) {
       return in.readAllBytes();

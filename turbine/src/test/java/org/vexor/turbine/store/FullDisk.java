@@ -5,10 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// A process that writes several times the size of its disk, then finds no space at all, and
-/// recovers.
+/// A child process for tests that writes a ledger on an almost full disk until a write fails. It
+/// then frees the space and writes several times the disk's size, which the ledger must handle by
+/// purging old segments. It prints the results for the parent process to check.
 final class FullDisk {
-  /// Leaves less than one segment.
+  /// The size of the file that fills the disk. It leaves less free space than one segment needs.
   private static final int BALLAST_BYTES = 1000 << 10;
 
   private FullDisk() {}

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 
-/// The on-disk indexes, compared with maps that hold everything.
+/// Tests the on-disk indexes of a ledger with many slots, by comparing query results with those of
+/// a simple in-memory model.
 final class LongLedgerTest {
   @TempDir private Path directory;
 
@@ -48,6 +49,8 @@ final class LongLedgerTest {
     return FinalityLog.open(directory, Assertions::fail);
   }
 
+  /// Overwrites the start of a record in a finality log file, which has a 16-byte header and
+  /// 56-byte records.
   private void corrupt(String file, long record) throws IOException {
     try (var out = new RandomAccessFile(directory.resolve(file).toFile(), "rw")) {
       out.seek(16 + 56 * record);
@@ -73,6 +76,7 @@ final class LongLedgerTest {
       for (int i = 0; i < 500; i++) {
         long last = i == 0 ? next : next + random.nextInt(3);
         int kind = i == 0 || i == 499 ? 2 : random.nextInt(400);
+        // Kind 0 is left out of the appended batch, so the log itself must fill in that gap.
         ChainEntry entry =
             switch (kind) {
               case 0 -> notStored(next, last);
@@ -82,7 +86,7 @@ final class LongLedgerTest {
         if (kind != 0) {
           batch.add(entry);
         } else if (batch.getLast().lastSlot() != next - 1) {
-          continue; // two omitted entries in a row would become one gap
+          continue; // two omitted entries in a row would merge into one gap
         }
         model.put(last, entry);
         next = last + 1;
@@ -161,7 +165,7 @@ final class LongLedgerTest {
     NavigableMap<Long, Integer> model = new TreeMap<>();
     try (ShredStore store = ShredStore.open(directory, options)) {
       for (long head = 5_000; model.size() < 600; head += random.nextInt(12)) {
-        // Some shreds are backfilled, and some belong to a distant slot.
+        // Most shreds belong to the current slot, but some to a much older or much newer one.
         long slot = head + List.of(0, 0, 0, 0, -3_000, 200_000).get(random.nextInt(6));
         byte[] shred = EndlessWriter.shred(slot, 0);
         store.append(1, shred, 0, shred.length);
@@ -195,7 +199,8 @@ final class LongLedgerTest {
     }
   }
 
-  /// The checkpoint of a ledger purged up to slot 20 and stored, unverified, up to slot 77.
+  /// The sample is the checkpoint file of a ledger whose purged slot is 20 and whose unverified
+  /// slot is 77.
   @Test
   void opensAnIndexFileOfVersion1() throws IOException {
     log().append(chain(1, 30));

@@ -76,7 +76,7 @@ final class ShredStoreTest {
     assertEquals(List.of(), read(content, 99));
   }
 
-  /// Three shreds of slot 100, as the first release of the format wrote them.
+  /// The sample holds three shreds of slot 100, as written by the first release of the format.
   @Test
   void opensAFileOfVersion1() throws IOException {
     try (InputStream version1 = ShredStoreTest.class.getResourceAsStream("version-1.shreds")) {
@@ -113,7 +113,8 @@ final class ShredStoreTest {
     }
   }
 
-  /// A killed writer can leave any prefix of its last batch.
+  /// A writer that is killed can leave a partial write at the end of the file, which this test
+  /// simulates with random bytes.
   @Test
   void committedShredsSurviveATornWrite() throws IOException {
     Random random = new Random(3);
@@ -149,6 +150,8 @@ final class ShredStoreTest {
     }
     Path file = newest(directory);
     try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
+      // Seek into the eleventh record: the file header has 32 bytes, each record header 16, and
+      // each data shred 1,203.
       damaged.seek(32 + 10 * (16 + 1203) + 500);
       damaged.write(~damaged.read());
     }
@@ -170,7 +173,7 @@ final class ShredStoreTest {
     }
   }
 
-  /// Each corrupt byte could be the start of a record of any length.
+  /// The scan must try each corrupt byte as the start of a record, and must still finish quickly.
   @Test
   void skipsALargeCorruptRange() throws IOException {
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30))) {
@@ -216,6 +219,7 @@ final class ShredStoreTest {
       assertEquals(directory + ": the ledger is locked by another process", message);
     }
     try (RandomAccessFile newer = new RandomAccessFile(newest(directory).toFile(), "rw")) {
+      // The format version is at offset 8.
       newer.seek(8);
       newer.write(2);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// Stores written by child processes, which are killed or run out of disk space.
+/// Tests ledgers that are written by child processes, which are killed or run out of disk space.
 final class StoreProcessTest {
   private static final int KILLS = 4;
 
@@ -44,7 +44,7 @@ final class StoreProcessTest {
       int kept = committed.size() + 1 + random.nextInt(60);
       try (BufferedReader lines = writer.inputReader()) {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-          if (line.matches("[0-9]+;")) { // the last one may be cut short
+          if (line.matches("[0-9]+;")) { // the last line may be incomplete
             committed.add(Long.parseLong(line.substring(0, line.length() - 1)));
           }
           if (committed.size() == kept) {

@@ -25,7 +25,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Another cluster's ledger, and damaged files.
+/// Tests how a store handles a ledger from another cluster, and damaged files.
 final class StoreRecoveryTest {
   private static final StoreOptions SMALL =
       new StoreOptions(64 << 10, Duration.ofDays(36_500), 4 << 10);
@@ -68,7 +68,8 @@ final class StoreRecoveryTest {
     return Stream.of(EndlessWriter.shred(100, 0), index.putLong(100).putInt(-1).putInt(99).array());
   }
 
-  /// The input is tried as raw bytes, and with valid checksums as a shred and as an index.
+  /// Builds a segment file that holds the fuzzed input as raw bytes and, with valid checksums, as a
+  /// shred record and as an index record.
   @MethodSource("seeds")
   @FuzzTest
   void anySegmentCanBeRead(byte[] input) throws IOException {

@@ -33,7 +33,7 @@ final class TurbineTreeTest {
     return nodes;
   }
 
-  /// The expected parents of 200 nodes were computed with Agave's code, from each node's own view.
+  /// The fixture holds the parent of each of 200 nodes, as Agave's code computes it on that node.
   @Test
   void treesMatchAgave() {
     List<TreeNode> contacts = contacts();
@@ -52,7 +52,7 @@ final class TurbineTreeTest {
       for (int i = 0; i < contacts.size(); i++) {
         JsonNode parent = shred.get("parents").get(i);
         if (parent.isNull()) {
-          continue; // it has no address, or is the leader
+          continue; // the node has no address, or is the leader
         }
         assertTrue(tree.find(contacts.get(i).identity(), leader, slot, index, kind));
         assertEquals(
@@ -97,8 +97,7 @@ final class TurbineTreeTest {
     for (int distance = 0; !layer.isEmpty(); distance++) {
       List<Pubkey> next = new ArrayList<>();
       for (Pubkey node : layer) {
-        // Stop early, because each query shuffles all nodes and only the first layers have
-        // children.
+        // Stop once all nodes are reached. The rest are leaves, and each query is expensive.
         if ((long) reached.size() == count - 1) {
           break;
         }
@@ -133,7 +132,7 @@ final class TurbineTreeTest {
     assertEquals(List.of(1, 2, 3), reachable(new TurbineTree(nodes, 5, false), nodes));
   }
 
-  /// Returns the numbers of the nodes that receive any shred.
+  /// Returns the nodes that receive any shred, each identified by the first byte of its key.
   private static List<Integer> reachable(TurbineTree tree, List<TreeNode> nodes) {
     Set<Pubkey> roots = new HashSet<>();
     for (int index = 0; index < 200; index++) {

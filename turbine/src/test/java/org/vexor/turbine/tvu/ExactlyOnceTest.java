@@ -42,8 +42,8 @@ import org.vexor.turbine.source.ShredSource;
 import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Counts what a receiver stores and forwards, in every threading mode, with and without an
-/// additional source.
+/// Checks that a receiver stores and forwards each shred once, in every threading mode, with and
+/// without an additional shred source.
 @ParameterizedClass
 @CsvSource({"SHARED,0,false", "SHARED,0,true", "DEDICATED,0,false", "SHARED,2,false"})
 final class ExactlyOnceTest {
@@ -168,7 +168,7 @@ final class ExactlyOnceTest {
     assertEquals(0, receiver.counters().unaccounted());
     Map<String, Long> once = count(shreds().stream().map(each -> name(each, 0)).toList());
     assertEquals(once, count(forwarded));
-    // The retransmitter drops duplicates itself.
+    // The sink for retransmission may get duplicates, because the retransmitter filters them.
     assertEquals(once.keySet(), count(retransmitted).keySet());
     assertTrue(count(stored).values().stream().allMatch(count -> count == 1), stored::toString);
     assertEquals(SETS * SET / 2, stored.stream().filter(name -> name.startsWith("DATA")).count());
@@ -178,7 +178,8 @@ final class ExactlyOnceTest {
     return names.stream().collect(groupingBy(identity(), counting()));
   }
 
-  /// Also accepts a signature with its first bit inverted, as a second valid one.
+  /// Returns a verifier that also accepts a valid signature with one bit of its first byte flipped.
+  /// This simulates a leader that signs one Merkle root twice.
   private static SignatureVerifier verifier() {
     var strict = new Ed25519Verifier();
     return (message, offset, length, signature, signatureOffset, key, keyOffset) -> {

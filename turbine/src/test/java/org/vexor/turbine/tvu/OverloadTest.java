@@ -36,7 +36,8 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// 5,000 valid and 80,000 invalid shreds a second, in simulated time. The flood starts first.
+/// Floods a receiver with 80,000 invalid shreds per second of simulated time, while a leader sends
+/// 5,000 valid ones per second. The flood starts first.
 final class OverloadTest {
   private static final int BLOCKS = 10;
   private static final Endpoint TVU = Endpoint.parse("10.0.0.2:9004");
@@ -49,7 +50,8 @@ final class OverloadTest {
   private long nowNs;
   private int checks;
 
-  /// Offset 0 puts the valid sender's own address among those of the flood.
+  /// The flood comes from `addressCount` consecutive addresses, which start `addressOffset` above
+  /// the valid sender's. With an offset of 0, the valid sender shares its address with the flood.
   @ParameterizedTest
   @CsvSource({"1,1,0", "1,5000,0", "1,10000000,0", "0,1,0", "1,5000,3"})
   void everyBlockCompletes(int offset, int addresses, int workers) {
@@ -62,7 +64,7 @@ final class OverloadTest {
         ByteBuffer.wrap(damaged).putLong(0, random.nextLong());
         deliver(receiver, damaged, SENDER + offset + random.nextInt(addresses));
       }
-      // Half is lost, so every shred that arrives is needed.
+      // Half of the valid shreds are lost, so FEC recovery needs every one that arrives.
       if (i >= 0 && i % 2 == 0) {
         deliver(receiver, valid.get(i), SENDER);
         sent++;

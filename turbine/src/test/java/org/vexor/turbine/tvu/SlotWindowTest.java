@@ -10,6 +10,9 @@ final class SlotWindowTest {
   private final SlotWindow window = new SlotWindow(7, 0);
   private long nowNs;
 
+  /// Simulates `slots` consecutive slots of 200 ms, with eight shreds each.
+  ///
+  /// @param alsoSeen the first slots of other sequences, each of which gets one shred per step
   private void advanceSlots(long first, int slots, long... alsoSeen) {
     for (int i = 0; i < slots; i++) {
       nowNs += 200_000_000;
@@ -50,7 +53,7 @@ final class SlotWindowTest {
     advanceSlots(1_000, 1);
     window.follow(new ChainProgress(900, 1_001, 9_000, List.of()));
     window.tick(nowNs);
-    advanceSlots(2_000, 50); // a replay
+    advanceSlots(2_000, 50); // replayed old shreds
     assertEquals(9_000, window.head());
     assertEquals(1_001 - 512, window.root());
   }

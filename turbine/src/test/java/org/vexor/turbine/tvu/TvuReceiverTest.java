@@ -115,6 +115,7 @@ final class TvuReceiverTest {
     send(new byte[10]);
     send(filled(1));
     byte[] otherVersion = shreds(103, LEADER).get(0);
+    // The shred version is at offset 77.
     otherVersion[77]++;
     send(otherVersion);
     send(shreds(100 + 300_000, LEADER).get(0));
@@ -165,7 +166,7 @@ final class TvuReceiverTest {
 
   private void drain() {
     senderEngine.doWork();
-    nowNs[0] += 1_000_000; // makes all datagrams in flight due
+    nowNs[0] += 1_000_000; // advances the clock, so that the network delivers the datagrams
     int idle = 0;
     while (idle < 2) {
       idle = receiver.doWork() == 0 ? idle + 1 : 0;
@@ -181,7 +182,8 @@ final class TvuReceiverTest {
     }
   }
 
-  /// Returns three FEC sets of a batch of zeros, which need not be valid entries.
+  /// Returns the shreds of a slot with three FEC sets. The payload is all zeros, because these
+  /// tests do not need valid entries.
   private static List<byte[]> shreds(long slot, Keypair leader) {
     var shreds = new ArrayList<byte[]>();
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);

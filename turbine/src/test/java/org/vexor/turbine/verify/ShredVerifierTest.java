@@ -152,7 +152,8 @@ final class ShredVerifierTest {
         () -> new ShredVerifier(SlotLeaders.always(leaderKey), JdkEd25519::verify, 12));
   }
 
-  /// Compares a small cache with uncached verification, for any order and corruption.
+  /// A verifier with a small cache must give the same results as uncached verification, whatever
+  /// the order of the shreds and however they are corrupted.
   @AddLifecycleHook(NeedsFixtures.class)
   @Property(tries = 6)
   void cacheNeverChangesTheResult(@ForAll long seed) {
