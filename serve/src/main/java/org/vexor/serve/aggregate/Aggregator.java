@@ -24,7 +24,7 @@ import org.vexor.serve.page.Watched;
 /// Receives the reports of nodes, and serves the fleet's dashboard and metrics. Thread-safe.
 public final class Aggregator {
 
-  /// Large enough for the gossip table of a large cluster.
+  /// The maximum size of one report. It is large enough for the gossip table of a large cluster.
   private static final int MAX_MESSAGE_BYTES = 2 << 20;
 
   private final JsonMapper mapper = new JsonMapper();
@@ -33,8 +33,10 @@ public final class Aggregator {
   private final Optional<TokenAuthenticator> authenticator;
   private final PageFeed overview;
 
-  /// @param authenticator empty for no authentication
-  /// @param overview the feed of the fleet page; the caller closes it
+  /// Creates an aggregator and adds the topic `nodes`, the table of all nodes, to `overview`.
+  ///
+  /// @param authenticator checks the token of each request; empty to disable authentication
+  /// @param overview the event feed of the page that lists all nodes; the caller closes it
   public Aggregator(
       Optional<TokenAuthenticator> authenticator, NodeRegistry registry, PageFeed overview) {
     this.authenticator = authenticator;
@@ -43,7 +45,7 @@ public final class Aggregator {
     this.overview = overview.add("nodes", 2, this::rows);
   }
 
-  /// The HTTP routes: dashboard, metrics and the WebSocket for reports.
+  /// Creates the HTTP routes: the dashboard, the metrics and the WebSocket that receives reports.
   ///
   /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {
@@ -86,7 +88,8 @@ public final class Aggregator {
     return values.stream().findFirst().filter(value -> !value.isEmpty());
   }
 
-  /// The event streams of browsers, for one node or for the fleet.
+  /// Subscribes each dashboard client to the events of the node that its query names, or otherwise
+  /// to the overview of all nodes.
   private final class Readers implements EventSource {
     private final Map<SocketClient, NodeView> viewed = new ConcurrentHashMap<>();
 
@@ -104,7 +107,7 @@ public final class Aggregator {
     }
   }
 
-  /// The WebSocket connections of nodes.
+  /// Handles the WebSocket connections on which nodes send their reports.
   private final class Reporters implements SocketListener {
     private final Map<SocketClient, NodeView> reporting = new ConcurrentHashMap<>();
 

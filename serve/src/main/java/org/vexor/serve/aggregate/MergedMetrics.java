@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Merges the Prometheus texts of many nodes. Each metric keeps one description, each sample gets a
-/// `node` label, and invalid lines are dropped. Not thread-safe.
+/// Merges the metrics of many nodes, each in the Prometheus text format. Each metric keeps one set
+/// of `HELP` and `TYPE` lines, each sample gets a `node` label, and invalid lines are dropped. Not
+/// thread-safe.
 final class MergedMetrics {
   private static final String NAME = "[a-zA-Z_:][a-zA-Z0-9_:]*";
   private static final Pattern METADATA = Pattern.compile("# (HELP|TYPE) (" + NAME + ") .*");
@@ -17,7 +18,7 @@ final class MergedMetrics {
           "(%s)(?:\\{((?:%s,?)*+)\\})? ([-+]?(?:[0-9]+(?:[.][0-9]*)?(?:[eE][-+]?[0-9]+)?|Inf|NaN))"
               .formatted(NAME, LABEL));
 
-  /// The suffixes of a histogram's samples.
+  /// Matches what may follow the metric name in a sample name: nothing, or a histogram suffix.
   private static final Pattern HISTOGRAM_SUFFIX = Pattern.compile("(?:_bucket|_sum|_count)?");
 
   private static final Pattern NODE_LABEL = Pattern.compile("(^|,)node=");
@@ -27,7 +28,8 @@ final class MergedMetrics {
 
   private record Metric(StringBuilder metadata, StringBuilder samples) {}
 
-  /// Adds the metrics of a node.
+  /// Adds the metrics in `text`, labelled with the name `node`. An existing `node` label is renamed
+  /// to `exported_node`.
   MergedMetrics add(String node, String text) {
     String label = "node=\"" + node.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     String currentMetric = "";

@@ -31,7 +31,8 @@ public final class NodeRegistry implements ComponentSource {
   private static final String NAME_RULE =
       "a node name has 1 to 64 ASCII letters, digits, inner spaces and . : @ _ -";
 
-  /// More than two report intervals, which are 5 s each.
+  /// A node that sends no report for this long is disconnected. The timeout spans more than two
+  /// report intervals of 5 s.
   private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(12);
 
   final Map<String, NodeView> nodes = new ConcurrentSkipListMap<>();
@@ -42,6 +43,8 @@ public final class NodeRegistry implements ComponentSource {
   private List<String> saved = List.of();
   private volatile String saveError = "";
 
+  /// Creates a registry with the node names that are stored in `file`, if that exists.
+  ///
   /// @param file keeps the node names across restarts, one on each line
   public NodeRegistry(Optional<Path> file, NodeLog log, LongSupplier clockNs)
       throws ConfigException {
@@ -78,11 +81,13 @@ public final class NodeRegistry implements ComponentSource {
     return lines.stream().map(TextLine::text).toList();
   }
 
+  /// Returns the node with this name, and adds it if it is new.
   NodeView register(String name) {
     return nodes.computeIfAbsent(name, _ -> new NodeView(name, clockNs));
   }
 
-  /// Disconnects silent nodes, logs changes and saves new names. Call it once a second.
+  /// Disconnects idle nodes, logs which nodes have connected or stopped reporting, and saves the
+  /// node names if they have changed. Call it once a second.
   public void tick() {
     for (NodeView node : nodes.values()) {
       node.disconnectIfSilent(IDLE_TIMEOUT_NS);

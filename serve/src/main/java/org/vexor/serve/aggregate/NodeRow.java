@@ -7,7 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// One node's row in the fleet table, built from the topics of [Uplink#SUMMARY]. Not thread-safe.
+/// One node's row in the aggregator's table of all nodes, built from the dashboard topics in
+/// [Uplink#SUMMARY]. Not thread-safe.
 final class NodeRow {
   private static final double MS_PER_SECOND = 1e3;
   private static final int MAX_TEXT_LENGTH = 500;
@@ -24,6 +25,7 @@ final class NodeRow {
   private long atMs;
   private double inPerSecond;
 
+  /// Updates the row from the latest value of a dashboard topic.
   void update(String topic, JsonNode state) {
     switch (topic) {
       case "about" -> {

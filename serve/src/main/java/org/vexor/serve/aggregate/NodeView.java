@@ -10,11 +10,13 @@ import java.util.function.LongSupplier;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.page.Broadcast;
 
-/// The latest reports of one node. Thread-safe.
+/// The aggregator's state for one node: its connection, its latest reports, and the dashboard
+/// clients that view it. Thread-safe.
 final class NodeView {
   private static final int MAX_TOPICS = 32;
 
-  /// Twice the size of all topics of a node in a large cluster.
+  /// The limit for the combined length of a node's topics: twice what a node in a large cluster
+  /// reports.
   private static final int MAX_CHARACTERS = 4 << 20;
 
   private final String name;
@@ -24,6 +26,8 @@ final class NodeView {
   private volatile String metrics = "";
   private volatile Optional<SocketClient> client = Optional.empty();
   private volatile String run = "";
+
+  /// When the node last connected or disconnected, in Unix milliseconds.
   private volatile long sinceMs;
 
   private final LongSupplier clockNs;
@@ -47,7 +51,7 @@ final class NodeView {
 
   /// Replaces the node's connection, and closes the previous one.
   ///
-  /// @param runId identifies the process, to detect two nodes with one name
+  /// @param runId identifies the reporting process, to detect two nodes with the same name
   synchronized void connected(SocketClient connection, String runId) {
     reportedNs = clockNs.getAsLong();
     client.ifPresent(SocketClient::close);
@@ -76,14 +80,15 @@ final class NodeView {
             .toString());
   }
 
-  /// Whether another live process reports under this name.
+  /// Whether a process with a different run ID is connected under this node's name.
   boolean isTaken(String otherRunId) {
     return isLive() && !run.equals(otherRunId);
   }
 
-  /// Stores a report.
+  /// Stores the reported value of a topic and publishes it to the node's viewers.
   ///
-  /// @return whether the node has exceeded the limit of topics or size
+  /// @return true if the report was rejected because the node exceeds [#MAX_TOPICS] or
+  ///   [#MAX_CHARACTERS]
   synchronized boolean update(String topic, JsonNode state) {
     reportedNs = clockNs.getAsLong();
     String text = state.toString();
@@ -101,6 +106,7 @@ final class NodeView {
     return false;
   }
 
+  /// Subscribes a dashboard client to this node's topics.
   void join(SocketClient reader) {
     broadcast.join(reader);
     requestTopics();
@@ -129,7 +135,7 @@ final class NodeView {
     return metrics;
   }
 
-  /// The node's row in the fleet table.
+  /// The node's row in the table of all nodes.
   synchronized ObjectNode row() {
     return row.json().put("name", name).put("live", isLive()).put("sinceMs", sinceMs);
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.vexor.serve.http.SocketClient;
 
-/// The pending reports. Only the latest event of each topic is kept, which bounds the queue.
-/// Thread-safe.
+/// The reports that a node has not yet sent to its aggregator. Only the latest event of each topic
+/// is kept, which bounds the queue. Thread-safe.
 final class Outbox implements SocketClient {
   private final Map<String, String> waiting = new LinkedHashMap<>();
 

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Connector;
 
-/// One WebSocket connection to an aggregator, driven by one thread.
+/// One WebSocket connection from a node to its aggregator. One thread calls its methods, and the
+/// HTTP client's threads call the listener methods.
 final class ReportLine implements WebSocket.Listener {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
   private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
@@ -91,7 +92,7 @@ final class ReportLine implements WebSocket.Listener {
     return isAccepted;
   }
 
-  /// Whether this node's page is open at the aggregator.
+  /// Whether a dashboard client of the aggregator is viewing this node's page.
   boolean isViewed() {
     return isViewed;
   }

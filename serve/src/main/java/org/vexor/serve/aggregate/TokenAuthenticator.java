@@ -9,11 +9,12 @@ import java.util.function.Function;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpCall;
 
-/// Accepts a token as a bearer token (RFC 6750) or, from browsers, as the password of any user name
-/// (RFC 7617).
+/// Authenticates the aggregator's HTTP requests: it returns a 401 response, or empty if the request
+/// may proceed. The token is sent as a bearer token (RFC 6750) or, by browsers, as the Basic
+/// password with any user name (RFC 7617).
 ///
-/// @param reportToken required to report; never printed
-/// @param readToken required for everything else except `/livez`; never printed
+/// @param reportToken the token that nodes need to send reports; never printed
+/// @param readToken the token for all other paths except `/livez`; never printed
 public record TokenAuthenticator(String reportToken, String readToken)
     implements Function<HttpCall, Optional<HttpAnswer>> {
   private static final HttpAnswer UNAUTHORIZED =

@@ -24,23 +24,28 @@ import org.vexor.runtime.status.NodeLog;
 import org.vexor.serve.page.Watched;
 
 /// Reports a program's dashboard data to an aggregator over one outbound WebSocket, and reconnects
-/// when that is lost. It never blocks the program. While no one views this node at the aggregator,
-/// it sends only the fleet table's topics, every five seconds.
+/// when the connection is lost. It never blocks the program. While no one views this node's page at
+/// the aggregator, it sends only the [#SUMMARY] topics, every five seconds, and the metrics.
 public final class Uplink implements ComponentSource, AutoCloseable {
-  /// The name of the status row.
+  /// The component name under which `vexor status` lists this connection.
   public static final String COMPONENT = "aggregator";
 
+  /// The path of the aggregator's WebSocket for reports.
   static final String PATH = "/nodes";
+
+  /// The topic that carries the node's Prometheus metrics.
   static final String METRICS = "metrics";
 
-  /// Messages from the aggregator: send all topics, send only the summary, or the connection is
-  /// refused.
+  /// The message with which the aggregator requests all topics.
   static final String SEND_ALL = "lively";
 
+  /// The message with which the aggregator requests only the [#SUMMARY] topics.
   static final String SEND_SUMMARY = "calm";
+
+  /// The prefix of the message with which the aggregator rejects a node; the reason follows.
   static final String REFUSED = "refused: ";
 
-  /// The topics of the fleet table.
+  /// The topics that the aggregator needs for its table of all nodes.
   static final Set<String> SUMMARY = Set.of("about", "parts", "slots", "traffic");
 
   private static final System.Logger LOG = System.getLogger(Uplink.class.getName());
@@ -62,8 +67,8 @@ public final class Uplink implements ComponentSource, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-report").factory());
 
-  /// Ticks since the last connect or disconnect. This field and the following ones belong to the
-  /// reporting thread.
+  /// Ticks since the last connect or disconnect. This field, `backoffTicks`, `connection`,
+  /// `isSubscribed` and `lastMessage` are confined to the reporting thread.
   private long ticks;
 
   private int backoffTicks;
@@ -71,7 +76,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private boolean isSubscribed;
   private String lastMessage = "";
 
-  /// Why no reports are delivered; empty while they are.
+  /// Why reports cannot be delivered; an empty string while the connection works.
   private volatile String failure = "not connected yet";
 
   private final AtomicLong connections = new AtomicLong();
@@ -91,7 +96,8 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
     private URI address() {
       String base = aggregator.toString().replaceFirst("^http", "ws").replaceFirst("/+$", "");
-      // The run ID keeps two nodes with one name from displacing each other indefinitely.
+      // The random run ID lets the aggregator reject a second process with the same name. Otherwise
+      // the two would keep replacing each other's connection.
       return URI.create(
           "%s%s?name=%s&run=%s"
               .formatted(

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// the connections that hold the most are closed, so that a client that does not read cannot make
 /// others lose messages. Thread-safe.
 final class BufferBudget {
-  /// Charged per message, so that many small ones are bounded too.
+  /// Added to the size of each message, so that the number of small messages is bounded too.
   private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
   private final HttpLimits limits;
@@ -28,7 +28,8 @@ final class BufferBudget {
     this.refusals = refusals;
   }
 
-  /// The account of a new connection; it is released when the connection closes.
+  /// Starts tracking the buffered bytes of a new connection. The returned account is removed when
+  /// the connection closes.
   Account open(Channel channel) {
     var account = new Account(channel);
     synchronized (this) {
@@ -53,8 +54,9 @@ final class BufferBudget {
       this.channel = channel;
     }
 
-    /// Adds `size` bytes to the account. Returns false if the connection is closed, possibly by
-    /// this call.
+    /// Adds `size` bytes to this account, and disconnects the clients that exceed a limit.
+    ///
+    /// @return false if this connection is closed, possibly by this call
     boolean charge(long size) {
       boolean isOverLimit;
       boolean isOpen;

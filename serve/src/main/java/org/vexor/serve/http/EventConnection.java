@@ -34,7 +34,8 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
     response
         .headers()
         .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
-        .set("X-Accel-Buffering", "no") // Without this header, nginx buffers the stream.
+        // Without this header, nginx buffers the stream.
+        .set("X-Accel-Buffering", "no")
         .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
     var _ = context.writeAndFlush(response);
     reader =
@@ -45,7 +46,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
     source.joined(call, reader);
   }
 
-  /// No further request is allowed on this connection.
+  /// Closes the connection, because no further request is allowed on an event stream.
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ReferenceCountUtil.release(message);

@@ -4,8 +4,9 @@ package org.vexor.serve.http;
 public interface EventSource {
   /// Called when a client connects.
   ///
-  /// @param call its request
-  /// @param reader takes complete events, including their terminating empty line
+  /// @param call the client's request
+  /// @param reader the client; each text sent to it must be a complete event, including the
+  ///   terminating empty line
   void joined(HttpCall call, SocketClient reader);
 
   /// Called once, when the client has disconnected.

@@ -7,15 +7,15 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
 
-/// Responds with status 503 to the first request on a connection beyond the limit. A connection
-/// without a request is closed after a second.
+/// Handles a connection that exceeds the server's connection limit: responds to its first request
+/// with status 503. The connection is closed after one second at the latest.
 public final class ExcessConnection extends ChannelInboundHandlerAdapter {
   /// Beyond this many excess connections, a server closes new ones without a response.
   public static final int MAX = 64;
 
   private final int limit;
 
-  /// @param limit the server's connection limit, for the message
+  /// @param limit the server's connection limit, which the response states
   public ExcessConnection(int limit) {
     this.limit = limit;
   }
@@ -31,7 +31,8 @@ public final class ExcessConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    // Closing with unread input would reset the connection and discard the response.
+    // Wait for the end of the request: closing with unread input would reset the connection and
+    // discard the response.
     if (message instanceof LastHttpContent) {
       var _ =
           context
@@ -41,8 +42,10 @@ public final class ExcessConnection extends ChannelInboundHandlerAdapter {
     ReferenceCountUtil.release(message);
   }
 
+  /// Closes the connection after a reset or a failed TLS handshake. The server has already counted
+  /// the refusal.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    var _ = context.close(); // a reset or a failed handshake; the refusal is already counted
+    var _ = context.close();
   }
 }

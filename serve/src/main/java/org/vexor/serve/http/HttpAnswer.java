@@ -36,18 +36,18 @@ public final class HttpAnswer {
     return new HttpAnswer(status, Map.of(), new byte[0]);
   }
 
-  /// A text body with a content type, such as `text/plain`.
+  /// A 200 response with a text body and a content type such as `text/plain`.
   public static HttpAnswer of(String type, String text) {
     return of(type, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// A binary body, which must not be modified afterwards.
+  /// A 200 response with a binary body. The caller must not modify the array afterwards.
   public static HttpAnswer of(String type, byte[] body) {
     return new HttpAnswer(200, Map.of("Content-Type", type), body);
   }
 
-  /// A body of unknown length, which is read as fast as the client takes it and then closed. Only a
-  /// [Responder] may return it, and only once.
+  /// A 200 response with a body of unknown length. The server reads `body` as fast as the client
+  /// receives it, and then closes it. Only a [Responder] may return such a response, and only once.
   public static HttpAnswer streamed(String type, InputStream body) {
     return new HttpAnswer(200, Map.of("Content-Type", type), new byte[0], Optional.of(body));
   }

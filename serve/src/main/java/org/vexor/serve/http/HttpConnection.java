@@ -97,7 +97,8 @@ final class HttpConnection extends SerialHandler {
     account.release(call.body().length);
   }
 
-  /// The next request is read only when this response is written, which bounds pipelining.
+  /// Sends a response with a complete body. The next request is read only after this response is
+  /// written, which bounds the buffering for pipelined requests.
   private void send(ChannelHandlerContext context, HttpAnswer answer, HttpCall call) {
     byte[] body = call.method().equals("HEAD") ? new byte[0] : answer.body();
     Supplier<Object> response =
@@ -116,8 +117,9 @@ final class HttpConnection extends SerialHandler {
     var _ = account.write(body.length, response).addListener(_ -> done(context));
   }
 
-  /// Copies a body with one chunk in flight, so the client's pace reaches the source. On a failure
-  /// the connection is closed without the last chunk, which tells the client that data is missing.
+  /// Sends a streamed response. Only one chunk is in flight at a time, so a slow client applies
+  /// backpressure to `body`. On a failure the connection is closed without the last chunk, so that
+  /// the client can detect the truncation.
   private void stream(
       ChannelHandlerContext context, HttpAnswer answer, InputStream body, boolean canChunk) {
     var head =
@@ -162,7 +164,8 @@ final class HttpConnection extends SerialHandler {
     return written.isSuccess();
   }
 
-  /// Netty's handler validates the handshake and responds to pings.
+  /// Upgrades the connection to a WebSocket. Netty's handler validates the handshake and responds
+  /// to pings.
   private void upgrade(
       ChannelHandlerContext context, FullHttpRequest request, SocketConnection connection) {
     var config =

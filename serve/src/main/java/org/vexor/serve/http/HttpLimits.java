@@ -15,26 +15,28 @@ import java.time.Duration;
 /// The limits of an [HttpPort].
 ///
 /// @param connections the maximum number of connections; further ones get status 503
-/// @param clientBufferBytes a connection is closed if it has more than this unsent when the next
-///   message is queued
-/// @param totalBufferBytes the limit for the requests and responses of all connections; beyond it,
-///   the connection that buffers the most is closed
+/// @param clientBufferBytes a connection is closed if it already buffers more than this many bytes
+///   when the next message is queued
+/// @param totalBufferBytes the limit for the buffered requests and responses of all connections;
+///   beyond it, the connection that buffers the most is closed
 /// @param writeTimeout the timeout for each chunk of a streamed response
-/// @param idleTimeout closes a connection without traffic; a WebSocket is pinged after a quarter of
-///   it
+/// @param idleTimeout a connection without traffic for this long is closed; a WebSocket is pinged
+///   after a quarter of this time
 public record HttpLimits(
     int connections,
     long clientBufferBytes,
     long totalBufferBytes,
     Duration writeTimeout,
     Duration idleTimeout) {
-  /// Generous, because single sign-on redirects carry tokens in the URL.
+  /// The maximum length of the request line. It is large because single sign-on redirects carry
+  /// tokens in the URL.
   public static final int MAX_REQUEST_LINE_BYTES = 64 << 10;
 
-  /// Single sign-on cookies can exceed Netty's default of 8 KiB.
+  /// The maximum size of all headers. Single sign-on cookies can exceed Netty's default of 8 KiB.
   public static final int MAX_HEADER_BYTES = 64 << 10;
 
-  /// Holds a full batch of transactions of the maximum size.
+  /// The maximum size of a request body. It fits a full JSON-RPC batch of maximum-size
+  /// transactions.
   public static final int MAX_BODY_BYTES = 1 << 20;
 
   public static final HttpLimits DEFAULT =
@@ -53,13 +55,14 @@ public record HttpLimits(
             .setMaxHeaderSize(MAX_HEADER_BYTES));
   }
 
-  /// The response on a connection beyond the limit. It closes the connection.
+  /// The 503 response for a connection that exceeds the connection limit.
   static FullHttpResponse rejectConnection(int limit) {
     FullHttpResponse response = rejection(503, "the limit of " + limit + " connections is reached");
     response.headers().set(HttpHeaderNames.RETRY_AFTER, 1);
     return response;
   }
 
+  /// A plain-text error response with the header `Connection: close`.
   static FullHttpResponse rejection(int status, String reason) {
     var response =
         new DefaultFullHttpResponse(

@@ -23,8 +23,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.vexor.quic.tls.TcpTlsContext;
 
-/// An HTTP/1.1 server for a site, on one or more addresses. It has one event loop, and runs each
-/// request on a virtual thread.
+/// An HTTP/1.1 server that serves an [HttpSite] on one or more addresses. It has one event loop,
+/// and runs each request on a virtual thread.
 public final class HttpPort implements AutoCloseable {
   private static final int ACCEPT_BACKLOG = 512;
 
@@ -129,12 +129,12 @@ public final class HttpPort implements AutoCloseable {
     return (InetSocketAddress) listeners.getFirst().localAddress();
   }
 
-  /// The event loop, for a supervisor to watch.
+  /// The event loop, so that a watchdog can check that it still runs tasks.
   public Executor executor() {
     return eventLoop;
   }
 
-  /// Closes all connections.
+  /// Stops listening, closes all connections and shuts down the event loop.
   @Override
   public void close() {
     listeners.forEach(listener -> listener.close().awaitUninterruptibly());

@@ -5,7 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Routes requests by path and method. It is configured by one thread, before a port serves it.
+/// The routing table of an HTTP server, by path and method. One thread configures it before it is
+/// passed to [HttpPort].
 public final class HttpSite {
   private final Map<String, Map<String, Responder>> responders = new HashMap<>();
   private final Map<String, SocketListener> sockets = new HashMap<>();
@@ -31,23 +32,25 @@ public final class HttpSite {
     return this;
   }
 
-  /// Serves server-sent events for GET.
+  /// Serves server-sent events in response to GET requests for a path.
   public HttpSite events(String path, EventSource source) {
     events.put(path, source);
     return this;
   }
 
-  /// Sets a filter that runs before routing; it returns a response to refuse a request.
+  /// Sets a filter that runs before routing. The filter returns a response to reject the request,
+  /// or empty to let it proceed.
   public HttpSite guard(Function<HttpCall, Optional<HttpAnswer>> filter) {
     guard = filter;
     return this;
   }
 
-  /// The counters of the port that serves this site.
+  /// The counters of the requests and connections that the server of this site has refused.
   public Refusals refusals() {
     return refusals;
   }
 
+  /// Applies the filter: returns the response that rejects the request, or empty to route it.
   Optional<HttpAnswer> refusal(HttpCall call) {
     return guard.apply(call);
   }

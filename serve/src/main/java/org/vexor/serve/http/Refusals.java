@@ -4,7 +4,8 @@ import io.netty.channel.Channel;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Counts the requests and connections that a server refused or closed, by limit. Thread-safe.
+/// Counts, for each limit, the requests that a server refused and the connections that it closed.
+/// Thread-safe.
 public final class Refusals {
   private static final System.Logger LOG = System.getLogger(Refusals.class.getName());
 
@@ -33,13 +34,13 @@ public final class Refusals {
     }
   }
 
-  /// Counts a refusal whose reason is sent to the client.
+  /// Counts a refusal. The caller responds to the client or closes the connection.
   public void add(Limit limit) {
     counts.incrementAndGet(limit.ordinal());
   }
 
-  /// Counts and closes a connection that cannot be sent an error response, and logs that with
-  /// exponentially decreasing frequency.
+  /// Closes a connection that has exceeded `limit` and cannot be sent an error response, and counts
+  /// the refusal. A warning is logged only when the count is a power of two.
   void disconnect(Channel channel, Limit limit, String reason) {
     long count = counts.incrementAndGet(limit.ordinal());
     if (Long.bitCount(count) == 1) {

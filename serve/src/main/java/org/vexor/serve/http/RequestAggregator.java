@@ -13,8 +13,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates a request within [HttpLimits#MAX_BODY_BYTES], and charges its body to the
-/// connection's budget while it arrives.
+/// Assembles the parts of an HTTP request into one message, with a body of at most
+/// [HttpLimits#MAX_BODY_BYTES]. While the body arrives, its bytes count against the server's
+/// [BufferBudget].
 final class RequestAggregator extends HttpObjectAggregator {
   private final BufferBudget.Account account;
   private final Refusals refusals;
@@ -56,8 +57,9 @@ final class RequestAggregator extends HttpObjectAggregator {
     return response;
   }
 
-  /// The connection stays open and the rest of the body is discarded, so that the client can read
-  /// the response. The request timeout bounds that.
+  /// Responds with status 413. The connection stays open and the rest of the body is discarded, so
+  /// that the client can read the response. [RequestDeadline] limits how long the discarding may
+  /// take.
   @Override
   protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage request) {
     release();

@@ -8,8 +8,8 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Closes a connection whose first request does not arrive, or whose request body does not end, in
-/// time.
+/// Closes a connection if its first request does not arrive within the timeout, or if the body of
+/// any request is not complete within the timeout.
 final class RequestDeadline extends ChannelInboundHandlerAdapter {
   private static final int TIMEOUT_SECONDS = 30;
 
@@ -32,27 +32,27 @@ final class RequestDeadline extends ChannelInboundHandlerAdapter {
       startTimer(context);
     }
     if (message instanceof LastHttpContent) {
-      end();
+      cancelTimer();
     }
     context.fireChannelRead(message);
   }
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
-    end();
+    cancelTimer();
   }
 
   private void startTimer(ChannelHandlerContext context) {
-    end();
-    Runnable end =
+    cancelTimer();
+    Runnable onTimeout =
         () -> {
           refusals.add(Refusals.Limit.REQUEST_TIMEOUT);
           var _ = context.close();
         };
-    deadline = context.executor().schedule(end, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    deadline = context.executor().schedule(onTimeout, TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  private void end() {
+  private void cancelTimer() {
     if (deadline != null) {
       boolean _ = deadline.cancel(false);
       deadline = null;

@@ -7,10 +7,10 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// The last handler of a pipeline. It processes one message at a time, on any thread, and does not
-/// read from the network meanwhile.
+/// The last handler of a Netty pipeline, which processes one message at a time. A subclass may
+/// finish a message on another thread; reading from the network is paused until it calls [#done].
 abstract class SerialHandler extends ChannelInboundHandlerAdapter {
-  /// Messages that were decoded from the same read as the current one.
+  /// Messages that were already decoded when reading was paused, and wait to be processed.
   private final Deque<Object> waiting = new ArrayDeque<>();
 
   private boolean isBusy;
@@ -51,7 +51,8 @@ abstract class SerialHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Resets and malformed input from clients are routine, and are not logged.
+  /// Closes the connection. Resets and malformed input from clients are routine, so they are not
+  /// logged.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     var _ = context.close();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// A WebSocket connection. The next message is read when the listener has processed the previous
 /// one.
 final class SocketConnection extends SerialHandler {
-  /// The idle timeout in ping intervals.
+  /// The number of ping intervals without input after which the connection is closed.
   static final int PINGS_PER_TIMEOUT = 4;
 
   private final HttpCall call;
@@ -56,7 +56,8 @@ final class SocketConnection extends SerialHandler {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    // For a single frame that is too long, the decoder has already sent a close frame.
+    // TooLongFrameException means a fragmented message that is too long. For a single frame that is
+    // too long, the decoder has already sent a close frame.
     if (cause instanceof TooLongFrameException) {
       refusals.add(Refusals.Limit.MESSAGE_SIZE);
       var _ =

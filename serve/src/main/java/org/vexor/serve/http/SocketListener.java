@@ -2,14 +2,14 @@ package org.vexor.serve.http;
 
 /// Handles the WebSockets of one path.
 public interface SocketListener {
-  /// The maximum message size; a client that exceeds it is disconnected.
+  /// The maximum message size in bytes; a client that exceeds it is disconnected.
   default int maxMessageBytes() {
     return 64 << 10;
   }
 
   /// Called when a client has connected, before its first message.
   ///
-  /// @param call its upgrade request
+  /// @param call the client's upgrade request
   void joined(HttpCall call, SocketClient client);
 
   /// Called for each complete message, one at a time per client, on a virtual thread. May block.

@@ -10,8 +10,8 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
 import java.util.function.Consumer;
 
-/// Rejects a request that [HttpLimits#codec] could not decode, names the limit that it exceeds, and
-/// closes the connection.
+/// Rejects a request that [HttpLimits#codec] could not decode, and closes the connection. If the
+/// request exceeds a size limit, the response states that limit.
 public final class UndecodableRequests extends ChannelInboundHandlerAdapter {
   private final Consumer<Refusals.Limit> counter;
   private boolean isRejected;

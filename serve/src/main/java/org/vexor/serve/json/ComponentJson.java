@@ -20,7 +20,8 @@ import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.solana.entry.BlsAggregate;
 import org.vexor.solana.entry.FinalCertificate;
 
-/// The JSON of a block's components: entry batches and markers. Signatures and bitmaps are hex.
+/// Converts the components of a block to JSON: its entry batches, and its markers such as the
+/// header and the footer. Signatures and bitmaps are hex.
 final class ComponentJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

@@ -33,9 +33,9 @@ public final class DiagnosisJson {
     return json;
   }
 
-  /// Converts findings only.
+  /// Converts findings without a backend selection.
   ///
-  /// @param root how this user runs a command as root
+  /// @param root how this user runs a command as root, such as with `sudo`
   public static ObjectNode of(List<Finding> found, AsRoot root) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode findings = json.putArray("findings");

@@ -13,7 +13,9 @@ public final class FindingJson {
 
   /// Converts a finding.
   ///
-  /// @param subject the name of the field for the finding's subject
+  /// @param subject the name of the JSON field that holds the finding's subject, such as
+  ///   `interface`
+  /// @param root how this user runs a command as root, such as with `sudo`
   public static ObjectNode of(Finding finding, String subject, AsRoot root) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("topic", finding.topic());

@@ -3,7 +3,8 @@ package org.vexor.serve.json;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The JSON fields of a gap, the same on every output.
+/// Converts a gap in the finalized chain, a range of slots whose blocks could not be delivered, to
+/// JSON. All outputs use these same fields.
 public final class GapJson {
   private GapJson() {}
 

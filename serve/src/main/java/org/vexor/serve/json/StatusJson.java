@@ -9,7 +9,7 @@ import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.Rates;
 
-/// The JSON of a packet engine's status, shared by `status` and the events of `run`.
+/// Converts a packet engine's status to JSON, for `vexor status` and the events of `vexor run`.
 public final class StatusJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -42,7 +42,8 @@ public final class StatusJson {
     return json;
   }
 
-  /// Converts the backend in use and the attempts that led to it.
+  /// Converts the report on the packet backend: the one in use, and the outcome of each one that
+  /// was tried.
   public static ObjectNode of(BackendReport report) {
     ObjectNode json = NODES.objectNode();
     json.put("backend", report.backend().label());

@@ -28,24 +28,26 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// A transaction sender that uses only gossip, without an RPC node. With a leader schedule it sends
-/// to the next leaders; otherwise to all voting nodes, which include the leader. Thread-safe,
-/// except for [#close].
+/// A transaction sender that finds its targets through gossip, without an RPC node. With a leader
+/// schedule it sends to the next leaders; otherwise to all voting nodes, which include the leader.
+/// Thread-safe, except for [#close].
 public final class Broadcast implements AutoCloseable {
-  /// The target leaders span from one slot before the newest known slot to two windows after it.
-  /// Votes reveal a slot only after it has ended.
+  /// Transactions go to the leaders of the slots from `SLOTS_BACK` before the newest known slot to
+  /// [#SLOTS_AHEAD] after it. The range extends ahead because votes reveal a slot only after it has
+  /// ended.
   private static final int SLOTS_BACK = 1;
 
   private static final int SLOTS_AHEAD = 2 * Epochs.LEADER_WINDOW_SLOTS;
 
-  /// Discovery ends when no new voter has appeared for this long, which suffices because every
-  /// voter votes in every slot.
+  /// Discovery of the voters ends when no new one has appeared for this long. A short time suffices
+  /// because every voter votes in every slot.
   private static final long SETTLED_NS = 1_500_000_000L;
 
+  /// Without votes, discovery ends when no new node with a TPU port has appeared for this long.
   private static final long SETTLED_WITHOUT_VOTES_NS = 4_000_000_000L;
 
   /// The minimum discovery time without a leader schedule. Every node pushes its contact info
-  /// within 7.5 s; until then a new node may know only the entrypoint, and would take it for the
+  /// within 7.5 s; until then this node may know only the entrypoint, and would mistake it for the
   /// only leader.
   private static final long DISCOVERY_NS = 9_000_000_000L;
 
@@ -62,10 +64,12 @@ public final class Broadcast implements AutoCloseable {
 
   /// The dependencies of a broadcast.
   ///
-  /// @param link not started yet; closed with the broadcast, or if it cannot be created
+  /// @param link the connection to the cluster, not started yet; it is closed when the broadcast is
+  ///   closed or fails to start
   /// @param leaders the configured leader schedule, if any
   /// @param maxTargets the maximum number of targets per transaction
   /// @param local the address to send from
+  /// @param way the route to the leaders: direct or through a proxy
   public record Wiring(
       ClusterLink link,
       Optional<SlotLeaders> leaders,
@@ -74,7 +78,10 @@ public final class Broadcast implements AutoCloseable {
       Egress way,
       Keypair identity,
       HistoryListener listener) {
-    /// The leader of a slot: the configured one, or the only voter.
+    /// Copies the public key of the slot's leader into `target`. Without a leader schedule, a sole
+    /// voter is taken to be the leader.
+    ///
+    /// @return false if the leader is unknown
     private boolean leader(long slot, byte[] target) {
       if (leaders.isPresent()) {
         return leaders.get().leader(slot, target);
@@ -92,7 +99,8 @@ public final class Broadcast implements AutoCloseable {
     }
   }
 
-  /// Forwards blocks to the broadcast, and discards those that arrive before it exists.
+  /// Forwards complete blocks to the broadcast, and discards those that arrive before the broadcast
+  /// is constructed.
   private static final class LateListener implements ClusterFeed.CompleteBlocks {
     private volatile ClusterFeed.CompleteBlocks listener = (slot, all) -> {};
 
@@ -146,8 +154,8 @@ public final class Broadcast implements AutoCloseable {
     }
   }
 
-  /// Voters appear within a few slots. If there are none, as on Alpenglow, nodes with a TPU port
-  /// are used instead.
+  /// Waits until the number of voters stops changing, which takes a few slots. If gossip carries no
+  /// votes, as under Alpenglow, the nodes with a TPU port are counted instead.
   private static void awaitVoters(ClusterLink link, long minimumNs, Duration timeout) {
     long startNs = System.nanoTime();
     long changedNs = startNs;
@@ -182,7 +190,8 @@ public final class Broadcast implements AutoCloseable {
     return Math.max(link.newestSlot(), link.voters().newestSlot());
   }
 
-  /// The current distinct targets, up to the maximum.
+  /// The nodes that a transaction is sent to now, at most `maxTargets`: the next leaders if any is
+  /// reachable, otherwise the voters, otherwise the nodes with a TPU port.
   public List<TpuTarget> targets() {
     List<TpuTarget> next = reachable(nextLeaders());
     if (!next.isEmpty()) {
@@ -245,8 +254,8 @@ public final class Broadcast implements AutoCloseable {
     return !now.isEmpty() && now.stream().allMatch(sender::isConnected);
   }
 
-  /// Whether received blocks can confirm transactions. If so, they are retried until they land;
-  /// otherwise each target gets them once.
+  /// Whether this sender receives blocks and so can tell when a transaction has landed. If it does,
+  /// transactions are retried until they land; otherwise each is sent once to each target.
   public boolean seesBlocks() {
     return seesBlocks;
   }

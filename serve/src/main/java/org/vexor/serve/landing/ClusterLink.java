@@ -28,8 +28,9 @@ import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.vote.VoteGossip;
 
-/// A sender's own connection to the cluster: gossip for contacts and, if a TVU address is given, a
-/// [VexorNode] that receives blocks. Thread-safe, except for [#start] and [#close].
+/// A transaction sender's connection to the cluster. It joins gossip to learn the addresses of
+/// other nodes and, if a TVU address is given, runs a [VexorNode] that receives blocks.
+/// Thread-safe, except for [#start] and [#close].
 public final class ClusterLink implements ClusterFeed {
   /// The number of votes per identity in gossip (Agave's `MAX_VOTES`).
   private static final int GOSSIP_VOTES = 12;
@@ -43,11 +44,12 @@ public final class ClusterLink implements ClusterFeed {
   private volatile Optional<Membership> membership = Optional.empty();
   private volatile Optional<VexorNode> node = Optional.empty();
 
-  /// Nothing is opened before [#start].
+  /// Creates the link without opening any port; see [#start].
   ///
-  /// @param plan its identity must not be running elsewhere, which would stop the older instance
+  /// @param plan how to join gossip. No other process may run with the same identity, because the
+  ///   older instance would stop.
   /// @param tvu the address for shreds; empty to join gossip without advertising a TVU port
-  /// @param messages receives the joined identity and its addresses
+  /// @param messages the writer to which this node's identity and addresses are printed
   public ClusterLink(JoinPlan plan, Optional<Endpoint> tvu, PrintWriter messages) {
     this.plan = plan;
     this.tvu = tvu;
@@ -173,7 +175,7 @@ public final class ClusterLink implements ClusterFeed {
             .allMatch(leader -> contacts.contact(leader.contact().identity()).isPresent());
   }
 
-  /// Publishes vote transactions under the identity that joined.
+  /// Returns a publisher that pushes vote transactions to gossip under this node's identity.
   public VoteGossip votes() {
     return (transaction, slot) ->
         membership.isPresent()

@@ -14,14 +14,14 @@ import org.vexor.solana.vote.VoteTransactions;
 /// The nodes whose votes arrive through gossip, which include the leaders. One thread adds votes;
 /// reads are thread-safe.
 public final class GossipVoters {
-  /// Well above the number of validators of any cluster.
+  /// The maximum number of tracked voters, well above the number of validators of any cluster.
   private static final int MAX_VOTERS = 16_384;
 
   private final Map<Pubkey, Long> lastSlots = new ConcurrentHashMap<>();
   private final TransactionView view = new TransactionView();
   private volatile long newest = -1;
 
-  /// Records a vote whose CRDS signature is verified.
+  /// Records a vote from gossip. The caller has already verified the signature of the gossip value.
   public void onVote(CrdsData.Vote vote) {
     byte[] bytes = vote.transaction().bytes();
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
@@ -43,7 +43,8 @@ public final class GossipVoters {
         .toList();
   }
 
-  /// The highest voted slot; negative before the first vote. Any voter can claim any slot.
+  /// The highest slot voted for; negative before the first vote. The value is not trustworthy,
+  /// because any voter can claim any slot.
   public long newestSlot() {
     return newest;
   }

@@ -9,14 +9,16 @@ import java.util.stream.Collectors;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionStory;
 
-/// The number of slots from the first attempt of a transaction to its block.
+/// Computes the landing latency of transactions: the number of slots from the first send attempt to
+/// the block that contains the transaction.
 final class LandedAfter {
-  /// Longer delays share one bucket.
+  /// The last bucket of the histogram, which also counts all longer latencies.
   private static final long MAX_SLOTS = 8;
 
   private LandedAfter() {}
 
-  /// Empty if it did not land, or if the slot of its first attempt is unknown.
+  /// The latency of one transaction; empty if it did not land, or if the slot of its first attempt
+  /// is unknown.
   static OptionalLong slots(TransactionStory story) {
     Optional<Sighting> seen = story.seen();
     if (seen.isEmpty() || story.attempts().isEmpty() || story.attempts().getFirst().slot() < 0) {
@@ -25,7 +27,7 @@ final class LandedAfter {
     return OptionalLong.of(Math.max(0, seen.get().slot() - story.attempts().getFirst().slot()));
   }
 
-  /// The histogram as one line; empty if there are no samples.
+  /// Formats a histogram of the latencies as one line; empty if no latency is known.
   static Optional<String> text(List<Optional<TransactionStory>> stories) {
     Map<Long, Integer> counts = new TreeMap<>();
     for (Optional<TransactionStory> story : stories) {

@@ -19,7 +19,7 @@ import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
 
-/// The outcomes of transactions, as text or JSON.
+/// Prints the outcomes of sent transactions, as text or JSON.
 public final class LandingReport {
   private static final double NS_PER_MS = 1e6;
 
@@ -28,9 +28,10 @@ public final class LandingReport {
   private final Predicate<Signature> isDuplicate;
   private final Predicate<String> isCommitted;
 
-  /// A report for a sender without an RPC node, for which inclusion in a block counts as success.
+  /// Creates a report for a sender without an RPC node, for which inclusion in a block counts as
+  /// success.
   ///
-  /// @param signatures in the order of the report
+  /// @param signatures the transactions, in the order in which they are reported
   public LandingReport(TransactionHistory history, List<Signature> signatures) {
     this(history, signatures, _ -> false, _ -> true);
   }

@@ -16,9 +16,11 @@ import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.status.ConfigException;
 
-/// Starts the short-lived node of a command, on kernel sockets and without an RPC node of its own.
+/// Starts the short-lived node that a command-line command uses to receive blocks. The node uses
+/// kernel sockets and no RPC node.
 public final class TemporaryNode {
-  /// Does not wait for entrypoints, since they have just responded to the command.
+  /// Fails at once instead of waiting for unresponsive entrypoints, because the command has just
+  /// received a response from them.
   private static final NodeEnvironment ENVIRONMENT =
       new NodeEnvironment() {
         @Override
@@ -34,9 +36,10 @@ public final class TemporaryNode {
 
   private TemporaryNode() {}
 
-  /// Starts a node that joins as `plan` says.
+  /// Starts a node that joins the cluster according to `plan` and receives shreds at `tvu`.
   ///
-  /// @param config with the leader schedule and the services that the command needs
+  /// @param config a builder that already holds the leader schedule and the services that the
+  ///   command needs
   /// @throws PortException if a port cannot be bound, or the entrypoints do not respond
   public static VexorNode start(NodeConfig.Builder config, JoinPlan plan, Endpoint tvu) {
     var entrypoints = new Entrypoints(plan.entrypoints().stream().map(Endpoint::toString).toList());

@@ -1,4 +1,4 @@
-/// What the `send`, `transfer` and `vote send` commands need besides the TPU library.
+/// Support for the `send`, `transfer` and `vote send` commands, on top of the TPU library.
 ///
 /// [ClusterLink] joins gossip and optionally receives blocks, [Broadcast] sends without an RPC
 /// node, and [LandingReport] prints the outcomes.

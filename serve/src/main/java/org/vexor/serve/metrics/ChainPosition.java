@@ -3,19 +3,21 @@ package org.vexor.serve.metrics;
 import java.util.Optional;
 import org.vexor.runtime.NodeContext;
 
-/// A node's position relative to its cluster. Thread-safe.
+/// How far a node has followed the chain: its newest slot, its last finalized slot and its lag.
+/// Thread-safe.
 public record ChainPosition(NodeContext node) {
   /// The last finalized slot, if any.
   public Optional<Long> finalizedSlot() {
     return node.finality().figures().last().map(last -> last.block().slot());
   }
 
-  /// Slots from the last finalized block to the newest shred.
+  /// The number of slots by which the last finalized block is behind the newest received shred.
   public Optional<Long> finalityLag() {
     return finalizedSlot().map(slot -> Math.max(0, node.receiver().newestSlot() - slot));
   }
 
-  /// Slots from the newest shred to the slot that the RPC node last reported.
+  /// The number of slots by which the newest received shred is behind the slot that the RPC node
+  /// last reported.
   Optional<Long> slotLag() {
     long newest = node.receiver().newestSlot();
     return node.epochs()
@@ -38,7 +40,7 @@ public record ChainPosition(NodeContext node) {
                     lag));
   }
 
-  /// One line for the log.
+  /// A one-line summary of the node's progress and readiness, for the log.
   public String summary() {
     long newest = node.receiver().newestSlot();
     return "summary: newest slot %s, finalized %s, %d blocks complete, %d slots abandoned, %s"

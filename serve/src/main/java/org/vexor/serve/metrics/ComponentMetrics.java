@@ -9,10 +9,11 @@ import java.util.regex.Pattern;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.version.BuildInfo;
 
-/// Exports the status rows as Prometheus metrics, with the names and types that [MetricCatalog]
-/// declares.
+/// Exports the status of a program's components as Prometheus metrics, with the names and types
+/// that [MetricCatalog] declares. A row is the status of one component, as `vexor status` lists it.
 public final class ComponentMetrics {
-  /// Rows named `KIND NAME` share their metrics, and have a label `KIND`.
+  /// The kinds of component that can have several instances, named like `source NAME`. The
+  /// instances of a kind share their metrics, and a label such as `source="NAME"` tells them apart.
   private static final List<String> LABELLED = List.of("source", "output", "token");
 
   private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]+");
@@ -21,7 +22,8 @@ public final class ComponentMetrics {
 
   private ComponentMetrics() {}
 
-  /// The build, the readiness and the components of a program, in the Prometheus text format.
+  /// Formats a program's build information, readiness and component values in the Prometheus text
+  /// format.
   public static String text(
       String program, String version, boolean isReady, List<ComponentStatus> rows) {
     var out = new Exposition();
@@ -79,7 +81,8 @@ public final class ComponentMetrics {
     return out.text();
   }
 
-  /// A component's name in metrics and log levels, such as `serve_repair`.
+  /// The identifier of a component in metric names and log-level settings, such as `serve_repair`.
+  /// For a row named `source NAME` it is `source`.
   public static String kind(ComponentStatus row) {
     return LABELLED.stream()
         .filter(kind -> row.component().startsWith(kind + " "))

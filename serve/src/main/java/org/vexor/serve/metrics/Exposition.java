@@ -4,7 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.vexor.tpu.history.LatencyCounts;
 
-/// Builds the Prometheus text exposition format 0.0.4. Not thread-safe.
+/// Builds a response in the Prometheus text exposition format 0.0.4. A metric is begun with its
+/// `HELP` and `TYPE` lines, and its samples follow. Not thread-safe.
 final class Exposition {
   private static final double NS_PER_SECOND = 1e9;
 
@@ -51,7 +52,7 @@ final class Exposition {
     return sample(name, Double.toString(value), labels);
   }
 
-  /// The samples of a histogram, in seconds.
+  /// Writes the buckets, the sum and the count of a histogram, with times in seconds.
   Exposition buckets(String name, LatencyCounts times, Map<String, String> labels) {
     for (int i = 0; i < LatencyCounts.BOUNDS_NS.size(); i++) {
       double bound = LatencyCounts.BOUNDS_NS.get(i) / NS_PER_SECOND;

@@ -5,7 +5,8 @@ import static org.vexor.serve.metrics.Metric.gauge;
 
 import java.util.List;
 
-/// The declarations of the counters of `vexor proxy` and `vexor tunnel`.
+/// Declares the metrics of `vexor proxy` and `vexor tunnel`. An upper-case suffix, such as
+/// `REASON`, is a placeholder for any text; see [Metric].
 final class MasqueCatalog {
   static final List<Metric> PROXY =
       List.of(

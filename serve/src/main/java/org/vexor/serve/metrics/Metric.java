@@ -2,13 +2,13 @@ package org.vexor.serve.metrics;
 
 import java.util.Arrays;
 
-/// The declaration of one value in a status row.
+/// The declaration of one numeric value in a component's status, which is exported as a metric.
 ///
-/// @param figure its field name in `vexor status --json`, which ends in its unit. An upper-case
-///   last word, such as `REASON`, is a placeholder for any text.
+/// @param figure the value's field name in `vexor status --json`, which ends in its unit, if any.
+///   An upper-case last word, such as `REASON`, is a placeholder for any text.
 public record Metric(String figure, Type type, String help) {
 
-  /// Whether the value only grows.
+  /// The Prometheus type: a counter only grows, and a gauge can also decrease.
   public enum Type {
     COUNTER,
     GAUGE
@@ -55,7 +55,7 @@ public record Metric(String figure, Type type, String help) {
     return new Metric(name, type, help);
   }
 
-  /// The Prometheus name of this value in the status row of `component`.
+  /// The Prometheus name of this value when `component` reports it.
   public String componentName(String component) {
     Unit unit = unit();
     return "vexor_component_"
@@ -65,7 +65,7 @@ public record Metric(String figure, Type type, String help) {
         + unit.baseSuffix;
   }
 
-  /// The name in Prometheus as a metric of `vexor proxy` or `vexor tunnel`.
+  /// The Prometheus name of this value when the command `proxy` or `tunnel` reports it.
   public String commandName(String command) {
     return "vexor_"
         + command
@@ -73,6 +73,7 @@ public record Metric(String figure, Type type, String help) {
         + (type == Type.COUNTER ? figure + "_total" : figure.replaceFirst("_now$", ""));
   }
 
+  /// Converts a value to its Prometheus base unit, such as milliseconds to seconds.
   double inBaseUnit(Number value) {
     return value.doubleValue() / unit().divisor;
   }

@@ -11,13 +11,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.vexor.packet.Backend;
 
-/// Declares the numbers in status rows. Prometheus and docs/metrics.md take name, type, unit and
-/// description from here. The first matching declaration applies.
+/// Declares the numeric values that components report in their status. The Prometheus export and
+/// docs/metrics.md take each value's name, type, unit and description from here. If several
+/// declarations of a component match a field name, the first one applies.
 public final class MetricCatalog {
   /// The help text of a value without a declaration.
   public static final String UNDECLARED = "See 'vexor status --json'";
 
-  /// Stands for the rows `af_xdp`, `io_uring` and `udp`.
+  /// The key under which the packet backends `af_xdp`, `io_uring` and `udp` share their
+  /// declarations.
   private static final String BACKEND = "BACKEND";
 
   private static final Map<String, List<Metric>> COMPONENTS =
@@ -309,8 +311,8 @@ public final class MetricCatalog {
     return COMPONENTS.getOrDefault(isBackend ? BACKEND : component, List.of());
   }
 
-  /// The declaration for a field name. An undeclared value is still exported, with [#UNDECLARED] as
-  /// help.
+  /// Finds the declaration for the field name `figure`. For an undeclared field it returns one with
+  /// [#UNDECLARED] as help text, so that the value is still exported.
   static Metric find(List<Metric> declared, String figure) {
     return declared.stream()
         .filter(metric -> metric.matches(figure))

@@ -5,16 +5,16 @@ import java.util.function.Supplier;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpSite;
 
-/// The monitoring routes: `/metrics` for Prometheus, `/livez` for liveness, and `/readyz` for
-/// readiness, which responds with 503 and the reason.
+/// The monitoring routes: `/metrics` for Prometheus, `/livez` for liveness and `/readyz` for
+/// readiness. While the program is not ready, `/readyz` responds with status 503 and the reason.
 public final class MetricsSite {
   private static final String TEXT = "text/plain; charset=utf-8";
 
   private MetricsSite() {}
 
-  /// Adds the routes.
+  /// Adds the routes to `site` and returns it.
   ///
-  /// @param metrics called for each request
+  /// @param metrics supplies the Prometheus text; called for each request to `/metrics`
   /// @param notReadyReason why the program is not ready; empty if it is ready
   public static HttpSite on(
       HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> notReadyReason) {

@@ -16,7 +16,8 @@ import org.vexor.turbine.source.Standing;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// A node's metrics, from the same counters as its shutdown summary.
+/// Supplies a node's metrics in the Prometheus text format. They come from the same counters as the
+/// summary that the node prints at shutdown.
 public final class NodeMetrics implements Supplier<String> {
   private static final double NS_PER_SECOND = 1e9;
 
@@ -24,7 +25,7 @@ public final class NodeMetrics implements Supplier<String> {
   private final TvuReceiver receiver;
   private final List<MetricsSource> sources = new CopyOnWriteArrayList<>();
 
-  /// @param engine supplies the current status of the receiver's engine
+  /// @param engine supplies the current status of the packet engine that `receiver` reads from
   public NodeMetrics(Supplier<EngineStatus> engine, TvuReceiver receiver) {
 
     this.engine = engine;
@@ -41,7 +42,7 @@ public final class NodeMetrics implements Supplier<String> {
     sources.add(new TransactionMetrics(transactions));
   }
 
-  /// Adds the refusals of the JSON-RPC proxy.
+  /// Adds the counts of the requests that the JSON-RPC proxy has refused.
   public void add(Refusals rpc) {
     sources.add(out -> RefusalMetrics.writeRpc(out, rpc));
   }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// CPU, memory and JVM metrics, under the names of the standard Prometheus clients.
+/// CPU, memory and JVM metrics, with the names that the standard Prometheus client libraries use.
 public final class ProcessMetrics implements MetricsSource {
   private static final Path SELF = Path.of("/proc/self");
   private static final int KIB = 1_024;
@@ -62,7 +62,7 @@ public final class ProcessMetrics implements MetricsSource {
         gc -> out.sample(time, gc.getCollectionTime() / 1e3, Map.of("gc", gc.getName())));
   }
 
-  /// The resident set size; empty on other systems than Linux.
+  /// The resident set size in bytes; empty on systems other than Linux.
   public static Optional<Long> residentBytes() {
     try (Stream<String> lines = Files.lines(SELF.resolve("status"))) {
       return lines

@@ -8,7 +8,9 @@ public final class ProxyMetrics implements Supplier<String> {
   private final String command;
   private final Supplier<Map<String, Number>> counters;
 
-  /// Exports `counters` as the [MetricCatalog] declares them for `command`.
+  /// Creates an exporter for `counters`, with the names and types that [MetricCatalog] declares.
+  ///
+  /// @param command `proxy` or `tunnel`
   public ProxyMetrics(String command, Supplier<Map<String, Number>> counters) {
     this.command = command;
     this.counters = counters;

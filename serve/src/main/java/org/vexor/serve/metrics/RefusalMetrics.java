@@ -3,11 +3,12 @@ package org.vexor.serve.metrics;
 import java.util.Map;
 import org.vexor.serve.http.Refusals;
 
-/// The refusals of an HTTP server, by limit.
+/// Exports how many requests and connections an HTTP server has refused, with one sample for each
+/// limit.
 final class RefusalMetrics {
   private RefusalMetrics() {}
 
-  /// The refusals of the port that serves the metrics and the dashboard.
+  /// Formats the refusal counts of the server that serves the metrics and the dashboard.
   static String ofHttp(Refusals refusals) {
     var out = new Exposition();
     write(out, "vexor_http_refusals_total", "this HTTP port", refusals);

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import org.vexor.serve.http.SocketClient;
 
-/// Publishes topics to subscribers, and replays the latest value of each to a new one. Thread-safe.
+/// Publishes the values of dashboard topics to subscribers as server-sent events. A new subscriber
+/// first receives the latest value of each topic. Thread-safe.
 public final class Broadcast {
   private final Map<String, String> last = new LinkedHashMap<>();
   private final Set<SocketClient> subscribers = new LinkedHashSet<>();
@@ -29,7 +30,7 @@ public final class Broadcast {
 
   /// Publishes a topic's value if it has changed.
   ///
-  /// @param text one line
+  /// @param text the value, which must not contain a line break
   public synchronized void publish(String topic, String text) {
     if (!text.equals(last.put(topic, text))) {
       String event = event(topic, text);

@@ -9,7 +9,9 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.metrics.ChainPosition;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Topic `chain`: a node's identity, cluster, epoch, finality lag and throughput.
+/// Builds the JSON of the dashboard topic `chain`: a node's identity, cluster, epoch and finality
+/// lag, and its counts of transactions, repair responses and subscribers. It listens to the node's
+/// blocks to count the transactions.
 public final class ChainJson implements NodeListener {
   private final String cluster;
   private final AtomicLong transactions = new AtomicLong();
@@ -24,7 +26,9 @@ public final class ChainJson implements NodeListener {
     transactions.addAndGet(block.content().liveTransactions());
   }
 
-  /// The current state of the node whose blocks this listener receives.
+  /// Returns the topic's current value.
+  ///
+  /// @param node the node on which this listener is registered
   public ObjectNode of(NodeContext node) {
     ObjectNode json =
         JsonNodeFactory.instance

@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.vexor.runtime.io.FileFailure;
 
-/// Topic `disk`: the file system of the ledger.
+/// Builds the JSON of the dashboard topic `disk`, which describes the file system of the ledger.
 public final class DiskJson {
   private DiskJson() {}
 
-  /// Its size and free space, or the reason why they are unknown.
+  /// The total and free bytes of the file system that holds `directory`, or an `error` field if
+  /// they cannot be read.
   public static ObjectNode of(Path directory) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     try {

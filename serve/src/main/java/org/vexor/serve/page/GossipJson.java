@@ -7,8 +7,8 @@ import org.vexor.gossip.node.KnownContact;
 import org.vexor.serve.spy.ContactRow;
 import org.vexor.serve.spy.ContactRow.Order;
 
-/// Topic `gossip`: the peers by descending stake, each as identity, version, client, stake in SOL
-/// and address.
+/// Builds the JSON of the dashboard topic `gossip`: the peers by descending stake. Each peer is an
+/// array of identity, version, client, stake in SOL and gossip address.
 public final class GossipJson {
   private static final int MAX_PEERS = 8_000;
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;

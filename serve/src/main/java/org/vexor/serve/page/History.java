@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Topic `history`: the last ten minutes, one array for each series. `null` means unknown. Not
-/// thread-safe.
+/// Records the dashboard topic `history`: the time series of the last ten minutes, as one JSON
+/// array for each series. A JSON `null` marks an unknown value. Not thread-safe.
 final class History {
   static final int PERIOD_SECONDS = 2;
   private static final int POINTS = 600 / PERIOD_SECONDS;
@@ -18,7 +18,8 @@ final class History {
   private final Map<String, JsonNode> totals = new HashMap<>();
   private long lastMs;
 
-  /// Adds a point from the topics `traffic` and `chain`, either of which may be missing.
+  /// Appends a point to each series, computed from the current values of the topics `traffic` and
+  /// `chain`. Either value may be a missing node.
   void sample(long nowMs, JsonNode traffic, JsonNode chain) {
     long elapsedMs = nowMs - lastMs;
     lastMs = nowMs;
@@ -49,6 +50,7 @@ final class History {
     }
   }
 
+  /// Returns the array of a series, after removing its oldest point if it is full.
   private ArrayNode column(String name) {
     ArrayNode column = series.withArrayProperty(name);
     if (column.size() == POINTS) {

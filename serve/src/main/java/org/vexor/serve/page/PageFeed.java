@@ -18,8 +18,9 @@ import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.metrics.ComponentMetrics;
 
-/// The dashboard's event stream. It polls its topics on its own thread while it has subscribers;
-/// the history is sampled even without any.
+/// The dashboard's event stream. A topic is a named JSON value, such as `traffic`. While the feed
+/// has subscribers, it polls the topics on its own thread and sends those that have changed. The
+/// time series of the topic `history` are sampled even without subscribers.
 public final class PageFeed implements EventSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(PageFeed.class.getName());
   private static final int TICK_MS = 500;
@@ -60,22 +61,23 @@ public final class PageFeed implements EventSource, AutoCloseable {
     add("process", 4, new ProcessJson());
   }
 
-  /// The program's status rows.
+  /// The source of the status of the program's components.
   public ComponentSource components() {
     return components;
   }
 
-  /// Appends status rows.
+  /// Adds components to those whose status the dashboard and the metrics show.
   public void addComponent(ComponentSource source) {
     components.add(source);
   }
 
-  /// The metrics that every program has.
+  /// The build, readiness and component metrics, which every program has, in the Prometheus text
+  /// format.
   String metrics(boolean isReady) {
     return ComponentMetrics.text(program, version, isReady, components.status());
   }
 
-  /// Starts recording the topic `history`, unless that has been done.
+  /// Starts recording the topic `history`. Further calls have no effect.
   public void recordHistory() {
     if (!isRecording.getAndSet(true)) {
       var history = new History();
@@ -100,8 +102,8 @@ public final class PageFeed implements EventSource, AutoCloseable {
 
   /// Adds a topic. Thread-safe.
   ///
-  /// @param halfSeconds the polling interval
-  /// @param state called on the feed's thread; must not block
+  /// @param halfSeconds the polling interval, in units of 500 ms
+  /// @param state supplies the topic's value; it is called on the feed's thread and must not block
   public PageFeed add(String name, int halfSeconds, Supplier<JsonNode> state) {
     topics.add(new Topic(name, halfSeconds, state));
     return this;
@@ -140,7 +142,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
     }
   }
 
-  /// Sends the current value of some topics to one client, asynchronously.
+  /// Sends the current values of the named topics to one client, asynchronously.
   public void publish(Set<String> names, SocketClient reader) {
     thread.execute(
         () ->

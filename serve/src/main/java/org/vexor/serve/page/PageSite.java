@@ -36,14 +36,16 @@ public final class PageSite {
           "uplot.css",
           "uplot-license.txt");
 
-  /// The page shows untrusted text, so its Content-Security-Policy allows only this origin.
+  /// The Content-Security-Policy. It allows only this origin, because the page shows untrusted
+  /// text.
   private static final String CSP =
       "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src data:;"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   private static final List<String> STYLES = List.of("page.css", "uplot.css");
 
-  /// The metrics table has its script and style inline.
+  /// The Content-Security-Policy of `figures.html`, the metrics table, whose script and style are
+  /// inline.
   private static final String METRICS_TABLE_CSP =
       "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src"
           + " 'self'";

@@ -10,10 +10,11 @@ import org.vexor.packet.Backend;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// The JSON of the dashboard topic `parts`: one object per component, as in `vexor status`. The
-/// field `now` marks an alert.
+/// Builds the JSON of the dashboard topic `parts`, which lists the program's components as `vexor
+/// status` does. Each component is one object, whose field `now` is true if the dashboard should
+/// show it as an alert.
 public final class PartsJson {
-  /// Components whose numbers the Tunnels panel shows.
+  /// The components whose numeric values are included, for the dashboard's Tunnels panel.
   private static final Set<String> WITH_METRICS = Set.of("MASQUE", "routes");
 
   private PartsJson() {}
@@ -39,14 +40,16 @@ public final class PartsJson {
     return json;
   }
 
-  /// A backend that is off has a fallback, so it raises no alert.
+  /// Whether the row is a packet backend that is off. That raises no alert, because another backend
+  /// is used instead.
   private static boolean isUnusedBackend(ComponentStatus row) {
     return row.state() == State.OFF
         && Arrays.stream(Backend.values())
             .anyMatch(backend -> backend.label().equals(row.component()));
   }
 
-  /// Whether a component is degraded, or off although it is needed.
+  /// Whether a component is degraded, or is off and suggests an action to the operator. An unused
+  /// packet backend does not count.
   public static boolean isUnhealthy(ComponentStatus row) {
     return row.state() == State.DEGRADED
         || (row.state() == State.OFF && !row.action().isEmpty() && !isUnusedBackend(row));

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.vexor.serve.metrics.ProcessMetrics;
 
-/// Topic `process`: memory, and the CPU load of each thread since the previous call. Not
-/// thread-safe.
+/// Supplies the JSON of the dashboard topic `process`: memory use, and the CPU load of the process
+/// and of each thread since the previous call. Not thread-safe.
 final class ProcessJson implements Supplier<JsonNode> {
   private Map<Long, Long> cpuNsByThread = Map.of();
   private long processCpuNs;
@@ -42,13 +42,15 @@ final class ProcessJson implements Supplier<JsonNode> {
     return json;
   }
 
-  /// Adds a pair of name and percent of a core for each thread that has run.
+  /// Adds a row for each thread that has run since the previous call: its name, and its CPU load as
+  /// a percentage of one core.
   private void addThreads(ArrayNode rows, double elapsedNs) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     Map<Long, Long> now = new HashMap<>();
     for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
+      // A thread that has just exited has no info, or a negative CPU time.
       long cpuNs = thread == null ? -1 : threads.getThreadCpuTime(thread.getThreadId());
-      if (thread != null && cpuNs >= 0) { // otherwise it has just exited
+      if (thread != null && cpuNs >= 0) {
         now.put(thread.getThreadId(), cpuNs);
         long spentNs = cpuNs - cpuNsByThread.getOrDefault(thread.getThreadId(), 0L);
         if (spentNs > 0) {

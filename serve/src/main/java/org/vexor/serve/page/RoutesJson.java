@@ -5,7 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import org.vexor.runtime.route.RouteBook.Turn;
 
-/// Topic `routes`: the latest routing decisions, newest first.
+/// Builds the JSON of the dashboard topic `routes`: the latest decisions on whether to reach a
+/// leader directly or through the proxy. Each is an array of its time and its description.
 public final class RoutesJson {
   private RoutesJson() {}
 

@@ -13,10 +13,10 @@ import org.vexor.turbine.block.SlotProgress;
 import org.vexor.turbine.block.SlotProgress.Slot;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Topic `slots`: the progress of recent slots, the last finalized slot, and the leaders up to a
-/// few windows ahead.
+/// Supplies the JSON of the dashboard topic `slots`: the progress of recent slots, the last
+/// finalized slot, and the leaders of the recent and the next few leader windows.
 ///
-/// @param newestFinal negative if it is unknown
+/// @param newestFinal supplies the last finalized slot, or a negative number if it is unknown
 public record SlotsJson(SlotProgress progress, LongSupplier newestFinal, SlotLeaders leaders)
     implements Supplier<com.fasterxml.jackson.databind.JsonNode> {
   private static final int SHOWN = 64;

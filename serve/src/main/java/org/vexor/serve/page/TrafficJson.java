@@ -9,7 +9,8 @@ import org.vexor.packet.BackendReport;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.turbine.tvu.IntakeCounters;
 
-/// Topic `traffic`: packet totals since start-up, by outcome and drop reason.
+/// Builds the JSON of the dashboard topic `traffic`: packet totals since start-up, by outcome and
+/// drop reason.
 public final class TrafficJson {
   private static final String DROPPED = "dropped_";
 

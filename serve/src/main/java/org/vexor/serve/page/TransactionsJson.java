@@ -12,14 +12,16 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionStory;
 
-/// Topic `transactions`: the counts of sent transactions, and the latest ones with the slots in
-/// which they were sent and seen.
+/// Builds the JSON of the dashboard topic `transactions`: the counts of sent transactions, and a
+/// list of recent ones with the slots in which they were sent and seen in a block.
 public final class TransactionsJson {
   private static final int SHOWN = 24;
 
-  /// Sampling a few per slot keeps a busy sender's transactions listed until they land.
+  /// The maximum number of listed transactions that were first sent in the same slot. Without this
+  /// limit, a busy sender's transactions would leave the list before they land.
   private static final int MAX_PER_SLOT = 2;
 
+  /// The number of most recent transactions from which the listed ones are chosen.
   private static final int SAMPLE_SIZE = 1_024;
 
   private TransactionsJson() {}

@@ -7,11 +7,11 @@ import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.metrics.MetricsSite;
 import org.vexor.serve.metrics.ProcessMetrics;
 
-/// A running program's monitoring sources.
+/// The monitoring sources of a running program: its dashboard feed, metrics and readiness.
 ///
-/// @param feed closed by its creator
+/// @param feed the dashboard's event stream; the code that created it closes it
 /// @param metrics supplies the program's own metrics in the Prometheus text format
-/// @param obstacle why the program is not ready; empty if it is
+/// @param obstacle supplies the reason why the program is not ready; empty if it is ready
 public record Watched(
     PageFeed feed, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
   /// The content of `/metrics`: program, component and process metrics.

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The responses of a request's calls as one JSON stream, in the order of the request. Calls run a
-/// bounded number ahead of the reader, so their upstream round trips overlap. Not thread-safe.
+/// The responses to the calls of one JSON-RPC request as one JSON stream, in the order of the
+/// request. Up to [#MAX_AHEAD] calls are in progress before the reader reaches their responses, so
+/// that their round trips to the upstream RPC node overlap. Not thread-safe.
 final class BatchResponse extends InputStream {
   private static final System.Logger LOG = System.getLogger(BatchResponse.class.getName());
   private static final int MAX_AHEAD = 16;
@@ -33,7 +34,10 @@ final class BatchResponse extends InputStream {
   private int rateLimited;
   private long retryAfterSeconds;
 
-  /// @param isConcurrent whether it may start before the calls ahead of it have finished
+  /// One call of the request.
+  ///
+  /// @param isConcurrent whether the call may start before the earlier calls have finished
+  /// @param body executes the call
   record Call(JsonNode id, boolean isConcurrent, Supplier<RpcAnswer> body) {}
 
   BatchResponse(List<Call> calls, boolean isArray) {
@@ -42,8 +46,8 @@ final class BatchResponse extends InputStream {
     started = new ArrayList<>(Collections.nCopies(calls.size(), null));
   }
 
-  /// The seconds to wait, if all calls were refused by a rate limit. Valid at the end of the
-  /// stream.
+  /// The `Retry-After` value in seconds if a rate limit refused every call; otherwise empty. Valid
+  /// only after the stream has been read to its end.
   OptionalLong retryAfter() {
     return rateLimited == calls.size() ? OptionalLong.of(retryAfterSeconds) : OptionalLong.empty();
   }

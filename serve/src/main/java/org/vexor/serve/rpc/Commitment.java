@@ -3,7 +3,8 @@ package org.vexor.serve.rpc;
 import java.util.Locale;
 import java.util.Optional;
 
-/// A commitment level. Each includes the ones before it.
+/// A commitment level. The levels are in ascending order: a block at one level has also reached the
+/// earlier levels.
 public enum Commitment {
   /// The node has executed the block.
   PROCESSED,

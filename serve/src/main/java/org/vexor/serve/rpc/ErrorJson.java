@@ -21,6 +21,8 @@ final class ErrorJson {
     }
   }
 
+  /// Sets the field `err` to the parsed error, to the error as a string if it is not valid JSON, or
+  /// to null if there is no error.
   static void put(ObjectNode into, Optional<String> error) {
     if (error.isEmpty()) {
       into.putNull("err");

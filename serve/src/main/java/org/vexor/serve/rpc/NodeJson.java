@@ -14,7 +14,7 @@ final class NodeJson {
     json.put("pubkey", node.identity().toString());
     put(json, "gossip", node.gossip());
     put(json, "tvu", node.tvu());
-    // SDKs require the keys of these obsolete ports.
+    // The UDP TPU ports are obsolete, but client SDKs require their keys.
     json.putNull("tpu").putNull("tpuForwards");
     put(json, "tpuForwardsQuic", node.tpuForwardsQuic());
     put(json, "tpuQuic", node.tpuQuic());

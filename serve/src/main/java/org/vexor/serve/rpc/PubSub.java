@@ -21,14 +21,14 @@ import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.http.SocketListener;
 import org.vexor.solana.Signature;
 
-/// The subscriptions of WebSocket clients. Signatures and slots are served here; other
-/// subscriptions are relayed by the source. Thread-safe.
+/// Manages the JSON-RPC subscriptions of WebSocket clients. Signature and slot subscriptions are
+/// served here; the [RpcSource] relays all others to the upstream RPC node. Thread-safe.
 final class PubSub implements SocketListener, Subscribers {
-  /// The limit for all clients together.
+  /// The maximum number of subscriptions of all clients together.
   static final int MAX_SUBSCRIPTIONS = 20_000;
 
-  /// The maximum number of signatures per poll. Further subscriptions are polled in round-robin
-  /// order.
+  /// The maximum number of signatures whose status one poll fetches. If there are more
+  /// subscriptions, successive polls take them in round-robin order.
   private static final int MAX_POLLED = 8 * RpcMethods.MAX_SIGNATURES;
 
   private final RpcSource source;
@@ -121,7 +121,8 @@ final class PubSub implements SocketListener, Subscribers {
     return RpcAnswer.of(id);
   }
 
-  /// Makes no upstream request: the next poll covers all new subscriptions at once.
+  /// Registers a `signatureSubscribe`. It makes no upstream request, because the next poll covers
+  /// all new subscriptions at once.
   private RpcAnswer subscribeSignature(PubSubClient client, long id, RpcParams params)
       throws RpcParams.Invalid, IOException {
     var subscription =
@@ -150,9 +151,11 @@ final class PubSub implements SocketListener, Subscribers {
     return answer;
   }
 
+  /// Has the source relay a subscription to the upstream RPC node, and registers it on success.
   private RpcAnswer relay(PubSubClient client, long id, String method, RpcParams params)
       throws IOException {
     client.throttle();
+    // Assume a refusal until the subscription succeeds, since `subscribe` may throw.
     client.setRefused(true);
     Optional<Runnable> cancel =
         source.subscribe(

@@ -21,10 +21,11 @@ final class PubSubClient {
   private final SocketClient socket;
   private final Refusals refusals;
 
-  /// What cancels each subscription, by id.
+  /// The task that cancels each subscription, by subscription ID.
   private final Map<Long, Runnable> subscriptions = new HashMap<>();
 
-  /// The subscriptions whose id the client has not received yet, and their notifications.
+  /// The subscriptions whose ID the client has not received yet. Their notifications wait in
+  /// `heldNotifications`.
   private final Set<Long> unannounced = new HashSet<>();
 
   private final List<String> held = new ArrayList<>();
@@ -74,7 +75,7 @@ final class PubSubClient {
     ids.forEach(this::remove);
   }
 
-  /// Holds the notifications of a new subscription until [#respond] has sent its id.
+  /// Holds back the notifications of a new subscription until [#respond] has sent its ID.
   synchronized void holdNotifications(long id) {
     unannounced.add(id);
   }
@@ -100,12 +101,14 @@ final class PubSubClient {
     unannounced.clear();
   }
 
-  /// Records whether the latest relayed subscription was refused.
+  /// Records whether the client's latest attempt to subscribe at the upstream RPC node was refused;
+  /// see [#throttle].
   void setRefused(boolean value) {
     wasRefused = value;
   }
 
-  /// Waits a second after a refusal, because SDKs repeat a refused subscription at once.
+  /// Blocks for a second if the previous subscription was refused, because client SDKs retry a
+  /// refused subscription at once.
   void throttle() {
     if (wasRefused) {
       LockSupport.parkNanos(THROTTLE_NS);

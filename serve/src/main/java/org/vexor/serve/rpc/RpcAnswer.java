@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.solana.rpc.RpcException;
 
-/// The result of a call. The error codes are those of JSON-RPC 2.0 §5.1 and of Agave
-/// (rpc-client-api/src/custom_error.rs).
+/// The outcome of one JSON-RPC call: a result or an error. The error codes are those of JSON-RPC
+/// 2.0 §5.1 and of Agave (rpc-client-api/src/custom_error.rs).
 sealed interface RpcAnswer {
   int PARSE_ERROR = -32700;
   int INVALID_REQUEST = -32600;
@@ -22,13 +22,15 @@ sealed interface RpcAnswer {
   int NO_HISTORY = -32011;
   int MIN_CONTEXT_SLOT = -32016;
 
-  /// The HTTP status, which providers also use as an error code.
+  /// The error code for a rate limit. It is the HTTP status, which RPC providers also use as a
+  /// JSON-RPC error code.
   int TOO_MANY_REQUESTS = 429;
 
   /// A successful result.
   record Result(JsonNode value) implements RpcAnswer {}
 
-  /// A long response, with its envelope, that is copied to the client without being parsed.
+  /// A complete JSON-RPC response object that is too long to parse, and is copied to the client as
+  /// it is.
   record Streamed(InputStream body) implements RpcAnswer {}
 
   /// An error.
@@ -46,8 +48,8 @@ sealed interface RpcAnswer {
     return new Result(JsonNodeFactory.instance.booleanNode(value));
   }
 
-  /// Adds `numSlotsBehind` to an unhealthy-node error, which SDKs cannot parse without it (Agave's
-  /// `NodeUnhealthyErrorData`).
+  /// Creates an error. A [#NODE_UNHEALTHY] error gets the field `numSlotsBehind`, without which
+  /// client SDKs cannot parse it (Agave's `NodeUnhealthyErrorData`).
   static RpcAnswer refused(int code, String message) {
     return new Refused(
         code,
@@ -57,7 +59,8 @@ sealed interface RpcAnswer {
             : Optional.empty());
   }
 
-  /// The upstream node's own error, or the reason why it did not respond.
+  /// Converts a failed upstream call to an error: the upstream node's own error, or the reason why
+  /// it did not respond.
   static RpcAnswer upstreamError(RpcException failure) {
     if (failure.retryAfter().isPresent()) {
       long seconds = failure.retryAfter().get().plusMillis(999).toSeconds();
@@ -79,7 +82,9 @@ sealed interface RpcAnswer {
         : OptionalLong.empty();
   }
 
-  /// The error for a value that the source does not know yet.
+  /// The error for a value that this node does not know yet.
+  ///
+  /// @param what describes the value, such as "the slot"
   static RpcAnswer unknown(String what) {
     return refused(NODE_UNHEALTHY, what + " is not known to this node yet");
   }

@@ -28,11 +28,11 @@ import org.vexor.solana.rpc.RpcException;
 final class RpcDispatcher {
   static final int MAX_BATCH_SIZE = 100;
 
-  /// The limit for all clients together. Each call may hold an upstream connection and the start of
-  /// a response.
+  /// The maximum number of concurrent calls of all clients together. Each call may hold an upstream
+  /// connection and the start of a response.
   static final int MAX_CONCURRENT_CALLS = 512;
 
-  /// A longer response is streamed over HTTP.
+  /// The maximum size of an HTTP response that is buffered whole. A longer one is streamed.
   private static final int MAX_BUFFERED_BYTES = 128 << 10;
 
   /// The maximum size of a WebSocket response, which cannot be streamed.
@@ -40,7 +40,8 @@ final class RpcDispatcher {
 
   private static final int MAX_DEPTH = 32;
 
-  /// These build responses of several megabytes in memory, so few may run at a time.
+  /// The methods that build responses of several megabytes in memory. At most [#MAX_LARGE_CALLS] of
+  /// them run at a time.
   private static final Set<String> LARGE_METHODS = Set.of("getLeaderSchedule", "getClusterNodes");
 
   private static final int MAX_LARGE_CALLS = 4;
@@ -59,7 +60,7 @@ final class RpcDispatcher {
   private final Semaphore calls = new Semaphore(MAX_CONCURRENT_CALLS);
   private final Semaphore largeCalls = new Semaphore(MAX_LARGE_CALLS, true);
 
-  /// Implements the methods.
+  /// The implementation of the JSON-RPC methods.
   @FunctionalInterface
   interface Methods {
     /// Runs one call.
@@ -71,10 +72,10 @@ final class RpcDispatcher {
 
   /// The response to a request.
   ///
-  /// @param start the first bytes, or all of them if `rest` is empty; empty if the request needs no
-  ///   response
+  /// @param start the first bytes of the response, or all of them if `rest` is empty; of length 0
+  ///   if the request needs no response
   /// @param rest the remaining bytes; the caller must close the stream
-  /// @param retryAfter in seconds, if every call was refused by a rate limit
+  /// @param retryAfter the seconds to wait, present if a rate limit refused every call
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Reply(byte[] start, Optional<InputStream> rest, OptionalLong retryAfter) {}
 
@@ -82,7 +83,8 @@ final class RpcDispatcher {
     this.refusals = refusals;
   }
 
-  /// The response as one message; empty if the request needs none.
+  /// Executes a request and returns the whole response as one WebSocket message; empty if the
+  /// request needs no response.
   Optional<String> answer(byte[] request, Methods methods) {
     Reply reply = reply(request, methods);
     var text = new ByteArrayOutputStream();
@@ -110,6 +112,7 @@ final class RpcDispatcher {
     return answer(request, (_, _) -> RpcAnswer.refused(RpcAnswer.INTERNAL, message));
   }
 
+  /// Executes a request or batch and returns its response, which may be streamed.
   Reply reply(byte[] request, Methods methods) {
     JsonNode root;
     try {
@@ -158,7 +161,8 @@ final class RpcDispatcher {
     return new Reply(text.getBytes(StandardCharsets.UTF_8), Optional.empty(), OptionalLong.empty());
   }
 
-  /// A notification (JSON-RPC 2.0 §4.1) gets no response, and is not run.
+  /// Parses one call. Returns empty for a notification (JSON-RPC 2.0 §4.1), which gets no response
+  /// and is not run.
   private Optional<BatchResponse.Call> parse(JsonNode call, Methods methods) {
     JsonNode id = call.path("id");
     boolean hasId = id.isTextual() || id.isNumber() || id.isNull();
@@ -178,14 +182,16 @@ final class RpcDispatcher {
         : Optional.empty();
   }
 
-  /// Calls with side effects run in the order of their batch, and never wait behind reads.
+  /// Whether a method changes state. Such calls run in the order of their batch, and are exempt
+  /// from the concurrency limits.
   private static boolean hasSideEffects(String method) {
     return method.equals("sendTransaction")
         || method.endsWith("Subscribe")
         || method.endsWith("Unsubscribe");
   }
 
-  /// Runs a call within the concurrency limits. A long response keeps its permit until it is sent.
+  /// Runs a call within the concurrency limits. A streamed response keeps its permit until the
+  /// stream is closed.
   private RpcAnswer admit(String method, RpcParams params, Methods methods) {
     if (hasSideEffects(method)) {
       return call(method, params, methods);
@@ -227,6 +233,7 @@ final class RpcDispatcher {
     }
   }
 
+  /// A response body that releases its concurrency permit when it is closed.
   private static final class PermitStream extends FilterInputStream {
     private final Semaphore permits;
     private final AtomicBoolean isClosed = new AtomicBoolean();

@@ -20,14 +20,15 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RpcResponse;
 
-/// The JSON-RPC methods other than subscriptions. Thread-safe.
+/// Implements the JSON-RPC methods other than subscriptions. Thread-safe.
 final class RpcMethods implements RpcDispatcher.Methods {
-  /// Agave's limits (rpc-client-api/src/request.rs).
+  /// The maximum number of signatures in `getSignatureStatuses`. This limit and [#MAX_LEADERS], for
+  /// `getSlotLeaders`, are Agave's (rpc-client-api/src/request.rs).
   static final int MAX_SIGNATURES = 256;
 
   private static final int MAX_LEADERS = 5_000;
 
-  /// Applies to a request without a commitment (solana.com/docs/rpc).
+  /// The commitment of a request that specifies none (solana.com/docs/rpc).
   private static final Commitment DEFAULT_COMMITMENT = Commitment.FINALIZED;
 
   private final RpcSource source;
@@ -103,7 +104,8 @@ final class RpcMethods implements RpcDispatcher.Methods {
                 });
   }
 
-  /// Returns the commitment in the options, after checking their `minContextSlot`.
+  /// Returns the commitment in the options object at `index`, after checking that its
+  /// `minContextSlot` has been reached.
   private Commitment commitment(RpcParams params, int index) throws RpcParams.Invalid, IOException {
     Commitment commitment = params.commitment(index, DEFAULT_COMMITMENT);
     params.requireReached(index, commitment, source);
@@ -175,7 +177,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
     Optional<RpcAnswer> upstream = forward("isBlockhashValid", params);
     if (upstream.isPresent()) {
-      // The upstream response has the context slot and commitment for which the result is valid.
+      // Prefer the upstream response, which has the context slot for which the result is valid.
       return upstream.get();
     }
     params.requireReached(1, Commitment.PROCESSED, source);
@@ -219,12 +221,14 @@ final class RpcMethods implements RpcDispatcher.Methods {
     return new RpcAnswer.Result(leaders);
   }
 
-  /// The slot indexes of each leader in the epoch of a slot; null if its schedule is unknown. The
-  /// options may take the place of the slot.
+  /// Implements `getLeaderSchedule`: the slot indexes of each leader in the epoch of the given
+  /// slot, or JSON `null` if that schedule is unknown. A request may omit the slot and pass the
+  /// options first.
   private RpcAnswer leaderSchedule(RpcParams params) throws RpcParams.Invalid, IOException {
     JsonNode options = params.options(params.at(0).isObject() ? 0 : 1);
+    // This form needs the vote accounts, which only a full RPC node has.
     if (options.path("keyByVoteAccount").asBoolean()) {
-      return forwardOrRefuse("getLeaderSchedule", params); // needs the vote accounts of a bank
+      return forwardOrRefuse("getLeaderSchedule", params);
     }
     Optional<Pubkey> only = Optional.empty();
     if (options.hasNonNull("identity")) {
@@ -296,7 +300,8 @@ final class RpcMethods implements RpcDispatcher.Methods {
             .put("firstNormalSlot", epochs.firstNormalSlot()));
   }
 
-  /// Prefers the upstream node's version, since SDKs derive from it which features they may use.
+  /// Implements `getVersion`. It prefers the upstream node's version, because client SDKs use the
+  /// version to decide which features they may use.
   private JsonNode version(RpcParams params) {
     ObjectNode own = object().put("solana-core", version).put("feature-set", 0);
     try {

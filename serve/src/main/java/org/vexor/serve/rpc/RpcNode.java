@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.solana.Pubkey;
 
-/// An entry of `getClusterNodes`.
+/// A cluster node, as an entry in the result of `getClusterNodes`.
 ///
-/// @param clientId the name of its implementation, as Agave prints it
-/// @param featureSet the identifier of its supported features
+/// @param clientId the name of the node's validator client, as Agave prints it
+/// @param featureSet identifies the set of features that the node supports
 public record RpcNode(
     Pubkey identity,
     Optional<InetSocketAddress> gossip,

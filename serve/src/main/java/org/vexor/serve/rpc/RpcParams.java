@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The positional parameters of a call. The last may be an object of options.
+/// The positional parameters of a JSON-RPC call. The last one may be an object of options.
 ///
-/// @param list the `params` member; anything but an array counts as empty
-/// @param id of the call
+/// @param list the request's `params` member; anything but an array counts as empty
+/// @param id the request's `id` member
 record RpcParams(JsonNode list, JsonNode id) {
   /// The parameters are invalid or cannot be satisfied.
   static final class Invalid extends Exception {
@@ -22,7 +22,7 @@ record RpcParams(JsonNode list, JsonNode id) {
       answer = RpcAnswer.refused(RpcAnswer.INVALID_PARAMS, message);
     }
 
-    /// With a specific error instead of "invalid params".
+    /// Creates an exception that is reported as the given error instead of "invalid params".
     Invalid(RpcAnswer.Refused refused) {
       super(refused.message());
       answer = refused;
@@ -57,9 +57,10 @@ record RpcParams(JsonNode list, JsonNode id) {
     return at(index);
   }
 
-  /// Checks `minContextSlot` in the options against the source's slot at a commitment.
+  /// Checks that the source has reached the `minContextSlot` of the options at `index`, if there is
+  /// one.
   ///
-  /// @throws Invalid if it is not reached
+  /// @throws Invalid if the source's slot at `commitment` is lower
   void requireReached(int index, Commitment commitment, RpcSource source)
       throws Invalid, IOException {
     JsonNode minimum = at(index).path("minContextSlot");
@@ -76,7 +77,7 @@ record RpcParams(JsonNode list, JsonNode id) {
     }
   }
 
-  /// The commitment in the options, or `otherwise` if it is omitted.
+  /// The commitment in the options at `index`, or `defaultCommitment` if it is omitted.
   Commitment commitment(int index, Commitment otherwise) throws Invalid {
     JsonNode named = at(index).path("commitment");
     if (named.isMissingNode() || named.isNull()) {

@@ -43,8 +43,9 @@ public final class RpcServer implements AutoCloseable {
 
   /// Starts the server.
   ///
-  /// @param bind anyone who can reach it can send transactions; port 0 selects a single free port
-  /// @param version of this program, for `getVersion`
+  /// @param bind the address to listen on. There is no authentication, so anyone who can reach it
+  ///   can send transactions. Port 0 selects a single free port.
+  /// @param version this program's version, for `getVersion`
   /// @throws IOException if an address cannot be bound
   public static RpcServer start(RpcSource source, InetSocketAddress bind, String version)
       throws IOException {
@@ -53,7 +54,8 @@ public final class RpcServer implements AutoCloseable {
 
   /// Starts the server on a site that has other routes too.
   ///
-  /// @param site gains `/health`, and POST, OPTIONS and WebSocket on `/`
+  /// @param site the site to which this server adds `/health`, and POST, OPTIONS and WebSocket on
+  ///   `/`
   /// @throws IOException if an address cannot be bound
   public static RpcServer start(
       RpcSource source, InetSocketAddress bind, String version, HttpSite site) throws IOException {
@@ -78,8 +80,8 @@ public final class RpcServer implements AutoCloseable {
         : answer.withStatus(429).with("Retry-After", Long.toString(reply.retryAfter().getAsLong()));
   }
 
-  /// Allows any origin, as Agave does (rpc/src/rpc_service.rs). Transactions carry their own
-  /// signatures.
+  /// Adds CORS headers that allow any origin, as Agave does (rpc/src/rpc_service.rs). That is safe
+  /// because a transaction is authorized by its signatures, not by its origin.
   private static HttpAnswer withCors(HttpAnswer answer) {
     return answer
         .with("Access-Control-Allow-Origin", "*")

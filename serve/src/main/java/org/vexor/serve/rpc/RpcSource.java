@@ -14,13 +14,15 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RpcResponse;
 
-/// The data behind the JSON-RPC methods. Thread-safe. A method may block for one upstream request,
-/// whose failure is an [IOException]. An empty result means that the value is unknown.
+/// Supplies the data for the JSON-RPC methods, from this node or from an upstream RPC node.
+/// Thread-safe. A method may block for one upstream request, and throws [IOException] if that
+/// fails. An empty result means that the value is unknown.
 public interface RpcSource {
   /// The highest slot with a block of this commitment.
   OptionalLong slot(Commitment commitment) throws IOException;
 
-  /// Like [#slot(Commitment)], but a source whose own slot is below `wanted` asks upstream.
+  /// Like [#slot(Commitment)], but a source whose own slot is below `minSlot` queries the upstream
+  /// node.
   default OptionalLong slot(Commitment commitment, long wanted) throws IOException {
     return slot(commitment);
   }
@@ -37,9 +39,9 @@ public interface RpcSource {
   /// Submits a transaction that has been sanitized.
   Submitted submit(Signature signature, byte[] transaction) throws IOException;
 
-  /// Submits a transaction with `maxRetries`.
+  /// Submits a transaction with the retry limit from the client's `maxRetries` option.
   ///
-  /// @param retries the maximum number of retries; empty to retry until it expires
+  /// @param retries the maximum number of retries; empty to retry until the transaction expires
   default Submitted submit(Signature signature, byte[] transaction, OptionalInt retries)
       throws IOException {
     return submit(signature, transaction);
@@ -48,9 +50,11 @@ public interface RpcSource {
   /// The status of a transaction as far as it is known without an upstream request.
   Optional<TransactionStatus> cachedStatus(Signature signature);
 
-  /// The statuses of transactions, in the order of the request.
+  /// The statuses of transactions.
   ///
   /// @param slot the processed slot of the node that reported them
+  /// @param each one status per signature, in the order of the request; empty for an unknown
+  ///   transaction
   record Statuses(long slot, List<Optional<TransactionStatus>> each) {}
 
   /// The current statuses of at most 256 transactions.
@@ -63,10 +67,10 @@ public interface RpcSource {
 
   /// Relays a subscription to the upstream node.
   ///
-  /// @param method such as `accountSubscribe`
+  /// @param method the subscription method, such as `accountSubscribe`
   /// @param listener receives the `method` and `result` of each notification; must not block
-  /// @return cancels the subscription; empty if there is no upstream node
-  /// @throws IOException if it is refused
+  /// @return a task that cancels the subscription; empty if there is no upstream node
+  /// @throws IOException if the upstream node refuses the subscription
   default Optional<Runnable> subscribe(
       String method, JsonNode params, BiConsumer<String, JsonNode> listener) throws IOException {
     return Optional.empty();
@@ -74,15 +78,15 @@ public interface RpcSource {
 
   /// Calls a method that the server does not implement itself.
   ///
-  /// @param params as the client sent them
-  /// @return its result; empty if the source does not have the method either
+  /// @param params the parameters as the client sent them
+  /// @return the method's result; empty if the source does not have the method either
   default Optional<JsonNode> call(String method, JsonNode params) throws IOException {
     return Optional.empty();
   }
 
   /// Like [#call], for a response that is passed on unchanged and may be of any size.
   ///
-  /// @param id the client's, which a streamed response must carry
+  /// @param id the ID of the client's request, which a streamed response must carry
   default Optional<RpcResponse> forward(String method, JsonNode params, JsonNode id)
       throws IOException {
     return call(method, params).map(RpcResponse.Result::new);
@@ -106,6 +110,6 @@ public interface RpcSource {
   /// The cluster's epoch schedule.
   Epochs epochs() throws IOException;
 
-  /// Called once, with the subscribers that the source notifies from its own threads.
+  /// Gives the source the subscribers to notify, which it does from its own threads. Called once.
   void attach(Subscribers subscribers);
 }

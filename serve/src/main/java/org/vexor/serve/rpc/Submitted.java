@@ -2,9 +2,9 @@ package org.vexor.serve.rpc;
 
 /// The result of submitting a transaction.
 public sealed interface Submitted {
-  /// It will be sent, or is a duplicate.
+  /// The transaction will be sent, or had already been submitted.
   record Accepted() implements Submitted {}
 
-  /// It will not be sent.
+  /// The transaction will not be sent.
   record Refused(String why) implements Submitted {}
 }

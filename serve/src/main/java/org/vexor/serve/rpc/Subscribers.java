@@ -4,19 +4,21 @@ import java.io.IOException;
 import java.util.List;
 import org.vexor.solana.Signature;
 
-/// The WebSocket subscribers, as an [RpcSource] notifies them. Thread-safe.
+/// The interface through which an [RpcSource] notifies the WebSocket subscribers. Thread-safe.
 public interface Subscribers {
-  /// Notifies `slotSubscribe`, unless a higher slot was reported before. Does not block.
+  /// Notifies the `slotSubscribe` subscriptions, unless this slot or a higher one was reported
+  /// before. Does not block.
   void onSlot(SlotNotification slot);
 
   /// Whether any client has subscribed to slots.
   boolean wantSlots();
 
-  /// Sends `receivedSignature` for the transactions of a block that has not been executed here, to
-  /// the subscriptions with `enableReceivedNotification`. Does not block.
+  /// Reports the transactions of a block that has been received, but not executed. Each matching
+  /// signature subscription with `enableReceivedNotification` is sent `receivedSignature`. Does not
+  /// block.
   void onReceived(long slot, List<Signature> signatures);
 
-  /// Fetches the statuses of subscribed signatures with [RpcSource#statuses], in batches, and
-  /// notifies those that have reached their commitment.
+  /// Fetches the statuses of the subscribed signatures with [RpcSource#statuses], in batches, and
+  /// notifies each subscription whose transaction has reached the requested commitment.
   void pollSignatures() throws IOException;
 }

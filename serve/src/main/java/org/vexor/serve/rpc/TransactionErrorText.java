@@ -3,8 +3,8 @@ package org.vexor.serve.rpc;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
-/// Formats a transaction error as Agave does (the `Display` of solana-transaction-error and
-/// solana-instruction-error).
+/// Formats a transaction error with Agave's wording, which comes from the `Display` implementations
+/// in the Rust crates solana-transaction-error and solana-instruction-error.
 public final class TransactionErrorText {
   private static final Map<String, String> TRANSACTION =
       Map.ofEntries(

@@ -18,15 +18,17 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Implements `sendTransaction`: decodes, sanitizes and submits a transaction. Preflight verifies
-/// the signatures here, and simulates on a node with account state. Thread-safe.
+/// Implements `sendTransaction`: decodes, sanitizes and submits a transaction. The preflight check
+/// verifies the signatures locally, and has an upstream node with account state simulate the
+/// transaction. Thread-safe.
 final class TransactionIntake {
-  /// The limit of a version 1 transaction (SIMD-0385).
+  /// The maximum size of a version 1 transaction (SIMD-0385).
   private static final int MAX_BYTES = 4_096;
 
   private static final int MAX_BYTES_BEFORE_V1 = 1_232;
 
-  /// The encoded limit in base58, which needs 1.366 characters per byte.
+  /// The maximum length of an encoded transaction: [#MAX_BYTES] in base58, which needs 1.366
+  /// characters per byte.
   private static final int MAX_CHARACTERS = 5_600;
 
   private final RpcSource source;
@@ -116,8 +118,8 @@ final class TransactionIntake {
         : Optional.of(failure("BlockhashNotFound"));
   }
 
-  /// Returns the simulation result; empty if no node can simulate, and the transaction is then sent
-  /// without one.
+  /// Simulates the transaction and returns the result. Returns empty if no node can simulate it,
+  /// which does not prevent it from being sent.
   private Optional<JsonNode> simulate(TransactionView view, JsonNode options) throws IOException {
     byte[] transaction =
         Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
@@ -149,7 +151,7 @@ final class TransactionIntake {
     return failure(outcome);
   }
 
-  /// @param outcome a simulation result with `err`
+  /// The preflight error for a simulation result that has an `err` member.
   private static RpcAnswer failure(JsonNode outcome) {
     return new RpcAnswer.Refused(
         RpcAnswer.PREFLIGHT_FAILURE,

@@ -10,8 +10,8 @@ import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.DatagramSink;
 import org.vexor.turbine.source.ShredSource;
 
-/// Replays the shreds of a capture file at their original pace, or as fast as they are consumed if
-/// it has no timestamps.
+/// Replays the shreds of a capture file at their original pace. If the file has no timestamps, they
+/// are replayed as fast as the receiver consumes them.
 final class CaptureFeed implements Feed, DatagramSink {
   private static final long FULL_QUEUE_PAUSE_NS = 200_000;
 
@@ -22,14 +22,15 @@ final class CaptureFeed implements Feed, DatagramSink {
   private volatile Condition condition;
   private long datagrams;
 
-  /// The first datagram's capture time (since the epoch) and replay time (monotonic).
+  /// The capture time of the first datagram, in nanoseconds since the Unix epoch.
   private long firstNs = Long.MIN_VALUE;
 
+  /// The value of `System.nanoTime()` when the first datagram was replayed.
   private long startNs;
 
   /// Starts the replay.
   ///
-  /// @param wakeup tells the receiver that datagrams are queued
+  /// @param wakeup wakes the receiver when datagrams have been queued
   CaptureFeed(Path file, ShredSource source, Runnable wakeup) {
     this.file = file;
     this.source = source;

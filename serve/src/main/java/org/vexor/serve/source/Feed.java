@@ -6,7 +6,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 interface Feed extends AutoCloseable {
   /// A feed's status.
   ///
-  /// @param why the origin of the shreds, or the problem
+  /// @param why where the shreds come from, or what the problem is
   /// @param action what the operator should do; empty if nothing
   record Condition(State state, String why, String action) {
     static Condition ready(String why) {
@@ -14,10 +14,10 @@ interface Feed extends AutoCloseable {
     }
   }
 
-  /// Thread-safe.
+  /// The feed's current status. Thread-safe.
   Condition condition();
 
-  /// Datagrams lost before this feed could read them. Thread-safe.
+  /// The number of datagrams that were dropped before this feed could read them. Thread-safe.
   default long droppedByKernel() {
     return 0;
   }

@@ -16,13 +16,16 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.runtime.status.ComponentStatus;
 
-/// Keeps a socket in a multicast group while interfaces and routes come and go.
+/// Keeps a socket joined to a multicast group while interfaces and routes are added and removed.
 ///
-/// A membership ends silently with its interface. So while the group is silent, a new socket joins
-/// every second before the old one closes; where nothing changed, that causes no IGMP traffic. Not
-/// thread-safe, except for [#condition].
+/// The kernel drops a membership without notice when its interface disappears. Therefore, while no
+/// packets arrive, this class joins with a new socket every second and then closes the old one. If
+/// the old membership was still valid, that causes no IGMP traffic. Not thread-safe, except for
+/// [#condition].
 final class MulticastMembership {
   private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /// After this many consecutive checks without a packet, the feed is reported as degraded.
   private static final int SILENT_CHECKS = 10;
 
   private final PacketEngine engine;
@@ -35,8 +38,11 @@ final class MulticastMembership {
   private int silentChecks;
   private long checkedNs;
 
-  /// @param interfaceName empty for the interface of the group's route
-  /// @throws PortException when the port cannot be bound
+  /// Joins the group. Any failure except that of binding is reported by [#condition] and retried.
+  ///
+  /// @param interfaceName the interface to join on; empty for the one that the route to the group
+  ///   uses
+  /// @throws PortException if the port cannot be bound
   MulticastMembership(
       PacketEngine engine,
       Endpoint group,
@@ -78,14 +84,16 @@ final class MulticastMembership {
     Optional<PacketPort> old = port;
     port = Optional.empty();
     try {
-      // Binding to the group joins it by its route, which a named interface may lack.
+      // Binding to the group address joins on the interface of the group's route. A named interface
+      // may have no such route, so bind the wildcard address and join explicitly.
       Endpoint bind = interfaceName.isEmpty() ? group : group.anyLocal().withPort(group.port());
       port = Optional.of(engine.open(PortOptions.bind(bind).withReuseAddress(), this::onDatagram));
       if (interfaceName.isPresent()) {
         interfaceIndex = index(interfaceName.get());
         boolean _ = port.get().join(group, interfaceIndex);
       }
-      int _ = engine.doWork(); // Drains the datagrams that have just reached the old socket.
+      // Drain the datagrams that have just reached the old socket.
+      int _ = engine.doWork();
       joined();
     } finally {
       old.ifPresent(PacketPort::close);
@@ -104,7 +112,8 @@ final class MulticastMembership {
     }
   }
 
-  /// The JDK knows neither alternative names nor interfaces without an address.
+  /// Looks up an interface index through netlink, because the JDK finds neither alternative
+  /// interface names nor interfaces without an address.
   private static Optional<Integer> indexFromNetlink(String name) {
     try (NetworkReader reader = NetworkReader.open()) {
       return reader.read().link(name).map(Link::index);

@@ -8,14 +8,15 @@ import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.solana.crypto.Ed25519Signer;
 
-/// Subscribes a UDP port to a block engine's shreds by sending it heartbeats.
+/// Receives shreds from a Jito block engine (ShredStream). The engine sends shreds to a UDP port
+/// for as long as this feed sends it heartbeats.
 final class ShredstreamFeed implements Feed {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration MIN_HEARTBEAT_INTERVAL = Duration.ofMillis(100);
   private static final Duration MAX_HEARTBEAT_INTERVAL = Duration.ofSeconds(30);
 
-  /// Reconnects after this long without shreds: a restarted engine may accept heartbeats and send
-  /// nothing.
+  /// The feed reconnects after this long without shreds, because a restarted engine may accept
+  /// heartbeats and send nothing.
   private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
   private final SourceAddress.Shredstream address;
@@ -58,7 +59,7 @@ final class ShredstreamFeed implements Feed {
         Thread.sleep(RETRY_DELAY);
       }
     } catch (InterruptedException _) {
-      // closed
+      // close() interrupts this thread to stop it.
     }
   }
 

@@ -25,7 +25,9 @@ import org.vexor.solana.crypto.Ed25519Signer;
 
 /// An authenticated connection to a Jito block engine. Not thread-safe.
 final class ShredstreamSession implements AutoCloseable {
+  /// The role with which this client authenticates: a value of `Role` in Jito's auth.proto.
   private static final int SHREDSTREAM_SUBSCRIBER = 3;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// The token is renewed this long before it expires.
@@ -36,7 +38,8 @@ final class ShredstreamSession implements AutoCloseable {
   private final Ed25519Signer signer;
   private AuthProto.Token token = AuthProto.Token.getDefaultInstance();
 
-  /// Uses TLS, except on loopback.
+  /// Creates a session with the engine at `serverAddress`. It uses TLS unless that is a loopback
+  /// address.
   ShredstreamSession(InetSocketAddress name, Ed25519Signer signer) {
     this.signer = signer;
     server = new Target(name.getHostString(), name.getPort(), Target.Kind.STREAM);
@@ -50,7 +53,7 @@ final class ShredstreamSession implements AutoCloseable {
             Optional.empty());
   }
 
-  /// The source address of the route to the engine.
+  /// The local address from which this host reaches the engine.
   InetSocketAddress localAddress() throws IOException {
     InetAddress engine = Connector.SYSTEM.router().resolve(server);
     try (var probe = DatagramChannel.open()) {
@@ -59,9 +62,10 @@ final class ShredstreamSession implements AutoCloseable {
     }
   }
 
-  /// Requests shreds, and returns how long the request is valid.
+  /// Sends a heartbeat, which requests shreds, and returns how long the request is valid.
   ///
-  /// @param to their destination; the engine accepts only the connection's source address
+  /// @param to the destination for the shreds; the engine accepts only the source IP address of
+  ///   this connection
   Duration heartbeat(Endpoint to, List<String> regions) throws IOException {
     var request = ShredstreamProto.Heartbeat.newBuilder().addAllRegions(regions);
     request.getSocketBuilder().setIp(to.address().getHostAddress()).setPort(to.port());

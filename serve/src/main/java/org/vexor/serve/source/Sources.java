@@ -23,7 +23,8 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.source.ShredSource;
 import org.vexor.turbine.source.Standing;
 
-/// Runs a node's shred sources besides turbine and repair.
+/// The service that runs a node's additional shred sources (`--source`), which supplement turbine
+/// and repair.
 public final class Sources implements Service {
   private static final double NS_PER_US = 1e3;
 
@@ -42,10 +43,13 @@ public final class Sources implements Service {
   /// @param reached this host's public address, if known
   public record Subscription(Keypair key, Endpoint bind, Optional<Endpoint> reached) {}
 
-  /// @param urls valid for [SourceAddress#parse]
+  /// Creates the service.
+  ///
+  /// @param urls the sources, each in a form that [SourceAddress#parse] accepts
   /// @param idle the idle mode of the receive threads
-  /// @param defaultInterface for multicast sources that name none; empty for the group's route
-  /// @param subscription for `shredstream://` sources
+  /// @param defaultInterface the interface for multicast sources that name none; empty to use the
+  ///   route to the group
+  /// @param subscription the settings for `shredstream://` sources
   public Sources(
       List<String> urls,
       IdleMode idle,
@@ -116,7 +120,7 @@ public final class Sources implements Service {
     }
   }
 
-  /// A row for turbine, for repair, and for each source.
+  /// The status of turbine, of repair and of each configured source.
   @Override
   public List<ComponentStatus> status() {
     List<Standing> standings = statistics.get();

@@ -22,9 +22,11 @@ final class UdpFeed implements Feed, Agent {
   /// Whether datagrams were queued since the last wakeup.
   private boolean hasQueued;
 
-  /// @param engine closed with this agent
-  /// @param wakeup tells the receiver that datagrams are queued
-  /// @throws org.vexor.packet.PortException when the port cannot be bound; the engine stays open
+  /// Binds the port or joins the multicast group.
+  ///
+  /// @param engine the packet engine, which is closed with this agent
+  /// @param wakeup wakes the receiver when datagrams have been queued
+  /// @throws org.vexor.packet.PortException if the port cannot be bound; the engine then stays open
   UdpFeed(
       PacketEngine engine,
       SourceAddress.Udp address,

@@ -9,8 +9,8 @@ import java.util.List;
 public final class ContactJson {
   private ContactJson() {}
 
-  /// `{"shred_version": …, "nodes": [{identity, shred_version, version, client, stake_lamports,
-  /// age_ms, sockets}]}`.
+  /// Converts the rows to `{"shred_version": …, "nodes": [{identity, shred_version, version,
+  /// client, stake_lamports, age_ms, sockets}]}`.
   public static ObjectNode of(int shredVersion, List<ContactRow> rows) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("shred_version", shredVersion);

@@ -10,8 +10,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Periodic file work, off the stream thread. A failure is logged once and shown until the task
-/// succeeds. Thread-safe.
+/// Runs file I/O tasks, such as reloading tokens and saving checkpoints, on a separate thread so
+/// that they do not delay the streams. A task's failure is logged once, and [#failure] reports it
+/// until the task succeeds. Thread-safe.
 final class Housekeeping implements AutoCloseable {
   interface Task {
     void run() throws IOException;
@@ -26,7 +27,8 @@ final class Housekeeping implements AutoCloseable {
 
   /// Runs a task periodically.
   ///
-  /// @param what a verb phrase for the error message "cannot …"
+  /// @param what a verb phrase that completes the error message "cannot …", such as "reload the
+  ///   tokens"
   void every(Duration period, String what, Task task) {
     var _ =
         thread.scheduleWithFixedDelay(

@@ -35,22 +35,24 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
-/// Connects shreds to the feeds of all outputs. It has no socket and needs no particular thread, so
-/// it also runs in a simulation. Thread-safe, except where noted.
+/// Connects a node's verified shreds to its stream outputs: gRPC, server-sent events and NATS. It
+/// opens no socket and runs on the executors that it is given, so it also works in a simulation.
+/// Thread-safe, except where noted.
 final class Outputs implements ComponentSource {
-  /// What the outputs use of the node.
+  /// The parts of the node that the outputs read from.
   record Inputs(
       Optional<StoreContent> ledger,
       Optional<ClusterRpc> rpc,
       KnownTables tables,
       FinalitySource finality) {}
 
-  /// Where the work runs.
+  /// The executors on which the outputs work.
   ///
-  /// @param stream the stream thread, which runs tasks in order
-  /// @param sse the thread of the server-sent events port
-  /// @param replay reads the ledger for consumers
-  /// @param refill reads the ledger for the live stream
+  /// @param stream the stream thread, which assembles and delivers all events; it runs tasks in
+  ///   order
+  /// @param sse the event loop of the server-sent events port
+  /// @param replay reads the ledger for subscribers that replay past blocks or have fallen behind
+  /// @param refill reads blocks back from the ledger when the live stream has dropped shreds
   record Threads(Executor stream, Executor sse, Executor replay, Executor refill) {}
 
   /// How long the status stays degraded after shreds were dropped.
@@ -60,7 +62,7 @@ final class Outputs implements ComponentSource {
   final Optional<SseFeed> sse;
   final Optional<NatsFeed> nats;
 
-  /// Empty without a gRPC port.
+  /// The gRPC services; empty without a gRPC port.
   final List<ServerServiceDefinition> services;
 
   private final History history;
@@ -71,7 +73,9 @@ final class Outputs implements ComponentSource {
   private final AtomicInteger degradedSeconds = new AtomicInteger();
   private long seenDrops;
 
-  /// @param broker present if `config` has NATS
+  /// Creates the outputs that `config` enables.
+  ///
+  /// @param broker the NATS connection; present if `config` enables NATS
   /// @throws IOException if the token file is invalid
   Outputs(StreamConfig config, Inputs inputs, Threads threads, Optional<Broker> broker)
       throws IOException {
@@ -86,7 +90,8 @@ final class Outputs implements ComponentSource {
             config.grpc().map(GrpcConfig::maxRequestBytes).orElse(0),
             config.buffers().callBytes(),
             config.buffers().totalBytes());
-    // The most latency-sensitive output first.
+    // Outputs receive each event in the order of their creation, so the most latency-sensitive one
+    // is created first.
     shredstream = config.grpc().map(_ -> new ShredstreamFeed(history));
     geyser =
         config
@@ -153,20 +158,22 @@ final class Outputs implements ComponentSource {
     node.blocks(blocks());
     node.chain(this::finalized);
     if (history.stored().isEmpty()) {
-      // Back pressure applies only without a ledger. With one, dropped shreds are read back,
-      // whereas a paused repair would time out as a gap.
+      // Apply backpressure to the node only without a ledger. With a ledger, dropped shreds are
+      // read back from it, whereas backpressure would pause repair, which could time out and cause
+      // a gap.
       node.backPressure(this::isCongested);
     }
   }
 
-  /// Call every [Feed#TICK_MS] on the stream thread.
+  /// Advances the outputs' timeouts and retries. Call it every [Feed#TICK_MS] on the stream thread.
   void tick() {
     geyser.ifPresent(GeyserService::tick);
     nats.ifPresent(NatsFeed::tick);
     history.tick();
   }
 
-  /// Call on the stream thread.
+  /// Sends pings, ends stalled calls and updates the status. Call it once a second on the stream
+  /// thread.
   void everySecond() {
     calls.everySecond();
     sse.ifPresent(SseFeed::everySecond);
@@ -176,15 +183,15 @@ final class Outputs implements ComponentSource {
     seenDrops = drops;
   }
 
-  /// The status rows, of which `streams` is the first.
+  /// The status of each output component; `streams` comes first.
   @Override
   public List<ComponentStatus> status() {
     return status(0, Optional.empty());
   }
 
-  /// The status rows, including the state of the ports and files.
+  /// The status of each output component, including the state of the ports and files.
   ///
-  /// @param refusedConnections the connections that the ports refused
+  /// @param refusedConnections the number of connections that the ports refused
   /// @param fileFailure the error of a periodic file task, if any
   List<ComponentStatus> status(long refusedConnections, Optional<String> fileFailure) {
     Map<String, Number> metrics = new LinkedHashMap<>();
@@ -193,7 +200,8 @@ final class Outputs implements ComponentSource {
         shredstream.map(ShredstreamFeed::subscribers).orElse(0)
             + geyser.map(GeyserService::subscribers).orElse(0)
             + sse.map(SseFeed::subscribers).orElse(0);
-    metrics.put("subscribers", subscribers); // without calls that have sent no request yet
+    // Replaces the count from access control, which includes calls that have sent no request.
+    metrics.put("subscribers", subscribers);
     metrics.put("dropped", entries.dropped());
     metrics.put("gaps", history.gaps().count());
     metrics.put("unknown_formats", history.live().unknownFormats());
@@ -242,7 +250,8 @@ final class Outputs implements ComponentSource {
                     .filter(_ -> degradedSeconds.get() > 0));
   }
 
-  /// Delivers what has arrived, and ends all calls. Call on the stream thread.
+  /// Delivers the entries that have already arrived, and ends all gRPC calls. Call it on the stream
+  /// thread.
   void shutdown() {
     entries.close();
     calls.shutdown();

@@ -18,8 +18,9 @@ import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// ShredStream's `SubscribeEntries`: every batch, earliest first. The protocol has no message for
-/// retractions or the end of a slot, and a gap ends the call.
+/// Serves `SubscribeEntries` of Jito's ShredStream gRPC protocol. Each batch of entries is sent as
+/// soon as it is complete, even before earlier batches of its block. The protocol has no message
+/// for a retracted batch, the end of a slot or a gap, so a gap ends the call.
 final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   private final History history;
   private final Feed<Call> feed;
@@ -39,6 +40,8 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
 
   final class Call implements Subscription<ShredstreamProto.SubscribeEntriesRequest> {
     private final Outbox outbox;
+
+    /// The newest slot when the call subscribed. A gap that ends before it does not end the call.
     private long joinedSlot;
 
     private Call(Outbox outbox) {

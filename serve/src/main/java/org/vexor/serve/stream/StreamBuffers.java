@@ -1,18 +1,19 @@
 package org.vexor.serve.stream;
 
-/// The memory limits for consumers that are behind.
+/// The memory limits for buffering stream events for consumers that are behind.
 ///
-/// @param logBytes the limit for recent batches, shared by all consumers; older ones are read from
-///   the ledger
-/// @param callBytes the limit for the queue of one gRPC call, at which delivery to it pauses
-/// @param totalBytes the limit for the queues of all calls
+/// @param logBytes the limit for the event log, which holds recent entry batches for all consumers;
+///   older batches are read from the ledger
+/// @param callBytes the limit for the queue of one gRPC call, at which delivery to that call pauses
+/// @param totalBytes the limit for the queues of all gRPC calls together
 public record StreamBuffers(long logBytes, long callBytes, long totalBytes) {
-  /// Five seconds of mainnet in the log. A call's queue holds a few blocks, so that subscribers
-  /// with short pauses stay at one position and share their updates.
+  /// The default limits. The event log holds about five seconds of mainnet traffic. A call's queue
+  /// holds a few blocks, so that a subscriber that pauses briefly keeps up with the others, and
+  /// each update is serialized once for all of them.
   public static final StreamBuffers DEFAULT = new StreamBuffers(16 << 20, 2 << 20, 128 << 20);
 
-  /// The default with NATS. The log is larger, because without a ledger it alone has to cover a
-  /// NATS outage.
+  /// The default limits when the NATS output is enabled. The event log is larger, because without a
+  /// ledger it is the only buffer during a NATS outage.
   public static final StreamBuffers WITH_NATS = DEFAULT.withLogBytes(64 << 20);
 
   StreamBuffers withLogBytes(long bytes) {

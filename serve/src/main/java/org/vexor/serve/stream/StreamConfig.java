@@ -7,10 +7,10 @@ import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
 
-/// The outputs of a node.
+/// The configuration of a node's stream outputs. An output whose settings are empty is disabled.
 ///
 /// @param tokens the token file; empty to disable authentication
-/// @param lookupTableBytes capacity of the lookup table cache
+/// @param lookupTableBytes the capacity of the address lookup table cache
 public record StreamConfig(
     Optional<GrpcConfig> grpc,
     Optional<SseConfig> sse,

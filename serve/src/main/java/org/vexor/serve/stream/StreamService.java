@@ -79,8 +79,9 @@ public final class StreamService implements Service {
             node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)));
   }
 
-  /// Why the validator set of a slot is missing. None is needed until the first Alpenglow block,
-  /// since earlier blocks have no certificates.
+  /// Why the validator set that verifies a slot's finality certificates is unavailable; empty if it
+  /// is available or not needed. It is not needed until the first Alpenglow block, since earlier
+  /// blocks have no certificates.
   private static Optional<String> missingValidatorSet(NodeContext node, long slot) {
     RankSource ranks = node.ranks();
     return ranks

@@ -24,7 +24,8 @@ import org.vexor.serve.stream.sse.SseServer;
 import org.vexor.serve.stream.table.KnownTables;
 import org.vexor.serve.stream.table.TableFile;
 
-/// Runs the [Outputs] on their threads and ports. Thread-safe.
+/// Runs the [Outputs]: creates their threads, binds their gRPC and server-sent events ports, and
+/// schedules their periodic tasks. Thread-safe.
 final class Streams implements ComponentSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Streams.class.getName());
   private static final int CLOSE_TIMEOUT_SECONDS = 2;
@@ -34,12 +35,15 @@ final class Streams implements ComponentSource, AutoCloseable {
   private static final String SAVE_TABLES = "save the lookup tables";
   private static final String SAVE_CHECKPOINT = "save the NATS checkpoint";
 
-  /// Connections beyond the subscriber limit, for unary calls and for refusals with a reason.
+  /// The number of connections allowed beyond the subscriber limit, so that unary calls still work
+  /// and an excess subscriber gets an error message.
   private static final int SPARE_CONNECTIONS = 768;
 
   final Outputs outputs;
 
-  /// An event loop without channels, for its lock-free queue: the verifying thread submits to it.
+  /// The stream thread, which assembles and delivers all events. It is an event loop without
+  /// channels, chosen for its lock-free task queue, because the thread that verifies shreds submits
+  /// to it.
   private final EventLoopGroup thread = loops("vexor-streams", 1);
 
   private final ExecutorService replay =
@@ -58,7 +62,7 @@ final class Streams implements ComponentSource, AutoCloseable {
   /// Starts the outputs. The lookup tables of `inputs` are started and closed with them.
   ///
   /// @param onFailure receives an unexpected exception, after which the outputs cannot be trusted
-  /// @throws IOException if a port or a file is unusable; the message names the option
+  /// @throws IOException if a port or a file is unusable; the message names the command-line option
   Streams(
       StreamConfig config, Outputs.Inputs inputs, int shredVersion, Consumer<Throwable> onFailure)
       throws IOException {
@@ -145,8 +149,8 @@ final class Streams implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Reports a task's exception to `onFailure`. The executor would swallow it and continue, and
-  /// subscribers would miss an event.
+  /// Runs a task and reports any exception to `onFailure`. Otherwise the executor would swallow the
+  /// exception and continue, and subscribers would miss an event unnoticed.
   private void guarded(Runnable task) {
     try {
       task.run();

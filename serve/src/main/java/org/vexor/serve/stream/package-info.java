@@ -1,8 +1,9 @@
 /// Streams a node's transactions and finality over gRPC, server-sent events and NATS.
 ///
-/// The stream thread joins shreds into batches, matches filters and serializes each update once.
-/// Sockets, compression, requests, the ledger, lookup tables and NATS have other threads, so that
-/// no consumer can delay it. See docs/streams.md.
+/// One thread, the stream thread, assembles shreds into entry batches, matches filters and
+/// serializes each update once. Socket I/O, compression, request parsing, ledger reads, lookup
+/// table fetches and NATS publishing run on other threads, so that no consumer can delay the stream
+/// thread. See docs/streams.md.
 @NullMarked
 package org.vexor.serve.stream;
 

@@ -7,8 +7,8 @@ import java.util.Properties;
 
 /// The version and the Git commit of this build.
 ///
-/// @param commit abbreviated, with `-dirty` if tracked files were modified; `unknown` for a build
-///   outside a Git repository
+/// @param commit the abbreviated commit hash, followed by `-dirty` if tracked files were modified;
+///   `unknown` for a build outside a Git repository
 public record BuildInfo(String version, String commit) {
   private static final String RESOURCE = "version.properties";
 

@@ -83,7 +83,7 @@ final class AggregatorTest {
         bodyHandler);
   }
 
-  /// Returns the first line of the event stream that matches.
+  /// Returns the first line of the event stream at `path` that satisfies `matches`.
   private String event(String path, Predicate<String> matches) throws Exception {
     try (Stream<String> events = get(path, "Bearer " + TOKEN, BodyHandlers.ofLines()).body()) {
       return events.filter(matches).findFirst().orElse("");

@@ -23,7 +23,7 @@ final class ConnectProxy implements AutoCloseable {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }
 
-  /// The request line that it received.
+  /// Waits for the client's request, and returns its request line.
   String request() throws Exception {
     return request.get(60, TimeUnit.SECONDS);
   }

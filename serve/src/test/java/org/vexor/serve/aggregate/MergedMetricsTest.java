@@ -20,7 +20,8 @@ final class MergedMetricsTest {
         new MergedMetrics().add("n", one).add("m \"q\"", one).text());
   }
 
-  /// Prometheus rejects the whole scrape, of all nodes, for one invalid line.
+  /// Invalid lines must be dropped, because a single one makes Prometheus reject the whole scrape,
+  /// with the metrics of all nodes.
   @Test
   void dropsInvalidLines() {
     String malformed =

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 
 final class HttpLimitsTest {
   private static final int MIB = 1 << 20;
+
+  /// The rest of a request after its path.
   private static final String END = " HTTP/1.1\r\nConnection: close\r\n\r\n";
 
   private final BlockingQueue<SocketClient> clients = new LinkedBlockingQueue<>();
@@ -54,7 +56,8 @@ final class HttpLimitsTest {
               });
   private int port;
 
-  /// A body of 1 MiB that is `whole` or `broken` at its end, or an `endless` one.
+  /// A response body of the given kind: `whole` ends normally after 1 MiB, `broken` throws after 1
+  /// MiB, and `endless` never ends.
   private InputStream body(String kind) {
     return new InputStream() {
       @Override
@@ -109,7 +112,7 @@ final class HttpLimitsTest {
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
   }
 
-  /// A client that reads only when the test does.
+  /// Opens a WebSocket on a raw socket, so that the client reads only when the test does.
   private Socket webSocket() throws IOException {
     Socket socket =
         connect(
@@ -222,6 +225,7 @@ final class HttpLimitsTest {
     stalled.send("x".repeat(19 * MIB));
     healthy.send("y".repeat(2 * MIB));
     assertEquals(stalled, next(disconnected));
+    // The WebSocket frame header of a message of this size has 10 bytes.
     assertEquals(10 + 2 * MIB, reader.getInputStream().readNBytes(10 + 2 * MIB).length);
     assertEquals(1, site.refusals().count(Refusals.Limit.TOTAL_BUFFER));
   }
@@ -231,6 +235,7 @@ final class HttpLimitsTest {
     start(limits(MIB, MIB, Duration.ofSeconds(2)));
     Socket socket = webSocket();
     for (int i = 0; i < 6; i++) {
+      // Read an empty ping frame, and respond with an empty, masked pong frame.
       assertArrayEquals(new byte[] {(byte) 0x89, 0}, socket.getInputStream().readNBytes(2));
       socket.getOutputStream().write(new byte[] {(byte) 0x8a, (byte) 0x80, 0, 0, 0, 0});
     }

@@ -16,6 +16,7 @@ final class HistoryTest {
           JsonNodeFactory.instance.objectNode().put("in", 7 * second),
           JsonNodeFactory.instance.missingNode());
     }
+    // The last 300 samples, 2 s apart, are those of the seconds 402 to 1,000.
     assertEquals(402, history.json().at("/time/0").asLong());
     assertEquals(7, history.json().at("/in/299").asLong());
     assertTrue(history.json().at("/repair/299").isNull());

@@ -36,7 +36,7 @@ final class PageFeedTest {
     @Override
     public void close() {}
 
-    /// The next event of a topic.
+    /// Waits for the next event of a topic, and discards the events of other topics.
     String next(String topic) throws InterruptedException {
       String event = "";
       while (event != null && !event.startsWith("event: " + topic + "\n")) {

@@ -17,12 +17,13 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
 
-/// A cluster at slot 40, with the statuses that the test sets.
+/// An [RpcSource] for a cluster at slot 40, whose transaction statuses and other results the test
+/// sets.
 final class FakeSource implements RpcSource {
   static final Hash BLOCKHASH = Hash.of(new byte[Hash.LENGTH]);
   static final Pubkey IDENTITY = Pubkey.fromBase58("9QzsJf7LPLj8GkXbYT3LFDKqsj2hHG7TA3xinJHu8epQ");
 
-  /// The end of the known leader schedule.
+  /// The first slot after the known leader schedule, which covers two epochs.
   static final long LAST_KNOWN = 2 * 432_000;
 
   final Map<Signature, TransactionStatus> seen = new ConcurrentHashMap<>();
@@ -72,7 +73,8 @@ final class FakeSource implements RpcSource {
   @Override
   public Optional<Runnable> subscribe(
       String method, JsonNode params, BiConsumer<String, JsonNode> listener) {
-    listener.accept("rootNotification", params); // before the client has its subscription id
+    // Notify at once, before the client has received its subscription ID.
+    listener.accept("rootNotification", params);
     return Optional.of(cancelledSubscriptions::incrementAndGet);
   }
 

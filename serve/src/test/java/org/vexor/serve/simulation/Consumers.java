@@ -9,7 +9,8 @@ import org.vexor.runtime.Service;
 import org.vexor.serve.stream.SimulatedStreams;
 import org.vexor.turbine.store.ChainEntry;
 
-/// A consumer of every output, and the faults between them and the node.
+/// The simulated consumers, one for each stream output. This class also injects the faults that
+/// affect them, such as disconnects, stalls and NATS outages.
 final class Consumers {
   private final ScriptedChain chain;
   private final FaultSchedule faults;
@@ -70,7 +71,7 @@ final class Consumers {
     streams.step(nowNs);
   }
 
-  /// Checks that every consumer has all blocks before a slot, or their gaps.
+  /// Asserts that every consumer has received each block before `slot`, or a gap in its place.
   void checkCaughtUp(long slot) throws IOException {
     clients.forEach(client -> client.checkCaughtUp(slot));
     broker.consume(nats);

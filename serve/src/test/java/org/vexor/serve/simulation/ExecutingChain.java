@@ -43,11 +43,15 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.shredder.ShredOutput;
 
-/// A chain whose leaders execute the transactions that reach them, with skipped slots and dead
-/// forks, and an RPC node's view of it at any slot.
+/// A simulated chain whose leaders execute the transactions that reach them, with skipped slots and
+/// dead forks. It also responds to requests as an RPC node would at any given slot.
 final class ExecutingChain {
+  /// The chain starts 30 slots before an epoch boundary, so that every run crosses one.
   static final long FIRST = 8_192 - 30;
+
+  /// The number of blocks for which a blockhash stays valid.
   static final int MAX_AGE = 150;
+
   static final Epochs EPOCHS = new Epochs(128, false);
   static final List<Keypair> LEADERS =
       List.of(ScriptedChain.key(1), ScriptedChain.key(2), ScriptedChain.key(3));
@@ -56,7 +60,9 @@ final class ExecutingChain {
   private static final JsonMapper JSON = new JsonMapper();
   private static final BlsSecretKey VOTER = BlsSecretKey.generate(new byte[32]);
 
-  /// @param errors the result of each transaction; an empty string for success
+  /// A block of the chain or of a dead fork.
+  ///
+  /// @param errors the execution error of each transaction; an empty string for success
   record Block(
       BlockRef ref,
       @Nullable Block parent,
@@ -85,7 +91,7 @@ final class ExecutingChain {
 
   final NavigableMap<Long, Block> blocks = new TreeMap<>();
 
-  /// The epoch of each leader schedule that was served.
+  /// The epoch of each leader schedule that [#call] has returned, in order.
   final List<Long> servedSchedules = new ArrayList<>();
 
   private final RandomGenerator random;
@@ -114,7 +120,9 @@ final class ExecutingChain {
     return LEADERS.get((int) (slot / 4 % LEADERS.size()));
   }
 
-  /// Executes the valid candidates. Whether one fails depends on the block, as for a swap.
+  /// Produces a block from the candidates that have a valid blockhash and are not in the chain yet.
+  /// Each fails at random, so that the same transaction can have different results on different
+  /// forks.
   Block produce(long slot, boolean isDead, Collection<Transaction> candidates) {
     List<Transaction> included = new ArrayList<>();
     Map<Signature, String> errors = new HashMap<>();
@@ -190,7 +198,7 @@ final class ExecutingChain {
         .orElse(blocks.firstEntry().getValue());
   }
 
-  /// Responds as an RPC node that has replayed the blocks up to `replayed`.
+  /// Responds as an RPC node that has replayed the blocks up to the slot `replayed`.
   JsonNode call(String method, JsonNode params, long replayed) throws RpcException {
     Block processed = newest(replayed, true);
     Block confirmed = newest(replayed - 2, false);

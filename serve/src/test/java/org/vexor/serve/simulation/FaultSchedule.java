@@ -6,36 +6,40 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// The faults of one seed, each over a range of slots. They end well before the chain does.
+/// The faults that one simulation run injects, each over a range of slots. They all end well before
+/// the chain does, so that the node can catch up.
 record FaultSchedule(List<Fault> faults) {
   enum Kind {
-    /// Turbine loses a third of its shreds, and the network a tenth of all packets.
+    /// The network loses a tenth of all packets, and turbine another third of its shreds.
     LOSS(40),
-    /// Turbine loses two thirds.
+    /// Turbine loses two thirds of its shreds.
     HEAVY_LOSS(20),
     TURBINE_OUTAGE(30),
     PARTITION(45),
     RPC_OUTAGE(45),
-    /// The node is killed, and restarted at the end.
+    /// The node is killed, and is restarted when the fault ends.
     CRASH(30),
-    /// Turbine delivers the losing block instead of the finalized one.
+    /// Where a slot has two blocks, turbine delivers only the one that will not be finalized.
     EQUIVOCATION(40),
-    /// Turbine delivers shreds of both the losing and the finalized block.
+    /// Where a slot has two blocks, turbine delivers the shreds of both.
     MIXED_EQUIVOCATION(40),
+    /// A leader sends a block long before its slot.
     PREMATURE_BLOCK(1),
-    /// Neither turbine nor any peer has the blocks.
+    /// Neither turbine nor repair can supply the blocks.
     WITHHELD(6),
-    /// The RPC node's accounts are 25 slots behind. This and the later kinds affect only consumers.
+    /// The RPC node's account data is 25 slots behind. This kind and all that follow it affect only
+    /// the stream consumers.
     RPC_LAG(45),
-    /// The stream thread stalls; at its maximum length, long enough to fill the ring buffer.
+    /// The thread that produces the streams stalls. The longest stall overflows that thread's queue
+    /// of shreds.
     STREAM_THREAD_STALL(48),
     STALLED_CLIENTS(45),
     SLOW_CLIENTS(45),
     DISCONNECTS(45),
     NATS_OUTAGE(45),
-    /// The server loses acknowledged messages.
+    /// The NATS server loses acknowledged messages.
     NATS_ROLLBACK(2),
-    /// Another node publishes the blocks that lose.
+    /// Another node publishes blocks to NATS that will not be finalized.
     NATS_RIVAL(48);
 
     private final int maxSlots;
@@ -47,6 +51,8 @@ record FaultSchedule(List<Fault> faults) {
 
   record Fault(Kind kind, long first, long last) {}
 
+  /// Picks random faults: two to six that affect the node, and two to six that affect its
+  /// consumers.
   static FaultSchedule draw(RandomGenerator random) {
     List<Fault> faults = new ArrayList<>();
     draw(random, EnumSet.range(Kind.LOSS, Kind.WITHHELD), faults);

@@ -32,14 +32,15 @@ import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.solana.Signature;
 import org.vexor.turbine.store.ChainEntry;
 
-/// A client of one of the gRPC streams, attached to its handler without a transport.
+/// A simulated client of one of the gRPC streams. It calls the stream's handler directly, without a
+/// transport.
 final class GrpcSubscriber implements Client {
   enum Kind {
-    /// Resumes with `from_slot`.
+    /// `Subscribe` at commitment `FINALIZED`; resumes with `from_slot` after a reconnect.
     FINALIZED,
-    /// At `PROCESSED`; resumes with `from_slot`.
+    /// `Subscribe` at commitment `PROCESSED`; resumes with `from_slot` after a reconnect.
     RESUMING,
-    /// At `PROCESSED`, from the moment it connects.
+    /// `Subscribe` at commitment `PROCESSED`; receives only what arrives while it is connected.
     LIVE,
     DESHRED,
     ENTRIES
@@ -241,7 +242,7 @@ final class GrpcSubscriber implements Client {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // only its name is read
+    @SuppressWarnings("unchecked") // only the method's name is read
     public MethodDescriptor<Supplier<?>, Encoded> getMethodDescriptor() {
       return (MethodDescriptor<Supplier<?>, Encoded>) method();
     }

@@ -17,8 +17,9 @@ import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The data that one consumer has received. Checks that at each finalized slot it has exactly the
-/// block's transactions that match its filter, and that every missing slot was reported as a gap.
+/// The data that one consumer has received. It checks that at each finalized slot the consumer has
+/// exactly those transactions of the block that match its filter, and that every missing slot was
+/// reported as a gap.
 final class Holdings {
   private final String name;
   private final ScriptedChain chain;
@@ -27,10 +28,14 @@ final class Holdings {
   private final Map<Long, List<Signature>> pending = new HashMap<>();
   private final Set<Long> gaps = new HashSet<>();
 
-  /// The lowest slot that is neither finalized nor, as far as it is known, in a gap.
+  /// The first slot that the consumer has neither received as finalized nor skipped.
   private long nextSlot = ScriptedChain.FIRST;
 
-  /// @param isFiltered whether the consumer selects [ScriptedChain#WATCHED]
+  /// Creates the record of one consumer.
+  ///
+  /// @param isFiltered whether the consumer receives only the transactions that use
+  ///   [ScriptedChain#WATCHED]
+  /// @param checkUnavoidable fails the test for a gap that the node could have avoided
   Holdings(
       String name,
       ScriptedChain chain,

@@ -45,22 +45,32 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.shredder.ShredOutput;
 
-/// The blocks that a simulated cluster produces, with skipped slots and equivocation, and its RPC
-/// responses. Immutable once built.
+/// The blocks that a simulated cluster produces, with skipped slots and equivocation, and the
+/// responses of its RPC node. Immutable once built.
 final class ScriptedChain {
   static final int SHRED_VERSION = 7;
+
+  /// The chain starts 30 slots before an epoch boundary, so that every run crosses one.
   static final long FIRST = 8_192 - 30;
+
   static final long LAST = FIRST + 110;
 
-  /// The account that filters select. Every lookup table has it.
+  /// The account that the subscribers' filters select. Every lookup table contains it.
   static final Pubkey WATCHED = key(4).publicKey();
 
   private static final int SLOTS_PER_TABLE = 4;
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// @param parentSlot the parent's slot; the slots between it and this block are skipped
-  /// @param watched the transactions that name or load [#WATCHED]
-  /// @param isReadable false if a transaction has an unknown version
+  /// A block with its shreds, and what consumers should receive for it.
+  ///
+  /// @param parentSlot the slot of the parent block; the slots between that one and this block's
+  ///   are skipped
+  /// @param lastEntry the hash of the block's last entry
+  /// @param lastRoot the Merkle root of the block's last FEC set
+  /// @param watched the transactions that list [#WATCHED] or load it from a lookup table
+  /// @param firstBatch the block's first entry batch, serialized
+  /// @param isReadable false if the block has a transaction of an unknown version, which the node
+  ///   cannot parse
   @SuppressWarnings("ArrayRecordComponent") // never modified or compared
   record Block(
       BlockRef ref,
@@ -127,7 +137,8 @@ final class ScriptedChain {
     return leaders.get((int) (slot / 4 % leaders.size()));
   }
 
-  /// The voter's BLS key, which differs in each epoch.
+  /// The BLS key of the only voting validator in the epoch of `slot`. Each epoch has a different
+  /// key.
   private BlsSecretKey voter(long slot) {
     return BlsSecretKey.generate(ByteBuffer.allocate(32).putLong(epochs.epoch(slot)).array());
   }
@@ -148,7 +159,8 @@ final class ScriptedChain {
             transaction(signature(slot, version, 1), 1, List.of(payer), List.of(lookup)),
             transaction(
                 signature(slot, version, 2),
-                // The signature count occupies the version byte, so 0x82 is an unknown version.
+                // The signature count is the message's first byte, where a value of 0x82 reads as
+                // the unknown version 2.
                 slot == unreadableSlot ? 0x82 : 1,
                 List.of(payer, WATCHED),
                 List.of()));
@@ -201,13 +213,15 @@ final class ScriptedChain {
             TransactionConfig.NONE));
   }
 
-  /// A lookup table, which is created just before the slots that use it.
+  /// The address of the lookup table with this number. The table comes into existence one slot
+  /// before the [#SLOTS_PER_TABLE] slots that use it.
   private static Pubkey table(long number) {
     return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(number).array());
   }
 
-  /// Answers `getMultipleAccounts` as a node at slot `now`.
+  /// Responds to `getMultipleAccounts` as an RPC node at the slot `currentSlot` would.
   JsonNode tables(JsonNode parameters, long now) {
+    // A lookup table account: 56 bytes of metadata, followed by the addresses.
     byte[] data =
         ByteBuffer.allocate(56 + Pubkey.LENGTH).put((byte) 1).put(56, WATCHED.bytes()).array();
     var result = JSON.createObjectNode();
@@ -245,7 +259,7 @@ final class ScriptedChain {
     return leaders;
   }
 
-  /// Answers as Agave 4.5 does when the cluster is at slot `now`.
+  /// Responds to an RPC request as Agave 4.5 does when the cluster is at the slot `currentSlot`.
   JsonNode call(String method, JsonNode parameters, long now) throws RpcException {
     long slot = parameters.path(0).asLong();
     if (epochs.epoch(slot) > epochs.epoch(now) + 1) {

@@ -61,9 +61,10 @@ import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TransactionSender;
 
-/// One seed: a node's [SendingService] sends transactions to an [ExecutingChain] with forks and
-/// skipped leaders, while its RPC node lags or is down and turbine fails. The retry loop is the
-/// real one; an attempt reaches its leader, or is lost, when it is queued.
+/// One run of the sending simulation, determined by a seed. A node's [SendingService] sends
+/// transactions to an [ExecutingChain] with forks and skipped leaders, while its RPC node lags or
+/// is down, or turbine fails. The retry logic is the real one, but there is no QUIC transport: each
+/// attempt reaches its leader, or is lost, at the moment it is queued.
 final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener {
   private static final long STEP_NS = 100_000_000;
   private static final int STEPS_PER_SLOT = 4;
@@ -91,7 +92,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private long steps;
   private long scheduled;
 
-  /// What goes wrong in the first part of each [#EPISODE_SLOTS] slots.
+  /// The fault that is active during a period of [#EPISODE_SLOTS] slots. The last ten slots of each
+  /// period are always healthy.
   private enum Episode {
     HEALTHY,
     RPC_LAG,
@@ -101,7 +103,9 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   private record Task(long atNs, long order, Runnable action) {}
 
-  /// @param isIgnored by all leaders, as if its fee were too low
+  /// A submitted transaction.
+  ///
+  /// @param isIgnored whether all leaders ignore the transaction, as if its fee were too low
   private record Submitted(
       Transaction transaction, long step, long lastValidHeight, boolean isIgnored) {}
 
@@ -112,7 +116,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     turbine = network.engine(ENGINE).open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
   }
 
-  /// Returns every step of every transaction, with its slot.
+  /// Runs the simulation, and returns a trace with a line for each state change of each
+  /// transaction.
   static List<String> run(long seed) throws Exception {
     var simulation = new SendingSimulation(seed);
     try {
@@ -211,7 +216,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     return inboxes.computeIfAbsent(leader, _ -> new LinkedHashMap<>());
   }
 
-  /// Uses a durable nonce, the newest blockhash, which may be of a dead fork, or an old one.
+  /// Submits a transaction that uses a durable nonce, an old blockhash, or the newest blockhash,
+  /// which may belong to a dead fork.
   private void submit() {
     var message = new MessageBuilder(PAYER);
     boolean usesNonce = random.nextInt(8) == 0;
@@ -277,7 +283,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     return error.isEmpty() ? Optional.empty() : Optional.of('"' + error + '"');
   }
 
-  /// A status at any commitment is the result of execution in the block that it names.
+  /// Checks that the transaction's cached status, at any commitment, has the execution result of
+  /// the block that the status refers to.
   private void checkStatus(Signature signature) {
     sending
         .transactions()

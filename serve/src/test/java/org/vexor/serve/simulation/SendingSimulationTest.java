@@ -7,7 +7,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Deterministic simulation of sending. `-Dvexor.seeds=FIRST-LAST` selects other seeds.
+/// Runs the deterministic simulation of transaction sending. `-Dvexor.seeds=FIRST-LAST` selects
+/// other seeds than the default ones.
 final class SendingSimulationTest {
   static LongStream seeds() {
     return System.getProperty("vexor.seeds") == null

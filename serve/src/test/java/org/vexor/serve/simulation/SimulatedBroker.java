@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.vexor.serve.stream.nats.Broker;
 
-/// A JetStream stream in memory. It outlives the node, and can be down, lose its newest messages,
-/// and receive the losing blocks of another publisher.
+/// An in-memory JetStream stream. It outlives node restarts, and can simulate an outage, the loss
+/// of its newest messages, and another publisher that sends blocks which will not be finalized.
 final class SimulatedBroker implements Broker {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -25,7 +25,8 @@ final class SimulatedBroker implements Broker {
     isConnected &= !down;
   }
 
-  /// A power failure. The stream up to its first `final` is on disk already.
+  /// Simulates a power failure that loses up to `messages` of the newest messages. Everything up to
+  /// the first `final` status counts as already on disk, and is kept.
   void rollBack(int messages) {
     isConnected = false;
     int synced = 0;
@@ -33,7 +34,7 @@ final class SimulatedBroker implements Broker {
     stream.subList(Math.max(synced, stream.size() - messages), stream.size()).clear();
   }
 
-  /// Another node publishes a batch of a block that loses.
+  /// Simulates another node that publishes a batch of a block which will not be finalized.
   void publishRival(ScriptedChain.Block loser) {
     long slot = loser.ref().slot();
     var _ =
@@ -99,7 +100,7 @@ final class SimulatedBroker implements Broker {
     isConnected = false;
   }
 
-  /// Reads the stream by the rules of docs/streams.md.
+  /// Reads the whole stream into `receivedData`, as a consumer that follows docs/streams.md would.
   void consume(Holdings holdings) throws IOException {
     Map<Long, String> replacements = new HashMap<>();
     for (Broker.Message message : stream) {

@@ -40,8 +40,9 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
-/// A cluster on an in-memory network and a simulated clock, and the host of the node under test.
-/// Its validators run the real gossip and repair server.
+/// A simulated cluster on an in-memory network with a simulated clock. It is also the
+/// [NodeEnvironment] of the node under test. Its validators run the real gossip and repair server
+/// code.
 final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   static final Endpoint ENTRYPOINT = Endpoint.loopback(8_000);
   static final Endpoint TVU = Endpoint.loopback(9_004);
@@ -108,7 +109,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     return ScriptedChain.FIRST + steps / STEPS_PER_SLOT;
   }
 
-  /// Requests that the validators have received.
+  /// The number of repair requests that the validators have received.
   long requests() {
     return repair.stream().mapToLong(RepairServer::asked).sum();
   }
@@ -117,7 +118,8 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     return faults.has(kind, slot());
   }
 
-  /// Advances the clock by one step.
+  /// Produces a block if a slot begins, lets the validators work, and advances the clock by one
+  /// step.
   void step() {
     if (steps % STEPS_PER_SLOT == 0) {
       double loss = has(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
@@ -171,10 +173,11 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     double loss =
         has(FaultSchedule.Kind.HEAVY_LOSS) ? 0.67 : has(FaultSchedule.Kind.LOSS) ? 0.37 : 0;
     for (byte[] shred : block.shreds()) {
+      // Send coding shreds only when there is loss, because FEC recovery dominates the run time.
       boolean isNeeded =
           loss > 0
               || shred.length
-                  == ShredLayout.DATA_SHRED_BYTES; // recovery dominates the cost of a seed
+                  == ShredLayout.DATA_SHRED_BYTES;
       if (isNeeded && !has(FaultSchedule.Kind.TURBINE_OUTAGE) && random.nextDouble() >= loss) {
         turbine.send(MemorySegment.ofArray(shred), 0, shred.length, TVU);
       }

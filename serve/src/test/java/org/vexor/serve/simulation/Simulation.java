@@ -35,14 +35,16 @@ import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.FinalityLog;
 import org.vexor.turbine.store.StoreContent;
 
-/// One seed: a [VexorNode] follows a [SimulatedCluster] through its faults, and the invariants are
-/// checked.
+/// One run of the simulation, determined by a seed. A [VexorNode] follows a [SimulatedCluster]
+/// through a schedule of faults, while this class checks what the node and its stream consumers
+/// deliver.
 final class Simulation implements NodeListener {
   private static final Map<Integer, ScriptedChain> CHAINS = new ConcurrentHashMap<>();
   private static final Keypair IDENTITY = ScriptedChain.key(9);
   private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
 
-  /// The last blocks may still wait for their lookup tables when the simulation ends.
+  /// The number of slots at the end of the chain that consumers need not have received, because
+  /// those blocks may still be waiting for their lookup tables.
   private static final int TABLE_DELAY_SLOTS = 8;
 
   private final ScriptedChain chain;
@@ -68,7 +70,8 @@ final class Simulation implements NodeListener {
     consumers = new Consumers(chain, faults, random.split(), this::checkUnavoidable);
   }
 
-  /// Returns everything that the node reported, with its time.
+  /// Runs the simulation, and returns a trace of everything that the node reported, with
+  /// timestamps.
   static List<String> run(long seed, Path directory) throws Exception {
     var simulation = new Simulation(seed, directory);
     try (var _ = simulation.cluster) {
@@ -186,8 +189,8 @@ final class Simulation implements NodeListener {
     addTrace("requests " + cluster.requests());
   }
 
-  /// Checks that a gap has only unreadable blocks, withheld blocks, and blocks whose certificates
-  /// were in withheld ones.
+  /// Checks that a gap was unavoidable. Each of its blocks must be unreadable, or withheld by the
+  /// cluster, or have its finality certificate in a withheld block.
   private void checkUnavoidable(ChainEntry.Gap gap) {
     for (long slot : chain.blocks.subMap(gap.firstSlot(), gap.lastSlot() + 1).keySet()) {
       assertTrue(
@@ -201,7 +204,8 @@ final class Simulation implements NodeListener {
 
   private void advance(ChainEntry entry) {
     addTrace(entry.toString());
-    if (!isResuming || entry.firstSlot() > nextSlot) { // a crash may repeat the last entries
+    // After a crash the node may repeat its last entries, but it must never skip one.
+    if (!isResuming || entry.firstSlot() > nextSlot) {
       assertEquals(nextSlot, entry.firstSlot(), "out of order");
     }
     isResuming = false;

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Deterministic simulation of a node and its consumers. `-Dvexor.seeds=FIRST-LAST,…` selects other
-/// seeds.
+/// Runs the deterministic simulation of a node and its stream consumers.
+/// `-Dvexor.seeds=FIRST-LAST,…` selects other seeds than the default ones.
 final class SimulationTest {
   static LongStream seeds() {
     return Stream.of(System.getProperty("vexor.seeds", "1-16").split(",", -1))
@@ -30,6 +30,7 @@ final class SimulationTest {
 
   @Test
   void aDeadForkInAnOutageDoesNotHideOlderBlocks(@TempDir Path directory) throws Exception {
+    // The faults of seed 917 produce the situation that the test's name describes.
     Simulation.run(917, directory);
   }
 

@@ -18,7 +18,7 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.turbine.source.ShredSource;
 
-/// Reception from a multicast group.
+/// Tests that [UdpFeed] receives from a multicast group.
 @RequiresRoot
 final class UdpFeedTest {
   private static final long TIMEOUT_NS = 60_000_000_000L;

@@ -32,8 +32,8 @@ import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.nats.NatsCredentials;
 
-/// The NATS output with a real server, where one is installed (Debian's nats-server). The
-/// simulation covers more faults.
+/// Tests the NATS output against a real server. The tests are skipped unless nats-server is
+/// installed. The simulation tests cover more kinds of fault.
 final class NatsTest {
   private static final String ADMIN = "admin:secret@";
 
@@ -123,7 +123,8 @@ final class NatsTest {
       }
       Thread.sleep(50);
     } catch (IOException | io.nats.client.JetStreamApiException | InterruptedException e) {
-      return e.toString(); // the server or the stream is not there yet
+      // The server or the stream does not exist yet; the callers poll again.
+      return e.toString();
     }
     return String.join(" ", words);
   }

@@ -30,7 +30,8 @@ import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Slow subscribers, a stalled stream thread and compression, over real connections.
+/// Tests the streams with slow subscribers, a stalled stream thread and compression, over real
+/// connections.
 final class OverloadTest {
   private static final ChainEntry.Gap GAP =
       new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE);
@@ -45,7 +46,8 @@ final class OverloadTest {
         usesLedger);
   }
 
-  /// Long filter names make each transaction 4 KB, so that a few blocks exceed every buffer.
+  /// A request with `filters` transaction filters that have long names. With 32 filters each update
+  /// is 4 KB, so that a few blocks exceed every buffer.
   private static SubscribeRequest.Builder bulky(int filters) {
     var request = SubscribeRequest.newBuilder();
     for (int i = 0; i < filters; i++) {
@@ -58,7 +60,8 @@ final class OverloadTest {
     return request;
   }
 
-  /// A call that reads nothing until `resume` completes.
+  /// Starts a call that reads nothing until `resume` completes, and returns a future for its final
+  /// status.
   private static CompletableFuture<Status> stalled(
       StreamRig rig,
       SubscribeRequest.Builder request,
@@ -111,7 +114,8 @@ final class OverloadTest {
       }
       await(() -> rig.metric("subscribers") == 0);
       resume.complete(null);
-      // The status arrives only if it had left before the reset.
+      // The client receives RESOURCE_EXHAUSTED only if the server sent that status before it reset
+      // the stream.
       assertTrue(
           Set.of(Status.Code.RESOURCE_EXHAUSTED, Status.Code.CANCELLED)
               .contains(end.join().getCode()));

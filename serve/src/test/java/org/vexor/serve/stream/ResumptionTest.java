@@ -33,7 +33,9 @@ import org.vexor.proto.SubscribeRequestPing;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Commitments, `from_slot`, `Last-Event-ID` and gaps.
+/// Tests how subscribers resume a stream: commitment levels, `from_slot`, `Last-Event-ID` and gaps.
+/// Traces list a transaction as `SLOT/INDEX`, a finalized slot as `F` and its number, and a dead
+/// slot as `D` and its number.
 final class ResumptionTest {
   private static final ChainEntry.Gap GAP =
       new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE);

@@ -27,9 +27,10 @@ import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.sse.SseFeed;
 import org.vexor.serve.stream.table.KnownTables;
 
-/// The outputs of a node without threads or sockets. The caller runs them step by step.
+/// A node's stream outputs without threads or sockets, for simulations. The caller runs them step
+/// by step.
 public final class SimulatedStreams implements Service {
-  /// So small that every consumer that pauses falls back to the ledger.
+  /// Buffers so small that every consumer that pauses must catch up from the ledger.
   private static final StreamBuffers BUFFERS = new StreamBuffers(2 << 10, 1, 1 << 20);
 
   private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(Feed.TICK_MS);
@@ -104,14 +105,15 @@ public final class SimulatedStreams implements Service {
     }
   }
 
-  /// Runs an action that waits for the stream thread, as a gRPC request does.
+  /// Runs an action that waits for a task on the stream thread, as a gRPC request does. During the
+  /// action, tasks run as soon as they are submitted, so that it does not deadlock.
   public void blocking(Runnable action) {
     runsAtOnce = true;
     action.run();
     runsAtOnce = false;
   }
 
-  /// Lets every thread do what is due.
+  /// Runs the work that is due at `nowNs` and that the outputs' threads would normally do.
   public void step(long nowNs) throws IOException, InterruptedException {
     NatsFeed nats = outputs().nats.orElseThrow();
     if (nowNs >= nextFetchNs) {

@@ -56,7 +56,8 @@ import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Streams with a ledger, an assembler that feeds them, and clients.
+/// A test fixture with running [Streams], a ledger, a block assembler that feeds both, and gRPC and
+/// HTTP clients.
 final class StreamRig implements AutoCloseable {
   static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -179,7 +180,7 @@ final class StreamRig implements AutoCloseable {
     finalized(block.link());
   }
 
-  /// All transactions, slots and block metas.
+  /// A request for all transactions, slot statuses and block metas.
   static SubscribeRequest.Builder all() {
     return SubscribeRequest.newBuilder()
         .putTransactions("t", SubscribeRequestFilterTransactions.getDefaultInstance())
@@ -205,7 +206,7 @@ final class StreamRig implements AutoCloseable {
             .build());
   }
 
-  /// Returns when the call is subscribed, has an update, or has ended.
+  /// Starts a call, and waits until it is subscribed, has received an update, or has ended.
   <Q, R> Call<R> call(GrpcClient via, MethodDescriptor<Q, R> method, Q request) {
     long before = metric("subscribers");
     BlockingQueue<R> updates = new LinkedBlockingQueue<>();
@@ -249,7 +250,8 @@ final class StreamRig implements AutoCloseable {
             && update.getSlot().getStatus() == status;
   }
 
-  /// `slot/index` of each transaction, with `F` for finalized and `D` for dead slots.
+  /// Summarizes updates as text: `SLOT/INDEX` for a transaction, `F` and the slot for a finalized
+  /// slot, and `D` and the slot for a dead slot.
   static String trace(Collection<SubscribeUpdate> updates) {
     List<String> words = new ArrayList<>();
     for (SubscribeUpdate update : updates) {

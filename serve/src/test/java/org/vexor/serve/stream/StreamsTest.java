@@ -44,7 +44,8 @@ import org.vexor.testkit.Fixtures;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 
-/// Live delivery.
+/// Tests the live delivery of blocks on all stream outputs. Traces list a transaction as
+/// `SLOT/INDEX`, and a finalized slot as `F` and its number.
 final class StreamsTest {
   @TempDir private Path directory;
 
@@ -152,7 +153,8 @@ final class StreamsTest {
     }
   }
 
-  /// Both the bank id and `SLOT_DEAD` must identify the void transactions.
+  /// Returns the signatures of the transactions of the finalized block. It checks that filtering by
+  /// bank ID and discarding everything before the last `SLOT_DEAD` give the same transactions.
   private static List<String> ofFinalizedBank(StreamRig.Call<SubscribeUpdate> call)
       throws Exception {
     var updates = call.until(status(10, SLOT_FINALIZED));

@@ -30,19 +30,24 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The data shreds of a block, with one batch for each list of transactions.
+/// A block for tests, as data shreds, with one entry batch for each list of transactions.
 ///
-/// @param signatures of the transactions that are not void, in order
+/// @param link the block's entry in the finalized chain
+/// @param signatures the signatures of the transactions in order, without those that an
+///   `UpdateParent` marker retracts
 public record TestBlock(ChainEntry.Block link, List<byte[]> shreds, List<String> signatures) {
   static final int SHRED_VERSION = 7;
   static final Keypair PAYER = Keypair.fromSeed(new byte[32]);
 
-  /// Two batches of one transfer.
+  /// A block with two batches of one transfer each.
   public static TestBlock of(long slot, long parent) {
     return of(slot, parent, List.of(), transfers(2 * slot, 2 * slot + 1));
   }
 
-  /// @param voided batches before an `UpdateParent`
+  /// A block with the given batches.
+  ///
+  /// @param voided batches that come first and are retracted by an `UpdateParent` marker; empty for
+  ///   a block without that marker
   static TestBlock of(
       long slot, long parent, List<List<Transaction>> voided, List<List<Transaction>> batches) {
     List<byte[]> shreds = new ArrayList<>();
@@ -96,6 +101,7 @@ public record TestBlock(ChainEntry.Block link, List<byte[]> shreds, List<String>
         Collections.nCopies(batches, Collections.nCopies(transactions, transfer)));
   }
 
+  /// One batch for each amount, with a single transfer of that amount to `key(amount)`.
   static List<List<Transaction>> transfers(long... amounts) {
     return Arrays.stream(amounts)
         .mapToObj(

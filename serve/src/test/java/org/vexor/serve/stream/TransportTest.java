@@ -53,7 +53,8 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.testkit.rpc.StubRpc;
 
-/// TLS, tokens, limits, health, reflection and the unary methods.
+/// Tests the stream ports: TLS, token authentication, limits, health checks, reflection and the
+/// unary gRPC methods.
 final class TransportTest {
   private static final String TOKEN = "0123456789abcdef";
 

@@ -14,13 +14,13 @@ import org.vexor.packet.Endpoint;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.solana.Pubkey;
 
-/// The result of `getClusterNodes`: this node first, then its gossip peers. Thread-safe.
+/// Supplies the result of `getClusterNodes`: this node first, then its gossip peers. Thread-safe.
 ///
-/// @param identity of this node
+/// @param identity this node's identity
 /// @param own this node's advertised addresses
-/// @param version of this program
-/// @param shredVersion of the cluster
-/// @param others the current gossip contacts
+/// @param version this program's version
+/// @param shredVersion the cluster's shred version
+/// @param others supplies the current gossip contacts
 public record GossipNodes(
     Pubkey identity,
     Map<SocketKey, Endpoint> own,

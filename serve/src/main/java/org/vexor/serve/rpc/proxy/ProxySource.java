@@ -39,14 +39,15 @@ import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Answers JSON-RPC from a running node and its upstream RPC node. Execution results come only from
-/// upstream; the node's own blocks provide earlier slots and `receivedSignature` notifications.
-/// Thread-safe.
+/// The [RpcSource] of the JSON-RPC proxy, backed by a running node and its upstream RPC node.
+/// Execution results come only from upstream. The blocks that the node receives itself let it
+/// report new slots sooner than upstream, and send `receivedSignature` notifications. Thread-safe.
 final class ProxySource implements RpcSource, AutoCloseable {
   /// The lifetime of a blockhash in slots: 150 blocks, plus a tenth for skipped slots.
   private static final long BLOCKHASH_LIFE_SLOTS = 165;
 
-  /// After this many slots without a new complete block, the slot comes from upstream.
+  /// If the node completes no new block for this many slot durations, the current slot is fetched
+  /// from the upstream node instead.
   private static final long BLOCK_TIMEOUT_SLOTS = 6;
 
   private static final System.Logger LOG = System.getLogger(ProxySource.class.getName());
@@ -102,6 +103,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
         });
   }
 
+  /// Whether the node has completed a block within the last [#BLOCK_TIMEOUT_SLOTS] slots.
   private boolean hasOwnBlocks() {
     OwnBlock newest = newestBlock;
     long nowNs = nowNs();
@@ -133,7 +135,8 @@ final class ProxySource implements RpcSource, AutoCloseable {
         pollSlots(all.get(), nowNs);
       }
     } catch (IOException e) {
-      // Repeated in the next slot. getHealth and the status report an upstream outage.
+      // The poll is repeated in the next slot. getHealth and the node's status already report an
+      // upstream outage.
       LOG.log(System.Logger.Level.DEBUG, "cannot poll for subscriptions: {0}", e.getMessage());
     }
     return 0;
@@ -284,8 +287,8 @@ final class ProxySource implements RpcSource, AutoCloseable {
   public List<Pubkey> leaders(long firstSlot, int count) {
     SlotLeaders schedule = node.leaders().orElseThrow();
     byte[] key = new byte[Pubkey.LENGTH];
-    Map<Pubkey, Pubkey> distinct =
-        new HashMap<>(); // Equal keys share one object, since an epoch has 432,000 slots.
+    // Equal keys share one object to save memory, since an epoch has 432,000 slots.
+    Map<Pubkey, Pubkey> distinct = new HashMap<>();
     List<Pubkey> leaders = new ArrayList<>();
     for (long slot = firstSlot; slot < firstSlot + count && schedule.leader(slot, key); slot++) {
       leaders.add(distinct.computeIfAbsent(Pubkey.of(key), leader -> leader));

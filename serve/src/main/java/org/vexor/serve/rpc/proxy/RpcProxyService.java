@@ -28,7 +28,9 @@ public final class RpcProxyService implements Service {
     this(address, version, SendingService.overQuic(routes));
   }
 
-  /// @param sending prepared, started and closed with this service
+  /// Creates the service.
+  ///
+  /// @param sending the transaction sender, which this service prepares, starts and closes
   RpcProxyService(InetSocketAddress address, String version, SendingService sending) {
     this.address = address;
     this.version = version;
@@ -70,17 +72,17 @@ public final class RpcProxyService implements Service {
                 .formatted(at, at.withPort(at.port() + (address.getPort() == 0 ? 0 : 1))));
   }
 
-  /// The history of sent transactions; empty before the start.
+  /// The history of sent transactions; empty until the service has started.
   public Optional<TransactionHistory> transactions() {
     return server.map(_ -> sending.transactions().history());
   }
 
-  /// The counters of refused requests; empty before the start.
+  /// The counters of refused requests; empty until the service has started.
   public Optional<Refusals> refusals() {
     return server.map(RpcServer::refusals);
   }
 
-  /// The bound address; empty before the start.
+  /// The bound address; empty until the service has started.
   Optional<InetSocketAddress> address() {
     return server.map(RpcServer::address);
   }

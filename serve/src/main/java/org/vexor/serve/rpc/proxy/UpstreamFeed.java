@@ -36,10 +36,11 @@ final class UpstreamFeed implements AutoCloseable {
   private static final long MIN_BACKOFF_MS = 500;
   private static final long MAX_BACKOFF_MS = 30_000;
 
-  /// RPC nodes close idle connections.
+  /// The ping interval. Pings are needed because RPC nodes close idle connections.
   private static final long PING_SECONDS = 20;
 
-  /// An account has up to 10 MiB, and a third more in base64.
+  /// The maximum length of a message. It must fit an account, which has up to 10 MiB of data and
+  /// grows by a third in base64.
   private static final int MAX_MESSAGE_CHARS = 32 << 20;
 
   private final RpcUrl url;
@@ -58,7 +59,7 @@ final class UpstreamFeed implements AutoCloseable {
   private long ids;
   private long backoffMs = MIN_BACKOFF_MS;
 
-  /// Connects on the first subscription.
+  /// Creates a feed, which connects when the first subscription is made.
   UpstreamFeed(RpcUrl url) {
     this.url = url;
     http = Connector.SYSTEM.httpClient(url.webSocket().getScheme().equals("wss"), CONNECT_TIMEOUT);
@@ -66,8 +67,8 @@ final class UpstreamFeed implements AutoCloseable {
 
   /// Subscribes, and waits for the upstream node's confirmation.
   ///
-  /// @return cancels the subscription
-  /// @throws RpcException if the node refuses it or does not respond
+  /// @return a task that cancels the subscription
+  /// @throws RpcException if the node refuses the subscription or does not respond
   Runnable subscribe(String method, JsonNode parameters, BiConsumer<String, JsonNode> listener)
       throws RpcException {
     var topic = new Topic(method, parameters.toString());
@@ -125,9 +126,10 @@ final class UpstreamFeed implements AutoCloseable {
   }
 
   private void requestSubscription(UpstreamSubscription subscription) {
+    // Without a connection, all subscriptions are requested once it is established.
     if (connection == null) {
       connect();
-      return; // requested once connected
+      return;
     }
     ObjectNode request = request(subscription.topic.method());
     try {

@@ -17,7 +17,8 @@ final class UpstreamSubscription {
   final CompletableFuture<Void> confirmed = new CompletableFuture<>();
   final List<BiConsumer<String, JsonNode>> listeners = new CopyOnWriteArrayList<>();
 
-  /// The upstream subscription id; negative while not subscribed. Guarded by the [UpstreamFeed].
+  /// The subscription's ID at the upstream node; negative while not subscribed. Guarded by the lock
+  /// of the [UpstreamFeed].
   long upstreamId = -1;
 
   UpstreamSubscription(Topic topic) {

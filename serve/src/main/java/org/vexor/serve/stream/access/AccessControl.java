@@ -19,12 +19,13 @@ import org.vexor.base.text.UserFile;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ComponentStatus;
 
-/// Authenticates clients and accounts for their subscriptions. Thread-safe.
+/// Authenticates stream clients by token, and enforces the limits on their subscriptions, filters
+/// and filter accounts. Thread-safe.
 public final class AccessControl {
   /// An authenticated client. Tokens with the same name share their usage.
   public record Client(String name, String tokenDigest, StreamLimits limits) {}
 
-  /// The subscriptions of the node or of one token name.
+  /// The resource usage and disconnect counts of the whole node, or of the tokens with one name.
   private static final class Usage {
     final Set<Permit> permits = new HashSet<>();
     final long[] disconnects = new long[Disconnect.values().length];
@@ -54,12 +55,14 @@ public final class AccessControl {
   private final AtomicLong refused = new AtomicLong();
   private volatile Map<String, Client> clients = Map.of();
 
-  /// @param file the tokens; empty to disable authentication
+  /// Reads the token file.
+  ///
+  /// @param file the token file; empty to disable authentication
   public AccessControl(Optional<Path> file, StreamLimits limits) throws IOException {
     this.file = file;
     this.limits = limits;
     reload();
-    // Fails only at start-up: on a reload, an empty file revokes the last token.
+    // A file without tokens is an error only at start-up. On a reload, it revokes all tokens.
     if (file.isPresent() && clients.isEmpty()) {
       throw new IOException(
           "--stream-tokens " + file.get() + " has no tokens: add a line 'NAME TOKEN'");
@@ -93,7 +96,8 @@ public final class AccessControl {
 
   /// Admits one subscription.
   ///
-  /// @throws StatusRuntimeException `RESOURCE_EXHAUSTED` at a limit
+  /// @throws StatusRuntimeException with `RESOURCE_EXHAUSTED` if the subscriber limit of the node
+  ///   or of the token is reached
   public synchronized Permit admit(Client client) {
     Usage usage = byName.computeIfAbsent(client.name(), _ -> new Usage());
     check(
@@ -109,6 +113,7 @@ public final class AccessControl {
     return permit;
   }
 
+  /// Throws an exception with `status` if the node's or the client's usage exceeds its limit.
   private void check(
       String what,
       long ofNode,
@@ -129,7 +134,7 @@ public final class AccessControl {
     throw status.withDescription("too many " + what + ": " + exceeded).asRuntimeException();
   }
 
-  /// Adds the counters to a status row.
+  /// Adds the node's usage and refusal counters to `metrics`.
   public synchronized void report(Map<String, Number> metrics) {
     total.report(metrics);
     metrics.put(
@@ -141,7 +146,7 @@ public final class AccessControl {
     metrics.put("limit_refusals", refused.get());
   }
 
-  /// A status row for each token name that has subscribed.
+  /// The status of each token name that has subscribed; empty without authentication.
   public synchronized List<ComponentStatus> status() {
     List<ComponentStatus> rows = new ArrayList<>();
     byName.forEach(
@@ -206,13 +211,13 @@ public final class AccessControl {
       return file.isPresent() && !clients.containsKey(client.tokenDigest());
     }
 
-    /// Sets the subscription's current values for the metrics.
+    /// Records the subscription's current lag and queue size, for the metrics.
     public void sample(long lagSlots, long queuedBytes) {
       this.lagSlots = lagSlots;
       this.queuedBytes = queuedBytes;
     }
 
-    /// Counts that the node ended the subscription.
+    /// Records that the node ended the subscription, and why.
     @SuppressWarnings("EnumOrdinal") // an index that is never stored
     public void disconnected(Disconnect reason) {
       synchronized (AccessControl.this) {

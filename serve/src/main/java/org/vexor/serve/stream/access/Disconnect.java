@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /// Why the node ended a subscription.
 public enum Disconnect {
-  /// The subscriber's next events were no longer available.
+  /// The subscriber fell so far behind that its next events were no longer available.
   LAGGED,
   /// The client read nothing for two minutes.
   STALLED,
-  /// It had the longest queue when the memory budget of all calls was exceeded.
+  /// The subscriber had the longest queue when the memory budget of all queues was exceeded.
   MEMORY,
   /// Blocks were missing, and the protocol has no message for that.
   GAP,
@@ -19,7 +19,7 @@ public enum Disconnect {
   REVOKED,
   SHUTDOWN;
 
-  /// The name of its counter.
+  /// The name of the metric that counts disconnects for this reason.
   String counterName() {
     return "disconnects_" + name().toLowerCase(Locale.ROOT);
   }

@@ -1,10 +1,10 @@
 package org.vexor.serve.stream.access;
 
-/// Limits of the node or of one token.
+/// The stream subscription limits of the node or of one token.
 ///
-/// @param subscribers concurrent subscriptions
-/// @param filters filters in one request
-/// @param accounts accounts in the filters of all subscriptions together
+/// @param subscribers the maximum number of concurrent subscriptions
+/// @param filters the maximum number of filters in one request
+/// @param accounts the maximum number of accounts in the filters of all subscriptions together
 public record StreamLimits(int subscribers, int filters, int accounts) {
   public static final int DEFAULT_SUBSCRIBERS = 256;
   public static final int DEFAULT_FILTERS = 10_000;

@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.base.text.TextLine;
 
-/// Parses lines of `NAME TOKEN [subscribers=N] [filters=N] [accounts=N]`. Errors never quote the
-/// file.
+/// Parses the stream token file, whose lines have the form `NAME TOKEN [subscribers=N] [filters=N]
+/// [accounts=N]`. Error messages never quote the file, because it holds secrets.
 final class TokenFile {
   private static final Pattern LIMIT =
       Pattern.compile("(subscribers|filters|accounts)=([0-9]{1,9})");
@@ -48,7 +48,8 @@ final class TokenFile {
     return clients;
   }
 
-  /// Lookups use the digest, so that their timing reveals nothing about a token.
+  /// The SHA-256 digest of a token, in hex. Clients are looked up by digest, so that the timing of
+  /// a lookup reveals nothing about a token.
   static String digest(String token) {
     return com.google.common.hash.Hashing.sha256()
         .hashString(token, StandardCharsets.UTF_8)

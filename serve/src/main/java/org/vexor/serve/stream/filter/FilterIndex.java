@@ -21,10 +21,12 @@ import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Finds the filters that a transaction may match, with one hash lookup per account.
+/// Finds the filters that a transaction may match, with one hash lookup per account. A value of
+/// type `T` holds one filter.
 ///
-/// Thread-safe. Readers take no lock and the table is never resized, so that a large request does
-/// not pause the stream. A link holds only a hash: 24 bytes, a quarter of a map entry with its key.
+/// Thread-safe. Readers take no lock and the table is never resized, so that adding a large
+/// subscription does not pause the stream. An entry of the table stores the hash of its key instead
+/// of the key, and so takes 24 bytes, a quarter of what a map entry and its key would take.
 public final class FilterIndex<T> {
   private static final int BUCKET_BITS = 20;
   private static final VarHandle INT =
@@ -42,10 +44,11 @@ public final class FilterIndex<T> {
     }
   }
 
-  /// Random, so that clients cannot choose colliding keys.
+  /// The multipliers of the hash function. They are random, so that clients cannot choose colliding
+  /// keys.
   private final long[] factors = new SecureRandom().longs(Pubkey.LENGTH / Integer.BYTES).toArray();
 
-  /// Allocated with the first filter.
+  /// The hash table; null until the first filter is added.
   private volatile @Nullable AtomicReferenceArray<@Nullable Link<T>> buckets;
 
   /// Adds the values whose filters can be indexed, and ignores the others.
@@ -75,8 +78,9 @@ public final class FilterIndex<T> {
     return () -> IntStream.of(used).forEach(bucket -> unlink(bucket, members));
   }
 
-  /// The key hashes under which a filter is indexed; every matching transaction has one of them.
-  /// Prefers the keys that the fewest filters share, such as a wallet rather than a program.
+  /// The key hashes under which a filter is indexed; every matching transaction has at least one of
+  /// these keys. Given a choice, it prefers the keys that the fewest filters share, such as a
+  /// wallet rather than a program.
   private IntStream anchors(TransactionFilter filter, Map<Integer, Integer> uses) {
     if (filter.signature.isPresent()) {
       return IntStream.of(hash(filter.signature.get().bytes(), 0));
@@ -114,7 +118,8 @@ public final class FilterIndex<T> {
     }
   }
 
-  /// Visits every indexed filter that matches, possibly more than once, and some that do not.
+  /// Passes to `visitor` every indexed value whose filter matches the transaction, possibly more
+  /// than once. It may also pass values whose filters do not match.
   public void candidates(
       TransactionView transaction, TransactionAccounts accounts, Consumer<T> visitor) {
     if (transaction.signatureCount() > 0) {

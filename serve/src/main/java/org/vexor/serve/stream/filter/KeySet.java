@@ -5,10 +5,12 @@ import java.util.List;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Pubkey;
 
-/// An immutable set of accounts, packed and sorted: 32 bytes each.
+/// An immutable set of account addresses, stored in one sorted array with 32 bytes for each.
 final class KeySet {
   private final byte[] keys;
 
+  /// Creates a set from base58 addresses.
+  ///
   /// @throws IllegalArgumentException if a key is not valid base58
   KeySet(List<String> base58) {
     List<Pubkey> sorted = base58.stream().map(Pubkey::fromBase58).sorted().distinct().toList();
@@ -26,7 +28,7 @@ final class KeySet {
     return keys;
   }
 
-  /// The position of a key; negative if it is absent.
+  /// The index of the key that starts at `offset` in `source`; negative if it is not in this set.
   int indexOf(byte[] source, int offset) {
     int low = 0;
     int high = size() - 1;

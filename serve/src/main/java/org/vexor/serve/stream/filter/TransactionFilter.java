@@ -6,7 +6,8 @@ import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Yellowstone's transaction filter: every given condition must hold. Immutable.
+/// A transaction filter of the Yellowstone gRPC protocol. A transaction matches if it meets every
+/// condition that is given. Immutable.
 public final class TransactionFilter {
   private final Optional<Boolean> vote;
   private final KeySet exclude;
@@ -14,6 +15,13 @@ public final class TransactionFilter {
   final KeySet required;
   final Optional<Signature> signature;
 
+  /// Creates a filter.
+  ///
+  /// @param vote true for votes only, false for non-votes only, and empty for both
+  /// @param include accounts of which the transaction must use at least one, unless the list is
+  ///   empty
+  /// @param exclude accounts that the transaction must not use
+  /// @param required accounts that the transaction must all use
   /// @throws IllegalArgumentException if an account or the signature is not valid base58
   public TransactionFilter(
       Optional<Boolean> vote,
@@ -28,17 +36,19 @@ public final class TransactionFilter {
     this.signature = signature.map(Signature::fromBase58);
   }
 
-  /// The number of accounts that it names.
+  /// The number of accounts that this filter lists.
   public int accounts() {
     return include.size() + exclude.size() + required.size();
   }
 
-  /// Whether a [FilterIndex] can find it. Other filters have to be tried on every transaction.
+  /// Whether a [FilterIndex] can index this filter. Other filters have to be tested against every
+  /// transaction.
   public boolean isIndexed() {
     return include.size() > 0 || required.size() > 0 || signature.isPresent();
   }
 
-  /// Whether further accounts could undo a match.
+  /// Whether this filter excludes any account. If so, a match is not certain until all accounts of
+  /// the transaction are known.
   public boolean excludes() {
     return exclude.size() > 0;
   }

@@ -17,7 +17,9 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.EntryBatchReader;
 
-/// Renders events as the updates of `Subscribe`.
+/// Converts stream events to the updates of Yellowstone's `Subscribe` call, and adds each update to
+/// the outboxes of the subscribers whose filters select it. A bank ID tells apart several versions
+/// of the block of one slot.
 final class BlockUpdates {
   private static final int MAX_BLOCKHASHES = 1_024;
 
@@ -126,7 +128,8 @@ final class BlockUpdates {
     }
   }
 
-  /// Alpenglow reaches both commitments in one step.
+  /// Sends both `SLOT_CONFIRMED` and `SLOT_FINALIZED`, because under Alpenglow a block reaches both
+  /// commitment levels in one step.
   private static void finalized(List<Subscriber> audience, StreamEvent.Finalized block) {
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
       sendAfterTransactions(audience, ofBank(block.slot(), block.bankId(), block.parent(), status));
@@ -142,7 +145,9 @@ final class BlockUpdates {
         () -> update().setSlot(Updates.slot(slot, status).setBankId(bankId).setDeadError(reason)));
   }
 
-  /// @param parent negative if it is unknown
+  /// A slot status update with a bank ID.
+  ///
+  /// @param parent the parent slot; negative if it is unknown
   private static SubscribeUpdateSlot.Builder ofBank(
       long slot, long bankId, long parent, SlotStatus status) {
     SubscribeUpdateSlot.Builder update = Updates.slot(slot, status).setBankId(bankId);
@@ -174,7 +179,8 @@ final class BlockUpdates {
         audience, status.getSlot(), status.getStatus(), () -> update().setSlot(status));
   }
 
-  /// Sends an update that must follow the block's transactions.
+  /// Sends an update that must follow the block's transactions, some of which may still be waiting
+  /// for their lookup tables.
   private static void sendAfterTransactions(
       List<Subscriber> audience,
       long slot,

@@ -15,7 +15,8 @@ import org.vexor.serve.stream.grpc.Subscription;
 import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// `SubscribeDeshred`: each batch as soon as it is complete, even before an earlier one.
+/// Serves Yellowstone's `SubscribeDeshred` call. The transactions of each entry batch are sent as
+/// soon as the batch is complete, even before those of an earlier batch.
 final class DeshredFeed extends SubscriberFeed {
   DeshredFeed(History history) {
     var writer = new TransactionWriter();
@@ -135,7 +136,8 @@ final class DeshredFeed extends SubscriberFeed {
     audience.forEach(subscriber -> subscriber.send(status.getStatus(), body));
   }
 
-  /// Sends a status that must follow the block's transactions.
+  /// Sends a status that must follow the block's transactions, some of which may still be waiting
+  /// for their lookup tables.
   private void sendAfterTransactions(List<Subscriber> audience, long slot, SlotStatus status) {
     Encoded.Body body = slotUpdate(Updates.slot(slot, status));
     for (Subscriber subscriber : audience) {

@@ -19,7 +19,8 @@ import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.serve.stream.filter.TransactionFilter;
 
-/// The validated filters of a request. Effectively immutable.
+/// The validated filters of a Yellowstone `Subscribe` or `SubscribeDeshred` request. Effectively
+/// immutable.
 final class Filters {
   /// The kinds of update besides transactions and slots.
   enum Topic {
@@ -32,18 +33,21 @@ final class Filters {
 
   static final Filters NONE = new Filters();
 
-  /// The maximum number of filters of each kind that has no index, and so costs time or bytes on
-  /// every update.
+  /// The maximum number of filters of each kind that cannot be indexed. Each such filter costs time
+  /// or bytes on every update.
   private static final int MAX_UNINDEXED = 32;
 
-  /// The name of a filter that the TypeScript client 7 and the Rust client 13 add. They hold back
-  /// the replay of an interrupted block until its meta arrives, but first drop updates that have
-  /// only this name, and so lose the block. An update without names gets through.
+  /// The name of a filter that the Yellowstone TypeScript client (version 7) and Rust client
+  /// (version 13) add for reconnecting. These clients hold back a replayed block until its block
+  /// meta arrives. However, they first discard any update that matches only this filter, and would
+  /// thus lose the block. Such a block meta is therefore sent without filter names, which the
+  /// clients accept.
   private static final String RECONNECT_FILTER = "__autoreconnect";
 
   private static final int MAX_NAME_LENGTH = 128;
 
-  /// Longer than any base58 key or signature; errors quote the text.
+  /// The maximum length of an account or signature in a filter. It is longer than any valid one,
+  /// and bounds the error messages that quote the text.
   private static final int MAX_KEY_LENGTH = 100;
 
   final Map<String, TransactionFilter> transactions = new LinkedHashMap<>();
@@ -53,7 +57,9 @@ final class Filters {
 
   private Filters() {}
 
-  /// @throws StatusRuntimeException if the request is invalid or cannot be honoured
+  /// Validates a `Subscribe` request and returns its filters.
+  ///
+  /// @throws StatusRuntimeException if the request is invalid or not supported
   static Filters of(SubscribeRequest request) {
     requireKnownFields(request);
     failIfUnsupported(request.getAccountsCount() > 0, "accounts filters require a validator");
@@ -88,7 +94,9 @@ final class Filters {
     return filters.checkTransactions();
   }
 
-  /// @throws StatusRuntimeException if the request is invalid or cannot be honoured
+  /// Validates a `SubscribeDeshred` request and returns its filters.
+  ///
+  /// @throws StatusRuntimeException if the request is invalid or not supported
   static Filters of(SubscribeDeshredRequest request) {
     requireKnownFields(request);
     var filters = new Filters();
@@ -142,6 +150,8 @@ final class Filters {
     }
   }
 
+  /// Adds the slot filters.
+  ///
   /// @param commitment `UNRECOGNIZED` if the call has no commitment level
   private void slots(Map<String, SubscribeRequestFilterSlots> filters, CommitmentLevel commitment) {
     checkUnindexed("slots", filters);
@@ -164,6 +174,7 @@ final class Filters {
     };
   }
 
+  /// Records the names of the filters that satisfy `accepts` as the ones that select `topic`.
   private <F> void select(Enum<?> topic, Map<String, F> filters, Predicate<F> accepts) {
     List<String> selected =
         filters.entrySet().stream()
@@ -175,6 +186,7 @@ final class Filters {
     }
   }
 
+  /// Validates the names and fields of filters, and adds them to the filter count.
   private void check(Map<String, ? extends Message> filters) {
     count += filters.size();
     filters.forEach(
@@ -229,7 +241,8 @@ final class Filters {
     return names.get(topic);
   }
 
-  /// Whether the client's application sees `SLOT_DEAD`.
+  /// Whether the client's application has a slot filter of its own, and so learns of a gap through
+  /// `SLOT_DEAD`.
   boolean reportsGaps() {
     return reportsGaps;
   }

@@ -18,7 +18,9 @@ import org.vexor.serve.stream.grpc.Subscription;
 import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// `Subscribe`: blocks in order, live at `PROCESSED` and from the finalized chain otherwise.
+/// Serves Yellowstone's `Subscribe` call, which sends the contents of each block in order. At
+/// commitment `PROCESSED` it sends blocks as they arrive; at higher commitments it sends only the
+/// finalized chain.
 final class GeyserFeed extends SubscriberFeed {
   private static final System.Logger LOG = System.getLogger(GeyserFeed.class.getName());
 
@@ -66,7 +68,8 @@ final class GeyserFeed extends SubscriberFeed {
     }
   }
 
-  /// Ends the calls that wait for the next finalized block. Stored blocks can still be replayed.
+  /// Ends the calls that are waiting for the next finalized block, because finality cannot be
+  /// verified. Calls that are still replaying stored blocks continue.
   private void endFinalizedCalls(String reason) {
     for (Subscriber subscriber : subscribers) {
       if (subscriber.isFinalizedOnly
@@ -109,7 +112,8 @@ final class GeyserFeed extends SubscriberFeed {
       Runnable install = prepare(next);
       return () -> {
         install.run();
-        // Clients repeat their whole request in a ping, including from_slot.
+        // Start or reposition the subscription. A `from_slot` in a ping is ignored, because clients
+        // repeat their whole request in each ping.
         if (subscribers.add(this)
             || (request.hasFromSlot() && !request.hasPing())
             || finalizedOnly != isFinalizedOnly) {

@@ -14,7 +14,10 @@ public final class GeyserService {
   private final DeshredFeed deshred;
   private final UnaryCalls unary;
 
-  /// @param withMeta whether transactions of `Subscribe` carry a placeholder `meta`
+  /// Creates the service.
+  ///
+  /// @param withMeta whether the transactions that `Subscribe` sends carry a placeholder `meta`
+  ///   field
   public GeyserService(
       History history, FinalitySource finality, Optional<ClusterRpc> rpc, boolean withMeta) {
     // Created first, so that this more latency-sensitive feed gets each event first.
@@ -28,7 +31,7 @@ public final class GeyserService {
     return calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshred::open);
   }
 
-  /// Call every [Feed#TICK_MS] on the stream thread.
+  /// Advances timeouts and retries. Call it every [Feed#TICK_MS] on the stream thread.
   public void tick() {
     geyser.tick();
     deshred.tick();
@@ -39,7 +42,7 @@ public final class GeyserService {
     return geyser.subscribers.size() + deshred.subscribers.size();
   }
 
-  /// Adds the counters to a status row. Thread-safe.
+  /// Adds this service's counters to `metrics`. Thread-safe.
   public void report(Map<String, Number> metrics) {
     metrics.put("out_of_range_calls", geyser.outOfRange.get());
     metrics.put(

@@ -1,4 +1,5 @@
 package org.vexor.serve.stream.geyser;
 
-/// The block and the shreds of a batch.
+/// Locates a batch of entries: its slot, the version of that slot's block (`bankId`), and the
+/// indexes of its first and last shred.
 record Position(long slot, long bankId, int firstShred, int lastShred) {}

@@ -4,7 +4,9 @@ import java.util.Arrays;
 
 /// Writes the fields of one protobuf message. Not thread-safe.
 final class ProtoWriter {
+  /// The protobuf wire type of integers; [#BYTES] is that of length-delimited fields.
   private static final int VARINT = 0;
+
   private static final int BYTES = 2;
   private static final int MAX_VARINT_BYTES = 10;
 
@@ -35,7 +37,7 @@ final class ProtoWriter {
 
   /// Starts a nested message, which holds the fields that follow.
   ///
-  /// @return the argument for [#end]
+  /// @return the offset of the nested message's contents, to pass to [#end]
   int begin(int field) {
     varint((long) field << 3 | BYTES);
     return length;

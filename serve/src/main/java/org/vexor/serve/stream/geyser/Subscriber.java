@@ -15,7 +15,11 @@ import org.vexor.serve.stream.filter.TransactionFilter;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 
-/// One call of `Subscribe` or `SubscribeDeshred`.
+/// The state of one Yellowstone `Subscribe` or `SubscribeDeshred` call. Its requests are parsed and
+/// indexed on a gRPC worker thread, and its updates are produced on the stream thread.
+///
+/// A transaction is deferred while the subscriber needs an address lookup table that is not known
+/// yet. Updates that must follow a deferred transaction are held until it has been sent.
 class Subscriber {
   /// A named transaction filter of one request.
   static final class Route {
@@ -24,7 +28,8 @@ class Subscriber {
     final TransactionFilter filter;
     final byte[] name;
 
-    /// The sequence number of the last transaction that was tried.
+    /// The router's sequence number of the last transaction that was tested against this filter, so
+    /// that none is tested twice.
     long tried;
 
     Route(Subscriber subscriber, Filters request, String name, TransactionFilter filter) {
@@ -35,19 +40,19 @@ class Subscriber {
     }
   }
 
-  /// An action that waits for the deferred transactions up to a slot.
+  /// An action that is held until no transaction of `slot` or an earlier slot is deferred.
   ///
-  /// @param isRetractable whether a retraction of the slot cancels it
+  /// @param isRetractable whether a retraction of the slot cancels the action
   private record Held(long slot, boolean isRetractable, Runnable action) {}
 
   final Outbox outbox;
 
-  // Confined to the worker thread.
+  // The next three fields are confined to the worker thread.
   private final AccessControl.Permit permit;
   private final FilterIndex<Route> index;
   private final ArrayDeque<Runnable> removals = new ArrayDeque<>();
 
-  // Confined to the stream thread.
+  // All remaining fields are confined to the stream thread.
   Filters filters = Filters.NONE;
   List<Route> unindexed = List.of();
 
@@ -62,15 +67,17 @@ class Subscriber {
 
   boolean isFinalizedOnly;
 
-  /// Whether a gap waits for the deferred transactions.
+  /// Whether delivery is paused because the report of a gap is waiting for deferred transactions.
   boolean isPaused;
 
-  /// Scratch space of the [TransactionRouter].
+  /// The filters that match the transaction that the [TransactionRouter] is processing.
   final List<Route> matches = new ArrayList<>();
 
+  /// Whether this subscriber is a recipient of the batch that the [TransactionRouter] is
+  /// processing.
   boolean isAddressed;
 
-  /// The sequence numbers of its transactions that wait for lookup tables, by slot.
+  /// The sequence numbers of this subscriber's deferred transactions, by slot.
   private final NavigableMap<Long, Set<Long>> deferred = new TreeMap<>();
 
   private final ArrayDeque<Held> held = new ArrayDeque<>();
@@ -81,9 +88,10 @@ class Subscriber {
     this.index = index;
   }
 
-  /// Indexes new filters beside the current ones, on the worker thread.
+  /// Adds the filters of a new request to the index, where the current ones remain for now. Called
+  /// on the worker thread.
   ///
-  /// @return the task that switches to them
+  /// @return the task that switches to the new filters on the stream thread
   final Runnable prepare(Filters next) {
     permit.resize(next.count(), next.accounts());
     List<Route> routes = new ArrayList<>();
@@ -98,7 +106,8 @@ class Subscriber {
     };
   }
 
-  /// Removes all but the last `keep` requests from the index, on the worker thread.
+  /// Removes the filters of all but the last `keep` requests from the index. Called on the worker
+  /// thread.
   final void unindex(int keep) {
     while (removals.size() > keep) {
       removals.remove().run();
@@ -129,14 +138,16 @@ class Subscriber {
     return !deferred.isEmpty();
   }
 
-  /// Runs an action once no transaction up to a slot is deferred. Clients take a block's meta and
-  /// statuses to mean that they have all of it. Later slots do not delay it, since a block that a
-  /// leader sent early may wait for long.
+  /// Runs an action once no transaction of `slot` or an earlier slot is deferred. This is needed
+  /// because clients take a block's meta and statuses to mean that they have all its transactions.
+  /// Deferred transactions of later slots do not delay the action, since a block that its leader
+  /// sent early may wait a long time for its tables.
   final void afterTransactions(long slot, boolean isRetractable, Runnable action) {
     held.add(new Held(slot, isRetractable, action));
     release();
   }
 
+  /// Runs the held actions that no longer wait for a deferred transaction.
   final void release() {
     long blocked = deferred.isEmpty() ? Long.MAX_VALUE : deferred.firstKey();
     for (int left = held.size(); left > 0; left--) {
@@ -149,6 +160,7 @@ class Subscriber {
     }
   }
 
+  /// Discards the retractable held actions of a slot that has been retracted.
   final void dropHeld(long slot) {
     held.removeIf(each -> each.isRetractable() && each.slot() == slot);
   }

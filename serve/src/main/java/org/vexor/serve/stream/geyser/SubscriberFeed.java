@@ -16,10 +16,14 @@ import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// What `Subscribe` and `SubscribeDeshred` have in common: filters, flow control and gaps.
+/// The base class of the feeds for Yellowstone's `Subscribe` and `SubscribeDeshred` calls. It
+/// implements filtering, flow control and the reporting of gaps.
 abstract class SubscriberFeed implements Output<Subscriber> {
   final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
+
+  /// The number of calls that were ended with `OUT_OF_RANGE` because of a gap.
   final AtomicLong outOfRange = new AtomicLong();
+
   final FilterIndex<Subscriber.Route> index = new FilterIndex<>();
   final History history;
   final TransactionRouter router;
@@ -69,7 +73,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     }
   }
 
-  /// Ends a call that promises a stream without gaps, or that cannot see `SLOT_DEAD`.
+  /// Ends the call after a gap if the call promises a stream without gaps, or if it has no slot
+  /// filter through which `SLOT_DEAD` could report the gap.
   private void endUnlessReported(Subscriber subscriber, StreamEvent.Gap event) {
     ChainEntry.Gap gap = event.gap();
     if (subscriber.isGapless && event.isInOrder()) {
@@ -84,8 +89,9 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     }
   }
 
-  /// Delivery to a subscriber pauses while it cannot defer more transactions, and while later data
-  /// must not overtake the deferred ones.
+  /// Whether the subscriber can take another event. A subscriber with deferred transactions, which
+  /// wait for lookup tables, cannot if the router is unable to defer more, or if it receives
+  /// finalized blocks, which must stay in order.
   @Override
   public final boolean hasRoom(Subscriber subscriber) {
     return !subscriber.isPaused
@@ -115,7 +121,8 @@ abstract class SubscriberFeed implements Output<Subscriber> {
     feed.start(subscriber);
   }
 
-  /// The task that removes a call that has ended.
+  /// Removes the filters of an ended call from the index, and returns the task that removes the
+  /// call from this feed on the stream thread.
   final Runnable remove(Subscriber subscriber) {
     subscriber.unindex(0);
     return () -> {

@@ -18,11 +18,14 @@ import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Sends transactions to the subscribers whose filters match, serializing each once. A transaction
-/// with an unknown lookup table is deferred for those whose result may depend on the table. If the
-/// table does not arrive in time, their calls end.
+/// Sends each transaction to the subscribers whose filters match it, and serializes it only once.
+/// If a transaction uses an address lookup table that is not known yet, it is deferred for the
+/// subscribers whose match or update may depend on that table. If the table does not arrive in
+/// time, the calls of those subscribers are ended.
 final class TransactionRouter {
-  /// How updates include the addresses loaded from lookup tables, regardless of filtering.
+  /// Whether updates include the addresses that a transaction loads from lookup tables: never, only
+  /// if the tables are already known, or after waiting for the tables. This does not affect
+  /// filtering.
   enum LoadedAddresses {
     OMITTED,
     IF_KNOWN,
@@ -46,8 +49,8 @@ final class TransactionRouter {
   private static final int TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
   private static final int RETRY_TICKS = 500 / Feed.TICK_MS;
 
-  /// About 20 MB of version 0 transactions. At this limit, delivery pauses for subscribers with
-  /// deferred transactions.
+  /// The maximum number of deferred transactions, about 20 MB. At this limit, delivery pauses for
+  /// the subscribers that have deferred transactions.
   private static final int MAX_DEFERRED = 16_384;
 
   final AtomicLong deferredCount = new AtomicLong();
@@ -90,6 +93,7 @@ final class TransactionRouter {
     return deferred.size() >= MAX_DEFERRED;
   }
 
+  /// Sends or defers each transaction of a batch.
   void route(List<Subscriber> audience, StreamEvent.Batch batch) {
     var position =
         new Position(batch.slot(), batch.bankId(), batch.firstShred(), batch.lastShred());
@@ -188,7 +192,8 @@ final class TransactionRouter {
     }
   }
 
-  /// Whether the missing accounts cannot change what the subscriber needs.
+  /// Whether the accounts that are still unresolved can change neither which of the subscriber's
+  /// filters match nor the update that it receives.
   private boolean isDecided(Subscriber subscriber) {
     int certain = 0;
     for (Subscriber.Route route : subscriber.matches) {
@@ -198,7 +203,8 @@ final class TransactionRouter {
         && (loaded != LoadedAddresses.AWAITED || subscriber.matches.isEmpty());
   }
 
-  /// Sends the deferred transactions that are resolved, and ends the calls of those that timed out.
+  /// Sends the deferred transactions whose lookup tables have arrived, and ends the calls that have
+  /// waited too long for a table.
   void tick() {
     long current = tables.revision();
     if (++ticks % RETRY_TICKS == 0 || current != revision) {
@@ -212,6 +218,7 @@ final class TransactionRouter {
     }
   }
 
+  /// Tries to send a deferred transaction, and returns whether it can be removed from the queue.
   private boolean retry(Deferred pending) {
     pending
         .audience()
@@ -244,8 +251,8 @@ final class TransactionRouter {
     return true;
   }
 
-  /// Drops the deferred transactions of a slot before `beforeShred`, and the slot's retractable
-  /// held updates.
+  /// Drops a slot's deferred transactions from the shreds before `beforeShred`, and the retractable
+  /// updates that were held back to follow the slot's transactions.
   void retract(List<Subscriber> audience, long slot, int beforeShred) {
     for (Deferred pending : deferred) {
       if (pending.position().slot() == slot && pending.position().firstShred() < beforeShred) {

@@ -26,12 +26,14 @@ import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.LookupCursor;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Serializes transaction updates straight from the wire bytes, without the dozens of objects that
-/// generated builders need. The `filters` field is left to the caller. Not thread-safe.
+/// Serializes Yellowstone transaction updates directly from a transaction's wire bytes, which
+/// avoids the dozens of objects that the generated protobuf builders would allocate. The caller
+/// adds the `filters` field. Not thread-safe.
 final class TransactionWriter {
   private static final int PRIORITY_FEE_BITS = 0b11;
 
-  /// The fields of config bits 2 to 4 (SIMD-0385).
+  /// The protobuf field numbers of the values that bits 2 to 4 of a version 1 transaction's config
+  /// mask select (SIMD-0385).
   private static final int[] LIMIT_FIELDS = {
     TransactionConfig.COMPUTE_UNIT_LIMIT_FIELD_NUMBER,
     TransactionConfig.LOADED_ACCOUNTS_DATA_SIZE_LIMIT_FIELD_NUMBER,
@@ -45,7 +47,7 @@ final class TransactionWriter {
   private final InstructionCursor instructions = new InstructionCursor();
   private final LookupCursor lookups = new LookupCursor();
 
-  /// A `SubscribeUpdate`.
+  /// Serializes a `SubscribeUpdate` with the transaction.
   byte[] update(
       Position position,
       int index,
@@ -74,7 +76,7 @@ final class TransactionWriter {
     return finish(SubscribeUpdate.CREATED_AT_FIELD_NUMBER);
   }
 
-  /// A `SubscribeUpdateDeshred`.
+  /// Serializes a `SubscribeUpdateDeshred` with the transaction.
   byte[] deshred(Position position, TransactionView view, TransactionAccounts accounts) {
     int update = out.clear().begin(SubscribeUpdateDeshred.DESHRED_TRANSACTION_FIELD_NUMBER);
     int info = out.begin(SubscribeUpdateDeshredTransaction.TRANSACTION_FIELD_NUMBER);
@@ -119,7 +121,8 @@ final class TransactionWriter {
     }
   }
 
-  /// The fields that both kinds of transaction info have in common.
+  /// Writes the fields that `SubscribeUpdateTransactionInfo` and
+  /// `SubscribeUpdateDeshredTransactionInfo` have in common.
   private void info(TransactionView view) {
     if (view.signatureCount() > 0) {
       out.bytes(
@@ -204,7 +207,8 @@ final class TransactionWriter {
     out.end(config);
   }
 
-  /// The config values follow the account keys, one word for each bit of the mask.
+  /// Reads the 32-bit config value that `bit` of the config mask selects. The values follow the
+  /// account keys, one for each set bit.
   private static long word(TransactionView view, int bit) {
     int first = view.accountOffset(0) + view.accountCount() * Pubkey.LENGTH;
     int before = Integer.bitCount(view.configMask() & ((1 << bit) - 1));

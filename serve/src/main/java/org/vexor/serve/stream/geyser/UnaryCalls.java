@@ -36,16 +36,18 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// The unary methods. They run on virtual threads and may block.
+/// Implements the unary (single request, single response) methods of Yellowstone's `geyser.Geyser`
+/// service. They run on virtual threads and may block.
 final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   private static final int MAX_RPC_CALLS = 8;
   private static final int QUEUE_TIMEOUT_SECONDS = 5;
   private static final int MAX_CACHED = 1_024;
 
-  /// One slot, in case the node receives no shreds.
+  /// Cached responses expire after about one slot, even if the node receives no shreds and its
+  /// newest slot does not advance.
   private static final Duration MAX_AGE = Duration.ofMillis(400);
 
-  /// A request, and the newest slot when it was made.
+  /// The cache key: a request, and the newest slot when it was made.
   private record Key(Message request, long slot) {}
 
   private interface Query<T> {
@@ -57,7 +59,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   private final Optional<ClusterRpc> rpc;
   private final Semaphore rpcCalls = new Semaphore(MAX_RPC_CALLS, true);
 
-  /// Equal requests within a slot share one RPC call.
+  /// The cached responses, so that equal requests within a slot share one RPC call.
   private final Cache<Key, Message> responses =
       CacheBuilder.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(MAX_AGE).build();
 

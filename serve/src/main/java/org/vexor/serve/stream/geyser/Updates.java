@@ -20,11 +20,13 @@ import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlsAggregate;
 import org.vexor.solana.entry.FinalCertificate;
 
-/// Builds the updates other than transactions.
+/// Builds the Yellowstone updates other than transactions: slot statuses, block meta and block
+/// footers.
 final class Updates {
   private Updates() {}
 
-  /// Clients of earlier releases parse the shred index out of this text.
+  /// The `dead_error` text for a block whose leader has switched to another parent. Do not change
+  /// it: clients of earlier releases parse the shred index out of this text.
   static String parentUpdated(int firstShred) {
     return "the leader switched to another parent: discard the transactions before shred %d"
         .formatted(firstShred);
@@ -35,7 +37,8 @@ final class Updates {
     return Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()).build();
   }
 
-  /// The serialized `filters` field, which both kinds of update have in common.
+  /// Serializes the `filters` field, which has the same number in `SubscribeUpdate` and
+  /// `SubscribeUpdateDeshred`.
   static byte[] names(Collection<String> names) {
     return SubscribeUpdate.newBuilder().addAllFilters(names).build().toByteArray();
   }

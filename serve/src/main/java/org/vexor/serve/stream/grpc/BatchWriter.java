@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Sends several messages of a call in one transport buffer.
+/// Sends several messages of a gRPC call in one transport buffer.
 ///
 /// `ServerCall.sendMessage` allocates, queues and flushes a buffer for each message, which costs
-/// more than producing a transaction update, and it compresses for each call separately. This class
-/// frames the messages itself, and passes them to grpc-java's stream through three of its
-/// internals. If those change, it warns and uses `sendMessage`.
+/// more than producing a transaction update. It also compresses a message separately for each call.
+/// This class therefore frames the messages itself, and passes them to the call's stream through
+/// reflective access to grpc-java internals. If those internals are not found, it logs a warning
+/// and falls back to `sendMessage`.
 final class BatchWriter {
   private static final System.Logger LOG = System.getLogger(BatchWriter.class.getName());
 
-  /// The compression flag and the length.
+  /// The size of the gRPC message prefix: a one-byte compression flag and a four-byte length.
   private static final int PREFIX_BYTES = 5;
 
   private record Internals(
@@ -55,7 +56,7 @@ final class BatchWriter {
     }
   }
 
-  /// `(frame, endOfStream, flush, numMessages)`
+  /// The type of `AbstractServerStream.deliverFrame(frame, endOfStream, flush, numMessages)`.
   private static MethodType deliverType(Class<?> frame) {
     return MethodType.methodType(void.class, frame, boolean.class, boolean.class, int.class);
   }
@@ -64,9 +65,10 @@ final class BatchWriter {
     return INTERNALS != null;
   }
 
-  /// Not thread-safe for one call, like `sendMessage`.
+  /// Sends messages on a call. As with `sendMessage`, only one thread at a time may send on the
+  /// same call.
   ///
-  /// @param compressor of the call's encoding; empty to send uncompressed messages
+  /// @param compressor the compressor for the call's encoding; empty to send uncompressed messages
   static void send(
       ServerCall<?, Encoded> call, List<Encoded> messages, Optional<MessageCompressor> compressor) {
     if (INTERNALS == null || !INTERNALS.callType().isInstance(call)) {

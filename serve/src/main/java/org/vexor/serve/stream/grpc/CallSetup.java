@@ -12,12 +12,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.vexor.serve.stream.access.AccessControl;
 
-/// Authenticates a call and selects the compression of its responses.
+/// A gRPC interceptor that authenticates a call and selects the compression of its responses.
+///
+/// @param compression whether responses may be compressed
 public record CallSetup(AccessControl access, boolean compression) implements ServerInterceptor {
   static final Context.Key<AccessControl.Client> CLIENT = Context.key("client");
   static final Context.Key<Optional<String>> RESPONSE_ENCODING = Context.key("encoding");
 
-  /// Resets the call's HTTP/2 stream.
+  /// The context key of a task that resets the call's HTTP/2 stream.
   static final Context.Key<Runnable> RESET = Context.keyWithDefault("reset", () -> {});
 
   private static final Metadata.Key<String> TOKEN = header("x-token");
@@ -45,8 +47,9 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
         next);
   }
 
-  /// Selects gzip only if the request itself uses it: most libraries advertise gzip by default, and
-  /// it costs far more CPU than producing the message. Otherwise selects zstd, if accepted.
+  /// Selects the response encoding. It is gzip only if the request itself uses gzip, because most
+  /// libraries advertise gzip by default and it costs far more CPU than producing the message.
+  /// Otherwise it is zstd if the client accepts that, or else none.
   private static Optional<String> encoding(Metadata headers) {
     if ("gzip".equals(headers.get(ENCODING))) {
       return Optional.of("gzip");
@@ -55,7 +58,9 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
         .filter(String.valueOf(headers.get(ACCEPT_ENCODING))::contains);
   }
 
-  /// Provides [#RESET]. grpc-java resets a stream only when a parent of its context times out.
+  /// Puts the [#RESET] task into each call's context. grpc-java resets a stream only when a parent
+  /// of the call's context times out, so the task cancels a parent context with a timeout
+  /// exception.
   static final class Resets extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {

@@ -10,9 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// The thread that writes the calls with compression. gRPC flags each message as compressed or not,
-/// so compression is skipped while the thread is behind: it takes at most one core, and no call
-/// falls behind because of it. Thread-safe, except for the compressors.
+/// Runs the writes of all compressed gRPC calls on one thread, so that compression uses at most one
+/// core. gRPC flags each message as compressed or not, so while that thread is behind, messages are
+/// sent uncompressed and no call falls behind. Thread-safe; the compressors are confined to the
+/// compression thread.
 public final class Compression implements AutoCloseable {
   private static final long MAX_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -22,8 +23,9 @@ public final class Compression implements AutoCloseable {
   private final Map<String, MessageCompressor> compressors = new HashMap<>();
   private final AtomicLong skipped = new AtomicLong();
 
-  /// Runs a write with the encoding's compressor, or without one if it had to wait too long. Each
-  /// call has at most one write queued.
+  /// Runs `write` on the compression thread, and passes it the compressor for `encoding`. If the
+  /// write has been queued for longer than [#MAX_DELAY_NS], it gets no compressor. Each call has at
+  /// most one write queued.
   void execute(String encoding, Consumer<Optional<MessageCompressor>> write) {
     long queuedNs = System.nanoTime();
     try {
@@ -33,7 +35,8 @@ public final class Compression implements AutoCloseable {
             skipped.addAndGet(isLate ? 1 : 0);
             write.accept(isLate ? Optional.empty() : Optional.of(compressor(encoding)));
           });
-    } catch (RejectedExecutionException _) { // closed
+    } catch (RejectedExecutionException _) {
+      // The executor has been shut down, so write uncompressed on this thread.
       write.accept(Optional.empty());
     }
   }
@@ -47,7 +50,7 @@ public final class Compression implements AutoCloseable {
                 : new MessageCompressor.Gzip());
   }
 
-  /// Writes that were sent uncompressed because the thread was behind.
+  /// The number of writes that were sent uncompressed because the thread was behind.
   public long skipped() {
     return skipped.get();
   }

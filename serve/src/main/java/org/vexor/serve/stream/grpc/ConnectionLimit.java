@@ -7,7 +7,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Closes accepted connections beyond a limit, which grpc-java lacks.
+/// A handler for the listening channel that closes new connections while the connection limit is
+/// reached. grpc-java has no such limit of its own.
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private final int limit;
   private final AtomicInteger open = new AtomicInteger();
@@ -28,7 +29,8 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     var connection = (Channel) accepted;
     if (open.get() >= limit) {
       refused.incrementAndGet();
-      connection.unsafe().closeForcibly(); // it has no event loop yet
+      // A normal close needs an event loop, which the connection does not have yet.
+      connection.unsafe().closeForcibly();
       return;
     }
     open.incrementAndGet();

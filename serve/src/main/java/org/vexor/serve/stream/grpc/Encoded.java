@@ -8,10 +8,10 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A serialized protobuf message in two parts, so that subscribers share the body and differ only
-/// in their filter names.
+/// A serialized protobuf message in two parts, so that many subscribers can share the body while
+/// each has its own filter names.
 ///
-/// @param head never modified
+/// @param head the subscriber's serialized filter names, or no bytes; never modified
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Encoded(byte[] head, Body body) {
   private static final byte[] EMPTY = {};
@@ -29,17 +29,18 @@ public record Encoded(byte[] head, Body body) {
         }
       };
 
-  /// The shared part.
+  /// The part of a message that subscribers share.
   public static final class Body {
     final byte[] bytes;
 
-    /// The queues that hold it. Its memory counts once towards the [QueueBudget].
+    /// The number of queued messages that refer to this body. The body counts only once towards the
+    /// [QueueBudget].
     final AtomicInteger references = new AtomicInteger();
 
-    /// The latest compressed form; confined to the compression thread.
+    /// The cached result of the latest compression; confined to the compression thread.
     MessageCompressor.@Nullable Result compressed;
 
-    /// The array is not copied.
+    /// Wraps `bytes` without copying it.
     public Body(byte[] bytes) {
       this.bytes = bytes;
     }

@@ -38,7 +38,7 @@ public final class GrpcClient implements AutoCloseable {
   private static final int WINDOW_BYTES = 8 << 20;
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
-  /// The shortest interval that servers permit by default.
+  /// The keepalive interval: the shortest that gRPC servers permit by default.
   private static final int KEEPALIVE_MINUTES = 5;
 
   private final EventLoopGroup thread;
@@ -49,8 +49,10 @@ public final class GrpcClient implements AutoCloseable {
     this(server, InsecureChannelCredentials.create(), Optional.empty());
   }
 
-  /// @param server its name is resolved when the channel connects
-  /// @param token sent as `x-token`
+  /// Creates a channel.
+  ///
+  /// @param server the server's address, whose host name is resolved when the channel connects
+  /// @param token sent in the `x-token` header of each call
   public GrpcClient(
       InetSocketAddress server, ChannelCredentials credentials, Optional<String> token) {
     var target = new Target(server.getHostString(), server.getPort(), Target.Kind.STREAM);
@@ -75,7 +77,8 @@ public final class GrpcClient implements AutoCloseable {
             .build();
   }
 
-  /// The [Connector]'s route, or null for a direct one. gRPC calls it on a thread that may block.
+  /// The HTTP proxy that [Connector#SYSTEM] selects for the target, or null to connect directly.
+  /// gRPC calls this on a thread that may block.
   private static @Nullable ProxiedSocketAddress proxied(Target target) throws IOException {
     Optional<HttpProxy> route = Connector.SYSTEM.route(target);
     if (route.isEmpty()) {
@@ -100,7 +103,7 @@ public final class GrpcClient implements AutoCloseable {
     return builder.build();
   }
 
-  /// Adds a header to calls.
+  /// Returns an interceptor that adds a header to each call.
   public static ClientInterceptor header(String name, String value) {
     var headers = new Metadata();
     headers.put(CallSetup.header(name), value);
@@ -126,8 +129,9 @@ public final class GrpcClient implements AutoCloseable {
 
   /// Starts a streaming call with one request.
   ///
-  /// @param listener runs on the client's thread; blocking it applies back pressure
-  /// @return the status with which the call ends
+  /// @param listener receives each response on the client's thread; blocking it applies
+  ///   backpressure
+  /// @return a future for the status with which the call ends
   public <Q, R> CompletableFuture<Status> subscribe(
       MethodDescriptor<Q, R> method, Q request, Consumer<R> listener) {
     var end = new CompletableFuture<Status>();

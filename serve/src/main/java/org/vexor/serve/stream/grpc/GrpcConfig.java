@@ -6,8 +6,9 @@ import java.util.Optional;
 
 /// Settings of the gRPC port.
 ///
-/// @param maxRequestBytes after decompression
-/// @param meta whether transactions of `Subscribe` carry a placeholder `meta`
+/// @param maxRequestBytes the maximum size of a request after decompression
+/// @param meta whether the transactions that Yellowstone's `Subscribe` sends carry a placeholder
+///   `meta` field
 /// @param compression whether responses are compressed for clients that request it
 public record GrpcConfig(
     InetSocketAddress address,
@@ -17,7 +18,7 @@ public record GrpcConfig(
     boolean compression) {
   public static final int DEFAULT_REQUEST_MIB = 4;
 
-  /// PEM files.
+  /// The PEM files with the server's certificate chain and private key.
   public record Tls(Path certificate, Path key) {}
 
   /// A plaintext port with the defaults.

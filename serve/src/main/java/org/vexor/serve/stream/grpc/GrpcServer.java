@@ -33,7 +33,8 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.serve.stream.access.AccessControl;
 
-/// The gRPC port. I/O runs on the given event loops, handlers on virtual threads. Thread-safe.
+/// The gRPC server for the stream services, with health checks and reflection. I/O runs on the
+/// given event loops, and call handlers run on virtual threads. Thread-safe.
 public final class GrpcServer implements AutoCloseable {
   private static final int MAX_CALLS_PER_CONNECTION = 256;
   private static final int KEEPALIVE_SECONDS = 30;
@@ -49,7 +50,7 @@ public final class GrpcServer implements AutoCloseable {
   private final InetSocketAddress address;
   private List<X509Certificate> certificates = List.of();
 
-  /// Binds the port. Health is `NOT_SERVING` until [#setReady].
+  /// Binds the port. The health service reports `NOT_SERVING` until `setReady(true)` is called.
   public GrpcServer(
       GrpcConfig config,
       EventLoopGroup loop,
@@ -76,7 +77,8 @@ public final class GrpcServer implements AutoCloseable {
             .compressorRegistry(compressors())
             .decompressorRegistry(
                 DecompressorRegistry.getDefaultInstance().with(new ZstdCodec(), true))
-            // Beyond this, grpc-java resets the stream without a reason.
+            // Above this size, grpc-java resets the stream without a reason. It is twice the
+            // request limit, so that most oversized requests get an error message instead.
             .maxInboundMessageSize(2 * config.maxRequestBytes())
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
             .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
@@ -106,7 +108,9 @@ public final class GrpcServer implements AutoCloseable {
     address = new InetSocketAddress(config.address().getAddress(), server.getPort());
   }
 
-  @SuppressWarnings("deprecation") // Python's grpcio-reflection has no other version
+  /// The deprecated v1alpha reflection service, the only one that Python's grpcio-reflection
+  /// supports.
+  @SuppressWarnings("deprecation")
   private static BindableService reflectionV1alpha() {
     return io.grpc.protobuf.services.ProtoReflectionService.newInstance();
   }
@@ -117,7 +121,8 @@ public final class GrpcServer implements AutoCloseable {
     return registry;
   }
 
-  /// Reads the certificate for new connections. After a failure the previous one stays in use.
+  /// Reloads the TLS certificate and key, which new connections then use. After a failure the
+  /// previous ones stay in use.
   public synchronized void reloadCertificate() throws IOException {
     if (config.tls().orElse(null) instanceof GrpcConfig.Tls(Path certificate, Path key)) {
       try {
@@ -145,7 +150,7 @@ public final class GrpcServer implements AutoCloseable {
     return address;
   }
 
-  /// Connections closed at the connection limit.
+  /// The number of connections that were closed because the connection limit was reached.
   public long refusedConnections() {
     return connections.refused();
   }

@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Supplier;
 
-/// Hands a parse failure to the call's handler, which refuses it. grpc-java would log a stack trace
-/// and report `UNKNOWN`, which clients retry.
+/// A request marshaller that defers a parse failure: it returns a supplier, which either returns
+/// the request or throws an `INVALID_ARGUMENT` status. The call's handler can then refuse the
+/// request. If the marshaller itself threw, grpc-java would log a stack trace and report `UNKNOWN`,
+/// which clients retry.
 record LazyRequests<R>(MethodDescriptor.Marshaller<R> parser, int maxBytes)
     implements MethodDescriptor.Marshaller<Supplier<R>> {
   @Override

@@ -8,8 +8,9 @@ import java.util.Arrays;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
-/// Compresses messages with a reused context, and once for all subscribers with the same filter
-/// names. Confined to the compression thread.
+/// Compresses gRPC messages, reusing one compression context. The result is cached in the message's
+/// body, so subscribers with the same filter names share one compression. Confined to the
+/// compression thread.
 abstract sealed class MessageCompressor implements AutoCloseable {
   @SuppressWarnings("ArrayRecordComponent") // never modified or compared
   record Result(MessageCompressor compressor, byte[] head, byte[] bytes) {}
@@ -30,7 +31,8 @@ abstract sealed class MessageCompressor implements AutoCloseable {
   @Override
   public abstract void close();
 
-  /// RFC 1952. `GZIPOutputStream` allocates 256 KiB of native memory for each message.
+  /// Writes the gzip format (RFC 1952) with one reused `Deflater`, because `GZIPOutputStream` would
+  /// allocate 256 KiB of native memory for each message.
   static final class Gzip extends MessageCompressor {
     private static final byte[] HEADER = {
       0x1f, (byte) 0x8b, Deflater.DEFLATED, 0, 0, 0, 0, 0, 0, -1

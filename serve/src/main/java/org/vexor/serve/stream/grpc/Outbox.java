@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 
-/// The outgoing side of a subscription: a short queue in front of gRPC's flow control.
+/// The outgoing side of a gRPC subscription: a short queue in front of gRPC's flow control.
 ///
-/// The stream thread adds messages, and never blocks. They are passed to the transport by the
-/// thread that flushes or finds the transport ready, or by the [Compression] thread; by one thread
-/// at a time. Confined to the stream thread unless noted.
+/// The stream thread adds messages, and never blocks. Only one thread at a time passes messages to
+/// the transport: the one that calls [#flush], the one on which the transport becomes ready, or,
+/// for a compressed call, the [Compression] thread. Confined to the stream thread unless noted.
 public final class Outbox {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int STALL_TIMEOUT_SECONDS = 120;
 
   /// What the outboxes of a server share.
   ///
-  /// @param afterFlush enforces the budget
+  /// @param afterFlush runs after each flush, to enforce the memory budget
   record Shared(QueueBudget budget, Compression compression, Runnable afterFlush) {}
 
   private record Chunk(List<Encoded> messages, int bytes) {}
@@ -46,7 +46,7 @@ public final class Outbox {
   private List<Encoded> unflushed = new ArrayList<>();
   private int unflushedBytes;
 
-  /// @param encoding empty without compression
+  /// @param encoding the name of the compression codec; empty without compression
   Outbox(
       ServerCall<?, Encoded> call,
       Optional<String> encoding,
@@ -58,7 +58,8 @@ public final class Outbox {
     this.shared = shared;
   }
 
-  /// Sets what runs, on any thread, when there is room after [#hasRoom] returned false.
+  /// Sets the callback that runs, on any thread, when the queue has room again after [#hasRoom]
+  /// returned false.
   public void onRoom(Runnable callback) {
     onRoom = callback;
   }
@@ -93,7 +94,9 @@ public final class Outbox {
     shared.afterFlush().run();
   }
 
-  /// Whether a sender that can wait should send now.
+  /// Whether the queue has room for more messages. The limit is advisory: [#add] accepts messages
+  /// regardless. After a false result, the [#onRoom(Runnable)] callback runs when there is room
+  /// again.
   public boolean hasRoom() {
     if (!isEnded() && !isBelowWindow()) {
       isAwaited.set(true);
@@ -132,12 +135,12 @@ public final class Outbox {
     drain();
   }
 
-  /// Ends a call whose next events are no longer available.
+  /// Ends the call because it is so far behind that its next events are no longer available.
   public void overrun() {
     fellBehind(Disconnect.LAGGED, "the next updates are no longer buffered");
   }
 
-  /// Ends a call whose client does not keep up.
+  /// Ends the call because its client does not keep up.
   void fellBehind(Disconnect reason, String detail) {
     abort(
         reason,
@@ -218,7 +221,7 @@ public final class Outbox {
     return isClosed;
   }
 
-  /// The transport has ended the call.
+  /// Discards all messages. Called when the transport has ended the call.
   void closed() {
     isClosed = true;
     unflushed.clear();

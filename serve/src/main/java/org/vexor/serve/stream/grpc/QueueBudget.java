@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits the memory of all [Outbox] queues together. Above half of the limit, a call accepts
-/// messages only when its queue is empty. Above the limit, the call with the longest queue is
-/// ended. Thread-safe.
+/// messages only when its queue is empty. Above the limit, [StreamingCalls] ends the call with the
+/// longest queue. Thread-safe.
 final class QueueBudget {
   /// Heap bytes per queued message besides its contents.
   private static final int OVERHEAD_BYTES = 32;

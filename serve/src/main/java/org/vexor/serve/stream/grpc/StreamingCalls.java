@@ -23,19 +23,24 @@ import java.util.function.Supplier;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 
-/// Connects gRPC's streaming calls to their [Subscription]s and the stream thread. Thread-safe.
+/// Connects gRPC's streaming calls to their [Subscription] handlers, and hands their requests to
+/// the stream thread, which produces all updates. It also sends pings and enforces the memory
+/// budget of the queues. Thread-safe.
 public final class StreamingCalls implements AutoCloseable {
   private static final int PING_SECONDS = 10;
   private static final int APPLY_TIMEOUT_SECONDS = 60;
 
-  /// What a call may buffer in the transport before its [Outbox] queues.
+  /// The number of bytes that a call may buffer in the transport. Further messages wait in its
+  /// [Outbox].
   private static final int TRANSPORT_BYTES = 128 << 10;
 
-  /// How long an ended call's status may wait behind data that the client does not read.
+  /// How long the final status of an ended call may wait behind data that the client does not read.
+  /// After that the stream is reset.
   private static final int LINGER_SECONDS = 30;
 
-  /// The maximum number of ended calls whose status is unread. They hold memory, but do not count
-  /// towards the subscriber limit. Further ones are reset at once.
+  /// The maximum number of ended calls whose final status the client has not read yet. Such calls
+  /// hold memory, but do not count towards the subscriber limit. Any beyond this number are reset
+  /// without waiting.
   private static final int MAX_LINGERING = 256;
 
   private final Executor thread;
@@ -57,7 +62,8 @@ public final class StreamingCalls implements AutoCloseable {
     this.access = access;
   }
 
-  /// A copy of a service in which one method is a subscription with pre-serialized responses.
+  /// Returns a copy of `service` in which `method` is handled by the subscriptions that `factory`
+  /// creates, and sends pre-serialized responses.
   public <R> ServerServiceDefinition bind(
       ServerServiceDefinition service,
       MethodDescriptor<R, ?> method,
@@ -100,7 +106,7 @@ public final class StreamingCalls implements AutoCloseable {
     return listener;
   }
 
-  /// Ends the calls with the longest queues until the others fit.
+  /// Ends the calls with the longest queues until the remaining queues fit in the memory budget.
   private void enforceBudget() {
     while (shared.budget().isExceeded()) {
       Optional<Outbox> longest =
@@ -135,7 +141,7 @@ public final class StreamingCalls implements AutoCloseable {
     }
   }
 
-  /// Adds the counters to a status row.
+  /// Adds the queue memory and the compression counter to `metrics`.
   public void report(Map<String, Number> metrics) {
     metrics.put("queue_memory_bytes", shared.budget().bytes());
     metrics.put("compression_skipped", shared.compression().skipped());

@@ -1,25 +1,27 @@
 package org.vexor.serve.stream.grpc;
 
-/// The handler of one streaming call.
+/// The handler of one streaming gRPC call.
 ///
-/// Requests and the end of the call arrive in order on a worker thread, which does the expensive
-/// part. Each returns a task that applies the result on the stream thread; the next event waits for
-/// it.
+/// The call's requests and its end are reported in order on a worker thread, which does the
+/// expensive work, such as indexing filters. [#request] and [#closed] each return a task that
+/// applies the result on the stream thread. The next request is not reported until that task has
+/// run.
 public interface Subscription<R> {
-  /// Prepares a request.
+  /// Validates a request on the worker thread, and returns the task that applies it.
   ///
-  /// @throws StatusRuntimeException to refuse it and end the call
+  /// @throws StatusRuntimeException to refuse the request and end the call
   Runnable request(R request);
 
-  /// The task of the last request has run. Called on the worker thread.
+  /// Called on the worker thread after the task that [#request] returned has run.
   default void applied() {}
 
-  /// The call has ended. Called once, on a worker thread.
+  /// Called once, on a worker thread, when the call has ended. Returns the task that cleans up on
+  /// the stream thread.
   Runnable closed();
 
   /// How many slots the subscriber is behind. Called on the stream thread.
   long lagSlots();
 
-  /// A keepalive update is due. Called on the stream thread.
+  /// Sends a keepalive update, if the protocol has one. Called periodically on the stream thread.
   default void ping() {}
 }

@@ -12,7 +12,7 @@ import java.io.OutputStream;
 final class ZstdCodec implements Codec {
   static final String NAME = "zstd";
 
-  /// 8 MiB, the limit of RFC 9659.
+  /// The base-2 logarithm of the maximum decompression window: 8 MiB, the limit of RFC 9659.
   private static final int MAX_WINDOW_LOG = 23;
 
   @Override
@@ -20,8 +20,8 @@ final class ZstdCodec implements Codec {
     return NAME;
   }
 
-  /// Compresses in one call, which sizes the context for the message; a streaming one takes
-  /// megabytes.
+  /// Returns a stream that buffers the message and compresses it in one step when closed. That
+  /// sizes the zstd context for the message, whereas a streaming context takes megabytes.
   @Override
   public OutputStream compress(OutputStream out) {
     return new ByteArrayOutputStream() {

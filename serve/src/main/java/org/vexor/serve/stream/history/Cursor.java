@@ -10,16 +10,21 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Selects the blocks that one consumer replays. It follows the ledger's finalized chain. Unless it
-/// is restricted to that, it then follows parent links through the unfinalized blocks until it
-/// reaches the live ones.
+/// Selects the next block for one consumer that replays stored blocks. The cursor first follows the
+/// ledger's finalized chain. Unless the consumer takes only finalized blocks, it then follows
+/// parent links through the unfinalized blocks until it can switch to live events. A slot is
+/// settled once nothing more will be delivered for it.
 final class Cursor<S> {
-  /// What to do next.
+  /// The next action for the consumer: deliver a block, handle missing blocks, wait, or switch to
+  /// live events.
   sealed interface Step {
     /// A complete block, with its id if it is finalized.
     record Deliver(StreamBlock block, Optional<Hash> finalizedId) implements Step {}
 
-    /// Blocks are absent; `mayArrive` if they can still be received, or be skipped by the chain.
+    /// The blocks in `gap` are not available.
+    ///
+    /// @param mayArrive whether waiting may help, because the blocks can still be received or turn
+    ///   out to be skipped
     record Missing(ChainEntry.Gap gap, boolean mayArrive) implements Step {}
 
     record Wait() implements Step {}
@@ -39,11 +44,11 @@ final class Cursor<S> {
   /// Blockhashes of the blocks that were delivered and are not finalized yet.
   final NavigableMap<Long, Hash> delivered = new TreeMap<>();
 
-  /// Every slot below this one has been delivered or skipped for good. Negative to start at the
-  /// beginning of the chain.
+  /// The lowest slot that is not settled. Negative to start at the beginning of the chain.
   long nextSlot;
 
-  /// The length of the current wait for a missing block or for lookup tables.
+  /// The number of ticks for which the cursor has been waiting for a missing block or for lookup
+  /// tables.
   int waitedTicks;
 
   boolean isWaiting;
@@ -72,11 +77,14 @@ final class Cursor<S> {
     resets = stored.resets();
   }
 
-  /// Whether the position belongs to a chain that has been replaced.
+  /// Whether the finalized chain has restarted at a lower slot since this cursor was created, which
+  /// invalidates its position.
   boolean isStale() {
     return resets != stored.resets();
   }
 
+  /// Determines the next step.
+  ///
   /// @throws CompletionException if the ledger cannot be read
   Step next() {
     if (load != null && !load.result().isDone()) {
@@ -87,7 +95,8 @@ final class Cursor<S> {
       return isFinalizedOnly ? WAIT : nextUnfinalized(Long.MAX_VALUE);
     }
     if (nextSlot >= 0 && nextSlot < entry.firstSlot()) {
-      // Purged, or stored before finality was recorded.
+      // The recorded chain starts after `nextSlot`: the earlier slots were purged, or were stored
+      // before finality was recorded.
       if (isFinalizedOnly) {
         return notStored(nextSlot, entry.firstSlot() - 1, false);
       }
@@ -124,7 +133,10 @@ final class Cursor<S> {
         : new Step.Deliver(block, finalizedId);
   }
 
-  /// @param chainSlot where the finalized chain begins, if that is ahead
+  /// Determines the next step among the blocks that are not on the recorded finalized chain.
+  ///
+  /// @param chainSlot the slot at which the recorded chain begins, if that is ahead of the cursor;
+  ///   otherwise `Long.MAX_VALUE`
   private Step nextUnfinalized(long chainSlot) {
     boolean isAtTip = chainSlot == Long.MAX_VALUE;
     for (long slot = ceiling(Math.max(nextSlot, searchSlot));
@@ -164,12 +176,14 @@ final class Cursor<S> {
     return next.result();
   }
 
+  /// The lowest slot at or above `slot` with a block in the ledger or a complete one in memory.
   private long ceiling(long slot) {
     return Math.min(
         stored.ledger().ceilingSlot(slot).orElse(Long.MAX_VALUE),
         Objects.requireNonNullElse(live.complete().ceilingKey(slot), Long.MAX_VALUE));
   }
 
+  /// Whether the block can be delivered now, because its parent is settled or was delivered.
   private boolean hasParent(StreamBlock block) {
     return block.parent() < nextSlot || block.slot() == 0 || delivered.containsKey(block.parent());
   }
@@ -184,8 +198,8 @@ final class Cursor<S> {
         new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED), mayArrive);
   }
 
-  /// Whether live events continue exactly where the replay ends. Until then, new blocks are
-  /// delivered when they are complete.
+  /// Whether the live events continue exactly where the replay ends. Until they do, each new block
+  /// is replayed once it is complete.
   private boolean canSwitchToLive() {
     boolean mayBeRepairedAgain =
         nextSlot <= stored.lastSlotAtStart()
@@ -206,7 +220,8 @@ final class Cursor<S> {
     return delivered.isEmpty() ? nextSlot - 1 : delivered.lastKey();
   }
 
-  /// Searches again from a slot whose contents changed.
+  /// Resumes the search for unfinalized blocks at `slot`, because the contents of that slot have
+  /// changed.
   void rewind(long slot) {
     searchSlot = Math.min(searchSlot, slot);
   }

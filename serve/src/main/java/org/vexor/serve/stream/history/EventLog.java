@@ -3,10 +3,11 @@ package org.vexor.serve.stream.history;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The live events that some consumer has not received yet, by sequence number. Only the newest
-/// batches keep their contents in memory.
+/// A ring buffer of the live events that some consumer has not received yet, addressed by sequence
+/// number. When the entry batches exceed a byte limit, the oldest ones are evicted: the event stays
+/// in the log, but its contents are dropped.
 final class EventLog {
-  /// About 45 minutes of mainnet.
+  /// The maximum number of events: about 45 minutes of mainnet traffic.
   static final int CAPACITY = 1 << 18;
 
   private final @Nullable StreamEvent[] events = new StreamEvent[CAPACITY];
@@ -20,7 +21,8 @@ final class EventLog {
     this.maxBytes = maxBytes;
   }
 
-  /// The log must not be full.
+  /// Appends an event, and evicts the oldest batches until the byte limit is met. The log must not
+  /// be full.
   void append(StreamEvent event) {
     events[index(end++)] = event;
     bytes += size(event);
@@ -47,12 +49,12 @@ final class EventLog {
     return first;
   }
 
-  /// Earlier batches are evicted.
+  /// The sequence number below which all batches have been evicted.
   long firstInMemory() {
     return firstInMemory;
   }
 
-  /// The sequence number of the next event.
+  /// The sequence number that the next appended event will get.
   long end() {
     return end;
   }

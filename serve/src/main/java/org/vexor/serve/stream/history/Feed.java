@@ -10,18 +10,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Delivers events to the consumers of one output. Each consumer has a position in the shared log,
-/// which keeps recent batches in memory and reads older ones from the ledger.
+/// Delivers events to the consumers of one output. Each consumer has a position in the shared event
+/// log, which keeps recent entry batches in memory; older batches are read back from the ledger.
 ///
-/// An event goes out at once to the consumers that are up to date and have room. The others keep
-/// their position and catch up in later turns of the stream thread, one batch per turn. If a batch
-/// cannot be read back, the consumer receives a gap in its place.
+/// A new event is delivered at once to the consumers that are up to date and have room for it. The
+/// others keep their position and catch up in turns. A turn is a task on the stream thread that
+/// delivers at most one batch. If a batch cannot be read back, the consumer receives a gap in its
+/// place.
 public final class Feed<S> {
   /// The period of [History#tick].
   public static final int TICK_MS = 100;
 
-  /// After this many ticks without room, a consumer releases the batches that only it keeps in
-  /// memory.
+  /// After a consumer has had no room for this many ticks, the batches that are kept in memory only
+  /// for that consumer are released.
   private static final int RELEASE_TICKS = 1_000 / TICK_MS;
 
   private static final int MAX_EVENTS_PER_TURN = 16;
@@ -47,10 +48,10 @@ public final class Feed<S> {
     add(consumer).sequence = log.end();
   }
 
-  /// Starts a consumer in the ledger, which must exist.
+  /// Starts a consumer that replays blocks from the ledger. The node must have a ledger.
   ///
-  /// @param fromSlot empty for the slot after the last finalized one; negative for the start of the
-  ///   chain
+  /// @param fromSlot the first slot to deliver; empty for the slot after the last finalized one,
+  ///   and negative for the start of the chain
   /// @param isFinalizedOnly false to continue with unfinalized blocks and then live events
   public void start(S consumer, OptionalLong fromSlot, boolean isFinalizedOnly) {
     replays.orElseThrow().start(add(consumer), fromSlot, isFinalizedOnly);
@@ -69,7 +70,7 @@ public final class Feed<S> {
     replays.ifPresent(all -> all.stop(consumer));
   }
 
-  /// Lets the consumers that are behind continue. Thread-safe.
+  /// Schedules a turn, in which consumers that are behind continue. Thread-safe.
   public void wake() {
     if (isScheduled.compareAndSet(false, true)) {
       history.nextTurn().execute(this::turn);
@@ -84,7 +85,7 @@ public final class Feed<S> {
     return replays.flatMap(all -> all.lagSlots(consumer)).orElse(live);
   }
 
-  /// Whether a consumer of finalized blocks has received all that there are.
+  /// Whether a consumer of finalized blocks has received every block that is finalized so far.
   public boolean isAtChainEnd(S consumer) {
     Position<S> position = positions.get(consumer);
     return position != null && position.backlog.isEmpty() && lagSlots(consumer) == 0;
@@ -114,7 +115,8 @@ public final class Feed<S> {
     }
   }
 
-  /// Serves the consumer that has waited longest, together with those at the same event.
+  /// Runs one turn. Each event goes to the consumer that has waited longest, and to all others
+  /// whose next event is the same. The turn ends after one batch.
   private void turn() {
     isScheduled.set(false);
     for (int i = 0; i < MAX_EVENTS_PER_TURN; i++) {
@@ -175,7 +177,8 @@ public final class Feed<S> {
     }
   }
 
-  /// Reads an evicted batch back. Returns null while it is being read, or if it is gone.
+  /// Reads an evicted batch back from memory or the ledger. Returns null while the batch is being
+  /// read, or if it is no longer available, in which case this method handles the loss.
   private @Nullable StreamEvent restore(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     Optional<byte[]> bytes = history.live().find(slot).flatMap(block -> block.contents(evicted));
@@ -237,7 +240,7 @@ public final class Feed<S> {
     output.failed(position.consumer, reason);
   }
 
-  /// Advances timeouts, and retries whatever waits.
+  /// Advances the timeouts, and retries the deliveries that are waiting.
   void tick() {
     for (Position<S> position : List.copyOf(positions.values())) {
       position.ledgerTicks += position.awaitsLedger ? 1 : 0;
@@ -265,7 +268,8 @@ public final class Feed<S> {
     return oldest;
   }
 
-  /// Advances all consumers to at least `sequence`, so that the log can drop earlier events.
+  /// Moves all consumers to at least `sequence`, so that the log can drop earlier events. A
+  /// consumer that would miss events is disconnected or receives a gap, as its output decides.
   void overrun(long sequence) {
     for (Position<S> position : List.copyOf(positions.values())) {
       if (position.sequence >= sequence) {

@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Counts and logs the blocks that the streams could not deliver. The getters are thread-safe.
+/// Counts and logs the gaps in the streams: ranges of slots whose blocks could not be delivered.
+/// The getters are thread-safe.
 public final class Gaps {
   private static final System.Logger LOG = System.getLogger(Gaps.class.getName());
   private static final int RECENT_TICKS = 60_000 / Feed.TICK_MS;
@@ -13,6 +14,8 @@ public final class Gaps {
   private final AtomicLong count = new AtomicLong();
   private volatile Optional<ChainEntry.Gap> recent = Optional.empty();
   private int ticksSinceGap;
+
+  /// The ticks that must pass before another gap with the same reason is logged.
   private int quietTicks;
 
   void add(ChainEntry.Gap gap) {

@@ -8,7 +8,9 @@ import java.util.concurrent.Executor;
 import org.vexor.serve.stream.table.KnownTables;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The one log from which all outputs read: live events in memory, and the ledger behind them.
+/// The event history from which all stream outputs read. It keeps the recent live events in an
+/// in-memory log, and provides older blocks from the ledger. Confined to the stream thread unless
+/// noted.
 public final class History {
   private final LiveBlocks live;
   private final EventLog log;
@@ -18,8 +20,11 @@ public final class History {
   private final List<Feed<?>> feeds = new ArrayList<>();
   private final Gaps gaps = new Gaps();
 
-  /// @param stored empty without a ledger
-  /// @param memoryBytes of batches that are kept for consumers that are behind
+  /// Creates an empty history.
+  ///
+  /// @param stored the ledger's blocks; empty without a ledger
+  /// @param memoryBytes the limit for the entry batches that are kept in memory for consumers that
+  ///   are behind
   /// @param nextTurn runs a task on the stream thread, after that thread's other tasks
   public History(
       Optional<StoredBlocks> stored, KnownTables tables, long memoryBytes, Executor nextTurn) {
@@ -30,7 +35,8 @@ public final class History {
     live = new LiveBlocks(this::append, memoryBytes / 2);
   }
 
-  /// Adds an output. Live events reach the outputs in the order of these calls.
+  /// Adds an output, and returns the feed that delivers events to it. Live events reach the outputs
+  /// in the order of these calls.
   public <S> Feed<S> feed(Output<S> output) {
     var feed = new Feed<>(this, log, output);
     feeds.add(feed);
@@ -59,7 +65,8 @@ public final class History {
     return new StreamEvent.Gap(gap, false);
   }
 
-  /// Call every [Feed#TICK_MS] on the stream thread.
+  /// Advances the timeouts of all feeds, and drops the events that every consumer has received.
+  /// Call it every [Feed#TICK_MS] on the stream thread.
   public void tick() {
     long oldest = log.end();
     for (Feed<?> feed : feeds) {
@@ -75,7 +82,7 @@ public final class History {
     return live;
   }
 
-  /// Empty without a ledger.
+  /// The ledger's blocks; empty without a ledger.
   public Optional<StoredBlocks> stored() {
     return stored;
   }
@@ -84,7 +91,8 @@ public final class History {
     return tables;
   }
 
-  /// The gaps that the streams caused, as opposed to those of the finalized chain.
+  /// The gaps that arose in streaming, for example from overload. Gaps in the finalized chain
+  /// itself are not included.
   public Gaps gaps() {
     return gaps;
   }
@@ -105,7 +113,7 @@ public final class History {
         : Math.max(0, stored.map(StoredBlocks::lastSlotAtStart).orElse(0L));
   }
 
-  /// The end of the finalized chain; negative if it is unknown. Thread-safe.
+  /// The last slot of the finalized chain; negative if it is unknown. Thread-safe.
   public long finalizedSlot() {
     return live.finalizedSlot() >= 0
         ? live.finalizedSlot()
@@ -115,7 +123,8 @@ public final class History {
             .orElse(-1L);
   }
 
-  /// The first slot of the stored chain, or without one the first stored slot. Thread-safe.
+  /// The first slot of the finalized chain in the ledger or, if no chain is recorded, the first
+  /// stored slot. Empty without a ledger. Thread-safe.
   public OptionalLong firstSlot() {
     return stored
         .map(StoredBlocks::ledger)

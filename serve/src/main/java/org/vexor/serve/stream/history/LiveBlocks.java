@@ -17,10 +17,13 @@ import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Turns entries into [StreamEvent]s, and holds the blocks that are arriving and the last few
-/// complete ones.
+/// Converts the entry batches of arriving blocks to [StreamEvent]s. It holds the open blocks, which
+/// are still arriving, and the last few complete ones.
 public final class LiveBlocks implements EntryListener {
+  /// The reason in the `Dead` event of an abandoned block.
   public static final String ABANDONED = "abandoned: the block is incomplete, invalid or skipped";
+
+  /// The start of the reason in the `Dead` event of a replaced block.
   public static final String REPLACED = "validators agreed on another block, which comes next: ";
 
   private static final int MAX_SLOTS = 1_024;
@@ -43,14 +46,17 @@ public final class LiveBlocks implements EntryListener {
   private volatile long newestSlot = -1;
   private volatile long finalizedSlot = -1;
 
-  /// @param maxBytes the limit for complete blocks, which should stay in memory until they are
-  ///   finalized
+  /// Creates an instance without blocks.
+  ///
+  /// @param log receives each event
+  /// @param maxBytes the memory limit for complete blocks; it should be large enough to hold a
+  ///   block until it is finalized
   LiveBlocks(Consumer<StreamEvent> log, long maxBytes) {
     this.maxBytes = maxBytes;
     this.log = log;
   }
 
-  /// Notes a wrong proof of history, before the block is finished. Thread-safe.
+  /// Records that the slot's block failed verification. Call it before [#finished]. Thread-safe.
   public void invalid(long slot) {
     invalid.add(slot);
     if (invalid.size() > MAX_SLOTS) {
@@ -111,7 +117,10 @@ public final class LiveBlocks implements EntryListener {
     }
   }
 
-  /// Emits the batches whose position in the block has just become known.
+  /// Emits the block's ordered batches from index `from` on, whose position in the block has just
+  /// become known.
+  ///
+  /// @param arrivedShred the first shred index of the batch that has just arrived
   private void release(StreamBlock block, int from, int arrivedShred) {
     for (StreamBlock.Batch batch : block.batches().subList(from, block.batches().size())) {
       log.accept(event(block, batch, batch.firstShred() == arrivedShred));
@@ -147,7 +156,7 @@ public final class LiveBlocks implements EntryListener {
         open.isEmpty() ? slot + 1 : Math.min(slot + 1, open.firstKey()));
   }
 
-  /// The events that replay a complete block, or what has arrived of an open one.
+  /// The events that replay a block: all of a complete block, or what has arrived of an open one.
   List<StreamEvent> events(StreamBlock block) {
     List<StreamEvent> events = new ArrayList<>();
     events.add(new StreamEvent.Started(block.slot(), bankId(block.slot()), block.parent()));
@@ -159,8 +168,9 @@ public final class LiveBlocks implements EntryListener {
     return events;
   }
 
+  /// Does nothing, because [#marker] handles the `UpdateParent` marker that voids the batches.
   @Override
-  public void voided(long slot, int beforeIndex) {} // handled with its marker
+  public void voided(long slot, int beforeIndex) {}
 
   @Override
   public void finished(long slot, Optional<Hash> blockId) {
@@ -222,7 +232,9 @@ public final class LiveBlocks implements EntryListener {
     log.accept(new StreamEvent.Gap(gap, isOfChain));
   }
 
-  /// Distinguishes the blocks of a slot within this process.
+  /// The ID of the current version of a slot's block: the slot in the high bits, and in the low
+  /// [#GENERATION_BITS] bits the number of times that the block was replaced or changed its parent.
+  /// It is meaningful only within this process.
   long bankId(long slot) {
     return (slot << GENERATION_BITS) + generations.getOrDefault(slot, 0);
   }
@@ -247,17 +259,18 @@ public final class LiveBlocks implements EntryListener {
     return find(slot).filter(block -> block.hasId(blockId)).map(this::events).orElse(List.of());
   }
 
-  /// Batches and block markers that could not be parsed. Thread-safe.
+  /// The number of batches and block markers that could not be parsed. Thread-safe.
   public long unknownFormats() {
     return unknownFormats.get();
   }
 
-  /// The highest slot received in this run; negative before the first. Thread-safe.
+  /// The highest slot received since start-up; negative before the first. Thread-safe.
   public long newestSlot() {
     return newestSlot;
   }
 
-  /// The end of the finalized chain in this run; negative before its first entry. Thread-safe.
+  /// The last slot of the finalized chain as reported since start-up; negative before the first
+  /// report. Thread-safe.
   public long finalizedSlot() {
     return finalizedSlot;
   }

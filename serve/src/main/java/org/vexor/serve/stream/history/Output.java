@@ -2,31 +2,38 @@ package org.vexor.serve.stream.history;
 
 import java.util.List;
 
-/// A protocol that renders events for consumers of type `S`. Called on the stream thread.
+/// A stream protocol, such as gRPC or NATS, that sends events to consumers of type `S`. A [Feed]
+/// calls its methods on the stream thread.
 public interface Output<S> {
-  /// True for the batches of a block in order, false for each as soon as it is complete.
+  /// True if the entry batches of a block must be delivered in order; false if each is delivered as
+  /// soon as it is complete.
   boolean isOrdered();
 
-  /// Whether the consumer can take another event. Once it can again, call [Feed#wake].
+  /// Whether the consumer can take another event. After returning false, the output must call
+  /// [Feed#wake] when the consumer has room again.
   boolean hasRoom(S consumer);
 
-  /// Whether a replayed block has to wait for its lookup tables.
+  /// Whether a replayed block must wait until its address lookup tables are known before it is
+  /// delivered to this consumer.
   default boolean needsTables(S consumer) {
     return false;
   }
 
-  /// Renders an event once for all consumers that are at it. The list is valid during the call.
+  /// Sends an event to all consumers for which it is the next one, so that it is serialized only
+  /// once. The list is valid only during the call.
   void deliver(List<S> consumers, StreamEvent event);
 
-  /// The consumer is so far behind that its next events are gone.
+  /// Called when the consumer is so far behind that its next events are no longer available.
   ///
-  /// @return true if it was disconnected, false to continue after a gap
+  /// @return true if the output disconnects the consumer, false to continue after a gap
   boolean overrun(S consumer);
 
-  /// The consumer was removed from the feed; a retry may succeed.
+  /// Called when the feed has removed the consumer because of a failure. Subscribing again may
+  /// succeed.
   void failed(S consumer, String reason);
 
-  /// The consumer was removed from the feed, because its position is on a chain that has ended.
+  /// Called when the feed has removed the consumer because the cluster restarted at a lower slot,
+  /// which invalidates the consumer's position.
   default void chainReset(S consumer) {
     failed(consumer, "the cluster restarted at a lower slot; subscribe again without from_slot");
   }

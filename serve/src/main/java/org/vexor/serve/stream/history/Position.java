@@ -7,9 +7,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What one consumer receives next: its backlog, and then the live log from `sequence` on.
+/// One consumer's position in the event stream. The consumer first receives the events in its
+/// `backlog`, and then those of the live event log from `sequence` on.
 final class Position<S> {
-  /// The `sequence` of a consumer that follows a [Cursor].
+  /// The value of `sequence` while the consumer replays stored blocks through a [Cursor], and so
+  /// reads nothing from the live log.
   static final long REPLAYING = Long.MAX_VALUE;
 
   private static final int MAX_SKIPPED = 4_096;
@@ -21,21 +23,26 @@ final class Position<S> {
 
   long sequence = REPLAYING;
 
-  /// Live events of earlier slots were replayed already.
+  /// Live events of slots below this one are skipped, because those slots were already replayed.
   long firstLiveSlot;
 
-  /// The block of an evicted batch.
+  /// The ledger read of the block that holds the consumer's next batch, if that batch was evicted
+  /// from memory.
   StoredBlocks.@Nullable Load load;
 
-  /// Ticks without room, and ticks spent waiting for the ledger to store a block.
+  /// The number of ticks for which the consumer has had no room for events.
   int stalledTicks;
 
+  /// The number of ticks spent waiting for the ledger to store a block.
   int ledgerTicks;
+
   boolean awaitsLedger;
 
-  /// Slots for which a batch was lost. Their events are withheld until the slot is retracted.
+  /// The slots of which this consumer lost a batch. Their further events are withheld until a
+  /// `Dead` event retracts the slot.
   private final NavigableSet<Long> skipped = new TreeSet<>();
 
+  /// The bank IDs of the blocks whose `Completed` event is withheld; see [#withholdEnd].
   private final NavigableSet<Long> incompleteBanks = new TreeSet<>();
 
   Position(S consumer) {
@@ -49,7 +56,8 @@ final class Position<S> {
     }
   }
 
-  /// Withholds the completion of a block, because one of its retracted batches was skipped.
+  /// Withholds the `Completed` event of the batch's block. Used when the batch was not delivered
+  /// because a later event retracts it.
   void withholdEnd(StreamEvent.Batch batch) {
     incompleteBanks.add(batch.bankId());
     if (incompleteBanks.size() > MAX_SKIPPED) {
@@ -57,7 +65,8 @@ final class Position<S> {
     }
   }
 
-  /// Drops the batches that only this consumer keeps in memory.
+  /// Drops the contents of the batches that are kept in memory only for this consumer. They are
+  /// read back when needed.
   void release() {
     load = null;
     for (int left = backlog.size(); left > 0; left--) {
@@ -65,7 +74,9 @@ final class Position<S> {
     }
   }
 
-  /// Whether its next event is to be delivered to the consumer, rather than skipped.
+  /// Whether `event`, which must be the next one, is delivered to the consumer rather than skipped.
+  ///
+  /// @param isOrdered whether the consumer takes batches in block order rather than on arrival
   boolean accepts(StreamEvent event, boolean isOrdered) {
     if (backlog.isEmpty() && event.slot() < firstLiveSlot) {
       return false;

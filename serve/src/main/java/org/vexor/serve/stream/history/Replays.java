@@ -16,16 +16,19 @@ import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
-/// Advances the [Cursor]s of one [Feed]. Each puts one block at a time into its consumer's backlog.
-/// Consumers at the same block share its events, and so their rendering.
+/// Replays stored blocks to the consumers of one [Feed]. Each replaying consumer has a [Cursor],
+/// which selects one block at a time for the consumer's backlog. Consumers at the same block share
+/// its events, so that each event is serialized only once.
 final class Replays<S> {
   private static final int TABLE_TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
 
-  /// How long to wait for a missing block. Normally the finalized chain reports the block or a gap
-  /// earlier.
+  /// How long to wait for a missing block when the ledger records a finalized chain. Normally that
+  /// chain reports the block or a gap sooner.
   private static final int REPAIR_TIMEOUT_TICKS = 300_000 / Feed.TICK_MS;
 
+  /// How long to wait for a missing block when there is no finalized chain.
   private static final int REORDER_TIMEOUT_TICKS = 5_000 / Feed.TICK_MS;
+
   private static final int PREFETCH_SLOTS = 64;
 
   private final History history;
@@ -63,7 +66,7 @@ final class Replays<S> {
     cursors.remove(consumer);
   }
 
-  /// Empty unless the consumer is replaying.
+  /// How many slots the consumer's replay is behind; empty unless the consumer is replaying.
   Optional<Long> lagSlots(S consumer) {
     return Optional.ofNullable(cursors.get(consumer))
         .map(
@@ -73,7 +76,7 @@ final class Replays<S> {
             });
   }
 
-  /// Schedules a turn. Thread-safe.
+  /// Schedules a task on the stream thread that advances all cursors. Thread-safe.
   void wake() {
     if (isScheduled.compareAndSet(false, true)) {
       history.nextTurn().execute(this::turn);
@@ -122,8 +125,8 @@ final class Replays<S> {
     due.forEach(this::deliver);
   }
 
-  /// Requests the block's unknown tables, and returns whether there is nothing to wait for.
-  /// Thread-safe.
+  /// Requests the address lookup tables that the block uses and that are not known yet. Returns
+  /// true if there is no table to wait for. Thread-safe.
   private boolean requestTables(StreamBlock block) {
     boolean isResolved = true;
     var reader = new EntryBatchReader();
@@ -145,8 +148,8 @@ final class Replays<S> {
     } else if (cursor.prefetch.isDone()
         && cursor.prefetchedSlot < slot + PREFETCH_SLOTS / 2
         && !live.complete().containsKey(slot)) {
-      // Prefetches the tables of later blocks: one RPC round trip per block would be slower than
-      // the cluster.
+      // Prefetch the tables of later blocks. With one RPC round trip per block, the replay would be
+      // slower than the cluster and never catch up.
       long first = Math.max(slot, cursor.prefetchedSlot) + 1;
       cursor.prefetchedSlot = slot + PREFETCH_SLOTS;
       cursor.prefetch = stored.scan(first, cursor.prefetchedSlot, this::requestTables);
@@ -161,8 +164,9 @@ final class Replays<S> {
   private void awaitBlocks(Cursor<S> cursor, Cursor.Step.Missing step) {
     cursor.isWaiting = true;
     boolean hasChain = stored.ledger().finality().last().isPresent();
+    // Do not time out while the block is being repaired; repair has its own timeout.
     if (!hasChain && stored.ledger().isBeingRepaired(step.gap().lastSlot())) {
-      cursor.waitedTicks = 0; // without a validator set, repair has its own timeout
+      cursor.waitedTicks = 0;
     }
     int timeout = hasChain ? REPAIR_TIMEOUT_TICKS : REORDER_TIMEOUT_TICKS;
     if (!step.mayArrive() || cursor.waitedTicks > timeout) {
@@ -230,7 +234,8 @@ final class Replays<S> {
     feed.wake();
   }
 
-  /// Follows the live blocks, which may complete or retract what a cursor has passed.
+  /// Handles a new live event, which may complete or retract a block in a slot that a cursor has
+  /// already passed.
   void appended(StreamEvent event) {
     if (event instanceof StreamEvent.Dead dead) {
       cursors.values().forEach(cursor -> retract(cursor, dead.slot(), dead.reason()));
@@ -249,7 +254,8 @@ final class Replays<S> {
       }
     }
     if (needsTables) {
-      boolean _ = requestTables(block); // so that they are cached when it is finalized
+      // Request the tables now, so that they are cached when the block is finalized.
+      boolean _ = requestTables(block);
     }
   }
 }

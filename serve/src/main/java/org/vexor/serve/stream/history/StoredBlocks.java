@@ -20,17 +20,21 @@ import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
-/// Reads blocks from the ledger off the stream thread, once for subscribers at the same position.
+/// Reads blocks from the ledger on other threads, so that the stream thread does not block. A load
+/// reads a block for consumers, and is shared by those that need the same block. A refill reads
+/// back the shreds of a block that the live stream has dropped.
 public final class StoredBlocks implements EntryStream.Store {
-  /// Identifies the stored contents of a slot at one time: the number of shreds changes with every
-  /// write.
+  /// Identifies the stored contents of a slot at one point in time. The number of shreds changes
+  /// with every write.
+  ///
+  /// @param resets the value of [StoredBlocks#resets()] at that time
   record Version(long slot, int shreds, int resets) {}
 
   record Load(Version version, CompletableFuture<Optional<StreamBlock>> result) {}
 
   private record Refill(long slot, CompletableFuture<List<byte[]>> shreds) {}
 
-  /// How long the ledger may take to store a block that has arrived.
+  /// The number of ticks that the ledger may take to store a block that has arrived.
   static final int LAG_TICKS = 2_000 / Feed.TICK_MS;
 
   private static final System.Logger LOG = System.getLogger(StoredBlocks.class.getName());
@@ -49,15 +53,17 @@ public final class StoredBlocks implements EntryStream.Store {
   private final Executor reader;
   private final Executor refiller;
 
-  /// A refill whose block was not stored yet.
+  /// A refill whose block was not stored yet, to be retried on the next tick.
   private volatile @Nullable Refill retry;
 
-  /// Failed attempts since the last successful refill. A ledger that lacks many blocks thus delays
-  /// the stream only once.
+  /// The number of failed attempts since the last successful refill. The count is shared by all
+  /// refills, so a ledger that lacks many blocks delays the stream only once.
   private final AtomicInteger refillAttempts = new AtomicInteger();
 
-  /// @param reader reads blocks for consumers, each of which has at most two tasks queued
-  /// @param refiller reads blocks for the live stream, which must not wait behind those tasks
+  /// Creates a reader for `ledger`.
+  ///
+  /// @param reader runs the loads for consumers, each of which has at most two tasks queued
+  /// @param refiller runs the refills for the live stream, which must not wait behind the loads
   public StoredBlocks(StoreContent ledger, Executor reader, Executor refiller) {
     this.reader = reader;
     this.refiller = refiller;
@@ -76,7 +82,8 @@ public final class StoredBlocks implements EntryStream.Store {
     changed();
   }
 
-  /// How often the chain has restarted at a lower slot, which invalidates all positions.
+  /// How often the finalized chain has restarted at a lower slot. A restart invalidates the
+  /// positions of all replaying consumers.
   int resets() {
     return resets.get();
   }
@@ -90,7 +97,8 @@ public final class StoredBlocks implements EntryStream.Store {
     listeners.forEach(Runnable::run);
   }
 
-  /// Starts to read a slot, unless `previous` or a recent load is still current.
+  /// Starts reading a slot's block. If the slot is unchanged since `previous` or another recent
+  /// load, that load is returned instead.
   Load load(long slot, @Nullable Load previous) {
     var version = new Version(slot, ledger.shreds(slot), resets());
     if (version.shreds() == 0 || incomplete.contains(version)) {
@@ -159,7 +167,8 @@ public final class StoredBlocks implements EntryStream.Store {
     }
   }
 
-  /// Visits the blocks of a range on the reading thread.
+  /// Reads the complete blocks of the slots `first` to `last`, inclusive, and passes them to
+  /// `visitor` on the reader's thread.
   CompletableFuture<Void> scan(long first, long last, Consumer<StreamBlock> visitor) {
     return CompletableFuture.runAsync(
         () -> {
@@ -180,7 +189,7 @@ public final class StoredBlocks implements EntryStream.Store {
     return lastSlotAtStart;
   }
 
-  /// Blocks read from disk. Thread-safe.
+  /// The number of block reads from the ledger. Thread-safe.
   public long reads() {
     return reads.get();
   }

@@ -17,15 +17,20 @@ import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.store.StoreContent;
 
-/// The batches of one block, numbered as soon as their predecessors are present. Effectively
-/// immutable once complete.
+/// The entry batches of one block. Batches may arrive out of order; a batch gets its position in
+/// the block, the index of its first entry and transaction, once all earlier batches are present.
+/// Effectively immutable once complete.
 final class StreamBlock {
   /// A batch of entries.
   ///
-  /// @param firstEntry the position of its first entry in the block; likewise `firstTransaction`
+  /// @param firstEntry the index of the batch's first entry in the block; negative if it is not
+  ///   known yet
+  /// @param firstTransaction the index of its first transaction in the block; negative if it is not
+  ///   known yet
   @SuppressWarnings("ArrayRecordComponent") // never modified or compared
   record Batch(int firstShred, int lastShred, byte[] bytes, int firstEntry, int firstTransaction) {}
 
+  /// The empty contents that stand for a block marker, which occupies shreds but has no entries.
   private static final byte[] MARKER = {};
 
   private final long slot;
@@ -96,8 +101,9 @@ final class StreamBlock {
         setParent(update.parentSlot());
       }
       case BlockComponent.Refused _ -> {
+        // The number of entries in these shreds is unknown, so later batches get no position.
         lastUnreadable = Math.max(lastUnreadable, first);
-        return; // later batches cannot be numbered
+        return;
       }
       case BlockComponent.Header header -> setParent(header.parentSlot());
       case Footer found -> footer = Optional.of(found);
@@ -188,7 +194,8 @@ final class StreamBlock {
     return early.values().stream().filter(batch -> batch.bytes().length > 0).toList();
   }
 
-  /// The first shred of the `UpdateParent` marker; 0 without one.
+  /// The shred index before which an `UpdateParent` marker has retracted all batches; 0 without
+  /// such a marker.
   int voidBefore() {
     return voidBefore;
   }
@@ -214,7 +221,7 @@ final class StreamBlock {
     return isComplete;
   }
 
-  /// False if the proof of history was checked and is wrong.
+  /// False if the block failed verification, for example of its proof of history.
   boolean isValid() {
     return isValid;
   }

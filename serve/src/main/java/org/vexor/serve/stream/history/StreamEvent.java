@@ -7,22 +7,25 @@ import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// An event that an [Output] receives, the same for live and replayed blocks. Immutable.
+/// An event that an [Output] receives. Live and replayed blocks produce the same events. Immutable.
 ///
-/// A bank id distinguishes the blocks of one slot within this process.
+/// A slot can have several versions of its block, when the block is replaced or changes its parent.
+/// The `bankId` tells these versions apart within this process.
 public sealed interface StreamEvent {
   long slot();
 
   /// The first shred of a block has arrived.
   record Started(long slot, long bankId, long parent) implements StreamEvent {}
 
-  /// A batch of entries. One that overtakes an earlier batch has two events: one on arrival, and
-  /// one when its position in the block is known.
+  /// A batch of entries. A batch that arrives before an earlier one produces two events: one on
+  /// arrival, and one when its position in the block is known.
   ///
   /// @param isArrival whether this is the first event of the batch
-  /// @param firstEntry the position of its first entry in the block, negative if it is unknown;
-  ///   likewise `firstTransaction`
-  /// @param bytes a u64 count and the entries; never modified
+  /// @param firstEntry the index of the batch's first entry in the block; negative if it is not
+  ///   known yet
+  /// @param firstTransaction the index of its first transaction in the block; negative if it is not
+  ///   known yet
+  /// @param bytes the serialized batch, a u64 entry count followed by the entries; never modified
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Batch(
       long slot,
@@ -66,17 +69,20 @@ public sealed interface StreamEvent {
     }
   }
 
-  /// The batches before `firstShred` are retracted, and the block has a new bank id.
+  /// The leader has switched the block to another parent. The batches before `firstShred` are
+  /// retracted, and the block's bank ID changes from `clearedBankId` to `bankId`.
   record ParentUpdated(
       long slot, long clearedBankId, long bankId, long parent, int firstShred, UpdateParent marker)
       implements StreamEvent {}
 
   /// All batches of the block were delivered.
   ///
-  /// @param id empty for a block from the ledger, and under Tower consensus
-  /// @param voidBefore the first shred of the `UpdateParent` marker; 0 without one
-  /// @param isValid false if the proof of history was checked and is wrong
-  /// @param resumeSlot the lowest slot that was still arriving, or else the next slot
+  /// @param id the block ID; empty for a block from the ledger, and under Tower consensus
+  /// @param voidBefore the shred index before which an `UpdateParent` marker has retracted all
+  ///   batches; 0 without such a marker
+  /// @param isValid false if the block failed verification, for example of its proof of history
+  /// @param resumeSlot the slot from which a consumer can resume without missing a block: the
+  ///   lowest slot that was still arriving, or else the next slot
   record Completed(
       long slot,
       long bankId,
@@ -98,13 +104,15 @@ public sealed interface StreamEvent {
   record Dead(long slot, long bankId, String reason, Optional<Hash> replacement)
       implements StreamEvent {}
 
-  /// A block is finalized. Its parent is negative if it is unknown.
+  /// A block is finalized.
+  ///
+  /// @param parent the parent slot; negative if it is unknown
   record Finalized(long slot, long bankId, long parent, Hash id) implements StreamEvent {}
 
   /// Blocks are missing.
   ///
-  /// @param isInOrder whether all slots before the gap are settled, so that a consumer can resume
-  ///   right after it
+  /// @param isInOrder whether no more events will follow for slots before the gap, so that a
+  ///   consumer can resume right after it
   record Gap(ChainEntry.Gap gap, boolean isInOrder) implements StreamEvent {
     @Override
     public long slot() {

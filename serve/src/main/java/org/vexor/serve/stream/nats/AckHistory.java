@@ -4,32 +4,38 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
-/// Records recent acknowledgements, to detect which messages a server has lost. JetStream
-/// acknowledges a message before it is on disk, so a power failure can lose the last minutes. Not
-/// thread-safe.
+/// Records recent JetStream acknowledgements, to detect which messages a NATS server has lost.
+/// JetStream acknowledges a message before it is on disk, so a power failure can lose the last
+/// minutes of messages. Not thread-safe.
 final class AckHistory {
-  /// The lost messages.
+  /// The range of slots whose messages were lost.
   ///
   /// @param checkpoint the slot up to which the finalized chain is still in the stream
   record Loss(long firstSlot, long lastSlot, long checkpoint) {}
 
-  /// The highest sequence number at some time, and the slots published since the previous mark.
+  /// Summarizes a run of consecutive acknowledgements.
   ///
-  /// @param checkpointBefore the checkpoint at the previous mark
+  /// @param sequence the highest sequence number acknowledged so far
+  /// @param id the ID of the message with that sequence number
+  /// @param firstSlot the lowest slot of the run's messages
+  /// @param lastSlot the highest slot of the run's messages
+  /// @param checkpointBefore the slot up to which the finalized chain was in the stream before the
+  ///   run
   private record Mark(
       long sequence, String id, long firstSlot, long lastSlot, long checkpointBefore) {}
 
-  /// About an hour of mainnet.
+  /// The maximum number of marks, which covers about an hour of mainnet traffic.
   private static final int MAX_MARKS = 1 << 15;
 
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
 
-  /// Whether the latest mark takes further acknowledgements.
+  /// Whether the next acknowledgement is merged into the latest mark.
   private boolean isOpen;
 
   /// Records an acknowledgement.
   ///
-  /// @param checkpoint the checkpoint before this message
+  /// @param checkpoint the slot up to which the finalized chain was in the stream before this
+  ///   message
   void add(long sequence, String id, long slot, long checkpoint) {
     Mark last = marks.peekLast();
     boolean isHighest = last == null || sequence > last.sequence();
@@ -47,7 +53,7 @@ final class AckHistory {
     }
   }
 
-  /// Starts a new mark with the next acknowledgement.
+  /// Closes the latest mark, so that the next acknowledgement starts a new one.
   void closeMark() {
     isOpen = false;
   }
@@ -58,6 +64,8 @@ final class AckHistory {
   }
 
   /// Compares the marks with the stream, and removes the marks whose messages the server has lost.
+  ///
+  /// @return the loss; empty if nothing was lost
   Optional<Loss> verify(Broker broker) throws IOException {
     long lastSequence = broker.lastSequence();
     int lost = 0;

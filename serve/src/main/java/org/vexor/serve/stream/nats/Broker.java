@@ -14,11 +14,11 @@ public interface Broker {
   @SuppressWarnings("ArrayRecordComponent") // never modified or compared
   record Message(String subject, String id, Map<String, String> headers, byte[] data) {}
 
-  /// The server's answer to a message.
+  /// The server's acknowledgement or rejection of a message.
   sealed interface Ack {
-    /// The stream has the message.
+    /// The stream has stored the message.
     ///
-    /// @param sequence of the earlier copy, if the message is a duplicate
+    /// @param sequence the message's sequence number; for a duplicate, that of the earlier copy
     record Stored(long sequence, boolean isDuplicate) implements Ack {}
 
     /// The message can never be stored.
@@ -28,16 +28,17 @@ public interface Broker {
   /// Connects, and creates the stream if it is absent.
   void connect() throws IOException, InterruptedException;
 
-  /// Publishes messages in order, and returns an answer for each.
+  /// Publishes messages in order, and returns the server's response to each.
   List<Ack> publish(List<Message> messages) throws IOException, InterruptedException;
 
   /// The sequence number of the stream's latest message; 0 if there has been none.
   long lastSequence() throws IOException;
 
-  /// The id of a message; empty if it was removed or cannot be read.
+  /// The ID of the message with this sequence number; empty if the message was removed or cannot be
+  /// read.
   Optional<String> idAt(long sequence) throws IOException;
 
-  /// A header of a subject's last message.
+  /// The value of the header `name` in the last message of a subject; empty if there is none.
   Optional<String> lastHeader(String subject, String name) throws IOException;
 
   void disconnect() throws InterruptedException;

@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 import org.vexor.base.DurableFile;
 import org.vexor.runtime.io.FileFailure;
 
-/// Keeps the last published finalized slot beside the ledger, for when the stream no longer has the
-/// status that carries it. One line: `1 STREAM SLOT`, starting with the format's version.
+/// Stores the NATS checkpoint, the last finalized slot that was published, in a file in the ledger
+/// directory. Status messages carry the checkpoint too; the file is used when those have expired
+/// from the stream. It has one line, `1 STREAM SLOT`, where 1 is the format version.
 final class CheckpointFile {
   private static final System.Logger LOG = System.getLogger(CheckpointFile.class.getName());
 
@@ -25,7 +26,7 @@ final class CheckpointFile {
     prefix = "1 " + stream + " ";
   }
 
-  /// Empty if the file is absent, damaged, or of another stream.
+  /// Reads the checkpoint; empty if the file is absent, damaged, or belongs to another stream.
   OptionalLong load() {
     try {
       String line = Files.readString(path).strip();

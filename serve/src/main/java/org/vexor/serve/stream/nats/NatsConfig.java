@@ -8,12 +8,13 @@ import java.util.stream.Collectors;
 
 /// Settings of the NATS output.
 ///
-/// @param servers of one cluster; the URLs may contain secrets
+/// @param servers the URLs of the servers of one NATS cluster, which may contain secrets
 /// @param stream the stream's name and subject prefix
-/// @param credentials a `.creds` file, or an NKey seed
-/// @param certificate for mutual TLS
+/// @param credentials a `.creds` file, or a file with an NKey seed
+/// @param certificate the client certificate for mutual TLS
 /// @param domain the JetStream domain
-/// @param replicas of a stream that the node creates; likewise `maxBytes`
+/// @param replicas the number of replicas, if the node has to create the stream
+/// @param maxBytes the stream's size limit, if the node has to create the stream
 public record NatsConfig(
     List<URI> servers,
     String stream,
@@ -22,7 +23,7 @@ public record NatsConfig(
     Optional<String> domain,
     int replicas,
     Optional<Long> maxBytes) {
-  /// PEM files.
+  /// The PEM files with the client's certificate chain and private key.
   public record Certificate(Path chain, Path key) {}
 
   public NatsConfig {

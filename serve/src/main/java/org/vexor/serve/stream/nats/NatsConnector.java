@@ -31,19 +31,23 @@ import org.vexor.base.net.Target;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.io.FileFailure;
 
-/// Connects a NATS client over the [Connector]'s route, with TLS host name verification. The client
-/// neither verifies names nor accepts a connected socket. Thread-safe.
+/// Opens NATS connections with TLS host name verification, through the HTTP proxy that
+/// [Connector#SYSTEM] selects, if any. The NATS client library does not verify host names, so this
+/// class gives it a custom transport. The library cannot take a connected socket either, so a
+/// proxied connection goes through a loopback relay. Thread-safe.
 final class NatsConnector {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final List<NatsUri> servers = new ArrayList<>();
   private final Optional<NatsConfig.Certificate> certificate;
 
-  /// Creates the options of one attempt, without servers.
+  /// Creates the client options for one connection attempt. The connector adds the server.
   interface OptionsFactory {
     Options.Builder create() throws IOException;
   }
 
+  /// Validates the URLs and the client certificate.
+  ///
   /// @throws IOException if a URL or the certificate is invalid
   NatsConnector(List<URI> urls, Optional<NatsConfig.Certificate> certificate) throws IOException {
     this.certificate = certificate;
@@ -54,12 +58,14 @@ final class NatsConnector {
       for (URI url : urls) {
         servers.add(new NatsUri(url));
       }
-    } catch (URISyntaxException _) { // its message may contain the password
+    } catch (URISyntaxException _) {
+      // The exception is dropped because its message may contain the password.
       throw new IOException("--nats: expected a URL such as nats://USER:PASSWORD@HOST:4222");
     }
   }
 
-  /// Tries each server once, in random order.
+  /// Connects to the first server that accepts the connection. Tries each server once, in random
+  /// order.
   Connection connect(OptionsFactory options) throws IOException, InterruptedException {
     var shuffled = new ArrayList<>(servers);
     Collections.shuffle(shuffled);
@@ -70,7 +76,8 @@ final class NatsConnector {
       try {
         return connect(server, pool, options.create());
       } catch (IOException e) {
-        // The client's message has the URL with its password, or the address of the relay.
+        // The library's message contains the URL with its password, or the address of the loopback
+        // relay, so replace that with the server's address.
         String reason =
             String.valueOf(e.getMessage())
                 .replaceAll("\\[?\\w+://\\S*", Matcher.quoteReplacement(target.authority()));
@@ -104,7 +111,8 @@ final class NatsConnector {
     }
   }
 
-  /// Reads the files for each connection, since certificates are renewed.
+  /// Creates the TLS context with the client certificate. The files are read for each connection,
+  /// because certificates are renewed.
   private static SSLContext mutualTls(NatsConfig.Certificate files) throws IOException {
     try {
       TlsIdentity identity = TlsIdentity.fromPem(files.chain(), files.key());
@@ -121,7 +129,9 @@ final class NatsConnector {
     }
   }
 
-  /// Links an attempt to its [VerifyingPort], which the client creates by reflection.
+  /// A server pool that only serves to pass one attempt's target to its [VerifyingPort], and a TLS
+  /// failure back. The library creates the port by reflection, so the options are the only way to
+  /// reach it.
   private static final class TargetPool extends NatsServerPool {
     private final Target target;
     private final boolean isUnverified;
@@ -133,7 +143,8 @@ final class NatsConnector {
     }
   }
 
-  /// The client's transport, with verification of the configured host name.
+  /// The library's socket transport, extended to verify the server's certificate against the
+  /// configured host name.
   public static final class VerifyingPort extends SocketDataPortWithWriteTimeout {
     private @Nullable Options options;
 

@@ -15,13 +15,17 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
-/// A `.creds` file with a user JWT and an NKey seed, or the seed alone. The client's own reader
+/// Authenticates to NATS with a credentials file: a `.creds` file with a user JWT and an NKey seed,
+/// or a file with the seed alone. It replaces the NATS client library's own implementation, which
 /// needs Bouncy Castle.
 public final class NatsCredentials implements AuthHandler {
   private static final Pattern JWT = Pattern.compile("BEGIN NATS USER JWT-+\\s+([\\w.=-]+)");
   private static final Pattern SEED = Pattern.compile("(?m)^\\s*(SU[A-Z2-7]{56})\\s*$");
   private static final int SEED_PREFIX_BYTES = 2;
+
+  /// The prefix byte of a user NKey, which makes the base32 text start with `U`.
   private static final byte USER_PREFIX = (byte) (20 << 3);
+
   private static final int CRC16_POLYNOMIAL = 0x1021;
 
   private final String jwt;
@@ -57,7 +61,8 @@ public final class NatsCredentials implements AuthHandler {
     return new Ed25519Signer(key).sign(nonce).bytes();
   }
 
-  /// The public NKey: a prefix, the key and a CRC-16 in base32. Empty if a JWT names the key.
+  /// The public NKey: a prefix byte, the public key and a CRC-16, encoded in base32. Empty if there
+  /// is a JWT, which already contains the key.
   @Override
   public char[] getID() {
     if (!jwt.isEmpty()) {

@@ -4,15 +4,17 @@ import java.util.List;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// What the stream thread passes to the publisher.
+/// An event that the stream thread passes to the NATS publisher's thread.
 sealed interface NatsEvent {
-  /// A live event other than finality.
+  /// A live stream event, other than a finalized block or a gap in the finalized chain.
   record Live(StreamEvent event) implements NatsEvent {}
 
   /// A finalized block.
   ///
-  /// @param contents the block's batches and its end; empty if they are no longer in memory
-  /// @param isStored whether it comes from the ledger's chain
+  /// @param contents the events that replay the block, ending with its completion; empty if the
+  ///   block is no longer in memory
+  /// @param isStored whether the event comes from the finalized chain in the ledger, rather than
+  ///   from the live events
   record Final(StreamEvent.Finalized block, List<StreamEvent> contents, boolean isStored)
       implements NatsEvent {}
 
@@ -22,7 +24,7 @@ sealed interface NatsEvent {
   /// The cluster restarted at a lower slot.
   record Reset() implements NatsEvent {}
 
-  /// The bytes of batches that the event holds.
+  /// The total size of the entry batches that this event holds.
   default long bytes() {
     return switch (this) {
       case Live(StreamEvent event) -> bytes(event);

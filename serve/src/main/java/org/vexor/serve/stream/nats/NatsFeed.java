@@ -18,8 +18,8 @@ import org.vexor.serve.stream.history.Feed;
 import org.vexor.serve.stream.history.History;
 import org.vexor.serve.stream.history.StreamEvent;
 
-/// The NATS output, with its own thread; the stream thread never waits for it. Thread-safe, except
-/// where noted.
+/// The NATS output. It publishes queued events on its own thread, so that the stream thread, which
+/// produces them, never waits for the server. Thread-safe, except where noted.
 public final class NatsFeed implements ComponentSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NatsFeed.class.getName());
   private static final int POLL_MS = 100;
@@ -44,14 +44,14 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   // Confined to the stream thread.
   private long seenLosses;
 
-  // Confined to the publishing thread.
+  // The next three fields are confined to the publishing thread.
   private boolean isConnected;
   private boolean hasWarned;
 
-  /// The event that is being published.
+  /// The event that is being published. It is retried after a failure.
   private @Nullable NatsEvent current;
 
-  /// Call before the first live event.
+  /// Creates the output. It must be created before `history` receives its first live event.
   public NatsFeed(NatsConfig config, Broker broker, History history, Executor streamThread) {
     this.config = config;
     this.broker = broker;
@@ -95,9 +95,9 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Publishes the queued events, on a new connection if the last call failed. The NATS client's
-  /// own reconnection is not used, since it has been seen to lose acknowledgements. Call from one
-  /// thread only.
+  /// Publishes the queued events, on a new connection if the last call failed. The NATS client
+  /// library's own reconnection is not used, since it has been seen to lose acknowledgements. Call
+  /// from one thread only.
   ///
   /// @param timeoutMs how long to wait for the first event
   /// @return false after a failure
@@ -137,7 +137,8 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     hasWarned = false;
   }
 
-  /// Call every [Feed#TICK_MS] on the stream thread.
+  /// Advances the retry timer and updates the status. Call it every [Feed#TICK_MS] on the stream
+  /// thread.
   public void tick() {
     queue.tick();
     lagSlots = queue.lagSlots();
@@ -146,7 +147,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     seenLosses = losses;
   }
 
-  /// Saves the position for the next run, if there is a ledger.
+  /// Saves the last published finalized slot for the next run, if the node has a ledger.
   public void saveCheckpoint() throws IOException {
     if (file.isPresent()) {
       file.get().save(publisher.writer.checkpoint);
@@ -191,7 +192,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
             metrics));
   }
 
-  /// Waits a few seconds for the queue to drain.
+  /// Stops publishing, after waiting a few seconds for the queue to drain.
   @Override
   public void close() {
     isClosed = true;

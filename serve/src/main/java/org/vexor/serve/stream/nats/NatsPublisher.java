@@ -13,10 +13,13 @@ import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Decides what to publish for each event. A slot is `complete` only when the server has
-/// acknowledged all its batches, and `final` only when a consumer is left with exactly that block.
+/// Decides which NATS messages to publish for each event. The status `complete` is published only
+/// when the server has acknowledged all batches of the slot. The status `final` is published only
+/// when a consumer that applies all messages of the slot ends up with exactly the finalized block.
 /// An event that failed with an exception can be published again. Only the counters are
 /// thread-safe.
+///
+/// The checkpoint is the slot up to which the finalized chain has been published.
 final class NatsPublisher {
   private static final System.Logger LOG = System.getLogger(NatsPublisher.class.getName());
 
@@ -32,15 +35,21 @@ final class NatsPublisher {
   private final long finalizedAtStart;
   private final StreamContents contents;
 
-  /// Slots that the server lost and the ledger cannot restore, until their gap is published.
+  /// The slots that the server lost and the ledger cannot restore. They are kept here until they
+  /// have been published as a gap.
   private Optional<ChainEntry.Gap> unreportedGap = Optional.empty();
 
   private boolean hasAdvancedCheckpoint;
   private boolean hasLoggedLoss;
 
-  /// @param rewind restarts the ledger's chain at a slot; empty without a ledger
-  /// @param finalizedAtStart the last slot of that chain; negative if the chain is empty or absent
-  /// @param checkpoint of the previous run, as saved locally
+  /// Creates a publisher.
+  ///
+  /// @param prefix the prefix of the subjects
+  /// @param rewind restarts the replay of the ledger's finalized chain at a slot; empty without a
+  ///   ledger
+  /// @param finalizedAtStart the last slot of that chain at start-up; negative if the chain is
+  ///   empty or absent
+  /// @param checkpoint the checkpoint that the previous run saved locally
   NatsPublisher(
       Broker broker,
       String prefix,
@@ -129,8 +138,9 @@ final class NatsPublisher {
     }
   }
 
-  /// Whether an entry continues the published chain. Both the live events and the ledger supply
-  /// each entry, and the first that fits is published.
+  /// Whether a finalized block or gap that covers these slots continues the published chain. Each
+  /// of them arrives twice, from the live events and from the ledger, and only the first copy that
+  /// fits is published. If there is no checkpoint yet, an event from the ledger sets it.
   private boolean isNext(long firstSlot, long lastSlot, boolean isStored) {
     if (rewind.isEmpty()) {
       return true;
@@ -187,7 +197,8 @@ final class NatsPublisher {
     }
   }
 
-  /// The ids of this node's stored batches that have not been retracted.
+  /// The message IDs of the slot's batches that this node has published and that have not been
+  /// retracted.
   private static Set<String> ownBatches(StreamContents.Slot slot, StreamEvent.Completed end) {
     return slot.own.entrySet().stream()
         .filter(batch -> batch.getValue() >= end.voidBefore())
@@ -207,8 +218,9 @@ final class NatsPublisher {
     StreamContents.Slot slot = contents.slot(number);
     boolean hasContents = !event.contents().isEmpty();
     boolean isPublished = hasContents ? fill(slot, id, event.contents()) : isIntact(slot, id);
+    // The block is not in memory, but it will be replayed from the ledger's finalized chain.
     if (!isPublished && !hasContents && rewind.isPresent()) {
-      return; // The block will be replayed from the ledger's finalized chain.
+      return;
     }
     for (var skipped : List.copyOf(contents.upTo(number - 1).entrySet())) {
       if (skipped.getKey() > event.block().parent()
@@ -228,7 +240,8 @@ final class NatsPublisher {
     }
   }
 
-  /// Whether the live events have left a consumer with exactly this block.
+  /// Whether the messages published from live events already give a consumer exactly the block with
+  /// this ID.
   private static boolean isIntact(StreamContents.Slot slot, Hash id) {
     StreamEvent.Completed end =
         slot.end.filter(block -> block.id().equals(Optional.of(id))).orElse(null);
@@ -236,7 +249,9 @@ final class NatsPublisher {
         && (slot.replacement.isPresent() || !isContested(slot, ownBatches(slot, end), end));
   }
 
-  /// Whether the stream has a part of another block of the slot.
+  /// Whether the stream holds a part of a different block of the same slot, or a `replaced` status.
+  ///
+  /// @param ids the message IDs of the expected block's batches
   private static boolean isContested(
       StreamContents.Slot slot, Set<String> ids, StreamEvent.Completed end) {
     return slot.isReplaced

@@ -20,10 +20,11 @@ import org.vexor.serve.stream.history.StreamEvent;
 /// [Lane] is one consumer of the [Feed], and is paused while the queue is full. Confined to the
 /// stream thread, except where noted.
 final class NatsQueue implements Output<NatsQueue.Lane> {
+  /// The two sources of events.
   enum Lane {
-    /// Batches and statuses, earliest first.
+    /// The live batches and statuses, each as soon as it is available.
     LIVE,
-    /// The ledger's finalized chain, which supplies whatever the stream lacks.
+    /// The replay of the ledger's finalized chain, which supplies whatever the NATS stream lacks.
     CHAIN
   }
 
@@ -39,14 +40,14 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicBoolean isAwaited = new AtomicBoolean();
 
-  /// The events of the chain's current block.
+  /// The events collected so far of the block that the `CHAIN` lane is replaying.
   private final List<StreamEvent> block = new ArrayList<>();
 
   private long nextChainSlot;
   private int retryTicks;
   private volatile Optional<String> failure = Optional.empty();
 
-  /// Call before the first live event.
+  /// Creates the queue. It must be created before `history` receives its first live event.
   NatsQueue(History history, Executor streamThread) {
     this.history = history;
     this.streamThread = streamThread;
@@ -54,7 +55,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     feed.start(Lane.LIVE);
   }
 
-  /// Restarts the chain at a slot, or at its start if that is negative. Thread-safe.
+  /// Restarts the replay of the finalized chain at `slot`, or at the start of the chain if `slot`
+  /// is negative. Thread-safe.
   void rewind(long slot) {
     streamThread.execute(() -> startChain(slot));
   }
@@ -149,7 +151,8 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
       failure = Optional.of(reason);
       retryTicks = RETRY_TICKS;
     } else {
-      feed.start(lane); // incomplete slots are abandoned, and filled in when they are finalized
+      // Resume live. Incomplete slots are marked abandoned, and filled in once finalized.
+      feed.start(lane);
     }
   }
 
@@ -159,7 +162,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     startChain(-1);
   }
 
-  /// How many slots the live events are behind.
+  /// How many slots the `LIVE` lane is behind the newest slot.
   long lagSlots() {
     return feed.lagSlots(Lane.LIVE);
   }
@@ -181,7 +184,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     return events.size();
   }
 
-  /// Why the ledger's chain cannot be read. Thread-safe.
+  /// Why the ledger's finalized chain cannot be read; empty if it can. Thread-safe.
   Optional<String> failure() {
     return failure;
   }

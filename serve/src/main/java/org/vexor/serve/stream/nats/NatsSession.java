@@ -28,17 +28,20 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.transaction.Message;
 
-/// A [Broker] on a NATS server. Not thread-safe.
+/// A [Broker] that is backed by a connection to a NATS JetStream server. Not thread-safe.
 public final class NatsSession implements Broker {
   private static final System.Logger LOG = System.getLogger(NatsSession.class.getName());
   private static final Duration MAX_AGE = Duration.ofHours(1);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration IN_PROCESS_DELAY = Duration.ofMillis(10);
   private static final String MESSAGE_ID = "Nats-Msg-Id";
+
+  /// The part of the server's maximum payload that is reserved for a message's headers.
   private static final int HEADER_BYTES = 512;
+
   private static final int NOT_FOUND = 404;
 
-  // From nats-server's errors.json.
+  // JetStream API error codes, from nats-server's errors.json.
   private static final int INSUFFICIENT_RESOURCES = 10023;
   private static final int STORAGE_EXCEEDED = 10047;
   private static final int MESSAGE_TOO_LARGE = 10054;
@@ -53,13 +56,15 @@ public final class NatsSession implements Broker {
   private final JetStreamOptions jetStream;
   private @Nullable Connection connection;
 
-  /// The last error that the server sent on this connection. The request that caused it only times
-  /// out.
+  /// The last error that the server sent on this connection. It is kept because the request that
+  /// caused it gets no error of its own, and just times out.
   private volatile String serverError = "";
 
   private boolean canRead;
   private boolean hasCheckedSettings;
 
+  /// Validates the configuration, without connecting.
+  ///
   /// @throws IOException if a URL or a file is invalid
   public NatsSession(NatsConfig config) throws IOException {
     this.config = config;
@@ -70,7 +75,8 @@ public final class NatsSession implements Broker {
     var _ = options();
   }
 
-  /// Reads the credentials again for each connection, since they expire.
+  /// Creates the client options. The credentials are read again for each connection, because they
+  /// expire.
   private Options.Builder options() throws IOException {
     var listener =
         new ErrorListener() {
@@ -171,7 +177,8 @@ public final class NatsSession implements Broker {
             .build());
   }
 
-  /// A replicated stream refuses a message while it commits another node's copy; it is sent again.
+  /// Waits for the acknowledgement of a message. A replicated stream rejects a message while it is
+  /// committing another publisher's copy of it; in that case the message is sent again.
   private static Ack await(JetStream stream, Message message, CompletableFuture<PublishAck> first)
       throws ExecutionException, TimeoutException, InterruptedException {
     long deadlineNs = System.nanoTime() + ACK_TIMEOUT.toNanos();
@@ -237,7 +244,8 @@ public final class NatsSession implements Broker {
     return Optional.empty();
   }
 
-  /// An exception with the server's own reason, and without the password of a URL.
+  /// Converts a failure to an exception whose message includes the server's error and omits any
+  /// password in a URL.
   private IOException failure(Exception e) {
     String reason =
         e instanceof TimeoutException

@@ -11,16 +11,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 
-/// Builds messages, and publishes them in pipelined windows. Message ids depend only on the
-/// contents, so that the server drops what another node or an earlier attempt has published. Only
-/// the counters and the checkpoint are thread-safe.
+/// Builds NATS messages and publishes them. Entry batches are collected in a window, which is sent
+/// without waiting for each acknowledgement. A message's ID depends only on its contents, so that
+/// the server discards what another node or an earlier attempt has already published. Only the
+/// counters and the checkpoint are thread-safe.
 final class NatsWriter {
-  /// The header with [#checkpoint].
+  /// The name of the header in which status messages carry the [#checkpoint].
   static final String CHECKPOINT = "Vexor-Finalized";
 
   private static final int WINDOW = 128;
 
-  /// @param firstShred negative for a status
+  /// A message that has not been acknowledged yet.
+  ///
+  /// @param firstShred the first shred index of a batch; negative for a status message
   private record Pending(Broker.Message message, long slot, int firstShred) {}
 
   final AtomicLong published = new AtomicLong();
@@ -45,6 +48,8 @@ final class NatsWriter {
     this.checkpoint = checkpoint;
   }
 
+  /// The message ID of a batch: `SLOT:FIRST_SHRED:CRC`, followed by `:BLOCK_ID` if the batch
+  /// belongs to a block that replaces another one of its slot.
   static String id(StreamEvent.Batch batch, Optional<Hash> replacement) {
     return "%d:%d:%08x".formatted(batch.slot(), batch.firstShred(), batch.checksum())
         + suffix(replacement);
@@ -69,15 +74,15 @@ final class NatsWriter {
     window.add(new Pending(message, batch.slot(), batch.firstShred()));
   }
 
-  /// Publishes a status, once everything before it is acknowledged.
+  /// Publishes a slot's status, once all earlier messages are acknowledged.
   ///
-  /// @param fields JSON members, each with a leading comma
+  /// @param fields additional JSON members, each with a leading comma
   void status(long slot, String status, String fields, Optional<Hash> replacement)
       throws IOException, InterruptedException {
     publishStatus(slot, status, fields, replacement, checkpoint);
   }
 
-  /// Publishes the status that moves the checkpoint to its slot.
+  /// Publishes a status that advances the checkpoint to `slot`.
   void publishCheckpoint(long slot, String status, String fields)
       throws IOException, InterruptedException {
     publishStatus(slot, status, fields, Optional.empty(), slot);
@@ -110,7 +115,7 @@ final class NatsWriter {
     }
   }
 
-  /// Returns whether all messages were stored.
+  /// Publishes messages and waits for the server's responses. Returns whether all were stored.
   private boolean publish(List<Pending> messages) throws IOException, InterruptedException {
     List<Broker.Ack> answers = broker.publish(messages.stream().map(Pending::message).toList());
     long highest = acks.highest();

@@ -13,35 +13,38 @@ import java.util.regex.Pattern;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 
-/// What the JetStream stream holds of the unfinalized slots, from any publisher. It is learned from
-/// acknowledgements, and by reading the ids of the messages in between. Not thread-safe.
+/// Tracks which messages of unfinalized slots the JetStream stream holds, from any publisher. It
+/// learns this node's messages from their acknowledgements, and those of other publishers by
+/// reading their IDs from the stream. Not thread-safe.
 ///
-/// A batch's id is `SLOT:FIRST_SHRED:CRC`, and a status's id is its JSON. After a `replaced`
+/// A batch's ID is `SLOT:FIRST_SHRED:CRC`, and a status's ID is its JSON. After a `replaced`
 /// status, both end in `:BLOCK_ID`.
 final class StreamContents {
   /// The messages of one slot.
   static final class Slot {
-    /// Ids of batches, with their first shred.
+    /// The first shred index of each batch in the stream, by message ID.
     final Map<String, Integer> batches = new HashMap<>();
 
-    /// Whether there is a `replaced` status.
+    /// Whether the stream has a `replaced` status for this slot.
     boolean isReplaced;
 
     /// The part of [#batches] that belongs to this node's current block of the slot.
     final Map<String, Integer> own = new HashMap<>();
 
-    /// The id of that block, if it replaces another.
+    /// The ID of this node's current block, if that block replaces another one.
     Optional<Hash> replacement = Optional.empty();
 
-    /// The end of that block, once all its batches are stored.
+    /// The completion event of this node's current block, once all its batches are stored.
     Optional<StreamEvent.Completed> end = Optional.empty();
 
+    /// Whether this slot has already been counted as lost.
     boolean isLost;
   }
 
   private static final int MAX_SLOTS = 4_096;
 
-  /// The maximum number of other publishers' messages that one scan reads; 13 s of mainnet.
+  /// The maximum number of other publishers' messages that one scan reads: about 13 s of mainnet
+  /// traffic.
   private static final int MAX_SCAN = 1_024;
 
   private static final int MAX_ACKNOWLEDGED = 1 << 16;
@@ -51,9 +54,11 @@ final class StreamContents {
 
   private final NavigableMap<Long, Slot> slots = new TreeMap<>();
 
-  /// Sequence numbers above [#scanned] whose ids are known.
+  /// The sequence numbers above [#scanned] that were acknowledged to this node, and so need not be
+  /// read.
   private final NavigableSet<Long> acknowledged = new TreeSet<>();
 
+  /// The sequence number up to which the stream has been scanned.
   private long scanned;
 
   Slot slot(long number) {

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 
-/// One HTTP connection: authenticates its request and then carries events. Confined to its event
-/// loop, except where noted.
+/// One HTTP connection to the server-sent events port. It authenticates the request and then
+/// streams events. Confined to its event loop, except where noted.
 public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest> {
   /// The maximum number of events that the stream thread has passed to the event loop and that are
   /// not written yet.
@@ -111,8 +111,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     feed.join(this, fromSlot);
   }
 
-  /// Sends the response header. Called on the stream thread when the connection joins, so that a
-  /// client that has the header misses no later event.
+  /// Flushes the response header. Called on the stream thread when the connection is subscribed, so
+  /// that a client that has received the header misses no later event.
   void joined() {
     channel.flush();
   }
@@ -131,7 +131,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     var _ = channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
-  /// Sends one buffer to several connections, so that slow ones share their backlog.
+  /// Sends an event to several connections. They share one buffer, so that slow connections do not
+  /// each hold a copy.
   static void send(List<SseConnection> audience, String text) {
     ByteBuf bytes = ByteBufUtil.writeAscii(ByteBufAllocator.DEFAULT, text);
     for (SseConnection each : audience) {
@@ -145,7 +146,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     return inFlight.get() < MAX_IN_FLIGHT && channel.isWritable();
   }
 
-  /// Accounts for an event until [#sent]. Thread-safe.
+  /// Counts an event as in flight until [#sent] is called. Thread-safe.
   void reserve() {
     inFlight.incrementAndGet();
   }
@@ -156,7 +157,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     }
   }
 
-  /// Updates the token's metrics. Thread-safe.
+  /// Records the connection's lag and queued bytes in the metrics of its token. Thread-safe.
   void sample(long lagSlots) {
     Objects.requireNonNull(permit)
         .sample(lagSlots, channel.isActive() ? channel.bytesBeforeWritable() : 0);
@@ -178,7 +179,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
     }
   }
 
-  /// Sends the reason as a comment, and closes. The client resumes from its last event id.
+  /// Sends `text` as an event-stream comment, and closes the connection. The client can resume from
+  /// its last event ID.
   void end(Disconnect reason, String text) {
     if (channel.isActive()) {
       Objects.requireNonNull(permit).disconnected(reason);

@@ -13,8 +13,8 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Renders batches and statuses as JSON events. An event id is the slot to resume from. Not
-/// thread-safe.
+/// Formats entry batches and slot statuses as server-sent events with JSON data. The ID of an event
+/// is the slot from which a client should resume after it. Not thread-safe.
 final class SseEvents {
   private static final long NO_ID = -1;
 
@@ -26,10 +26,10 @@ final class SseEvents {
     this.tables = tables;
   }
 
-  /// Formats one event.
+  /// Formats one event; returns an empty string for an event that is not sent.
   ///
-  /// @param hasFinality whether only finalized blocks carry an event id, since a complete block may
-  ///   still be replaced
+  /// @param hasFinality whether the node reports finalized blocks. If it does, the `complete`
+  ///   status carries no event ID, since a complete block may still be replaced.
   String render(StreamEvent event, boolean hasFinality) {
     ObjectNode data = JsonNodeFactory.instance.objectNode().put("slot", event.slot());
     return switch (event) {

@@ -15,8 +15,9 @@ import org.vexor.serve.stream.history.Output;
 import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The consumers of server-sent events. Confined to the stream thread, except where noted. Events
-/// are rendered and written on the port's own thread.
+/// The server-sent events output, which delivers stream events to its connections. Confined to the
+/// stream thread, except where noted. Events are formatted and written on the event loop of the
+/// port.
 public final class SseFeed implements Output<SseConnection> {
   private final Set<SseConnection> readers = ConcurrentHashMap.newKeySet();
   private final History history;
@@ -37,12 +38,14 @@ public final class SseFeed implements Output<SseConnection> {
     events = new SseEvents(history.tables());
   }
 
-  /// The handler of a new connection, to follow an HTTP codec. Thread-safe.
+  /// Creates the handler for a new connection, which goes into the pipeline after an HTTP codec.
+  /// Thread-safe.
   public SseConnection connection(Channel channel) {
     return new SseConnection(channel, this, access);
   }
 
-  /// Starts delivery to a connection, from a slot or live. Thread-safe.
+  /// Starts delivery to a connection: from `fromSlot` if it is present, and otherwise with the next
+  /// live event. Without a ledger, the slots from `fromSlot` on are reported as a gap. Thread-safe.
   void join(SseConnection connection, Optional<Long> fromSlot) {
     streamThread.execute(
         () -> {
@@ -84,7 +87,7 @@ public final class SseFeed implements Output<SseConnection> {
     readers.forEach(reader -> reader.sample(feed.lagSlots(reader)));
   }
 
-  /// The number of readers. Thread-safe.
+  /// The number of subscribed connections. Thread-safe.
   public int subscribers() {
     return readers.size();
   }

@@ -21,7 +21,8 @@ import org.vexor.serve.http.ExcessConnection;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.UndecodableRequests;
 
-/// The server-sent events port. It closes with its event loop.
+/// The HTTP server for server-sent events. It has no `close` method; shutting down its event loop
+/// closes it.
 public final class SseServer {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicLong refused = new AtomicLong();
@@ -30,7 +31,7 @@ public final class SseServer {
 
   /// Binds the port.
   ///
-  /// @param loop the single thread of the port
+  /// @param loop an event loop group with a single thread, which handles all connections
   public SseServer(SseConfig config, EventLoopGroup loop, SseFeed feed, int maxConnections)
       throws IOException {
     CorsConfig cors =
@@ -95,7 +96,8 @@ public final class SseServer {
     return address;
   }
 
-  /// Connections refused at the limit on connections, URLs or headers. Thread-safe.
+  /// The number of connections that were refused for exceeding the connection limit, or the size
+  /// limit of the URL or the headers. Thread-safe.
   public long refusedConnections() {
     return refused.get();
   }

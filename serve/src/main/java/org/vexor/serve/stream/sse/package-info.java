@@ -1,4 +1,5 @@
-/// Server-sent events at `/entries`. The port has its own thread, which also renders the JSON.
+/// Streams entries and slot statuses as server-sent events at `/entries`. The server has its own
+/// thread, which also formats the JSON.
 @NullMarked
 package org.vexor.serve.stream.sse;
 

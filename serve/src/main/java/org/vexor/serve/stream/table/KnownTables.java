@@ -28,23 +28,27 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Resolves the accounts that transactions load from address lookup tables. With an RPC node, a
-/// table is fetched after its first use; without, only tables created in received blocks are known.
-/// One thread delivers entries; everything else is thread-safe.
+/// A cache of address lookup tables, which resolves the accounts that transactions load from them.
+/// With an RPC node, a table is fetched after its first use. Without one, only tables that were
+/// created in received blocks are known. The [EntryListener] methods are called by one thread;
+/// everything else is thread-safe.
 public final class KnownTables implements EntryListener, ComponentSource, AutoCloseable {
   /// The default cache size: 8,000 full tables, or 30,000 of 64 addresses.
   public static final int DEFAULT_MIB = 64;
 
-  /// How long a transaction or a block waits for its tables before the call ends.
+  /// How long a transaction or a block waits for its tables before the subscription that needs it
+  /// is ended.
   public static final int TIMEOUT_SECONDS = 60;
 
+  /// The maximum number of addresses in a lookup table.
   private static final int MAX_ADDRESSES = 256;
 
-  /// The pause after a request with fewer than the maximum number of keys. It allows 25 calls in 10
-  /// s; public endpoints allow 40.
+  /// The pause after an RPC request with fewer than the maximum number of keys. It results in at
+  /// most 25 such requests in 10 s; public RPC endpoints allow 40.
   private static final Duration PAUSE = Duration.ofMillis(400);
 
-  /// Shorter failures are normal, since the RPC node is often a few slots behind the shreds.
+  /// How long fetches must keep failing before the status is degraded. Shorter failures are normal,
+  /// since the RPC node is often a few slots behind the shreds.
   private static final long DEGRADED_AFTER_NS = TimeUnit.SECONDS.toNanos(5);
 
   private static final byte[] EMPTY = {};
@@ -54,8 +58,9 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   private final TableRequests requests;
   private final LongSupplier clockNs;
 
-  /// Without an RPC node: tables that may have been extended in blocks that this node missed. The
-  /// positions of further addresses are unknown.
+  /// The tables that may have been extended in blocks that this node missed; used only without an
+  /// RPC node. Later extensions of these tables are ignored, because the indexes of the new
+  /// addresses are unknown.
   private final Set<Pubkey> frozen = new HashSet<>();
 
   private final LookupCursor lookup = new LookupCursor();
@@ -80,19 +85,21 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     ClusterRpc.Tables tables(List<Pubkey> keys, long minContextSlot) throws IOException;
   }
 
-  /// Learns from blocks alone, with the default cache size.
+  /// Creates a cache of the default size that learns tables from blocks alone.
   public KnownTables() {
     this(Optional.empty(), (long) DEFAULT_MIB << 20, System::nanoTime);
   }
 
-  /// Fetches tables, with the default cache size.
+  /// Creates a cache of the default size that fetches tables from `source`.
   public KnownTables(Source source) {
     this(Optional.of(source), (long) DEFAULT_MIB << 20, System::nanoTime);
   }
 
-  /// @param source empty to learn from blocks alone
+  /// Creates a cache.
+  ///
+  /// @param source fetches tables; empty to learn them from blocks alone
   /// @param maxBytes the cache size
-  /// @param clockNs monotonic nanoseconds
+  /// @param clockNs a monotonic clock in nanoseconds
   public KnownTables(Optional<Source> source, long maxBytes, LongSupplier clockNs) {
     this.source = source;
     this.clockNs = clockNs;
@@ -100,13 +107,14 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     tables = new TableCache(maxBytes, requests::forget);
   }
 
-  /// The error of a call whose tables did not arrive in time.
+  /// The error message for a subscription whose tables did not arrive in time.
   public static String timeout(long slot) {
     return "timeout fetching the lookup tables of slot %d: the RPC node is down or behind"
         .formatted(slot);
   }
 
-  /// Starts a thread that calls [#fetch].
+  /// Starts a thread that calls [#fetch] whenever tables are requested. Does nothing without a
+  /// source.
   public void start() {
     if (source.isPresent()) {
       fetcher.start();
@@ -130,9 +138,10 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     }
   }
 
-  /// Sends one request if tables are wanted, and blocks until its response.
+  /// Fetches the next group of requested tables, if there are any, and blocks until the response
+  /// arrives.
   ///
-  /// @return the pause before the next request
+  /// @return how long the caller should pause before the next call
   public Duration fetch() {
     TableRequests.Request request = nextRequest().orElse(null);
     if (request == null) {
@@ -184,7 +193,8 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     return longer;
   }
 
-  /// `resolved` and `unresolved` count a transaction once for each output that looks it up.
+  /// The status of the cache. The counters `resolved` and `unresolved` count a transaction once for
+  /// each output that looks it up.
   @Override
   public synchronized List<ComponentStatus> status() {
     Map<String, Number> metrics = new LinkedHashMap<>();
@@ -246,8 +256,9 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     }
   }
 
-  /// Requests the unknown tables of a transaction, and returns whether waiting may resolve one. A
-  /// table counts as missing only if an RPC node that has reached the slot lacks it.
+  /// Requests the unknown tables of a transaction in `slot`, and returns whether the transaction
+  /// should wait for any of them. It need not wait for a table that an RPC node which has reached
+  /// `slot` does not have.
   public boolean isPending(TransactionView transaction, long slot) {
     return source.isPresent() && transaction.lookupCount() > 0 && request(transaction, slot);
   }
@@ -315,8 +326,9 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     }
   }
 
-  /// The transaction may fail, so with an RPC node a change only triggers a refresh. The cached
-  /// addresses stay valid meanwhile, since tables are append-only.
+  /// Applies a table instruction from a complete block. The instruction may have failed, so with an
+  /// RPC node it only triggers a new fetch. The cached addresses stay valid meanwhile, since tables
+  /// are append-only.
   private synchronized void change(TableChange change) {
     byte[] known = tables.get(change.table());
     revision++;

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;
 
-/// Address lookup tables as packed keys, bounded in bytes; the least recently used are evicted. Not
-/// thread-safe.
+/// An LRU cache of address lookup tables, bounded in bytes. Each table is one array of 32-byte
+/// addresses. Not thread-safe.
 final class TableCache {
   /// Heap bytes per table besides its addresses: map entry, key and array headers.
   static final int OVERHEAD_BYTES = 144;
@@ -58,7 +58,8 @@ final class TableCache {
     return evictions;
   }
 
-  /// A copy, least recently used first. The arrays are never modified.
+  /// A copy of the cache's map, with the least recently used table first. The arrays are shared,
+  /// and are never modified.
   Map<Pubkey, byte[]> snapshot() {
     return new LinkedHashMap<>(tables);
   }

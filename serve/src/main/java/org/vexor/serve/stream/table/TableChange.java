@@ -9,10 +9,11 @@ import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// An instruction that changes an address lookup table. Layout: solana
-/// address-lookup-table-interface, instruction.rs; the table is the first account of each.
+/// An instruction that changes an address lookup table. The instruction layout is defined in
+/// instruction.rs of the crate solana-address-lookup-table-interface; the table is always the first
+/// account.
 ///
-/// @param added the addresses that it appends
+/// @param added the addresses that the instruction appends to the table
 record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
   enum Kind {
     CREATED,
@@ -20,9 +21,12 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
     CLOSED
   }
 
+  // The instruction discriminators: the first four bytes of the instruction data.
   private static final int CREATE = 0;
   private static final int EXTEND = 2;
   private static final int CLOSE = 4;
+
+  /// The offset of the addresses in an extend instruction, after the discriminator and the count.
   private static final int KEYS_AT = Integer.BYTES + Long.BYTES;
 
   /// All changes of a transaction, in order.
@@ -63,6 +67,7 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
   }
 
   private static void add(List<TableChange> changes, Pubkey table, ByteBuffer data) {
+    // Freezing and deactivating a table are ignored, because they keep its addresses.
     switch (data.getInt(0)) {
       case CREATE -> changes.add(new TableChange(table, Kind.CREATED, List.of()));
       case CLOSE -> changes.add(new TableChange(table, Kind.CLOSED, List.of()));
@@ -75,7 +80,7 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
         }
         changes.add(new TableChange(table, Kind.EXTENDED, added));
       }
-      default -> {} // freezing and deactivating keep the addresses
+      default -> {}
     }
   }
 }

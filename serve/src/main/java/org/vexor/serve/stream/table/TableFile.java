@@ -13,11 +13,12 @@ import java.util.zip.CheckedOutputStream;
 import org.vexor.base.DurableFile;
 import org.vexor.solana.Pubkey;
 
-/// Keeps the lookup table cache across restarts. Not thread-safe.
+/// Saves the address lookup table cache to a file, so that it survives restarts. The file has a
+/// header, followed by one record per table; integers are big-endian. Not thread-safe.
 ///
 /// ```
-/// header   "VEXALT01", u32 shred version, u32 count                      big-endian
-/// table    key 32, u16 length, addresses, u32 CRC-32C of the file so far
+/// header   "VEXALT01", u32 shred version, u32 table count
+/// table    32-byte key, u16 length in bytes, addresses, u32 CRC-32C of the file so far
 /// ```
 public final class TableFile {
   private static final long MAGIC = 0x564558414c543031L;
@@ -33,9 +34,10 @@ public final class TableFile {
     this.tables = tables;
   }
 
-  /// Fills the cache, unless the file is absent or of another cluster or format.
+  /// Fills the cache from the file. Does nothing if the file is absent, belongs to another cluster
+  /// or has another format.
   ///
-  /// @throws IOException if it is damaged; the tables before the damage are loaded
+  /// @throws IOException if the file is damaged; the tables before the damage are still loaded
   public void load() throws IOException {
     if (!Files.exists(path)) {
       return;

@@ -11,15 +11,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.vexor.solana.Pubkey;
 
-/// Decides which lookup tables to fetch, and remembers how recent each response was. A response
-/// says nothing about a transaction in a later slot than its context. Not thread-safe.
+/// Decides which address lookup tables to fetch, and remembers the context slot of the last
+/// response for each. A response proves nothing for a transaction in a later slot, because the
+/// table may have been created or extended in between. Not thread-safe.
 final class TableRequests {
   /// The keys of one `getMultipleAccounts` request.
   record Request(List<Pubkey> keys, long minContextSlot) {}
 
   private record Response(long contextSlot, long timeNs) {}
 
-  /// The limit of `getMultipleAccounts`.
+  /// The maximum number of keys in a `getMultipleAccounts` request.
   static final int MAX_KEYS = 100;
 
   private static final int MAX_QUEUED = 16_384;
@@ -28,14 +29,16 @@ final class TableRequests {
 
   private final LongSupplier clockNs;
 
-  /// Tables that are requested without `minContextSlot`. Most exist long before their use, and the
-  /// RPC node is always a little behind the shreds.
+  /// The queue of tables to request without `minContextSlot`; the values are always 0. Most tables
+  /// exist long before their use, and the RPC node is always a little behind the shreds, so
+  /// requiring the transaction's slot would only add delay.
   private final LinkedHashMap<Pubkey, Long> firstAttempts = new LinkedHashMap<>();
 
-  /// Tables that a response lacked, with the slot that the RPC node must have reached.
+  /// The queue of tables that an earlier response did not resolve, each with the slot that the RPC
+  /// node must have reached.
   private final LinkedHashMap<Pubkey, Long> retries = new LinkedHashMap<>();
 
-  // Both maps are ordered oldest first.
+  // The time of the last request and the last response for each table, both ordered oldest first.
   private final LinkedHashMap<Pubkey, Long> requestedNs = new LinkedHashMap<>();
   private final LinkedHashMap<Pubkey, Response> responses = new LinkedHashMap<>();
 
@@ -46,15 +49,15 @@ final class TableRequests {
     this.clockNs = clockNs;
   }
 
-  /// Whether a node that had reached the slot has answered for the table.
+  /// Whether an RPC node that had reached `slot` has responded to a request for the table.
   boolean isAnswered(Pubkey key, long slot) {
     Response response = responses.get(key);
     return response != null && response.contextSlot() >= slot;
   }
 
-  /// Queues a table, unless it has just been requested.
+  /// Queues a table for fetching, unless it was requested within the last [#RETRY_NS].
   ///
-  /// @param slot of the transaction that needs it; 0 if none waits
+  /// @param slot the slot of the transaction that waits for the table; 0 if none is waiting
   void requestFetch(Pubkey key, long slot) {
     Long lastRequestedNs = requestedNs.get(key);
     if (lastRequestedNs == null || clockNs.getAsLong() - lastRequestedNs >= RETRY_NS) {
@@ -62,7 +65,7 @@ final class TableRequests {
     }
   }
 
-  /// The table may have changed, so it can be requested again at once.
+  /// Allows a table to be requested again at once. Called when the table may have changed.
   void invalidate(Pubkey key) {
     requestedNs.remove(key);
   }
@@ -70,13 +73,15 @@ final class TableRequests {
   private void enqueue(Pubkey key, long minContextSlot) {
     Map<Pubkey, Long> queue = minContextSlot > 0 ? retries : firstAttempts;
     if (queued() >= MAX_QUEUED && !queue.containsKey(key)) {
-      dropped++; // a waiting transaction requests it again
+      // Dropping is safe, because a waiting transaction requests its table again.
+      dropped++;
     } else {
       queue.merge(key, minContextSlot, Math::min);
     }
   }
 
-  /// Takes the next request. The two queues alternate, so that neither starves the other.
+  /// Removes the tables for the next request from one of the queues. The two queues take turns, so
+  /// that neither starves the other.
   Optional<Request> next() {
     long nowNs = clockNs.getAsLong();
     expire(requestedNs, lastRequestedNs -> nowNs - lastRequestedNs >= RETRY_NS);
@@ -105,7 +110,8 @@ final class TableRequests {
     request.keys().forEach(key -> responses.putLast(key, response));
   }
 
-  /// The table was evicted from the cache, so its last response no longer applies.
+  /// Discards the record of a table's last response. Called when the table is evicted from the
+  /// cache.
   void forget(Pubkey key) {
     responses.remove(key);
   }

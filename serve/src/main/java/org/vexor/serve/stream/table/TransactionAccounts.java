@@ -4,15 +4,16 @@ import java.util.Arrays;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.TransactionView;
 
-/// The known accounts of a transaction in message order: static, loaded writable, loaded read-only.
-/// Filled by [KnownTables#resolve] and reused. Not thread-safe.
+/// The account addresses of a transaction, as far as they are known, in message order: the static
+/// accounts, then the writable and the read-only accounts loaded from lookup tables.
+/// [KnownTables#resolve] fills an instance, which is reused for many transactions. Not thread-safe.
 public final class TransactionAccounts {
   private byte[] keys = new byte[256 * Pubkey.LENGTH];
   private int count;
   int writableEnd;
   boolean isComplete;
 
-  /// Takes the static accounts only, for callers that do not need the others.
+  /// Resets this object to the transaction's static accounts, without resolving its lookup tables.
   public void reset(TransactionView transaction) {
     count = 0;
     if (transaction.accountCount() > 0) {
@@ -39,7 +40,7 @@ public final class TransactionAccounts {
     return count;
   }
 
-  /// The position after the last loaded writable account.
+  /// The index after the last writable account that was loaded from a lookup table.
   public int writableEnd() {
     return writableEnd;
   }

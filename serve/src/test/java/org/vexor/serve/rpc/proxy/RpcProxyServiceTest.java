@@ -62,7 +62,8 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.turbine.shredder.Shredder;
 
-/// The proxy of a real node, in front of a scripted upstream node. The test sends the blocks.
+/// Tests the JSON-RPC proxy of a real node against a scripted upstream RPC node. The test itself
+/// sends the node its blocks.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RpcProxyServiceTest {
   private static final JsonMapper JSON = new JsonMapper();
@@ -139,7 +140,7 @@ final class RpcProxyServiceTest {
         JSON.writeValueAsBytes(Map.of("id", request.path("id"), "result", result)));
   }
 
-  /// Returns only when ten requests are in flight at once.
+  /// Blocks until ten requests are in flight at once, and then returns `result`.
   private Object awaitOverlap(Object result) throws IOException {
     try {
       overlap.await(8, TimeUnit.SECONDS);

@@ -43,7 +43,7 @@ final class UpstreamFeedTest {
         HttpPort.start(
             new HttpSite().socket("/", new FakeUpstream()),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    // The feed expects the WebSocket on the JSON-RPC port plus one.
+    // The feed connects to the JSON-RPC port plus one, so pass it the port below the fake node's.
     feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (node.address().getPort() - 1)));
   }
 
@@ -57,7 +57,8 @@ final class UpstreamFeedTest {
     public void received(SocketClient client, String text) {
       JsonNode request = read(text);
       client.send(answer(request));
-      // Recorded only after the confirmation has been sent.
+      // Record the method only after the response has been sent, because the tests wait for this
+      // record.
       requestedMethods.add(request.path("method").asText());
     }
 

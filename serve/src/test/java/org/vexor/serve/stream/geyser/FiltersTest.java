@@ -43,7 +43,8 @@ import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Validation of requests, and the index against a plain evaluation of the filters.
+/// Tests the validation of subscription requests, and compares [FilterIndex] with a direct
+/// evaluation of the filters.
 final class FiltersTest {
   private static final FilterIndex<TransactionFilter> INDEX = new FilterIndex<>();
 
@@ -71,6 +72,7 @@ final class FiltersTest {
 
   @Test
   void aFilterOfANewerProtocolIsRefused() throws IOException {
+    // An empty, length-delimited field with the undefined number 15.
     var request = SubscribeRequest.parseFrom(new byte[] {15 << 3 | 2, 0});
     assertEquals(
         "UNIMPLEMENTED: field 15 of SubscribeRequest is not supported",
@@ -101,6 +103,8 @@ final class FiltersTest {
     List<String> include = keys(random, random.nextInt(4));
     List<String> exclude = keys(random, random.nextInt(2));
     List<String> required = keys(random, random.nextInt(3));
+    // For `signature` and `vote`: 0 sets a condition that matches, 1 sets a condition that does
+    // not match, and any other value sets no condition.
     int signature = random.nextInt(8);
     int vote = random.nextInt(8);
     var filter =

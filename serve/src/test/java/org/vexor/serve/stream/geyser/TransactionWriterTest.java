@@ -35,7 +35,7 @@ import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// The hand-written serializer against the generated parser.
+/// Tests the hand-written serializer by parsing its output with the generated protobuf classes.
 final class TransactionWriterTest {
   private static final Position POSITION = new Position(9, 3, 32, 63);
   private static final List<Pubkey> KEYS =
@@ -123,6 +123,8 @@ final class TransactionWriterTest {
     return update.getTransaction().getTransaction();
   }
 
+  /// Recursively records the declared and the written fields of a message, and fails on unknown
+  /// ones.
   private void visit(Object value) {
     if (value instanceof List<?> list) {
       list.forEach(this::visit);

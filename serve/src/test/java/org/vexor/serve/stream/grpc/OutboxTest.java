@@ -25,7 +25,7 @@ import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.access.StreamLimits;
 
-/// Queueing, the memory budget and the end of a call.
+/// Tests how [Outbox] queues messages, applies the memory budget and ends a call.
 final class OutboxTest {
   private final QueueBudget budget = new QueueBudget(1 << 20, 1 << 20);
   private final List<Object> sent = new ArrayList<>();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
-/// Credentials files and the checkpoint file.
+/// Tests reading NATS credentials files, and reading and writing the checkpoint file.
 final class NatsFilesTest {
   @TempDir private Path directory;
 

@@ -40,7 +40,7 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Resolving, fetching and caching address lookup tables.
+/// Tests resolving, fetching and caching address lookup tables.
 final class KnownTablesTest {
   private static final Keypair PAYER = Keypair.fromSeed(new byte[32]);
   private static final Pubkey TABLE = key(1);
@@ -70,6 +70,9 @@ final class KnownTablesTest {
     return view;
   }
 
+  /// An instruction of the lookup table program for the test's table.
+  ///
+  /// @param kind 0 to create the table, 2 to extend it with `added`, or 4 to close it
   private static Instruction change(int kind, Pubkey... added) {
     ByteBuffer data = ByteBuffer.allocate(12 + 32 * added.length).order(ByteOrder.LITTLE_ENDIAN);
     data.putInt(kind).putLong(added.length);
