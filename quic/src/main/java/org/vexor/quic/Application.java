@@ -7,20 +7,23 @@ import java.util.function.Function;
 
 /// The application protocol that runs on the connections of an endpoint.
 public sealed interface Application {
-  /// An application that does not use Netty's API. One handler is created per connection.
+  /// An application that receives connection events through a [ConnectionHandler] and does not use
+  /// Netty's API. `handlers` creates one handler per connection.
   record Callbacks(Function<QuicConnection, ConnectionHandler> handlers) implements Application {}
 
-  /// Netty handlers, as HTTP/3 needs them. The initializer adds them to the pipeline of each new
-  /// connection, where they receive streams and datagrams from Netty's QUIC codec. Counters,
-  /// admission control and the datagram queue of [QuicConnection] still apply.
+  /// An application that consists of Netty channel handlers, such as those of HTTP/3. `initializer`
+  /// adds the handlers to the pipeline of each new connection, where they receive streams and
+  /// datagrams from Netty's QUIC codec. Counters, admission control and the datagram queue of
+  /// [QuicConnection] still apply.
   record Handlers(BiConsumer<QuicConnection, QuicChannel> initializer) implements Application {}
 
   /// An application whose peers send only messages, one per unidirectional stream. This is the
   /// fastest way to receive many small streams.
   ///
   /// @param handlers creates one handler per connection
-  /// @param maxBytes the maximum message size, from 1 to 65,535
-  /// @param patience the timeout between the first and the last byte of a message
+  /// @param maxBytes the maximum message size in bytes, from 1 to 65,535
+  /// @param patience the message timeout: the maximum time between the first and the last byte of a
+  ///   message
   record Messages(
       Function<QuicConnection, MessageHandler> handlers, int maxBytes, Duration patience)
       implements Application {}

@@ -8,24 +8,30 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// Detects an MTU black hole (RFC 8899 §4.3): small packets still arrive, but large ones do not, as
-/// after a route change. quiche would retransmit the large packets for ever.
+/// Detects an MTU black hole (RFC 8899 §4.3): small packets still reach the peer, but large ones do
+/// not, for example after a route change. The QUIC library, quiche, would retransmit the large
+/// packets indefinitely.
 ///
-/// While the connection sends data, this periodically sends a probe stream that fills a packet. A
-/// probe that stays unacknowledged while the peer's packets keep arriving reveals the black hole.
-/// Without flow control credit the probe is reset at once; the reset is small, but is stuck too if
-/// it follows lost packets. Event loop only.
+/// While the connection sends data, the detector periodically sends a probe, which is a stream with
+/// enough data to fill a packet. It reports a black hole if a probe stays unacknowledged although
+/// the peer's packets keep arriving.
+///
+/// If flow control does not allow the whole probe, the probe stream is reset at once. The
+/// RESET_STREAM frame is small, but it still reveals a black hole, because it is held up behind the
+/// large packets that were lost. Event loop only.
 final class BlackHoleDetector {
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// Allows for several retransmissions; on a slow path, a multiple of the round-trip time is used.
+  /// The minimum time to wait for the acknowledgement of a probe, which allows for several
+  /// retransmissions. On a slow path, the timeout is [#TIMEOUT_ROUND_TRIPS] round-trip times
+  /// instead.
   private static final long PROBE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
 
   private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int TIMEOUT_ROUND_TRIPS = 8;
 
-  /// An upper bound for the packet and frame headers of a probe.
+  /// An upper bound for the size of the packet and frame headers of a probe.
   private static final int OVERHEAD_BYTES = 60;
 
   private static final int NO_ERROR = 0;
@@ -42,10 +48,16 @@ final class BlackHoleDetector {
 
   private long probeStream = NO_STREAM;
   private long probeSentNs = System.nanoTime();
+
+  /// The number of poll intervals since the last probe in which packets arrived from the peer.
   private int activePolls;
+
   private long received;
 
-  /// @param type the probe's stream type prefix, which makes the peer discard it
+  /// Creates a detector, which starts with the first call of [#schedulePoll].
+  ///
+  /// @param type the first bytes of each probe stream: a stream type that the peer discards
+  /// @param onBlackHole called once if a black hole is detected
   BlackHoleDetector(QuicChannel channel, byte[] type, Runnable onBlackHole) {
     this.channel = channel;
     this.connection = QuicheCalls.connection(channel);
@@ -53,12 +65,15 @@ final class BlackHoleDetector {
     this.onBlackHole = onBlackHole;
   }
 
+  /// Schedules the next check. Checks repeat until the connection closes or a black hole is
+  /// detected.
   void schedulePoll() {
     var _ = channel.eventLoop().schedule(this::poll, POLL_INTERVAL_NS, TimeUnit.NANOSECONDS);
   }
 
   private void poll() {
     long address = QuicheCalls.address(connection);
+    // An address of -1 means that the native connection has been freed.
     if (address == -1) {
       return;
     }
@@ -70,7 +85,7 @@ final class BlackHoleDetector {
     activePolls += now.recv() > received ? 1 : 0;
     received = now.recv();
     if (probeStream != NO_STREAM && QuicheCalls.capacity(address, probeStream) < 0) {
-      // quiche forgets a stream once it is fully acknowledged.
+      // The probe was fully acknowledged, so quiche has freed its stream.
       probeStream = NO_STREAM;
     }
     probeDue |= now.sentBytes() - sentBytes > EndpointOptions.SMALLEST_MTU;
@@ -88,7 +103,9 @@ final class BlackHoleDetector {
     schedulePoll();
   }
 
-  /// Counts only the poll intervals in which packets arrived from the peer.
+  /// Returns whether the outstanding probe has timed out. Only poll intervals in which packets
+  /// arrived from the peer count towards the timeout, so a silent peer is not mistaken for a black
+  /// hole.
   private boolean probeTimedOut(QuicConnectionPathStats now) {
     long timeoutNs = Math.max(PROBE_TIMEOUT_NS, TIMEOUT_ROUND_TRIPS * now.rtt());
     return System.nanoTime() - probeSentNs >= timeoutNs

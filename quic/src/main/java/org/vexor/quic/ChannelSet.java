@@ -26,9 +26,10 @@ final class ChannelSet {
     this.channels = List.copyOf(channels);
   }
 
-  /// Binds `count` channels, each on the next event loop.
+  /// Binds `count` channels, which are distributed over the transport's event loops.
   ///
-  /// @param samePort whether all channels share the port of the first
+  /// @param samePort whether all channels share the port of the first channel
+  /// @param handler supplies the pipeline handler for each channel
   /// @throws IllegalStateException if an address cannot be bound; no channel stays open
   static ChannelSet bind(
       DatagramTransport transport,
@@ -41,7 +42,8 @@ final class ChannelSet {
     boolean reusePort =
         samePort && count > 1 && !transport.options().containsKey(UnixChannelOption.SO_REUSEPORT);
     if (reusePort) {
-      // Fails if another process has the port, which SO_REUSEPORT would silently share.
+      // Bind once without SO_REUSEPORT, which fails if another process is using the port. With
+      // SO_REUSEPORT, the two processes would silently share the port.
       ChannelSet exclusive = bind(transport, address, 1, false, ChannelInboundHandlerAdapter::new);
       next = exclusive.addresses().getFirst();
       exclusive.close();
@@ -82,7 +84,8 @@ final class ChannelSet {
     return channels.stream().map(ChannelSet::address).toList();
   }
 
-  /// Netty caches the bound address, but a port at a proxy can change after binding.
+  /// Returns a channel's current local address. Netty caches the address at bind time, but the
+  /// address of a port that is tunnelled through a proxy can change later.
   private static InetSocketAddress address(Channel channel) {
     var bound = (InetSocketAddress) channel.localAddress();
     return channel instanceof PacketDatagramChannel own
@@ -90,6 +93,7 @@ final class ChannelSet {
         : bound;
   }
 
+  /// Returns the channel at `index` modulo the number of channels.
   Channel get(int index) {
     return channels.get(Math.floorMod(index, channels.size()));
   }
@@ -98,14 +102,16 @@ final class ChannelSet {
     return channels.size();
   }
 
+  /// Closes all connections and channels, and waits until the channels are closed.
   void close() {
     channels.forEach(ChannelSet::closeConnections);
     List<ChannelFuture> closing = channels.stream().map(Channel::close).toList();
     closing.forEach(ChannelFuture::awaitUninterruptibly);
   }
 
-  /// Removing the codec closes its connections. That must happen while the channel is open, or the
-  /// peers would get no CONNECTION_CLOSE and wait for their idle timeout.
+  /// Closes a channel's QUIC connections by removing its codec. This must happen while the channel
+  /// is still open, or the peers would receive no CONNECTION_CLOSE and would wait for their idle
+  /// timeout.
   private static void closeConnections(Channel channel) {
     try {
       channel
@@ -114,7 +120,7 @@ final class ChannelSet {
               () -> {
                 if (channel.isOpen() && channel.pipeline().get(QUIC) != null) {
                   channel.pipeline().remove(QUIC);
-                  channel.pipeline().remove(DirectIoHandler.class); // It refers to the codec.
+                  channel.pipeline().remove(DirectIoHandler.class); // It needs the codec.
                 }
               });
     } catch (RejectedExecutionException _) {

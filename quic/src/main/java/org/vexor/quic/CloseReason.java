@@ -8,19 +8,20 @@ package org.vexor.quic;
 public record CloseReason(Kind kind, long code, String text) {
   /// Which side and layer closed a connection.
   public enum Kind {
-    /// This endpoint.
+    /// This endpoint closed the connection.
     LOCAL,
 
-    /// The peer's application; `code` is application-defined.
+    /// The peer's application closed the connection; `code` is application-defined.
     PEER_APPLICATION,
 
-    /// The peer's QUIC transport; `code` is from RFC 9000 §20.1.
+    /// The peer's QUIC transport closed the connection; `code` is from RFC 9000 §20.1.
     PEER_TRANSPORT,
 
-    /// The peer's TLS; `code` is 0x100 plus the alert, such as 0x174 for a missing certificate.
+    /// The peer sent a TLS alert; `code` is 0x100 plus the alert number, such as 0x174 for a
+    /// missing certificate.
     PEER_TLS,
 
-    /// The peer's port is closed, or it has stopped acknowledging packets.
+    /// The peer is unreachable: its port is closed, or it has stopped acknowledging packets.
     PEER_GONE,
 
     /// The idle timeout expired.

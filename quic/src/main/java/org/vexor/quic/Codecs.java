@@ -14,8 +14,9 @@ import org.vexor.quic.direct.PacketIntake;
 
 /// Applies [EndpointOptions] to Netty's codec builders.
 final class Codecs {
-  /// The `active_connection_id_limit`, which also bounds quiche's number of paths. With its default
-  /// of 2, the second NAT rebinding loses the connection.
+  /// The `active_connection_id_limit` transport parameter, which also bounds the number of network
+  /// paths that quiche tracks. With the default of 2, a connection fails at its second NAT
+  /// rebinding.
   private static final long ACTIVE_CONNECTION_ID_LIMIT = 8;
 
   private Codecs() {}
@@ -57,7 +58,9 @@ final class Codecs {
     return builder;
   }
 
-  /// Creates the directory first: Netty writes one file per connection only if it exists.
+  /// Returns a configuration that writes one qlog file per connection into `directory`. The
+  /// directory is created if necessary, because Netty writes separate files only if the path is an
+  /// existing directory.
   static QLogConfiguration qlog(Path directory) {
     try {
       Files.createDirectories(directory);

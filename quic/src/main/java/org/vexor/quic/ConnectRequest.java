@@ -7,9 +7,10 @@ import org.vexor.quic.tls.Ed25519Key;
 
 /// The parameters of a connection attempt.
 ///
-/// @param remote a resolved address
-/// @param serverName the name that the server's certificate must have, if CAs are trusted
-/// @param pin the server's expected key, if keys are trusted
+/// @param remote the server's address, which must be resolved
+/// @param serverName the name that the server's certificate must have, if the client verifies
+///   certificates against CAs
+/// @param pin the server's expected public key, if the client authenticates servers by key
 /// @param timeout the handshake timeout
 /// @param application the protocol to run on the connection
 public record ConnectRequest(
@@ -18,7 +19,7 @@ public record ConnectRequest(
     Optional<Ed25519Key> pin,
     Duration timeout,
     Application application) {
-  /// Long enough to survive two lost packets on a long path.
+  /// The default handshake timeout, which allows for two lost packets on a high-latency path.
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   public ConnectRequest {

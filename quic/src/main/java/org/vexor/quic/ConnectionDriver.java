@@ -17,13 +17,15 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// The first handler in each connection's pipeline. It verifies the peer, updates the endpoint's
-/// counters, and translates Netty's events into [ConnectionHandler] calls or passes them to the
-/// following handlers.
+/// The first handler in each connection's pipeline. It verifies the peer and reports the
+/// connection's state changes to the endpoint. It translates Netty's events into
+/// [ConnectionHandler] calls, and passes them on to the application's Netty handlers, if there are
+/// any.
 final class ConnectionDriver extends ChannelInboundHandlerAdapter {
-  /// Error codes from RFC 9000 §20.1, and from RFC 9001 §4.8 for the bad_certificate alert.
+  /// The transport error code for a refused connection (RFC 9000 §20.1).
   static final int CONNECTION_REFUSED = 0x02;
 
+  /// The transport error code for the TLS alert bad_certificate (RFC 9001 §4.8).
   static final int BAD_CERTIFICATE = 0x12a;
 
   private static final int FIRST_TLS_CODE = 0x100;
@@ -46,6 +48,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     /// Counts the connection as established; returns false if that would exceed a limit.
     boolean establish();
 
+    /// Called once, when the connection has closed or its handshake has failed.
     void closed(CloseReason reason);
   }
 
@@ -94,7 +97,8 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     } else if (message instanceof QuicStreamChannel stream && handler.isPresent()) {
       stream.pipeline().addLast(new StreamDriver(connection, stream, handler.get()::streamOpened));
     }
-    // Streams must reach the tail of the pipeline, where Netty registers them.
+    // A new stream must reach the tail of the pipeline, where Netty registers it with the event
+    // loop.
     context.fireChannelRead(message);
   }
 
@@ -126,13 +130,13 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
         pathChanged();
       }
       default -> {
-        // Other events are only passed on.
+        // Other events need no handling here, and are passed on below.
       }
     }
     context.fireUserEventTriggered(event);
     if (event instanceof QuicConnectionCloseEvent) {
-      // Skip the draining period of three PTOs (RFC 9000 §10.2.2). Late packets match no connection
-      // and are dropped.
+      // Close at once instead of waiting for the draining period of three probe timeouts (RFC 9000
+      // §10.2.2). Late packets then match no connection and are dropped.
       var _ = context.channel().close();
     }
   }
@@ -151,7 +155,8 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
         text(close));
   }
 
-  /// Netty 4.2.18 throws if the peer sent no reason phrase, although it documents an empty one.
+  /// Returns the peer's reason phrase, or an empty string if it sent none. Netty 4.2.18 throws a
+  /// NullPointerException in that case, although it documents an empty result.
   private static String text(QuicConnectionCloseEvent close) {
     try {
       return new String(close.reason(), StandardCharsets.UTF_8);

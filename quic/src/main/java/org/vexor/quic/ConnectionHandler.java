@@ -7,11 +7,11 @@ public interface ConnectionHandler {
   /// Called when the handshake is complete and the peer is authenticated.
   default void opened(QuicConnection connection) {}
 
-  /// Called on a client with 0-RTT, before `opened`. Streams may be opened, but an attacker can
-  /// replay their data to the server.
+  /// Called on a client that can send 0-RTT data, before [#opened]. The handler may open streams
+  /// now, but an attacker can replay their data to the server.
   default void earlyDataReady(QuicConnection connection) {}
 
-  /// Called when the peer opens a stream.
+  /// Called when the peer opens a stream. Returns the receiver for that stream's data.
   StreamReceiver streamOpened(QuicStream stream);
 
   /// Called for each received datagram. `payload` is valid only during the call.

@@ -6,13 +6,15 @@ import java.util.Optional;
 final class ConnectionSetup {
   private ConnectionSetup() {}
 
+  /// Adds a [ConnectionDriver] and the application's handlers to the connection's pipeline, and
+  /// returns the driver.
   static ConnectionDriver add(
       QuicConnection connection, Application application, ConnectionDriver.Lifecycle guard) {
     return switch (application) {
       case Application.Callbacks callbacks ->
           add(connection, callbacks.handlers().apply(connection), guard);
       case Application.Messages messages -> {
-        // The driver reads the streams from quiche, so Netty must not.
+        // The MessageDriver reads the streams directly from quiche, so Netty must not read them.
         connection.channel().config().setAutoRead(false);
         var handler =
             new MessageDriver(

@@ -3,13 +3,14 @@ package org.vexor.quic;
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicConnectionStats;
 
-/// Transport statistics of a connection, for streams and datagrams together.
+/// Transport statistics of a connection. The packet and byte counts cover both streams and
+/// datagrams.
 ///
 /// @param rttNs the smoothed round-trip time
 /// @param congestionWindowBytes the limit on unacknowledged bytes in flight
-/// @param pathMtuBytes the current maximum UDP payload
-/// @param deliveryRateBytes the latest estimate of bytes delivered per second
-/// @param datagrams the counters of RFC 9221 datagrams, which quiche does not keep
+/// @param pathMtuBytes the current maximum UDP payload size
+/// @param deliveryRateBytes the latest estimate of the delivery rate, in bytes per second
+/// @param datagrams the counters of unreliable datagrams (RFC 9221)
 public record ConnectionStatistics(
     long packetsSent,
     long packetsReceived,

@@ -9,8 +9,10 @@ import org.vexor.quic.direct.DirectConnection;
 import org.vexor.quic.quiche.CodecCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 
-/// Opens a connection's streams, and closes the channels of those that quiche has freed. Event loop
-/// only.
+/// Opens the streams of one connection, and closes the Netty channels of streams that have ended.
+///
+/// This class queries quiche, the native QUIC library, through the address of its connection
+/// object. The address is -1 once that object has been freed. Event loop only.
 final class ConnectionStreams {
   private final QuicConnection connection;
   private final QuicChannel channel;
@@ -20,13 +22,15 @@ final class ConnectionStreams {
     this.channel = channel;
   }
 
-  /// Whether the peer's stream limit allows another stream. This is checked first because Netty
-  /// consumes a stream ID even when the limit is reached, and the peer treats each skipped ID as a
-  /// stream that stays open (RFC 9000 §2.1, §3.2).
+  /// Returns whether the peer's stream limit allows another stream of this kind.
+  ///
+  /// The limit must be checked before a stream is created, because Netty consumes a stream ID even
+  /// if the creation fails. The peer would treat each skipped ID as a stream that stays open (RFC
+  /// 9000 §2.1, §3.2).
   boolean mayOpen(StreamKind kind) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     if (direct == null) {
-      // During 0-RTT, Netty applies the limits of the resumed session.
+      // The handshake is not complete. For 0-RTT data, Netty applies the resumed session's limits.
       return channel.isOpen();
     }
     long address = direct.address();
@@ -37,6 +41,8 @@ final class ConnectionStreams {
             > 0;
   }
 
+  /// Opens a stream and completes `result` with it. `result` fails if the peer's stream limit is
+  /// reached or the connection is closed.
   void open(StreamKind kind, StreamReceiver receiver, CompletableFuture<QuicStream> result) {
     if (!mayOpen(kind)) {
       result.completeExceptionally(
@@ -59,20 +65,24 @@ final class ConnectionStreams {
             });
   }
 
+  /// Returns whether flow control and the congestion window allow writing `bytes` bytes to the
+  /// stream now.
   boolean hasCapacity(QuicStreamChannel stream, int bytes) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     long address = direct == null ? -1 : direct.address();
     return address != -1 && QuicheCalls.capacity(address, stream.streamId()) >= bytes;
   }
 
-  /// Closes a stream's channel if quiche has freed the stream.
+  /// Closes a stream's Netty channel if quiche has already freed the stream. Netty would keep the
+  /// channel of a reset or stopped stream until the connection closes.
   ///
-  /// @return false if quiche still holds the stream
+  /// @return true if the stream or the whole connection has ended, or false if quiche still holds
+  ///   the stream and the caller should try again later
   boolean closeForgotten(QuicStreamChannel stream) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     long address = direct == null ? -1 : direct.address();
     if (address == -1) {
-      // Netty closes all streams with their connection.
+      // There is no native connection, and Netty closes all streams along with their connection.
       return true;
     }
     long id = stream.streamId();

@@ -1,19 +1,20 @@
 package org.vexor.quic;
 
-/// The datagram counters of a connection. When it is idle, `offered = sent + queued + dropped`.
+/// The datagram counters of a connection. While no datagram is being processed, `offered = sent +
+/// queued + dropped`.
 ///
-/// A datagram counts as sent once quiche accepts it; it is never retransmitted, and network loss is
-/// not counted. When its receive queue is full, quiche silently drops the oldest datagram, so that
-/// queue is long.
+/// A datagram counts as sent once quiche, the QUIC library, accepts it. It is never retransmitted,
+/// and loss in the network is not counted. Received datagrams that quiche discards because its
+/// receive queue is full are not counted either, so that queue should be long.
 ///
-/// @param offered passed to [QuicConnection#sendDatagram]
-/// @param sent accepted by quiche
-/// @param queued waiting for quiche to accept them
-/// @param queueFull dropped because the queue was full
-/// @param tooLarge dropped because they exceed the path MTU
-/// @param unsupported dropped because the peer has not enabled datagrams
-/// @param closed dropped because the connection was closed
-/// @param received delivered to the application
+/// @param offered datagrams passed to [QuicConnection#sendDatagram]
+/// @param sent datagrams accepted by quiche
+/// @param queued datagrams waiting for quiche to accept them
+/// @param queueFull datagrams dropped because the send queue was full
+/// @param tooLarge datagrams dropped because they exceed the path MTU
+/// @param unsupported datagrams dropped because the peer has not enabled datagrams
+/// @param closed datagrams dropped because the connection was closed
+/// @param received incoming datagrams delivered to the application
 public record DatagramCounters(
     long offered,
     long sent,

@@ -14,18 +14,18 @@ import org.vexor.quic.direct.DirectConnection;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// Sends the datagrams of one connection. It calls quiche directly, because Netty reports discarded
-/// datagrams as sent.
+/// Sends the datagrams (RFC 9221) of one connection. It calls quiche, the QUIC library, directly,
+/// because Netty reports discarded datagrams as sent.
 ///
-/// A datagram offered on the event loop goes straight into quiche's queue, and is dropped if that
-/// is full. One offered on another thread waits in a bounded queue until acknowledgements free
-/// space in quiche's.
+/// A datagram offered on the event loop goes straight into quiche's send queue, and is dropped if
+/// that queue is full. A datagram offered on another thread first waits in this class's own bounded
+/// queue. The `offer` methods return false if they drop the datagram.
 final class DatagramSender {
-  /// Stands in for quiche's result when the connection has been freed.
+  /// The result of a write to a connection that quiche has freed; not one of quiche's error codes.
   private static final int FREED = Integer.MIN_VALUE;
 
-  /// The maximum number of datagrams held during path MTU discovery; enough for the first flights
-  /// of several tunnelled handshakes.
+  /// The maximum number of oversized datagrams that are held during path MTU discovery. It is
+  /// enough for the first packets of several QUIC handshakes that are tunnelled in datagrams.
   private static final int MAX_HELD = 64;
 
   private static final long HELD_RETRY_MS = 2;
@@ -47,13 +47,15 @@ final class DatagramSender {
   /// Empty until the handshake is complete.
   private Optional<DirectConnection> connection = Optional.empty();
 
-  /// The datagram that quiche last refused; it is sent before the queue.
+  /// The datagram last taken from `queue`, if quiche has not accepted it yet. It is sent first.
   private Optional<ByteBuf> first = Optional.empty();
 
   /// Datagrams that exceed the current path MTU while discovery may still raise it.
   private final Queue<ByteBuf> held = new ArrayDeque<>();
 
+  /// Whether quiche's send queue was full. If so, nothing is written until [#resume] is called.
   private boolean blocked;
+
   private volatile boolean closed;
 
   /// The result of passing a datagram to quiche.
@@ -73,7 +75,7 @@ final class DatagramSender {
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, options.datagramQueue()));
   }
 
-  /// Called on the event loop when the peer has enabled datagrams.
+  /// Called on the event loop when the peer has enabled datagrams of up to `maximum` bytes.
   void enable(int maximum) {
     limit.enable(maximum);
   }
@@ -97,7 +99,7 @@ final class DatagramSender {
         && enqueue(channel.alloc().directBuffer(payload.remaining()).writeBytes(payload));
   }
 
-  /// Sends `payload` and takes ownership of it, also on failure. Thread-safe.
+  /// Sends `payload` and takes ownership of it, even if it is dropped. Thread-safe.
   ///
   /// @throws IllegalArgumentException if it is empty
   boolean offer(ByteBuf payload) {
@@ -112,9 +114,9 @@ final class DatagramSender {
     return admitted && enqueue(payload);
   }
 
-  /// Copies and sends a prefix followed by a payload. Thread-safe.
+  /// Copies and sends a datagram that consists of `prefix` and `payload`. Thread-safe.
   ///
-  /// @param payload is read to its end, but not released
+  /// @param payload the buffer, which is read to its end but not released
   boolean offer(byte[] prefix, ByteBuf payload) {
     int length = prefix.length + payload.readableBytes();
     if (!admit(length)) {
@@ -140,6 +142,7 @@ final class DatagramSender {
     return false;
   }
 
+  /// Counts an offered datagram, and returns false if it must be dropped at once.
   private boolean admit(int length) {
     if (length == 0) {
       throw new IllegalArgumentException("empty QUIC datagrams are not supported");
@@ -235,9 +238,9 @@ final class DatagramSender {
     return true;
   }
 
-  /// Counts the result for a datagram from the event loop, which is never queued: above the
-  /// congestion window, dropping early is cheaper than delaying every datagram. After a refusal,
-  /// quiche is not called again until packets arrive.
+  /// Handles the result of a write that bypassed `queue`, and returns whether quiche accepted the
+  /// datagram. A refused datagram is dropped: when the congestion window is full, dropping some
+  /// datagrams is better than delaying all of them.
   private boolean count(WriteResult result) {
     if (result == WriteResult.QUEUE_FULL) {
       queueFull.incrementAndGet();
@@ -255,7 +258,7 @@ final class DatagramSender {
     }
   }
 
-  /// Passes a datagram to quiche, which copies it, and counts the result unless the queue was full.
+  /// Passes a datagram to quiche, which copies it. Counts every result except `QUEUE_FULL`.
   private WriteResult write(ByteBuf payload) {
     int length = payload.readableBytes();
     if (payload.hasMemoryAddress()) {
@@ -302,7 +305,7 @@ final class DatagramSender {
     drain();
   }
 
-  /// Resumes after a refusal, because packets have arrived. Event loop only.
+  /// Resumes sending after packets have arrived, which may have freed queue space. Event loop only.
   void resume() {
     blocked = false;
     drain();
@@ -336,11 +339,12 @@ final class DatagramSender {
     return first;
   }
 
+  /// Counts an incoming datagram.
   void received() {
     received.incrementAndGet();
   }
 
-  /// Drops all queued datagrams. Event loop only.
+  /// Drops all queued datagrams, and refuses further ones. Event loop only.
   void close() {
     closed = true;
     limit.close();

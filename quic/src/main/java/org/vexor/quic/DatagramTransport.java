@@ -14,10 +14,11 @@ import org.vexor.netty.PacketDatagramChannel;
 ///
 /// @param name a display name, such as `AF_XDP`, `nio` or `tunnel by proxy.example`
 /// @param loops the event loops of the channels
-/// @param channels creates datagram channels for those loops
-/// @param options set on each channel before it is bound
-/// @param segments combines equal-sized packets to one peer into one GSO message. Use `NONE` with
-///   Vexor's engines, which do that themselves
+/// @param channels the factory of datagram channels for those event loops
+/// @param options the options to set on each channel before it is bound
+/// @param segments the allocator for generic segmentation offload (GSO), which sends equal-sized
+///   packets to one peer as one message. Use `NONE` with Vexor's packet engines, which apply GSO
+///   themselves
 public record DatagramTransport(
     String name,
     EventLoopGroup loops,
@@ -35,7 +36,7 @@ public record DatagramTransport(
         name, loops, channels, Map.of(), SegmentedDatagramPacketAllocator.NONE);
   }
 
-  /// Returns a transport on Vexor's packet engines.
+  /// Returns a transport whose channels run on Vexor's packet engines, such as AF_XDP or io_uring.
   ///
   /// @param loops event loops that run a [org.vexor.netty.PacketIoHandler]
   public static DatagramTransport ports(String name, EventLoopGroup loops) {
@@ -48,7 +49,8 @@ public record DatagramTransport(
     return new DatagramTransport(name, loops, channels, more, segments);
   }
 
-  /// Enables GSO, for channels that accept a `SegmentedDatagramPacket`, such as Netty's epoll.
+  /// Returns a copy that uses GSO. The channels must accept a `SegmentedDatagramPacket`, as Netty's
+  /// epoll channels do.
   public DatagramTransport withSegments(SegmentedDatagramPacketAllocator allocator) {
     return new DatagramTransport(name, loops, channels, options, allocator);
   }

@@ -17,19 +17,21 @@ import org.vexor.quic.message.TurnListener;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.silence.SilenceWatch;
 
-/// The handler in front of a datagram channel's QUIC codec. It passes packets of established
-/// connections directly to quiche.
+/// The handler in front of a datagram channel's QUIC codec. It implements direct packet I/O:
+/// packets of established connections bypass the codec and go straight to quiche, the QUIC library.
 ///
-/// At the end of a read batch it runs the connections' [TurnListener]s and writes their packets to
-/// the port, before the codec responds. It then resumes blocked datagram senders, because Netty has
-/// no event for acknowledgements that open a congestion window. Event loop only.
+/// At the end of each read batch, this handler calls the [TurnListener] of each connection that
+/// received packets, and writes the connection's outgoing packets to the UDP port. It then resumes
+/// the blocked datagram senders, because the batch may have contained acknowledgements that open a
+/// congestion window, and Netty has no event for that. Event loop only.
 final class DirectIoHandler extends ChannelDuplexHandler {
   private final Queue<DatagramSender> blocked = new ArrayDeque<>();
   private final PacketIntake intake = new PacketIntake();
   private final MovedPeers movedPeers = new MovedPeers();
   private final SilenceWatch silence = new SilenceWatch(System::nanoTime);
 
-  /// Present if the channel runs on a Vexor packet engine and direct packet I/O works.
+  /// Writes outgoing packets directly to the UDP port. It is present only if the channel runs on a
+  /// Vexor packet engine and direct packet I/O is enabled.
   private Optional<PacketOutlet> outlet = Optional.empty();
 
   private final boolean directIo;
@@ -38,6 +40,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
     this.directIo = directIo;
   }
 
+  /// Returns whether direct packet I/O is enabled. If it is not, all packets go through the codec.
   boolean directIo() {
     return directIo;
   }
@@ -54,24 +57,26 @@ final class DirectIoHandler extends ChannelDuplexHandler {
     return silence;
   }
 
-  /// Resumes `sender` after the next read batch. It must not be waiting already.
+  /// Registers a blocked sender, to be resumed after the next read batch. The sender must not be
+  /// registered already.
   void retry(DatagramSender sender) {
     blocked.add(sender);
   }
 
-  /// Sends a connection's pending packets. What does not fit into the port is left to Netty, which
-  /// during a read batch sends it at the end.
+  /// Sends a connection's pending packets. Packets that do not fit into the port's send buffer are
+  /// sent through Netty; during a read batch, Netty defers them to the end of the batch.
   void flush(DirectConnection connection) {
     outlet.ifPresent(direct -> direct.send(connection));
     connection.sent();
     QuicheCalls.sendAndFlush(connection.channel());
   }
 
+  /// Returns the address translation for peers that have migrated to another address.
   MovedPeers movedPeers() {
     return movedPeers;
   }
 
-  /// Removes a closed connection.
+  /// Removes a closed connection from the connection ID table.
   void forget(DirectConnection connection) {
     intake.forget(connection);
   }

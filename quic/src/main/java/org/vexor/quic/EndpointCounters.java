@@ -24,7 +24,7 @@ public final class EndpointCounters {
     established.increment();
   }
 
-  @SuppressWarnings("NullAway") // The constructor adds every kind.
+  @SuppressWarnings("NullAway") // The constructor creates a counter for every kind.
   void addEnded(CloseReason.Kind kind) {
     ended.get(kind).increment();
   }
@@ -40,7 +40,7 @@ public final class EndpointCounters {
   }
 
   /// Returns the number of connections and handshakes that closed for this reason.
-  @SuppressWarnings("NullAway") // The constructor adds every kind.
+  @SuppressWarnings("NullAway") // The constructor creates a counter for every kind.
   public long ended(CloseReason.Kind kind) {
     return ended.get(kind).sum();
   }

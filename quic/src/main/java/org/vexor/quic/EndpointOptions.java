@@ -5,27 +5,30 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The transport parameters (RFC 9000 §18.2) and quiche settings of an endpoint's connections.
+/// The transport parameters (RFC 9000 §18.2) and other QUIC settings of an endpoint's connections.
 ///
 /// @param idleTimeout the local idle timeout; the smaller of the two endpoints' values applies
-/// @param maxUdpPayloadBytes the largest packet to send; an Ethernet frame holds 1,472 bytes over
-///   IPv4 and 1,452 over IPv6
-/// @param discoverPathMtu whether to start at 1,200 bytes and probe up to the maximum; the port
-///   must not fragment. Without discovery, a path with a smaller MTU is a black hole
-/// @param maxReceivedUdpPayloadBytes the largest packet that the peer may send, including MTU
-///   probes. Lower it for a tunnel that closes on an oversized packet
+/// @param maxUdpPayloadBytes the size of the largest packet to send; an Ethernet frame holds 1,472
+///   bytes over IPv4 and 1,452 over IPv6
+/// @param discoverPathMtu whether to start with packets of 1,200 bytes and probe for larger sizes,
+///   up to `maxUdpPayloadBytes`. This requires a port that does not fragment packets. Without
+///   discovery, full-sized packets are lost on a path with a smaller MTU
+/// @param maxReceivedUdpPayloadBytes the size of the largest packet that the peer may send,
+///   including MTU probes. Lower it if the packets pass through a tunnel that closes when a packet
+///   is too large
 /// @param connectionWindowBytes the flow control window of a connection
 /// @param streamWindowBytes the flow control window of a stream
-/// @param bidirectionalStreams the peer's limit of concurrent bidirectional streams
-/// @param unidirectionalStreams the peer's limit of concurrent unidirectional streams
+/// @param bidirectionalStreams how many bidirectional streams the peer may have open at once
+/// @param unidirectionalStreams how many unidirectional streams the peer may have open at once
 /// @param datagramQueue the queue length for datagrams (RFC 9221) in each direction; 0 disables
-///   them
+///   datagrams
 /// @param congestionControl the congestion control algorithm
-/// @param hystart whether slow start ends when the round-trip time grows (HyStart++, RFC 9406).
-///   Behind a standing queue it always does, and the window then grows by only tens of packets a
-///   second. Tunnelled traffic has its own congestion control
+/// @param hystart whether slow start ends when the round-trip time grows (HyStart++, RFC 9406). On
+///   a path with persistent queueing delay, slow start then always ends early, and the congestion
+///   window grows by only tens of packets per second. Tunnels can disable it, because the tunnelled
+///   traffic has its own congestion control
 /// @param migration whether the peer may migrate to another address
-/// @param qlogFolder the directory for one qlog file per connection
+/// @param qlogFolder the directory for qlog files, one per connection, or empty for no qlog
 /// @param initialWindowPackets the initial congestion window, in packets of 1,200 bytes
 public record EndpointOptions(
     Duration idleTimeout,
@@ -42,21 +45,22 @@ public record EndpointOptions(
     boolean migration,
     Optional<Path> qlogFolder,
     int initialWindowPackets) {
-  /// A connection window that leaves flow control to the streams. With a smaller one, a few unread
-  /// streams can block all others (RFC 9000 §4.1).
+  /// A connection window so large that only the stream windows limit the peer. With a smaller
+  /// connection window, a few unread streams can block all others (RFC 9000 §4.1).
   public static final long UNBOUNDED_BYTES = 1L << 60;
 
   /// The UDP payload size that every QUIC path must support (RFC 9000 §14).
   public static final int SMALLEST_MTU = 1_200;
 
-  /// The maximum UDP payload, and the default of RFC 9000 §18.2.
+  /// The largest possible UDP payload, which is the default `max_udp_payload_size` of RFC 9000
+  /// §18.2.
   private static final int MAX_UDP_PAYLOAD = 65_527;
 
-  /// The recommendation of RFC 9002 §7.2.
+  /// The initial congestion window that RFC 9002 §7.2 recommends.
   private static final int DEFAULT_WINDOW_PACKETS = 10;
 
-  /// 128 transactions of 1,232 bytes, as in Agave's tpu-client-next, so that a burst needs one
-  /// flight.
+  /// An initial congestion window that holds 128 transactions of 1,232 bytes, as in Agave's
+  /// tpu-client-next. A burst of that size is sent without waiting for an acknowledgement.
   private static final int TPU_WINDOW_PACKETS = 132;
 
   /// The defaults, with flow control windows for 1 Gbit/s at a round-trip time of 64 ms.
@@ -76,7 +80,8 @@ public record EndpointOptions(
           true,
           Optional.empty());
 
-  /// Options for a TPU client, which only sends on streams that it opens.
+  /// The options for a client of a Solana validator's transaction port (TPU). The server may not
+  /// open streams or send datagrams.
   public static final EndpointOptions SOLANA_CLIENT =
       DEFAULT
           .withStreams(0, 0)
@@ -119,7 +124,7 @@ public record EndpointOptions(
     }
   }
 
-  /// Uses the initial congestion window of RFC 9002.
+  /// Creates options with the initial congestion window that RFC 9002 recommends.
   public EndpointOptions(
       Duration idleTimeout,
       int maxUdpPayloadBytes,
@@ -159,6 +164,7 @@ public record EndpointOptions(
     return with(builder -> builder.idleTimeout = timeout);
   }
 
+  /// Returns a copy with new values for `maxUdpPayloadBytes` and `discoverPathMtu`.
   public EndpointOptions withPathMtu(int largestUdpPayloadBytes, boolean discover) {
     return with(
         builder -> {
@@ -167,10 +173,12 @@ public record EndpointOptions(
         });
   }
 
+  /// Returns a copy with a new value for `maxReceivedUdpPayloadBytes`.
   public EndpointOptions withMaxReceived(int largestUdpPayloadBytes) {
     return with(builder -> builder.maxReceivedUdpPayloadBytes = largestUdpPayloadBytes);
   }
 
+  /// Returns a copy with new flow control windows.
   public EndpointOptions withWindows(long connectionBytes, long streamBytes) {
     return with(
         builder -> {
@@ -179,6 +187,7 @@ public record EndpointOptions(
         });
   }
 
+  /// Returns a copy with new limits on the streams that the peer may have open at once.
   public EndpointOptions withStreams(long bidirectional, long unidirectional) {
     return with(
         builder -> {

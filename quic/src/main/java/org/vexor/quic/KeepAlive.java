@@ -3,33 +3,38 @@ package org.vexor.quic;
 import java.nio.ByteBuffer;
 import org.vexor.quic.message.AbandonedStream;
 
-/// Sends an ack-eliciting packet, which resets the idle timeout of both endpoints. Netty cannot
-/// send a PING frame, so this must be something that the application protocol tolerates.
+/// A keep-alive strategy. It sends an ack-eliciting packet, which resets the idle timeout of both
+/// endpoints. Netty cannot send a PING frame, so the packet must carry something that the peer's
+/// application protocol ignores.
 @FunctionalInterface
 public interface KeepAlive {
+  /// Sends one keep-alive on the connection.
   void send(QuicConnection connection);
 
-  /// Sends nothing, so idle connections time out.
+  /// Returns a keep-alive that sends nothing, so that idle connections time out.
   static KeepAlive none() {
     return _ -> {};
   }
 
-  /// Sends a datagram that the protocol ignores, such as one with an unknown context ID.
+  /// Returns a keep-alive that sends `payload` as a datagram. The peer must ignore the datagram, as
+  /// a MASQUE proxy ignores one with an unknown context ID.
   static KeepAlive datagram(byte[] payload) {
     byte[] copy = payload.clone();
     return connection -> connection.sendDatagram(ByteBuffer.wrap(copy));
   }
 
-  /// Opens a unidirectional stream and resets it before its first byte, for protocols that ignore
-  /// such streams. It uses one stream of the peer's limit, and sends nothing if none is left.
+  /// Returns a keep-alive that opens a unidirectional stream and resets it without sending data,
+  /// for protocols that ignore such streams. Each call uses one stream of the peer's stream limit,
+  /// and sends nothing if the limit is reached.
   static KeepAlive abandonedStream() {
     return connection -> {
       boolean _ = connection.execute(() -> AbandonedStream.send(connection.channel()));
     };
   }
 
-  /// Limits `sign` to three times per negotiated idle timeout, however often it is called. Peers
-  /// use timeouts from 2 to 30 s, and thousands of connections should not wake up needlessly.
+  /// Returns a rate-limited keep-alive, which calls `delegate` at most three times per negotiated
+  /// idle timeout of a connection. Peers use timeouts from 2 to 30 s, so a fixed interval that
+  /// suits the shortest timeout would send needless packets on thousands of connections.
   static KeepAlive asThePeerNeeds(KeepAlive sign) {
     return connection -> {
       if (connection.keepAliveDue(connection.idleTimeout().dividedBy(3))) {

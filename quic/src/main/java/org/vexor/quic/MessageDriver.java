@@ -33,7 +33,7 @@ final class MessageDriver implements ConnectionHandler, TurnListener {
     }
   }
 
-  /// Never called, because auto-read is off.
+  /// Never called: the channel's auto-read is off, so Netty reports no incoming streams.
   @Override
   public StreamReceiver streamOpened(QuicStream stream) {
     return StreamReceiver.NOTHING;

@@ -8,11 +8,13 @@ import org.vexor.quic.message.MessageSink;
 public interface MessageHandler extends MessageSink {
   /// Called when the handshake is complete and the peer is authenticated.
   ///
-  /// @param receiver is read automatically when packets arrive. If the allowance grows at another
-  ///   time, the application reads and flushes it
+  /// @param receiver the reader of the connection's messages, which runs automatically when packets
+  ///   arrive. If [#allowance] grows at any other time, the application must call
+  ///   [MessageReceiver#read] and then [MessageReceiver#flush] itself
   void opened(QuicConnection connection, MessageReceiver receiver);
 
-  /// Called when a read has used up the allowance, so that more streams may be readable.
+  /// Called when reading has stopped because [#allowance] is used up. More streams may be waiting
+  /// to be read.
   default void exhausted() {}
 
   /// Called last, when the connection has closed or failed to open.

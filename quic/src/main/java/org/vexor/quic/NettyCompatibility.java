@@ -5,8 +5,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.quiche.NettyInternals;
 
-/// Decides once per process how QUIC runs on the Netty that the application's build selected.
-/// Thread-safe.
+/// Checks once per process that QUIC works with the Netty version on the class path, and decides
+/// whether direct packet I/O can be used. Direct packet I/O bypasses Netty's pipeline, and depends
+/// on more of Netty's private members. Thread-safe.
 final class NettyCompatibility {
   private static final System.Logger LOG = System.getLogger(NettyCompatibility.class.getName());
 
@@ -14,9 +15,9 @@ final class NettyCompatibility {
 
   private NettyCompatibility() {}
 
-  /// Whether packets may bypass Netty's pipeline.
+  /// Returns whether direct packet I/O can be used. The first call runs the checks.
   ///
-  /// @throws IllegalStateException if QUIC does not work with this Netty
+  /// @throws IllegalStateException if QUIC does not work with this Netty version at all
   static synchronized boolean directIo() {
     if (directIo == null) {
       boolean tested = NettyInternals.version().equals(NettyInternals.TESTED_VERSION);
@@ -37,7 +38,11 @@ final class NettyCompatibility {
     return directIo;
   }
 
-  /// @param check returns the failure, if any, with or without direct packet I/O
+  /// Returns true if `check` passes with direct packet I/O, or false if it passes only without it.
+  ///
+  /// @param check takes whether to use direct packet I/O, and returns a failure message, or empty
+  ///   on success
+  /// @throws IllegalStateException if the check fails in both modes
   static boolean select(Function<Boolean, Optional<String>> check) {
     Optional<String> direct = check.apply(true);
     if (direct.isEmpty()) {

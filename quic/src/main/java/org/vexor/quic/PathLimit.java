@@ -7,20 +7,24 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/// Tracks the largest datagram that fits into a packet of a connection. Netty reports it only once,
-/// before path MTU discovery ends. Event loop only, except for [#maxBytes].
+/// Tracks the size of the largest datagram (RFC 9221) that fits into one packet of a connection.
+/// Netty reports this limit only once, before path MTU discovery has ended, so this class polls the
+/// path MTU and recomputes the limit. Event loop only, except for [#maxBytes].
 final class PathLimit {
-  /// The overhead of a short-header packet without its connection ID of 0 to 20 bytes: first byte,
-  /// packet number as quiche reserves it, authentication tag, frame type and length.
+  /// The bytes of a short-header packet that are not datagram payload, excluding the connection ID
+  /// of 0 to 20 bytes. They are the first byte (1), the space that quiche reserves for the packet
+  /// number (4), the authentication tag (16), and the frame type and length (3).
   private static final int MIN_OVERHEAD_BYTES = 1 + 4 + 16 + 3;
 
   private static final int MAX_OVERHEAD_BYTES = MIN_OVERHEAD_BYTES + 20;
   private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// The minimum interval between on-demand queries, each of which costs about a microsecond.
+  /// The minimum interval between path MTU queries by [#mayFitSoon]. Each query costs about a
+  /// microsecond.
   private static final long ON_DEMAND_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /// Discovery ends within a few round trips, and the MTU rarely changes afterwards.
+  /// The delay before the first poll; it doubles up to [#MAX_POLL_NS]. Discovery ends within a few
+  /// round trips, and the MTU rarely changes afterwards.
   private static final long FIRST_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final long MAX_POLL_NS = TimeUnit.SECONDS.toNanos(5);
@@ -33,9 +37,9 @@ final class PathLimit {
   private final int largestPacketBytes;
   private final Runnable changed;
 
-  /// Derived when the connection opens, because the length of the peer's connection IDs is not
-  /// exposed. Empty if the peer's datagram limit is below the packet size; the limit is then
-  /// constant.
+  /// The difference between the path MTU and the datagram limit. It is derived in [#enable],
+  /// because Netty does not expose the length of the peer's connection IDs. It is empty if the
+  /// limit is the peer's own maximum datagram size, which does not depend on the MTU.
   private OptionalInt overheadBytes = OptionalInt.empty();
 
   private long checkedNs;
@@ -52,12 +56,15 @@ final class PathLimit {
     this.changed = changed;
   }
 
-  /// Called when the peer has enabled datagrams.
+  /// Sets the initial limit and starts polling. Called when the peer has enabled datagrams.
+  ///
+  /// @param maximum the datagram limit in bytes that Netty reported
   void enable(int maximum) {
     checkedNs = System.nanoTime();
     settledNs = checkedNs + SETTLING_NS;
     int mtu = pathMtu().orElse(0);
-    // A client gets this event before discovery starts, with a limit based on the maximum MTU.
+    // On a client, Netty reports the limit before discovery starts, and bases it on the largest
+    // packet size instead of the current MTU.
     int difference = (maximum > mtu ? largestPacketBytes : mtu) - maximum;
     boolean limitedByPacket = difference >= MIN_OVERHEAD_BYTES && difference <= MAX_OVERHEAD_BYTES;
     overheadBytes = limitedByPacket ? OptionalInt.of(difference) : OptionalInt.empty();
@@ -87,14 +94,15 @@ final class PathLimit {
     return maxBytes;
   }
 
-  /// Refreshes the limit if it is stale.
+  /// Refreshes the limit if it was last refreshed at least [#CHECK_INTERVAL_NS] ago.
   void check(long nowNs) {
     if (nowNs - checkedNs >= CHECK_INTERVAL_NS) {
       refresh(nowNs);
     }
   }
 
-  /// Makes the next [#check] refresh the limit, after quiche refused a datagram within it.
+  /// Makes the next [#check] refresh the limit. Called when quiche has refused a datagram as too
+  /// large although it was within the limit.
   void expire() {
     checkedNs = System.nanoTime() - CHECK_INTERVAL_NS;
   }

@@ -10,12 +10,13 @@ import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.PacketEngine;
 
-/// Event loops on packet engines, for using QUIC without Netty's API.
+/// A group of event loops that run on Vexor's packet engines, with a [DatagramTransport] for them.
+/// It lets an application use QUIC without using Netty's API.
 public final class PortLoops implements AutoCloseable {
   private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
-  /// Concurrent handshakes per thread. Each takes about 20 ms before the JIT has compiled it, and
-  /// times out after 5 s.
+  /// The limit on concurrent handshakes per event loop. Until the JIT compiler has warmed up, a
+  /// handshake takes about 20 ms, so too many at once would exceed the handshake timeout of 5 s.
   private static final int HANDSHAKES_PER_LOOP = 16;
 
   private final EventLoopGroup loops;
@@ -38,8 +39,8 @@ public final class PortLoops implements AutoCloseable {
     return start(name, count, engines, IdleMode.BLOCK);
   }
 
-  /// Like [#start], but the event loops never sleep. That saves the wake-up before each send, and
-  /// occupies one core per loop.
+  /// Like [#start], but the event loops never sleep. This avoids the wake-up latency before each
+  /// send, and occupies one core per loop.
   public static PortLoops startBusyPolling(String name, int count, Supplier<PacketEngine> engines) {
     return start(name, count, engines, IdleMode.BUSY_POLL);
   }
@@ -55,22 +56,24 @@ public final class PortLoops implements AutoCloseable {
             PacketIoHandler.newFactory(engines, idle)));
   }
 
-  /// The transport to bind QUIC endpoints on.
+  /// Returns the transport on which to bind QUIC endpoints.
   public DatagramTransport transport() {
     return transport;
   }
 
-  /// Paces handshakes when connecting to many peers at once.
+  /// Returns a semaphore that limits concurrent handshakes, for callers that connect to many peers
+  /// at once.
   public Turns handshakes() {
     return handshakes;
   }
 
-  /// For timers; tasks run on the event loops and must not block.
+  /// Returns the event loops as an executor, for example for timers. Its tasks must not block.
   public ScheduledExecutorService executor() {
     return loops;
   }
 
-  /// Stops the threads. Close their endpoints first.
+  /// Stops the event loops, and waits for them to terminate. Close the endpoints that use them
+  /// first.
   @Override
   public void close() {
     loops.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();

@@ -21,10 +21,13 @@ import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// A QUIC client. Its connections share one UDP port per channel.
+/// A QUIC client. It binds one or more datagram channels, each with its own UDP port, and
+/// distributes its connections over them in turn.
 public final class QuicClient extends QuicEndpoint {
   private static final AttributeKey<ConnectRequest> REQUEST =
       AttributeKey.valueOf(QuicClient.class, "request");
+
+  /// The attribute of a datagram channel that holds its [DirectIoHandler].
   private static final AttributeKey<DirectIoHandler> PASS =
       AttributeKey.valueOf(QuicClient.class, "pass");
 
@@ -46,10 +49,10 @@ public final class QuicClient extends QuicEndpoint {
     this.channels = ChannelSet.bind(transport, local, channelCount, false, this::codec);
   }
 
-  /// Binds the UDP ports.
+  /// Creates a client and binds its UDP ports.
   ///
-  /// @param local the local address; the port must be 0 for more than one channel
-  /// @param channelCount the number of ports, distributed over the event loops
+  /// @param local the local address; its port must be 0 if there is more than one channel
+  /// @param channelCount the number of channels, which are distributed over the event loops
   /// @throws IllegalStateException if the address cannot be bound
   public static QuicClient bind(
       DatagramTransport transport,
@@ -67,6 +70,8 @@ public final class QuicClient extends QuicEndpoint {
       protected void initChannel(Channel channel) {
         var pass = new DirectIoHandler(directIo);
         channel.attr(PASS).set(pass);
+        // Report the bound address, even a wildcard, as the recipient of each packet, because that
+        // is the local address by which quiche identifies the network path.
         channel.attr(PacketDatagramChannel.NAMES_ITSELF).set(true);
         channel
             .pipeline()
@@ -84,7 +89,8 @@ public final class QuicClient extends QuicEndpoint {
         connection.alloc(), request.serverName(), request.remote().getPort(), request.pin());
   }
 
-  /// Connects. The stage completes after the handshake, or fails with [ConnectException].
+  /// Connects to a server. The stage completes after the handshake, or fails with
+  /// [ConnectException].
   public CompletionStage<QuicConnection> connect(ConnectRequest request) {
     Channel channel = channels.get(nextChannel.getAndIncrement());
     var attempt = new ConnectAttempt(request, channel.attr(PASS).get());
@@ -104,7 +110,8 @@ public final class QuicClient extends QuicEndpoint {
     return attempt.opened.minimalCompletionStage();
   }
 
-  /// A connection attempt.
+  /// One connection attempt. It builds the connection's pipeline, verifies the server, and updates
+  /// the client's counters.
   private final class ConnectAttempt extends ChannelInitializer<QuicChannel>
       implements ConnectionDriver.Lifecycle {
     private final ConnectRequest request;
@@ -124,6 +131,7 @@ public final class QuicClient extends QuicEndpoint {
       driver = Optional.of(ConnectionSetup.add(connection, request.application(), this));
     }
 
+    /// Passes the outcome of the handshake on to the caller of [#connect].
     private void pass(QuicConnection connection, Throwable failure) {
       if (failure == null) {
         opened.complete(connection);

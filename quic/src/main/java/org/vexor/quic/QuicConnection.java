@@ -82,14 +82,14 @@ public final class QuicConnection {
     return protocol == null ? "" : protocol;
   }
 
-  /// Returns how many more streams the peer allows. This is often 0 until its first packet after
-  /// the handshake.
+  /// Returns how many more streams of this kind the peer allows. This is often 0 until the peer's
+  /// first packet after the handshake has arrived.
   public long streamCredit(StreamKind kind) {
     return channel.peerAllowedStreams(kind.netty());
   }
 
-  /// Returns whether the peer allows another stream. Check this before opening one through Netty.
-  /// Event loop only.
+  /// Returns whether the peer's stream limit allows another stream. Check this before opening a
+  /// stream through Netty's API. Event loop only.
   public boolean mayOpenStream(StreamKind kind) {
     return streams.mayOpen(kind);
   }
@@ -100,7 +100,7 @@ public final class QuicConnection {
     return streams.hasCapacity(stream, bytes);
   }
 
-  /// Returns whether the last keep-alive is at least `time` ago, and if so restarts that interval.
+  /// Returns whether `interval` has passed since the last keep-alive, and if so records a new one.
   boolean keepAliveDue(Duration time) {
     long nowNs = System.nanoTime();
     boolean silent = nowNs - lastKeepAliveNs >= time.toNanos();
@@ -122,29 +122,29 @@ public final class QuicConnection {
     return result;
   }
 
-  /// Closes a stream's channel if quiche has already freed the stream. Netty otherwise keeps the
-  /// channel until the connection closes, if one direction ended with STOP_SENDING or a reset.
-  /// Event loop only.
+  /// Closes a stream's channel if quiche, the QUIC library, has already freed the stream. Netty
+  /// would keep the channel of a reset or stopped stream until the connection closes. Event loop
+  /// only.
   ///
-  /// @return whether quiche had freed the stream
+  /// @return whether the stream had been freed
   public boolean closeForgotten(QuicStreamChannel stream) {
     return streams.closeForgotten(stream);
   }
 
-  /// Returns a sender of messages, one per unidirectional stream, which is much cheaper than
+  /// Creates a sender of messages, one per unidirectional stream, which is much cheaper than
   /// [#openStream]. Create and use it on the event loop, once the connection is open.
   ///
-  /// @param underWay the maximum number of unacknowledged messages
+  /// @param maxInFlight the maximum number of unacknowledged messages
   public <T> MessageSender<T> messages(int underWay, MessageSender.Outcome<T> outcome) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
-    // During 0-RTT, only Netty's pipeline can send.
+    // Until the handshake is complete, 0-RTT data can be sent only through Netty's pipeline.
     return direct == null
         ? new MessageSender<>(channel, underWay, outcome)
         : new MessageSender<>(channel, underWay, outcome, () -> pass.flush(direct));
   }
 
-  /// Sets the listener that runs on the event loop after packets arrive and before responses are
-  /// sent. It replaces the previous listener.
+  /// Sets the listener that runs on the event loop after each batch of received packets, before
+  /// responses are sent. It replaces the previous listener.
   public void onTurn(TurnListener listener) {
     channel.attr(TurnListener.KEY).set(listener);
   }
@@ -155,10 +155,9 @@ public final class QuicConnection {
     sink = Optional.of(newSink);
   }
 
-  /// Delivers a datagram that arrived through Netty's pipeline. Event loop only.
+  /// Delivers a datagram from Netty's pipeline to the sink, without releasing it. Event loop only.
   ///
-  /// @param payload is not released
-  /// @return whether a sink consumed it
+  /// @return false if no sink is set
   boolean deliver(ByteBuf payload) {
     datagrams.received();
     sink.ifPresent(target -> target.datagram(payload));
@@ -166,7 +165,7 @@ public final class QuicConnection {
     return delivering;
   }
 
-  /// Ends a batch of datagrams from Netty's pipeline. Event loop only.
+  /// Notifies the sink that a batch of datagrams from Netty's pipeline has ended. Event loop only.
   void delivered() {
     if (delivering) {
       delivering = false;
@@ -174,7 +173,7 @@ public final class QuicConnection {
     }
   }
 
-  /// Wraps a sink so that datagrams from direct packet I/O are counted too.
+  /// Wraps a sink so that it counts the datagrams that bypass Netty's pipeline.
   private DatagramSink counted(DatagramSink target) {
     return new DatagramSink() {
       @Override
@@ -191,14 +190,15 @@ public final class QuicConnection {
   }
 
   /// Starts dead peer detection. A silent peer is probed, and the connection closes as
-  /// [CloseReason.Kind#PEER_GONE] if its port is unreachable or it stays silent. An unreachable
-  /// port is detected only with [org.vexor.netty.PacketChannelConfig#REPORT_UNDELIVERED], and only
-  /// for peers with connection IDs of at least 8 bytes.
+  /// [CloseReason.Kind#PEER_GONE] if the peer's port is unreachable or the peer stays silent. An
+  /// unreachable port is detected only with
+  /// [org.vexor.netty.PacketChannelConfig#REPORT_UNDELIVERED], and only for peers with connection
+  /// IDs of at least 8 bytes.
   ///
   /// Call it once, on the event loop, when the connection is open. It replaces the listener of
   /// [#onTurn].
   ///
-  /// @param sign sends an ack-eliciting packet; called on the event loop
+  /// @param probe sends an ack-eliciting packet; called on the event loop
   public void watchSilence(SilenceTimes times, Runnable sign) {
     SilentPeer peer =
         pass.silence().add(channel.eventLoop(), new WatchedConnection(this, channel, sign), times);
@@ -206,11 +206,11 @@ public final class QuicConnection {
     channel.closeFuture().addListener(_ -> pass.silence().remove(peer));
   }
 
-  /// Starts MTU black hole detection. If large packets stop arriving, the connection closes as
-  /// [CloseReason.Kind#PEER_GONE], and a new connection discovers the new MTU. Call it once, on the
-  /// event loop, when the connection is open.
+  /// Starts MTU black hole detection. If large packets stop reaching the peer, the connection
+  /// closes as [CloseReason.Kind#PEER_GONE], so that the caller can reconnect and discover the new
+  /// MTU. Call it once, on the event loop, when the connection is open.
   ///
-  /// @param type the prefix of a unidirectional stream that the peer's application discards
+  /// @param streamType the first bytes of each probe stream, which make the peer discard the stream
   public void watchPath(byte[] type) {
     new BlackHoleDetector(channel, type, () -> closeDeadPeer("the path MTU is too small"))
         .schedulePoll();
@@ -254,18 +254,18 @@ public final class QuicConnection {
     return datagrams.offer(payload);
   }
 
-  /// Queues a datagram and takes ownership of the buffer, also on failure. A buffer that is not
-  /// direct and contiguous is copied.
+  /// Queues a datagram and takes ownership of the buffer, even if the datagram is dropped. A buffer
+  /// that is not direct and contiguous is copied.
   ///
   /// @return whether it was queued
   public boolean sendDatagram(ByteBuf payload) {
     return datagrams.offer(payload);
   }
 
-  /// Copies and queues a datagram given in two parts. On the event loop this is the cheapest form.
+  /// Copies and queues a datagram that consists of `prefix` and `payload`. On the event loop, this
+  /// is the cheapest overload. `payload` is read to its end, but not released.
   ///
-  /// @param payload is read to its end, but not released
-  /// @return whether it was queued
+  /// @return whether the datagram was queued
   public boolean sendDatagram(byte[] prefix, ByteBuf payload) {
     return datagrams.offer(prefix, payload);
   }
@@ -276,9 +276,9 @@ public final class QuicConnection {
     return datagrams.maxBytes();
   }
 
-  /// Returns whether a datagram above [#maxDatagramBytes] would be held rather than dropped. That
-  /// happens just after the handshake, while path MTU discovery may still raise the limit. Always
-  /// false outside the event loop.
+  /// Returns whether a datagram larger than [#maxDatagramBytes] would be held for later rather than
+  /// dropped. This is the case just after the handshake, while path MTU discovery may still raise
+  /// the limit. Always false outside the event loop.
   public boolean holdsDatagram(int bytes) {
     return datagrams.holds(bytes);
   }
@@ -319,6 +319,7 @@ public final class QuicConnection {
     closeAs(false, 0, new CloseReason(CloseReason.Kind.PEER_GONE, 0, why));
   }
 
+  /// Sends an application or transport CONNECTION_CLOSE, and records `reason` unless one is set.
   void closeAs(boolean byApplication, int code, CloseReason reason) {
     if (localReason.isEmpty()) {
       localReason = Optional.of(reason);

@@ -16,9 +16,11 @@ public abstract sealed class QuicEndpoint implements AutoCloseable permits QuicS
     this.transport = transport;
   }
 
+  /// Returns the endpoint's datagram channels, which are bound to its UDP ports.
   abstract ChannelSet channels();
 
-  /// Returns the bound address of each channel; channels that share a port repeat it.
+  /// Returns the bound address of each channel. If channels share a port, the address appears once
+  /// for each of them.
   public final List<InetSocketAddress> localAddresses() {
     return channels().addresses();
   }
@@ -31,8 +33,8 @@ public abstract sealed class QuicEndpoint implements AutoCloseable permits QuicS
     return counters;
   }
 
-  /// Closes all connections and ports, and waits for that. Must not be called on one of the
-  /// endpoint's event loops.
+  /// Closes all connections and ports, and waits until the ports are closed. Must not be called on
+  /// one of the endpoint's event loops.
   @Override
   public final void close() {
     channels().close();

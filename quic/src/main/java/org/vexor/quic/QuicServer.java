@@ -25,8 +25,9 @@ import org.vexor.quic.tls.TlsOptions;
 
 /// A QUIC server on one address.
 ///
-/// It can bind one channel per event loop to the same port, with `SO_REUSEPORT`. Connection IDs
-/// encode their channel, so packets reach their connection even after migration.
+/// It can bind several datagram channels to the same port with `SO_REUSEPORT`, one per event loop.
+/// Each connection ID contains the index of its channel, so packets reach their connection even
+/// after the peer's address has changed.
 public final class QuicServer extends QuicEndpoint {
   private final EndpointOptions options;
   private final TlsContext tls;
@@ -63,7 +64,7 @@ public final class QuicServer extends QuicEndpoint {
   /// Binds the port and starts accepting connections.
   ///
   /// @param channelCount the number of event loops to distribute connections over
-  /// @param application called from all event loops
+  /// @param application the protocol to run on each connection; it is called from all event loops
   /// @throws IllegalStateException if the address cannot be bound
   public static QuicServer bind(
       DatagramTransport transport,
@@ -84,9 +85,11 @@ public final class QuicServer extends QuicEndpoint {
         NettyCompatibility.directIo());
   }
 
-  /// @param ids must generate a different ID each time. Netty's default derives every further ID
-  ///   from the first one, so it never reaches the ID limit and repeats a dozen hashes for each
-  ///   received packet
+  /// Adds the direct I/O handler and the QUIC codec to a datagram channel's pipeline.
+  ///
+  /// @param ids the connection ID generator, which must return a different ID each time. Netty's
+  ///   default generator derives every further ID from the first one, and so returns duplicates.
+  ///   Netty then never has enough IDs, and computes a dozen hashes for each received packet
   private void addCodec(Channel channel, QuicConnectionIdGenerator ids) {
     AdmissionGate gate = gates.gate(PacketIntake.ID_BYTES);
     var pass = new DirectIoHandler(directIo);
@@ -112,6 +115,8 @@ public final class QuicServer extends QuicEndpoint {
     }
   }
 
+  /// Initializes the channels that share the port, and dispatches each packet to the channel that
+  /// its connection ID names.
   private final class Dispatcher extends QuicCodecDispatcher {
     private Dispatcher() {
       super(PacketIntake.ID_BYTES);
@@ -152,7 +157,8 @@ public final class QuicServer extends QuicEndpoint {
     private final QuicConnection connection;
     private final AdmissionControl.Ticket ticket;
 
-    /// Cancelled as early as possible, because the scheduled task keeps the connection reachable.
+    /// The scheduled handshake timeout. It is cancelled as early as possible, because the scheduled
+    /// task keeps the connection from being garbage collected.
     private final Future<?> deadline;
 
     private AcceptedConnection(QuicConnection connection, AdmissionControl.Ticket ticket) {
@@ -192,12 +198,12 @@ public final class QuicServer extends QuicEndpoint {
     }
   }
 
-  /// Admission control, with counters of accepted and rejected connections.
+  /// Returns the server's admission control, which counts accepted and rejected connections.
   public AdmissionControl admission() {
     return admission;
   }
 
-  /// The listening address.
+  /// Returns the listening address.
   public InetSocketAddress localAddress() {
     return localAddresses().getFirst();
   }

@@ -6,9 +6,10 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import java.nio.ByteBuffer;
 
-/// A QUIC stream. Thread-safe; the calls of each thread keep their order.
+/// A QUIC stream. Thread-safe; calls from one thread take effect in the order in which they were
+/// made.
 ///
-/// Writes copy their data, which is sent at the next [#flush] or [#finish].
+/// Writes copy their data, which is sent at the next [#flush] or [#finish()].
 public final class QuicStream {
   private final QuicConnection connection;
   private final QuicStreamChannel channel;
@@ -63,8 +64,8 @@ public final class QuicStream {
     var _ = channel.writeAndFlush(QuicStreamFrame.EMPTY_FIN, channel.voidPromise());
   }
 
-  /// Writes the last bytes and FIN as one frame. It does not flush, so that several streams can be
-  /// sent together; flush the last of them.
+  /// Writes the last bytes and FIN as one frame. This method does not flush, so that several
+  /// streams can be finished and then sent together by calling [#flush] on the last stream.
   public void finish(ByteBuffer last) {
     var _ = channel.write(new DefaultQuicStreamFrame(copy(last), true), channel.voidPromise());
   }

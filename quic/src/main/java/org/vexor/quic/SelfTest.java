@@ -21,8 +21,10 @@ import org.vexor.quic.message.MessageSink;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Checks that this module's access to Netty's private members works, by running a handshake, an
-/// acknowledged message and a datagram over an in-memory network.
+/// Checks at run time that QUIC works with an untested Netty version. This module calls private
+/// members of Netty through reflection, and their behavior may change between versions. The test
+/// connects a client to a server over an in-memory network, sends a message on a stream, waits for
+/// its acknowledgement, and sends a datagram back.
 final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 256, 128);
@@ -35,7 +37,10 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
 
   private SelfTest() {}
 
-  /// Blocks until the test ends, and returns the failure, if any.
+  /// Runs the test, and blocks until it ends.
+  ///
+  /// @param directIo whether packets bypass Netty's pipeline
+  /// @return a description of the failure, or empty if the test passed
   static Optional<String> run(boolean directIo) {
     var test = new SelfTest();
     var network = new MemoryNetwork(0);
@@ -64,8 +69,9 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
                           new Application.Handlers(
                               (opened, _) -> opened.onDatagrams(test::received)))
                       .withTimeout(TIMEOUT)));
-      // The datagram is sent last. Unlike stream data, a lost datagram is not retransmitted through
-      // Netty's pipeline.
+      // A datagram is never retransmitted, so it is sent only after the message has shown that the
+      // connection works. It then reveals a faulty direct send, which for stream data would be
+      // hidden by a retransmission through Netty's pipeline.
       boolean passed =
           connection.execute(() -> test.send(connection))
               && await(test.message)

@@ -15,6 +15,8 @@ final class StreamDriver extends ChannelInboundHandlerAdapter {
 
   private final QuicStream stream;
   private final StreamReceiver receiver;
+
+  /// Whether the receiver has been notified of a FIN or a reset.
   private boolean ended;
 
   StreamDriver(QuicConnection connection, QuicStreamChannel channel, ReceiverFactory receivers) {

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /// Receives the data and events of a stream, on its connection's event loop.
 public interface StreamReceiver {
-  /// Discards all data, for a stream that only sends.
+  /// A receiver that discards all data, for streams on which the application only sends.
   StreamReceiver NOTHING = (_, _) -> {};
 
   /// Called with the next bytes, in order. `chunk` is valid only during the call.

@@ -4,23 +4,28 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 
-/// An asynchronous semaphore that limits concurrent tasks and starts the others in order. Without
-/// it, hundreds of handshakes on one thread would all time out together, and again when retried.
-/// Thread-safe.
+/// An asynchronous semaphore. It limits the number of concurrent tasks, and starts waiting tasks in
+/// FIFO order. Thread-safe.
+///
+/// Its main use is to limit handshakes. If hundreds ran at once on one thread, they would all time
+/// out together, and so would their retries.
 public final class Turns {
   private final int most;
   private final Executor executor;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int permitsInUse;
 
-  /// @param most the maximum number of concurrent tasks
-  /// @param executor starts the tasks
+  /// Creates a semaphore.
+  ///
+  /// @param maxPermits the maximum number of concurrent tasks
+  /// @param executor the executor that runs the tasks
   public Turns(int most, Executor executor) {
     this.most = most;
     this.executor = executor;
   }
 
-  /// Runs `task` once a permit is free. The permit is held until [#end].
+  /// Acquires a permit and runs `task`, or queues the task until a permit is free. The permit is
+  /// held until [#end] is called.
   public void take(Runnable task) {
     synchronized (this) {
       if (permitsInUse == most) {

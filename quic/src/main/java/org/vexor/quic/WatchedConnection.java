@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.quic.silence.SilentPeer;
 
-/// Adapts a connection for dead peer detection.
+/// Adapts a [QuicConnection] to the interface that dead peer detection uses.
 ///
 /// @param probe sends an ack-eliciting packet
 record WatchedConnection(QuicConnection connection, QuicChannel channel, Runnable probe)
@@ -21,16 +21,19 @@ record WatchedConnection(QuicConnection connection, QuicChannel channel, Runnabl
     return peerId().equals(Optional.of(new QuicConnectionAddress(id)));
   }
 
+  /// Returns the peer's connection ID, which Netty exposes as the channel's remote address.
   @Override
   public Optional<QuicConnectionAddress> peerId() {
     return Optional.ofNullable(channel.remoteAddress());
   }
 
+  /// Sends a liveness probe to the peer.
   @Override
   public void ask() {
     probe.run();
   }
 
+  /// Closes the connection because the peer is considered dead.
   @Override
   public void gone(String why) {
     connection.closeDeadPeer(why);

@@ -19,7 +19,8 @@ import org.vexor.quic.admission.RetryPolicy;
 import org.vexor.quic.direct.PacketIntake;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Tests how a server handles forged Initial packets.
+/// Tests a server's admission control with hand-built Initial packets: Retry tokens, handshake
+/// timeouts and the memory limit for handshakes.
 final class AdmissionTest {
   private static final int RECEIVE_TIMEOUT_MS = 5_000;
   private static final int BATCH = 25;
@@ -71,7 +72,8 @@ final class AdmissionTest {
     from.send(new DatagramPacket(packet, packet.length, to.localAddress()));
   }
 
-  /// Returns the next Retry, skipping the packets of other connections.
+  /// Receives the next Retry packet, whose first byte has the top four bits set. Other packets are
+  /// skipped.
   private static InitialForge.Retry retry(DatagramSocket socket) throws IOException {
     var packet = new DatagramPacket(new byte[2048], 2048);
     do {
@@ -145,7 +147,7 @@ final class AdmissionTest {
     assertEquals(0, server.admission().count(AdmissionOutcome.ADMITTED));
   }
 
-  /// A client may present a token from the server that had this address before.
+  /// A client may present a token that it received from an earlier server at the same address.
   @Test
   void ignoresATokenOfAnotherServer() throws Exception {
     QuicServer server = server(ConnectionLimits.DEFAULT);
@@ -175,10 +177,11 @@ final class AdmissionTest {
     assertEquals(0, server.counters().open());
   }
 
-  /// Each client validates its address and then stays silent.
+  /// Each simulated client completes the Retry exchange and then stays silent, which leaves its
+  /// handshake half open.
   @Test
   void tenThousandHalfOpenHandshakesStayWithinTheConfiguredMemory() throws Throwable {
-    halfOpen(200, 2_000); // Warm-up: loads classes, compiles code and fills pools.
+    halfOpen(200, 2_000); // Warm up class loading, the JIT compiler and buffer pools.
     int capacity = 1_000;
     long grown = grownBytes(capacity);
     long allowedBytes = capacity * ConnectionLimits.HANDSHAKE_BYTES;
@@ -195,8 +198,8 @@ final class AdmissionTest {
     return grown;
   }
 
-  /// Returns a server that allows `capacity` concurrent handshakes, after `attempts` clients have
-  /// started one.
+  /// Starts a server whose memory limit allows `capacity` concurrent handshakes, lets `attempts`
+  /// clients each start a handshake, and returns the server.
   private QuicServer halfOpen(int capacity, int attempts) throws Exception {
     ConnectionLimits limits =
         ALWAYS_RETRY
@@ -205,8 +208,8 @@ final class AdmissionTest {
             .withHandshakeTimeout(Duration.ofMinutes(1));
     QuicServer server = server(limits);
     for (int i = 0; i < attempts; i += BATCH) {
-      // Use a new socket, or responses to earlier clients would overflow its buffer before the
-      // Retry arrives.
+      // Use a new socket for each batch. Otherwise the responses to earlier clients would fill the
+      // receive buffer, and Retry packets would be lost.
       try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
         socket.setSoTimeout(RECEIVE_TIMEOUT_MS);
         for (int each = 0; each < BATCH; each++) {

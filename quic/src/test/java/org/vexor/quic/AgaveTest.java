@@ -24,7 +24,8 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.testkit.AgavePeer;
 
-/// Interoperability with Agave's streamer and TPU client, both of which use quinn.
+/// Tests interoperability with the QUIC server (streamer) and TPU client of the Agave validator,
+/// both of which use the quinn library.
 @Tag("peer")
 final class AgaveTest {
   private static final String ALPHABET =
@@ -83,7 +84,7 @@ final class AgaveTest {
     return digits.reverse().toString();
   }
 
-  /// A minimal transaction: a signature count of one, followed by zeros.
+  /// Returns a dummy transaction of 200 bytes: a signature count of one, followed by zeros.
   private static ByteBuffer transaction() {
     ByteBuffer bytes = ByteBuffer.allocate(200);
     bytes.put(0, (byte) 1);
@@ -103,6 +104,7 @@ final class AgaveTest {
     return connection.streamCredit(StreamKind.UNIDIRECTIONAL) > 0 ? connection : Lab.await(credit);
   }
 
+  /// Completes `credit` once the server allows the client to open a unidirectional stream.
   private record CreditWatcher(CompletableFuture<QuicConnection> credit)
       implements ConnectionHandler {
     @Override
@@ -139,7 +141,7 @@ final class AgaveTest {
     }
   }
 
-  /// Any certificate is enough, even without stake.
+  /// Agave accepts any client certificate, even if its key has no stake.
   @Test
   void agaveServesAnUnknownKeyAsUnstaked() throws Exception {
     Server server = agave();
@@ -149,8 +151,8 @@ final class AgaveTest {
     }
   }
 
-  /// Agave 4.2.2 requires a certificate: the client's handshake succeeds, and the server then
-  /// closes.
+  /// Agave 4.2.2 requires a client certificate. The client's handshake succeeds, and the server
+  /// then closes the connection with 0x174, the TLS alert certificate_required.
   @Test
   void agaveRefusesAClientWithoutACertificate() throws Exception {
     Server server = agave();
@@ -206,7 +208,7 @@ final class AgaveTest {
     }
   }
 
-  /// Agave's client is identified by the key of its certificate.
+  /// Agave's client presents its identity certificate, and then sends transactions.
   @Test
   void agavesClientDeliversToOurServer() throws Exception {
     var serverSide = new Recorder();

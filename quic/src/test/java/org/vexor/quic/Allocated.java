@@ -10,10 +10,11 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.management.ManagementFactory;
 
-/// Measures the memory in use: the live heap plus outstanding `malloc` allocations. The resident
-/// size would also include freed pages that the allocators keep.
+/// Measures the memory in use: the live heap plus outstanding `malloc` allocations. The process's
+/// resident set size is not used, because it includes freed pages that the allocators retain.
 final class Allocated {
-  /// The field count and indexes of `struct mallinfo2` (glibc 2.33 and later).
+  /// The number of fields in glibc's `struct mallinfo2` (2.33 and later), followed by the indexes
+  /// of its fields `hblkhd` and `uordblks`.
   private static final int FIELDS = 10;
 
   private static final int MAPPED_BYTES = 4;
@@ -29,6 +30,7 @@ final class Allocated {
 
   private Allocated() {}
 
+  /// Runs the garbage collector, and returns the number of bytes in use.
   static long bytes() throws Throwable {
     System.gc();
     try (Arena arena = Arena.ofConfined()) {

@@ -23,7 +23,8 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Tests that datagrams sent with direct packet I/O arrive intact and in order, and are counted.
+/// Tests that datagrams arrive intact and in order, and are counted, when packets bypass Netty's
+/// pipeline (direct packet I/O).
 final class DirectDatagramTest {
   private static final int SEED = 9;
   private static final int CONNECTIONS = 3;
@@ -49,7 +50,7 @@ final class DirectDatagramTest {
     }
   }
 
-  /// Sends an initial batch, and then one datagram for each echo.
+  /// Sends an initial batch of datagrams, and then one more for each echo that it receives.
   private static final class Pump implements ConnectionHandler {
     final Queue<byte[]> echoed = new ConcurrentLinkedQueue<>();
     final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
@@ -126,7 +127,8 @@ final class DirectDatagramTest {
     return new InetSocketAddress(InetAddress.getByName(host), 0);
   }
 
-  /// Sizes range from dozens per packet to nearly a whole packet.
+  /// Returns random datagrams. Tiny ones, of which dozens fit into a packet, alternate with ones of
+  /// up to nearly a whole packet.
   private static List<byte[]> datagrams(Random random) {
     var result = new ArrayList<byte[]>();
     for (int i = 0; i < DATAGRAMS; i++) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TlsOptions;
 
+/// Tests streams, datagrams and closing between a [QuicClient] and a [QuicServer] on loopback.
 final class EndpointTest {
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT;
 
@@ -70,7 +71,8 @@ final class EndpointTest {
     assertTrue(message.contains("EADDRINUSE") || message.contains("in use"), message);
   }
 
-  /// Packets arrive at a specific address, while quiche knows the path by the wildcard address.
+  /// Received packets are addressed to a specific local address, but quiche identifies the network
+  /// path by the wildcard address to which the client is bound.
   @Test
   void aClientMayBeBoundToAllAddresses() throws Exception {
     QuicServer server =
@@ -87,7 +89,7 @@ final class EndpointTest {
     assertEquals(Optional.of(Lab.serverKey()), connection.peer().ed25519());
   }
 
-  /// Otherwise the peer would keep the connection until its idle timeout.
+  /// Without a CONNECTION_CLOSE, the peer would keep the connection until its idle timeout.
   @Test
   void closingAnEndpointNotifiesItsPeers() throws Exception {
     QuicServer server =
@@ -147,7 +149,8 @@ final class EndpointTest {
     assertEquals(77, serverSide.resets.peek());
   }
 
-  /// Netty alone reports 1,000 such writes as successful, and sends 27 of them.
+  /// Netty's own API would report all 1,000 writes as successful, although it sends only 27 of
+  /// them.
   @Test
   void countsEveryDatagramOfABurstThatOverflowsTheQueue() throws Exception {
     EndpointOptions small = OPTIONS.withDatagramQueue(16);
@@ -171,8 +174,8 @@ final class EndpointTest {
     assertTrue(serverSide.datagrams.size() <= queued);
   }
 
-  /// Queueing them would only add delay, because the same event loop must process the
-  /// acknowledgements.
+  /// Queueing datagrams that are sent from the event loop would only add delay, because that same
+  /// event loop must process the acknowledgements that free space for them.
   @Test
   void neverQueuesDatagramsFromTheEventLoop() throws Exception {
     QuicConnection connection = connect(OPTIONS.withDatagramQueue(16));
@@ -200,6 +203,7 @@ final class EndpointTest {
                 .join());
   }
 
+  /// The path MTU grows from 1,200 to 1,452 bytes, of which 34 are packet and frame overhead.
   @Test
   void maxDatagramSizeFollowsThePathMtu() throws Exception {
     QuicConnection connection = connect(OPTIONS);
@@ -256,7 +260,8 @@ final class EndpointTest {
     assertTrue(statistics.rttNs() > 0);
   }
 
-  /// As in HTTP/3, with Netty handlers on the connection and on its streams.
+  /// Tests an application that, like HTTP/3, has Netty handlers on the connection and on its
+  /// streams.
   @Test
   void nettyHandlersGetStreamsAndDatagrams() throws Exception {
     var seen = new NettySide();

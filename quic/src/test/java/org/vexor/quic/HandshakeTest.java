@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.quic.tls.TlsOptions;
 
+/// Tests the size of the ClientHello, and closing a connection right after its handshake.
 final class HandshakeTest {
   @ParameterizedTest
   @ValueSource(strings = {TlsOptions.SOLANA_TPU, TlsOptions.SOLANA_VOTOR})
@@ -31,7 +32,8 @@ final class HandshakeTest {
     }
   }
 
-  /// Before Netty 4.2.22, this close sent acknowledgements in an endless loop.
+  /// The event loop stalls until the handshake's probe timeout (PTO) is overdue, and the connection
+  /// is then closed. Before Netty 4.2.22, such a close sent acknowledgements in an endless loop.
   @Test
   void closingWithAnOverdueHandshakeProbeReturns() throws Exception {
     try (Lab servers = Lab.nio();

@@ -21,7 +21,7 @@ import org.vexor.quic.tls.TlsOptions;
 
 /// Tests QUIC over a simulated network with loss, duplication, delay and reordering.
 final class ImpairedNetworkTest {
-  /// The bytes to transfer. Use `-Dvexor.quic.bytes=100000000` for a thorough run.
+  /// The total number of bytes to transfer. Use `-Dvexor.quic.bytes=100000000` for a thorough run.
   private static final long BYTES = Long.getLong("vexor.quic.bytes", 2_000_000);
 
   private static final int CONNECTIONS = 16;
@@ -62,7 +62,7 @@ final class ImpairedNetworkTest {
         .withTimeout(Duration.ofSeconds(20));
   }
 
-  /// The byte at offset `at` of stream `number`.
+  /// Returns the test data byte at `offset` of the stream with this number.
   private static byte expected(int number, long at) {
     return (byte) (number * 31L + at * 7 + (at >>> 12));
   }
@@ -75,7 +75,8 @@ final class ImpairedNetworkTest {
     return checksum;
   }
 
-  /// Computes the length and checksum of a stream, whose first byte is its number.
+  /// Computes the length and checksum of a stream's data. The stream's first byte is not data, but
+  /// the stream's number, which is its index in `results`.
   private static final class Checksummer implements StreamReceiver {
     private final List<CompletableFuture<String>> sums;
     private final CRC32C checksum = new CRC32C();
@@ -101,7 +102,8 @@ final class ImpairedNetworkTest {
     }
   }
 
-  /// Writes whenever the stream is writable.
+  /// Writes a stream's number and then `length` bytes of test data, as fast as the stream accepts
+  /// them.
   private static final class Writer implements StreamReceiver {
     private final int number;
     private final long length;

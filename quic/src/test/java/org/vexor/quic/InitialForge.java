@@ -12,14 +12,16 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Builds Initial packets (RFC 9000 §17.2.2, RFC 9001 §5.2) from a real client's ClientHello, with
-/// any connection ID and token.
+/// Builds QUIC Initial packets (RFC 9000 §17.2.2, RFC 9001 §5.2) with any destination connection ID
+/// and token. The packets carry a ClientHello that was captured from a real client.
 final class InitialForge {
   private static final byte[] SALT =
       HexFormat.of().parseHex("38762cf7f55934b34d179ae6a4c80cadccbb7f0a");
   private static final int VERSION_1 = 1;
   private static final int NUMBER_BYTES = 4;
   private static final int TAG_BYTES = 16;
+
+  /// The first byte of an Initial packet with a 4-byte packet number.
   private static final int INITIAL_WITH_4_BYTE_NUMBER = 0xc3;
 
   private final byte[] source;
@@ -30,7 +32,7 @@ final class InitialForge {
     this.frames = frames;
   }
 
-  /// Captures the first Initial that a client sends to `listener`.
+  /// Receives and decrypts the first Initial packet that a client sends to `listener`.
   static InitialForge capture(DatagramSocket listener) throws Exception {
     var packet = new DatagramPacket(new byte[2048], 2048);
     listener.receive(packet);
@@ -57,19 +59,21 @@ final class InitialForge {
     return new InitialForge(source, keys.crypt(Cipher.DECRYPT_MODE, number, header, sealed));
   }
 
-  /// Whether the packet starts with a CRYPTO frame that holds the complete ClientHello.
+  /// Returns whether the captured packet starts with a CRYPTO frame (type 6) at offset 0 that holds
+  /// the complete ClientHello: its 4-byte header and the 24-bit length given there.
   boolean hasWholeClientHello() {
     ByteBuffer in = ByteBuffer.wrap(frames);
     return in.get() == 6 && varint(in) == 0 && varint(in) == 4 + (in.getInt() & 0xff_ffff);
   }
 
-  /// Builds an Initial with this destination connection ID and token.
+  /// Builds an encrypted Initial packet with this destination connection ID and token.
   byte[] initial(byte[] destination, byte[] token) throws GeneralSecurityException {
     int length = NUMBER_BYTES + frames.length + TAG_BYTES;
     ByteBuffer header = ByteBuffer.allocate(128);
     header.put((byte) INITIAL_WITH_4_BYTE_NUMBER).putInt(VERSION_1);
     header.put((byte) destination.length).put(destination);
     header.put((byte) source.length).put(source);
+    // The prefix 0x4000 marks a variable-length integer of two bytes (RFC 9000 §16).
     header.putShort((short) (0x4000 | token.length)).put(token);
     header.putShort((short) (0x4000 | length)).putInt(0);
     byte[] plainHeader = Arrays.copyOf(header.array(), header.position());
@@ -104,6 +108,8 @@ final class InitialForge {
       return token;
     }
 
+    /// Parses a Retry packet.
+    ///
     /// @throws IllegalArgumentException if the packet is not a Retry
     static Retry parse(byte[] packet, int length) {
       if ((packet[0] & 0xf0) != 0xf0) {
@@ -132,7 +138,8 @@ final class InitialForge {
     return value;
   }
 
-  /// The client's Initial keys for a connection ID.
+  /// The keys that protect a client's Initial packets, which are derived from the destination
+  /// connection ID.
   private static final class Keys {
     private final SecretKeySpec key;
     private final byte[] iv;

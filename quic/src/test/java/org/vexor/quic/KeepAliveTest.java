@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.quic.message.AbandonedStream;
 import org.vexor.quic.tls.TlsOptions;
 
+/// Tests the keep-alive that opens and resets a unidirectional stream.
 final class KeepAliveTest {
   private static final int WINDOW_BYTES = 20_000;
 
@@ -18,7 +19,7 @@ final class KeepAliveTest {
     lab.close();
   }
 
-  /// Does not read bidirectional streams, and records resets.
+  /// A handler that does not read bidirectional streams, and records stream resets.
   private static final class Paused implements ConnectionHandler {
     private final Recorder recorder = new Recorder();
 
@@ -31,7 +32,8 @@ final class KeepAliveTest {
     }
   }
 
-  /// Flow control limits only stream data (RFC 9000 §4.1).
+  /// The keep-alive is a stream reset, which is not blocked because flow control limits only stream
+  /// data (RFC 9000 §4.1).
   @Test
   void reachesAPeerWhoseFlowControlWindowIsFull() throws Exception {
     var paused = new Paused();

@@ -25,7 +25,8 @@ import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Creates endpoints on loopback, and closes them with the test.
+/// A test fixture that owns event loops and creates QUIC endpoints on them, by default on loopback.
+/// Closing it closes the endpoints and stops the event loops.
 public final class Lab implements AutoCloseable {
   public static final TlsIdentity SERVER_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
   public static final TlsIdentity CLIENT_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
@@ -41,18 +42,19 @@ public final class Lab implements AutoCloseable {
     this.transport = transport;
   }
 
-  /// Uses Netty's NIO transport.
+  /// Returns a fixture that uses Netty's NIO transport.
   public static Lab nio() {
     var loops = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
     return new Lab(loops, DatagramTransport.of("nio", loops, NioDatagramChannel::new));
   }
 
-  /// Uses Vexor's packet engines, which are assigned to endpoints round-robin.
+  /// Returns a fixture with one of Vexor's packet engines per event loop. Endpoints are assigned to
+  /// the event loops round-robin.
   public static Lab ports(String name, int loopCount, Supplier<PacketEngine> engines) {
     return ports(name, loopCount, new DefaultThreadFactory(name, true), engines);
   }
 
-  /// Uses Vexor's packet engines with a custom thread factory.
+  /// Returns a fixture that uses Vexor's packet engines, on threads from this factory.
   public static Lab ports(
       String name, int loopCount, ThreadFactory threads, Supplier<PacketEngine> engines) {
     var loops =
@@ -60,11 +62,13 @@ public final class Lab implements AutoCloseable {
     return new Lab(loops, DatagramTransport.ports(name, loops));
   }
 
-  /// Returns a lab on the same event loops with a GSO allocator. Call it before creating endpoints.
+  /// Returns a fixture on the same event loops that uses generic segmentation offload (GSO). Call
+  /// it before creating endpoints.
   Lab withSegments(SegmentedDatagramPacketAllocator segments) {
     return new Lab(loops, transport.withSegments(segments));
   }
 
+  /// Returns the loopback address with port 0, which binds to any free port.
   public static InetSocketAddress anyPort() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
@@ -107,6 +111,7 @@ public final class Lab implements AutoCloseable {
     return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
+  /// Waits until `condition` is true, and fails with the description after a timeout.
   public static void await(String what, BooleanSupplier condition) {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.getAsBoolean()) {
@@ -117,7 +122,7 @@ public final class Lab implements AutoCloseable {
     }
   }
 
-  /// Closes an externally created endpoint with the lab.
+  /// Registers an endpoint that was created elsewhere, so that it is closed with this fixture.
   public void alsoClose(QuicEndpoint endpoint) {
     open.add(endpoint);
   }

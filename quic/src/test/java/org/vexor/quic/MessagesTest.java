@@ -26,7 +26,8 @@ import org.vexor.quic.message.MessageSender;
 import org.vexor.quic.message.MessageSink;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Tests messages, which bypass Netty's stream channels.
+/// Tests sending and receiving messages, one per unidirectional stream, without Netty's stream
+/// channels.
 final class MessagesTest {
   private static final int MAX_BYTES = 4_096;
   private static final EndpointOptions SERVER =
@@ -40,7 +41,7 @@ final class MessagesTest {
     lab.close();
   }
 
-  /// Records messages and refusals.
+  /// The server's handler, which records messages and refused streams.
   private static final class Sink implements MessageHandler {
     final List<byte[]> messages = new CopyOnWriteArrayList<>();
     final Map<Refusal, Integer> refusals = new ConcurrentHashMap<>();
@@ -169,7 +170,8 @@ final class MessagesTest {
     assertEquals(0, sink.receiver.get().unfinished());
   }
 
-  /// Without an allowance the peer runs out of streams; it continues when the allowance grows.
+  /// While the sink allows no reads, the client runs out of stream credit. It continues when the
+  /// sink allows reads again.
   @Test
   void unreadStreamsApplyBackpressure() throws Exception {
     sink.allowance = 0;
@@ -208,7 +210,7 @@ final class MessagesTest {
     boolean _ = aborted.write(ByteBuffer.allocate(10));
     aborted.flush();
     aborted.reset(7);
-    // The reset stream is reported only if its data is read before its reset.
+    // The reset stream is not checked, because whether the sink sees it depends on timing.
     Lab.await("the message", () -> sink.messages.size() == 1);
     Lab.await("both", () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
     Lab.await("empty", () -> sink.refusals.getOrDefault(MessageSink.Refusal.EMPTY, 0) == 1);

@@ -12,6 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.quic.quiche.NettyInternals;
 
+/// Tests the start-up check of the Netty version, and the fallback from direct packet I/O to
+/// Netty's pipeline.
 final class NettyCompatibilityTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

@@ -44,13 +44,15 @@ final class Recorder implements ConnectionHandler {
     closed.complete(reason);
   }
 
+  /// Reads the remaining bytes of a buffer into a new array.
   static byte[] bytes(ByteBuffer payload) {
     var copy = new byte[payload.remaining()];
     payload.get(copy);
     return copy;
   }
 
-  /// Collects a stream, and optionally echoes it when it ends.
+  /// Collects a stream's data, adds it to `streams` when the stream ends, and then optionally
+  /// echoes it.
   final class Collector implements StreamReceiver {
     private final boolean echo;
     private final ByteArrayOutputStream collected = new ByteArrayOutputStream();

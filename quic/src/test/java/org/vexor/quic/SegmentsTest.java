@@ -16,7 +16,8 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Tests that packets combined for GSO arrive as the original packets.
+/// Tests that a stream arrives intact when its packets are sent with generic segmentation offload
+/// (GSO).
 final class SegmentsTest {
   @Test
   void transfersAStreamWithGso() throws Exception {

@@ -22,7 +22,8 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Tests a server on two event loops that share a port, with clients that migrate.
+/// Tests a server with two event loops that share a port, with clients whose ports change through
+/// NAT rebinding.
 final class SeveralLoopsTest {
   private static final int CLIENTS = 12;
 
@@ -35,7 +36,8 @@ final class SeveralLoopsTest {
     relays.forEach(Relay::close);
   }
 
-  /// A NAT for one client, whose public port changes on request.
+  /// Simulates a NAT for one client. It forwards packets between the client and the server, and
+  /// [#rebind] changes the port that the server sees.
   private static final class Relay implements AutoCloseable {
     private final DatagramSocket inside = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     private final InetSocketAddress server;
@@ -79,7 +81,7 @@ final class SeveralLoopsTest {
                     inside.send(new DatagramPacket(packet.getData(), packet.getLength(), client));
                   }
                 } catch (IOException e) {
-                  // The port was closed by a rebinding.
+                  // The socket was closed by a rebinding, or at the end of the test.
                 }
               });
     }

@@ -27,8 +27,8 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Tests identities in real handshakes. The PEM files name `node.example` and 127.0.0.1, and are
-/// valid for a century.
+/// Tests TLS identities and peer verification in real handshakes. The certificates in the PEM files
+/// are issued for `node.example` and 127.0.0.1, and are valid for a century.
 final class TlsTest {
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT;
   private static final TlsOptions SERVER = TlsOptions.solana(Lab.SERVER_IDENTITY);
@@ -91,6 +91,7 @@ final class TlsTest {
         Lab.await(lab.client(ANONYMOUS, OPTIONS).connect(request(server, Lab.serverKey())));
     CloseReason reason = Lab.await(connection.closed());
     assertEquals(CloseReason.Kind.PEER_TLS, reason.kind());
+    // 0x174 is the TLS alert certificate_required.
     assertEquals(0x174, reason.code());
     assertFalse(serverSide.opened.isDone());
   }
@@ -154,7 +155,8 @@ final class TlsTest {
         lab.server(SERVER.withResumption(true, true), OPTIONS, Recorder.application(serverSide));
     QuicClient client = lab.client(CLIENT.withResumption(true, true), OPTIONS);
     QuicConnection first = Lab.await(client.connect(request(server, Lab.serverKey())));
-    // The session ticket follows the handshake, so it has arrived once a stream is echoed.
+    // The server sends the session ticket right after the handshake, so the ticket has arrived by
+    // the time a stream is echoed.
     QuicStream stream =
         Lab.await(first.openStream(StreamKind.BIDIRECTIONAL, clientSide.new Collector(false)));
     stream.finish(ByteBuffer.wrap(new byte[] {1}));
@@ -174,7 +176,7 @@ final class TlsTest {
     Lab.await("early stream", () -> serverSide.streams.size() == 2);
   }
 
-  /// A session is bound to the key that it was established with.
+  /// A cached session must not let a client that pins a different key connect to the server.
   @Test
   void doesNotResumeTheSessionOfAnotherKey() throws Exception {
     QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));

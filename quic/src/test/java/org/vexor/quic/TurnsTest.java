@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/// Tests [Turns], an asynchronous semaphore in which `take` acquires a permit and `end` releases
+/// one.
 final class TurnsTest {
   private final List<String> started = new ArrayList<>();
   private final Turns turns = new Turns(2, Runnable::run);

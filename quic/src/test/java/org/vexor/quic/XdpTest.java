@@ -30,9 +30,11 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 final class XdpTest {
   private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(512, 256);
 
-  /// Long enough to connect and exchange data on a loaded machine.
+  /// How long the engine uses AF_XDP without a call of `confirm()` before it falls back to kernel
+  /// sockets. This is long enough to connect and exchange data on a loaded machine.
   private static final int UNCONFIRMED_SECONDS = 5;
 
+  /// Returns a test fixture whose event loop and engine run in the host's network namespace.
   private static Lab lab(Host host, Supplier<PacketEngine> engine) {
     ThreadFactory threads = new DefaultThreadFactory(host.namespace(), true);
     return Lab.ports(
@@ -95,7 +97,7 @@ final class XdpTest {
     }
   }
 
-  /// Repeats the echo until one ran entirely on this backend.
+  /// Repeats an echo exchange until one runs entirely while the engine uses this backend.
   private static void echoOver(Backend backend, XdpEngine engine, QuicConnection connection)
       throws Exception {
     boolean entirelyOnBackend = false;

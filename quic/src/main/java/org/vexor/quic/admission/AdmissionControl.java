@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/// Counts a server's handshakes and connections, and enforces its [ConnectionLimits]. Thread-safe;
-/// a lock suffices for two calls per connection.
+/// Counts a server's handshakes and connections, and enforces its [ConnectionLimits]. Thread-safe.
+/// A single lock is fast enough, because it is taken only a few times per connection.
 public final class AdmissionControl {
   private final ConnectionLimits limits;
   private final Map<ClientNetwork, Load> loads = new HashMap<>();
@@ -50,13 +50,13 @@ public final class AdmissionControl {
     outcome(outcome).increment();
   }
 
-  @SuppressWarnings("NullAway") // The constructor adds every outcome.
+  @SuppressWarnings("NullAway") // The constructor creates a counter for every outcome.
   private LongAdder outcome(AdmissionOutcome outcome) {
     return outcomes.get(outcome);
   }
 
-  /// Returns whether half of the handshake limit is in use, so that clients must validate their
-  /// address with a Retry.
+  /// Returns whether at least half of the handshake limit is in use. New clients must then validate
+  /// their address with a Retry.
   synchronized boolean underLoad() {
     return total.handshakes >= limits.handshakes() / 2;
   }
@@ -82,7 +82,8 @@ public final class AdmissionControl {
         : Optional.empty();
   }
 
-  /// Admits a client, unless a limit has been reached since [#refusal] was checked.
+  /// Starts counting a handshake for `client` and returns its ticket, or returns empty if that
+  /// would exceed a limit.
   synchronized Optional<Ticket> admit(InetAddress client) {
     if (refusal(client).isPresent()) {
       return Optional.empty();
@@ -95,6 +96,7 @@ public final class AdmissionControl {
     return Optional.of(new Ticket(network));
   }
 
+  /// The numbers of handshakes and connections of one client network, or of all clients.
   private static final class Load {
     private static final Load NONE = new Load();
 
@@ -102,8 +104,8 @@ public final class AdmissionControl {
     private int connections;
   }
 
-  /// A client's share of the limits, from its first Initial until its connection closes.
-  /// Thread-safe.
+  /// The reservation that counts one connection against the limits, from its first Initial packet
+  /// until it closes. Thread-safe.
   public final class Ticket {
     private final ClientNetwork network;
     private boolean established;
@@ -113,9 +115,10 @@ public final class AdmissionControl {
       this.network = network;
     }
 
-    /// Turns the handshake into an established connection.
+    /// Counts the ticket as an established connection instead of a handshake.
     ///
-    /// @return false if a connection limit has been reached meanwhile; the caller must close it
+    /// @return false if a connection limit was reached during the handshake, or the ticket was
+    ///   released; the caller must then close the connection
     public boolean establish() {
       synchronized (AdmissionControl.this) {
         if (established || released) {

@@ -8,14 +8,15 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Applies admission control to one server channel. Netty calls it for each Initial that belongs to
-/// no connection. Event loop only.
+/// Applies admission control to one server channel. Netty calls this token handler for each Initial
+/// packet that belongs to no connection. Event loop only.
 ///
-/// Netty creates the connection right after the gate accepts it, so the ticket is kept here for
-/// [#claim]. A ticket that was not claimed, because creating the connection failed, is released at
-/// the next call.
+/// Netty creates the connection right after the gate has admitted it, so the gate keeps the
+/// connection's admission ticket until [#claim] is called. If creating the connection fails, the
+/// unclaimed ticket is released when the next Initial packet arrives.
 public final class AdmissionGate implements QuicTokenHandler {
-  /// Longer than any token that fits into an Initial, including those of other servers.
+  /// A limit above the length of any token that fits into a minimum-size Initial packet, including
+  /// tokens that other servers issued.
   private static final int MAX_TOKEN_BYTES = 1_200;
 
   private final AdmissionControl control;
@@ -32,10 +33,11 @@ public final class AdmissionGate implements QuicTokenHandler {
     this.connectionIdBytes = connectionIdBytes;
   }
 
-  /// Creates the gates of one server, which share a token key, limits and replay protection.
+  /// The factory for the gates of one server. The gates share the token key, the limits and the
+  /// table of used tokens, which prevents replays.
   public static final class Maker {
-    /// Replay protection entries per allowed connection; many clients come and go within a token's
-    /// lifetime.
+    /// The capacity of the table of used tokens, per allowed connection. It is greater than 1
+    /// because many clients can connect and disconnect within a token's lifetime.
     private static final int USED_PER_CONNECTION = 8;
 
     private final AdmissionControl control;
@@ -43,9 +45,9 @@ public final class AdmissionGate implements QuicTokenHandler {
     private final byte[] key = new byte[RetryTokens.KEY_LENGTH_BYTES];
     private final LongSupplier clockMs;
 
-    /// Generates a new token key, so tokens do not survive a restart.
+    /// Creates a factory with a new random token key, so tokens do not survive a restart.
     ///
-    /// @param clockMs the wall clock
+    /// @param clockMs the wall clock, in milliseconds
     public Maker(AdmissionControl control, SecureRandom random, LongSupplier clockMs) {
       this.control = control;
       this.clockMs = clockMs;
@@ -62,14 +64,16 @@ public final class AdmissionGate implements QuicTokenHandler {
     }
   }
 
-  /// Takes the ticket of the connection being created. Call it once, when the connection is
-  /// registered.
+  /// Removes and returns the ticket of the connection that was just admitted. Call it once, when
+  /// the connection is registered.
   public Optional<AdmissionControl.Ticket> claim() {
     Optional<AdmissionControl.Ticket> claimed = unclaimed;
     unclaimed = Optional.empty();
     return claimed;
   }
 
+  /// Handles an Initial packet without a token. Either admits the client and returns false, or
+  /// writes a Retry token to `out` and returns true.
   @Override
   public boolean writeToken(ByteBuf out, ByteBuf connectionId, InetSocketAddress address) {
     claim().ifPresent(AdmissionControl.Ticket::giveBack);
@@ -109,8 +113,8 @@ public final class AdmissionGate implements QuicTokenHandler {
         : TokenValidationResult.invalidToken();
   }
 
-  /// Whether this server did not issue the token to this address. Such a token is counted, and must
-  /// be treated as absent (RFC 9000 §8.1.3).
+  /// Returns whether a token is malformed, or was not issued by this server to this address. Such a
+  /// token is counted, and the caller must treat it as absent (RFC 9000 §8.1.3).
   public boolean isForeign(ByteBuf token, InetSocketAddress address) {
     TokenVerdict verdict = tokens.check(ByteBufUtil.getBytes(token), address);
     if (verdict == TokenVerdict.VALID || verdict == TokenVerdict.EXPIRED) {
@@ -123,8 +127,9 @@ public final class AdmissionGate implements QuicTokenHandler {
     return true;
   }
 
-  /// Consumes the token only if all checks pass, so that a client refused by a limit can use it
-  /// again.
+  /// Checks a token and the connection limits, and returns the reason to refuse the client, if any.
+  /// The token is marked as used only if all checks pass, so that a client refused by a limit can
+  /// send it again.
   private Optional<AdmissionOutcome> refusal(byte[] token, InetSocketAddress address) {
     return switch (tokens.check(token, address)) {
       case MALFORMED -> Optional.of(AdmissionOutcome.TOKEN_MALFORMED);
@@ -146,13 +151,15 @@ public final class AdmissionGate implements QuicTokenHandler {
     };
   }
 
-  /// Unused: Netty calls [#validateToken(ByteBuf, InetSocketAddress, ByteBuf)] instead.
+  /// Rejects every token. Netty does not call this overload, but [#validateToken(ByteBuf,
+  /// InetSocketAddress, ByteBuf)].
   @Override
   public int validateToken(ByteBuf token, InetSocketAddress address) {
     return -1;
   }
 
-  /// Netty drops packets with a longer token without calling this handler.
+  /// Returns the maximum token length. Netty drops packets with a longer token without calling this
+  /// handler.
   @Override
   public int maxTokenLength() {
     return MAX_TOKEN_BYTES;

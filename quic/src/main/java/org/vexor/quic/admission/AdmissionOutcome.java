@@ -2,12 +2,13 @@ package org.vexor.quic.admission;
 
 /// The outcomes of connection attempts, as counted by [AdmissionControl#count].
 public enum AdmissionOutcome {
+  /// The client was allowed to start a handshake.
   ADMITTED,
   ESTABLISHED,
   RETRY_SENT,
   TOKEN_MALFORMED,
 
-  /// The token is forged, modified, from another server, or was issued to another address.
+  /// The token is forged or modified, comes from another server, or was issued to another address.
   TOKEN_NOT_OURS,
   TOKEN_EXPIRED,
   TOKEN_REPLAYED,
@@ -15,11 +16,16 @@ public enum AdmissionOutcome {
   /// A valid token was refused because the replay protection table is full.
   TOKEN_MEMORY_FULL,
   TOO_MANY_CONNECTIONS,
+
+  /// The connection limit for the client's address was reached.
   TOO_MANY_CONNECTIONS_OF_ADDRESS,
   TOO_MANY_HANDSHAKES,
+
+  /// The limit on concurrent handshakes for the client's address was reached.
   TOO_MANY_HANDSHAKES_OF_ADDRESS,
 
-  /// The rate limit for new connections was exceeded, in total or for the address.
+  /// A rate limit for new connections was exceeded: either the total limit or the limit for the
+  /// client's address.
   TOO_OFTEN,
   HANDSHAKE_TIMED_OUT,
   HANDSHAKE_FAILED

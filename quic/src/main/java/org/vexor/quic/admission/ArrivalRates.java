@@ -6,14 +6,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.base.FixedWindow;
 
-/// Rate limits for new handshakes, in fixed windows: one second in total, and one minute per
-/// address. Guarded by the lock of its [AdmissionControl].
+/// Enforces the rate limits for new handshakes. The total limit is counted in fixed windows of one
+/// second, and the per-address limit in fixed windows of one minute. Guarded by the lock of the
+/// owning [AdmissionControl].
 final class ArrivalRates {
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long MINUTE_NS = TimeUnit.MINUTES.toNanos(1);
 
-  /// The table's capacity. Further addresses are refused while all entries are less than a minute
-  /// old.
+  /// The maximum number of tracked addresses. When the table is full, a new address is refused
+  /// unless the window of another address has expired.
   private static final int MAX_ADDRESSES = 65_536;
 
   private final ConnectionLimits limits;

@@ -3,7 +3,10 @@ package org.vexor.quic.admission;
 import java.net.InetAddress;
 import java.util.Arrays;
 
-/// The unit of per-address limits: an IPv4 address, or an IPv6 /64 prefix.
+/// The key by which per-address limits group clients: an IPv4 address, or an IPv6 /64 prefix.
+///
+/// @param prefix the 4 bytes of the IPv4 address or the first 8 bytes of the IPv6 address, as a
+///   big-endian number
 record ClientNetwork(long prefix, boolean ipv4) {
   static ClientNetwork of(InetAddress address) {
     byte[] bytes = address.getAddress();

@@ -2,17 +2,17 @@ package org.vexor.quic.admission;
 
 import java.time.Duration;
 
-/// The connection limits of a server. An address means an IPv4 address or an IPv6 /64 prefix,
-/// because one client usually controls a whole /64.
+/// The connection limits of a server. In the per-address limits, an address is an IPv4 address or
+/// an IPv6 /64 prefix, because one client usually controls a whole /64.
 ///
 /// @param connections the maximum number of established connections
-/// @param connectionsPerAddress the same for one address
+/// @param connectionsPerAddress the maximum number of established connections from one address
 /// @param handshakes the maximum number of handshakes in progress
-/// @param handshakesPerAddress the same for one address
+/// @param handshakesPerAddress the maximum number of handshakes in progress from one address
 /// @param handshakeTimeout the time allowed for a handshake
-/// @param newPerMinutePerAddress the rate limit for new handshakes from one address
-/// @param newPerSecond the rate limit for all new handshakes
-/// @param retry when clients must validate their address
+/// @param newPerMinutePerAddress the maximum number of new handshakes per minute from one address
+/// @param newPerSecond the maximum number of new handshakes per second from all addresses
+/// @param retry when clients must validate their address with a Retry
 /// @param tokenLifetime how long a Retry token is valid
 public record ConnectionLimits(
     int connections,
@@ -24,11 +24,12 @@ public record ConnectionLimits(
     int newPerSecond,
     RetryPolicy retry,
     Duration tokenLifetime) {
-  /// The native and heap memory of one incomplete handshake, rounded up from what AdmissionTest
-  /// measures.
+  /// The native and heap memory that one incomplete handshake occupies, rounded up from the value
+  /// that `AdmissionTest` measures.
   public static final long HANDSHAKE_BYTES = 128 * 1024;
 
-  /// Agave's limits of 8 connections per address and 4,000 in total, without rate limits.
+  /// The default limits: 8 connections per address and 4,000 in total, as in the Agave validator,
+  /// and no rate limits.
   public static final ConnectionLimits DEFAULT =
       new ConnectionLimits(
           4_000,
@@ -56,7 +57,7 @@ public record ConnectionLimits(
     }
   }
 
-  /// Limits concurrent handshakes to as many as fit into `bytes` of memory.
+  /// Returns a copy that limits concurrent handshakes to as many as fit into `bytes` of memory.
   public ConnectionLimits withHandshakeMemory(long bytes) {
     int fitting = Math.toIntExact(Math.max(1, bytes / HANDSHAKE_BYTES));
     return withHandshakes(fitting, Math.min(handshakesPerAddress, fitting));
@@ -88,6 +89,7 @@ public record ConnectionLimits(
         tokenLifetime);
   }
 
+  /// Returns a copy with new rate limits for new handshakes.
   public ConnectionLimits withRates(int perMinuteAndAddress, int inTotalPerSecond) {
     return new ConnectionLimits(
         connections,

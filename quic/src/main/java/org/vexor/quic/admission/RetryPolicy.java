@@ -2,9 +2,10 @@ package org.vexor.quic.admission;
 
 /// When a client must validate its address with a Retry before the server keeps state for it.
 public enum RetryPolicy {
-  /// For every new connection, at the cost of one round trip.
+  /// Every new connection needs a Retry, which costs one round trip.
   ALWAYS,
 
-  /// While half of the handshake limit is in use, or the client exceeds a limit.
+  /// A Retry is needed only while at least half of the server's limit on concurrent handshakes is
+  /// in use, or if the client exceeds a limit.
   UNDER_LOAD
 }

@@ -10,15 +10,18 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /// Issues and validates the tokens of Retry packets (RFC 9000 §8.1.2). A token proves that its
-/// sender receives packets at its address and port, and carries the original connection ID.
+/// sender receives packets at its address and port, and carries the original connection ID. It
+/// consists of these fields:
 ///
-/// ```
-/// version 1 ‖ expiry, ms 8 ‖ HMAC-SHA256(key, version ‖ expiry ‖ address ‖ port ‖ connection ID) 32 ‖ connection ID 0..20
-/// ```
+/// - the format version (1 byte)
+/// - the expiry time in milliseconds (8 bytes)
+/// - an HMAC-SHA256 over the version, expiry time, address, port and connection ID (32 bytes)
+/// - the original connection ID (0 to 20 bytes)
 ///
 /// Not thread-safe. Instances with the same key accept each other's tokens.
 final class RetryTokens {
-  /// The original connection ID comes last, where Netty expects it.
+  /// The offset of the original connection ID in a token. Netty requires the ID to be the last
+  /// field.
   static final int CONNECTION_ID_OFFSET = 1 + Long.BYTES + 32;
 
   static final int MAX_LENGTH_BYTES = CONNECTION_ID_OFFSET + 20;
@@ -45,7 +48,8 @@ final class RetryTokens {
     this.clockMs = clockMs;
   }
 
-  /// Issues a token for an Initial from `address` with the destination `connectionId`.
+  /// Issues a token for an Initial packet that came from `address` and has the destination
+  /// connection ID `connectionId`.
   byte[] issue(InetSocketAddress address, byte[] connectionId) {
     long expiryMs = clockMs.getAsLong() + lifetimeMs;
     return ByteBuffer.allocate(CONNECTION_ID_OFFSET + connectionId.length)
@@ -56,6 +60,7 @@ final class RetryTokens {
         .array();
   }
 
+  /// Validates the format, MAC and expiry time of a token that was received from `address`.
   TokenVerdict check(byte[] token, InetSocketAddress address) {
     if (token.length < CONNECTION_ID_OFFSET
         || token.length > MAX_LENGTH_BYTES
@@ -76,7 +81,8 @@ final class RetryTokens {
     return ByteBuffer.wrap(token).getLong(1);
   }
 
-  /// Returns the first bytes of the MAC, which identify a valid token.
+  /// Returns the first 8 bytes of a token's MAC, which identify a valid token for replay
+  /// protection.
   static long tag(byte[] token) {
     return ByteBuffer.wrap(token).getLong(MAC_OFFSET);
   }

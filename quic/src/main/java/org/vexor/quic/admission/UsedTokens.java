@@ -5,8 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// Replay protection: remembers each used token until it expires. Thread-safe; a lock suffices for
-/// one call per connection.
+/// Prevents the replay of Retry tokens by remembering each used token until it expires. A token is
+/// identified by its tag, which is the first 8 bytes of its MAC. Thread-safe. A single lock is fast
+/// enough, because it is taken only a few times per connection.
 final class UsedTokens {
   private final Map<Long, Long> expiryMsByTag = new LinkedHashMap<>();
   private final int capacity;
@@ -31,8 +32,9 @@ final class UsedTokens {
     return true;
   }
 
-  /// Tokens are used soon after they are issued, so insertion order is nearly expiry order. An
-  /// entry that is out of order only delays the removal of later ones.
+  /// Removes expired entries, oldest first, and stops at the first unexpired entry. Tokens are used
+  /// soon after they are issued, so insertion order is nearly expiry order. An entry that is out of
+  /// order only delays the removal of later ones.
   private void removeExpired() {
     long nowMs = clockMs.getAsLong();
     Iterator<Long> expiries = expiryMsByTag.values().iterator();

@@ -3,12 +3,14 @@
 /// each event loop, and the gates share one thread-safe [AdmissionControl].
 ///
 /// - When the policy or the load requires a Retry, no state is kept for an unvalidated address.
-/// - Each ticket is released exactly once, so the counts return to zero.
-/// - A full table refuses new clients; it never evicts an entry that is still needed.
+/// - Each admitted connection holds a ticket that counts against the limits. The ticket is released
+///   exactly once, so the counts return to zero.
+/// - When the table of used tokens or of rate-limited addresses is full, new clients are refused.
+///   An entry that is still needed is never evicted.
 /// - Tokens are compared in constant time.
 ///
-/// A refused Initial is dropped silently, because Netty cannot send a CONNECTION_CLOSE without a
-/// connection. See RFC 9000 §8.1 and §17.2.5.
+/// A refused Initial packet is dropped silently, because Netty cannot send a CONNECTION_CLOSE
+/// without a connection. See RFC 9000 §8.1 and §17.2.5.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.quic.admission;

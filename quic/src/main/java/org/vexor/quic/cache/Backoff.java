@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.vexor.base.ExponentialBackoff;
 
-/// Exponential backoff with jitter. The delay doubles with each failure up to a maximum, and is
-/// then drawn from its upper half, so that clients that failed together do not retry together.
+/// Exponential backoff with jitter. An upper bound doubles with each failure, up to a maximum. The
+/// delay is chosen at random between half of that bound and the whole bound, so that clients that
+/// failed together do not retry together.
 public final class Backoff {
 
   private final long firstNs;
@@ -13,15 +14,19 @@ public final class Backoff {
   private final long maxNs;
   private final RandomGenerator random;
 
-  /// @param first the maximum delay after one failure
-  /// @param longest the maximum delay after any number of failures
+  /// Creates a backoff.
+  ///
+  /// @param initialDelay the upper bound of the delay after the first failure
+  /// @param maxDelay the upper bound of the delay after any number of failures
   public Backoff(Duration first, Duration longest, RandomGenerator random) {
     this.firstNs = first.toNanos();
     this.maxNs = longest.toNanos();
     this.random = random;
   }
 
-  /// Returns the delay after this many consecutive failures, at least one.
+  /// Returns the delay before the next attempt.
+  ///
+  /// @param failures the number of consecutive failures, which must be at least 1
   public Duration pause(int failures) {
     long delayNs = ExponentialBackoff.delay(firstNs, maxNs, failures - 1);
     long halfNs = delayNs / 2;

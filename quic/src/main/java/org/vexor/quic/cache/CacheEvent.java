@@ -14,7 +14,8 @@ public enum CacheEvent {
   /// An open connection was closed by the peer or failed.
   LOST,
 
-  /// An open connection was replaced by one over a better route.
+  /// An open connection was replaced by a connection over a preferred route, such as the direct
+  /// route instead of a tunnel.
   REPLACED,
 
   /// The least recently used entry was closed because the cache was full.
@@ -22,5 +23,6 @@ public enum CacheEvent {
 
   /// An entry was closed because it had not been looked up for too long.
   UNUSED,
+  /// The periodic keep-alive was triggered for an open connection.
   KEPT_ALIVE
 }

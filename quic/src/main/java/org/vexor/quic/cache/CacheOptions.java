@@ -4,12 +4,14 @@ import java.time.Duration;
 
 /// The limits and timeouts of a [ConnectionCache].
 ///
-/// @param capacity the maximum number of entries; the least recently used is evicted
-/// @param connectTimeout the timeout of each attempt
+/// @param capacity the maximum number of entries; above it, the least recently used entry is
+///   evicted
+/// @param connectTimeout the timeout of each connection attempt
 /// @param unusedAfter how long an entry is kept without a lookup
-/// @param keepAliveInterval the interval of keep-alives; must be below the negotiated idle timeout
-/// @param firstPause the backoff after the first failure
-/// @param longestPause the maximum backoff
+/// @param keepAliveInterval the interval between keep-alives; must be below the negotiated idle
+///   timeout
+/// @param firstPause the initial backoff before reconnecting, which applies after the first failure
+/// @param longestPause the maximum backoff before reconnecting
 public record CacheOptions(
     int capacity,
     Duration connectTimeout,
@@ -17,7 +19,8 @@ public record CacheOptions(
     Duration keepAliveInterval,
     Duration firstPause,
     Duration longestPause) {
-  /// 1,024 entries, as in Agave's clients, with intervals for an idle timeout of 30 s.
+  /// The default options. The capacity is the same as in Agave's clients, and the keep-alive
+  /// interval suits an idle timeout of 30 s.
   public static final CacheOptions DEFAULT =
       new CacheOptions(
           1_024,

@@ -23,7 +23,7 @@ import org.vexor.quic.path.RoutedConnection;
 import org.vexor.quic.path.Timer;
 
 /// Keeps connections to many peers, reconnects lost ones, and closes unused ones. Thread-safe; the
-/// lock is never held while waiting.
+/// lock is never held while waiting for the network.
 public final class ConnectionCache implements AutoCloseable {
   private static final int CLOSED_BY_CACHE = 0;
 
@@ -40,13 +40,15 @@ public final class ConnectionCache implements AutoCloseable {
   private final CacheObserver observer;
   private final Map<CacheEvent, LongAdder> counts = new EnumMap<>(CacheEvent.class);
 
-  /// In access order, least recently used first.
+  /// The entries in access order, least recently used first.
   private final Map<Target, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
   private boolean closed;
 
+  /// Creates a cache, and schedules its periodic maintenance.
+  ///
   /// @param applications creates the application for a connection to a target
-  /// @param pauses the minimum backoff for each close reason
+  /// @param minBackoffRule returns the minimum backoff for each close reason
   /// @param random the source of backoff jitter
   public ConnectionCache(
       Connector connector,
@@ -109,7 +111,7 @@ public final class ConnectionCache implements AutoCloseable {
     return evicted;
   }
 
-  /// Sends keep-alives, closes unused entries and probes for better routes. Reschedules itself.
+  /// Sends keep-alives, closes unused entries and tries better routes. Reschedules itself.
   private void maintain() {
     var alive = new ArrayList<QuicConnection>();
     var improvable = new ArrayList<Entry>();
@@ -140,12 +142,12 @@ public final class ConnectionCache implements AutoCloseable {
   }
 
   /// Returns how often an event has occurred.
-  @SuppressWarnings("NullAway") // The constructor adds every event.
+  @SuppressWarnings("NullAway") // The constructor creates a counter for every event.
   public long count(CacheEvent event) {
     return counts.get(event).sum();
   }
 
-  @SuppressWarnings("NullAway") // The constructor adds every event.
+  @SuppressWarnings("NullAway") // The constructor creates a counter for every event.
   private void record(CacheEvent event, Target target, String detail) {
     counts.get(event).increment();
     observer.on(event, target, detail);
@@ -181,7 +183,7 @@ public final class ConnectionCache implements AutoCloseable {
     private boolean abandoned;
     private CompletableFuture<QuicConnection> pendingConnection = new CompletableFuture<>();
 
-    /// The open connection and its route decision. Both lists have one element, or both are empty.
+    /// The open connection, or an empty list. `decision` likewise holds that connection's route.
     private List<QuicConnection> open = List.of();
 
     private List<RouteDecision> decision = List.of();
@@ -287,7 +289,8 @@ public final class ConnectionCache implements AutoCloseable {
       boolean isAccepted;
       synchronized (ConnectionCache.this) {
         isAccepted = !abandoned && isOpen();
-        // Start the old connection's grace period before the observer sees the new one.
+        // Schedule the old connection's close before the observer is notified. If the entry is no
+        // longer open, close the new connection instead.
         retire(
             isAccepted ? open : List.of(routed.connection()),
             isAccepted ? HANDOVER_GRACE : Duration.ZERO);
@@ -333,12 +336,12 @@ public final class ConnectionCache implements AutoCloseable {
       var _ = routed.connection().closed().thenAccept(why -> lost(routed.connection(), why));
     }
 
-    /// Handles a closed connection. Only a long-lived one resets the backoff, because a peer that
-    /// closes early may be refusing this client.
+    /// Handles a closed connection. The backoff is reset only if the connection was long-lived,
+    /// because a peer that closes connections early may be refusing this client.
     private void lost(QuicConnection connection, CloseReason reason) {
       synchronized (ConnectionCache.this) {
         if (!open.contains(connection)) {
-          return; // It was replaced, or the entry was removed.
+          return; // The connection was replaced, or the entry was removed.
         }
         if (timer.nowNs() - openedNs >= options.longestPause().toNanos()) {
           failures = 0;

@@ -10,10 +10,14 @@ public sealed interface Lookup {
   /// An open connection and its route decision.
   record Open(QuicConnection connection, RouteDecision decision) implements Lookup {}
 
-  /// An attempt is in progress; the stage fails if it does.
+  /// A connection attempt is in progress. The stage completes with the connection, or fails if the
+  /// attempt fails.
   record Connecting(CompletionStage<QuicConnection> connection) implements Lookup {}
 
-  /// The last attempt failed, and the cache retries after `pause`.
+  /// The last attempt failed or the connection was lost, and the cache is waiting to reconnect.
+  ///
+  /// @param pause the remaining backoff until the next attempt
+  /// @param why a description of the last failure
   record BackedOff(Duration pause, String why) implements Lookup {}
 
   /// The cache is closed.

@@ -4,9 +4,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.quic.tls.Ed25519Key;
 
-/// The key of a cached connection.
+/// The server of a cached connection, by which the cache looks the connection up.
 ///
-/// @param remote a resolved address
+/// @param remote the server's address, which must be resolved
 /// @param key the server's expected public key, if the client authenticates servers by key
 public record Target(InetSocketAddress remote, Optional<Ed25519Key> key) {
   public static Target of(InetSocketAddress remote, Ed25519Key key) {

@@ -1,11 +1,12 @@
 /// A cache of client connections; start with [ConnectionCache], which is thread-safe.
 ///
-/// An entry is connecting, open or backing off. A lost connection is reopened with exponential
-/// backoff and jitter while its entry is in use. Unused entries are closed, as is the least
-/// recently used one when the cache is full.
+/// Each server has one entry, which is connecting, open or backing off. A lost connection is
+/// reopened with exponential backoff and jitter while its entry is in use. Unused entries are
+/// closed, as is the least recently used entry when the cache is full.
 ///
-/// A target has at most one connection and one attempt, apart from the handover to a better route.
-/// Every state change is counted and reported. The clock and the random generator are injected.
+/// The cache has at most one connection or connection attempt per server, except while it switches
+/// to a better route, such as from a tunnel to the direct route. Every state change is counted and
+/// reported to a [CacheObserver]. The caller supplies the clock and the random generator.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.quic.cache;

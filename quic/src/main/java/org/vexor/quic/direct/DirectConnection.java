@@ -12,9 +12,11 @@ import org.vexor.packet.Endpoint;
 import org.vexor.quic.quiche.ChannelCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 
-/// The state of direct packet I/O for an established connection. Event loop only.
+/// The state that an established connection needs for direct packet I/O, in which packets bypass
+/// Netty's pipeline and go straight to and from quiche, the QUIC library. Event loop only.
 public final class DirectConnection {
-  /// The attribute of the connection's channel that is set when the handshake is complete.
+  /// The channel attribute that holds a connection's instance. It is set when the handshake is
+  /// complete.
   public static final AttributeKey<DirectConnection> KEY =
       AttributeKey.valueOf(DirectConnection.class, "direct");
 
@@ -24,7 +26,7 @@ public final class DirectConnection {
   private @Nullable ByteBuffer receiveInfo;
   private long receiveInfoAddress;
 
-  /// The keys of this connection in the table of [PacketIntake].
+  /// The keys under which [PacketIntake] has stored this connection in its connection ID table.
   final List<Long> idKeys = new ArrayList<>(1);
 
   /// Whether packets arrived in the current read batch.
@@ -36,12 +38,15 @@ public final class DirectConnection {
   /// Whether data was passed to quiche since packets were last generated.
   private boolean unsent;
 
-  /// The last packet's destination, as the words of quiche's `sockaddr` and as an [Endpoint].
+  /// Bytes 0 to 7 of the `sockaddr` to which quiche addressed the last packet. This and the next
+  /// three fields let [PacketOutlet] detect a new destination without decoding the address.
   long destinationStart;
 
   long destinationMiddle;
   long destinationNext;
   int destinationEnd;
+
+  /// The decoded destination of the last packet, or empty if it must be decoded again.
   Optional<Endpoint> destination = Optional.empty();
 
   /// The peer's address during the handshake.
@@ -80,7 +85,8 @@ public final class DirectConnection {
     return initialAddress;
   }
 
-  /// Records a migration; see [MovedPeers].
+  /// Records the peer's new address after a migration, or null if the peer is back at its initial
+  /// address. See [MovedPeers].
   void moved(@Nullable InetSocketAddress to) {
     migratedAddress = to;
     destination = Optional.empty();
@@ -91,7 +97,8 @@ public final class DirectConnection {
     return Optional.ofNullable(migratedAddress);
   }
 
-  /// Maps a packet's source to the address by which quiche knows the peer.
+  /// Maps a packet's source to the address by which quiche knows the peer. For a migrated peer,
+  /// that is still the initial address.
   InetSocketAddress toQuicheAddress(InetSocketAddress sender) {
     InetSocketAddress toWireAddress = migratedAddress;
     if (toWireAddress == null) {
@@ -112,17 +119,18 @@ public final class DirectConnection {
         : toQuicheAddress;
   }
 
-  /// Records that quiche has new data to send.
+  /// Marks the connection as having unsent data. Called after data was passed to quiche.
   public void given() {
     unsent = true;
   }
 
-  /// Returns whether quiche has data for which no packets were generated yet.
+  /// Returns whether quiche has data for which no packets have been generated yet.
   public boolean isUnsent() {
     return unsent;
   }
 
-  /// Records that packets were generated, or will be at the end of Netty's read batch.
+  /// Clears the mark for unsent data. Called when packets have been generated, or will be at the
+  /// end of Netty's read batch.
   public void sent() {
     unsent = false;
   }
@@ -131,6 +139,7 @@ public final class DirectConnection {
     return channel;
   }
 
+  /// Returns Netty's package-private wrapper of quiche's connection.
   Object connection() {
     return connection;
   }
@@ -139,7 +148,8 @@ public final class DirectConnection {
     return sink;
   }
 
-  /// Resolved on first use, because only direct packet I/O needs it.
+  /// Returns the connection's `quiche_recv_info`, which holds the addresses of a received packet.
+  /// It is looked up on first use, because it is not needed if direct packet I/O is disabled.
   ByteBuffer receiveInfo() {
     if (receiveInfo == null) {
       receiveInfo = ChannelCalls.receiveInfo(connection);
@@ -148,7 +158,8 @@ public final class DirectConnection {
     return receiveInfo;
   }
 
-  /// Valid after [#receiveInfo].
+  /// Returns the native address of the `quiche_recv_info`. [#receiveInfo] must have been called
+  /// first.
   long receiveInfoAddress() {
     return receiveInfoAddress;
   }

@@ -7,22 +7,25 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Handles peers whose address has changed, usually by NAT rebinding. One per UDP channel; event
-/// loop only.
+/// Translates the addresses of peers that have migrated, usually because of NAT rebinding. There is
+/// one instance per UDP channel. Event loop only.
 ///
-/// Packets in flight to the old address are lost. quiche detects loss only from later acknowledged
-/// packets on the same path, where it sends no more. It would retransmit one or two packets per
-/// exponentially growing timeout, which stalls a download. So once quiche has validated the new
-/// address (RFC 9000 §9.3), the two paths are merged: the new address is translated to the initial
-/// one on receipt, and back on sending. Contrary to §9.4, the congestion window is not reset; the
-/// losses reduce it.
+/// When a peer migrates, the packets in flight to its old address are lost. The QUIC library,
+/// quiche, detects a loss only when a later packet on the same path is acknowledged, but it sends
+/// no more packets on the old path. It would retransmit only one or two packets per timeout, with
+/// exponentially growing timeouts, which stalls a download.
+///
+/// This class therefore makes the two paths look like one, once quiche has validated the new
+/// address (RFC 9000 §9.3). The new address is replaced by the initial address in received packets,
+/// and the reverse is done in sent packets. Contrary to RFC 9000 §9.4, the congestion window is not
+/// reset, but the lost packets reduce it.
 public final class MovedPeers {
-  /// Maps initial to current addresses for packets sent by Netty, which do not identify their
-  /// connection.
+  /// Maps the initial address of each migrated peer to its current address. Packets that Netty
+  /// sends are redirected by address, because they do not identify their connection.
   private final Map<InetSocketAddress, InetSocketAddress> redirects = new HashMap<>();
 
-  /// Called when quiche has validated the source of the peer's last packet. The address is read
-  /// from the channel, because Netty's event has a byte-swapped port before 4.2.22.
+  /// Records a migration. Called when quiche has validated the peer's new address. The address is
+  /// read from the channel, because the port in Netty's event is byte-swapped before Netty 4.2.22.
   public void moved(QuicChannel peer) {
     DirectConnection direct = peer.attr(DirectConnection.KEY).get();
     if (direct != null
@@ -38,7 +41,7 @@ public final class MovedPeers {
   /// Returns a peer's current address, or its last one after the connection has closed.
   /// Thread-safe.
   ///
-  /// @param first the peer's address during the handshake
+  /// @param initialAddress the peer's address during the handshake
   public static InetSocketAddress placeOf(QuicChannel peer, InetSocketAddress first) {
     DirectConnection direct = peer.attr(DirectConnection.KEY).get();
     if (direct != null && direct.movedTo().isPresent()) {
@@ -47,14 +50,16 @@ public final class MovedPeers {
     return peer.remoteSocketAddress() instanceof InetSocketAddress now ? now : first;
   }
 
-  /// Stops redirecting packets for an address that is in use again.
+  /// Records that a packet has arrived from `sender`. If that is the initial address of a migrated
+  /// peer, the address is in use again, so packets to it are no longer redirected.
   public void heard(InetSocketAddress from) {
     if (!redirects.isEmpty()) {
       redirects.remove(from);
     }
   }
 
-  /// Returns `message`, or a packet to the peer's new address that takes over its content.
+  /// Redirects an outgoing packet that is addressed to a migrated peer's initial address. Returns a
+  /// new packet that takes ownership of the content, or `message` itself if no redirect applies.
   public Object forward(Object message) {
     if (redirects.isEmpty() || !(message instanceof DatagramPacket packet)) {
       return message;

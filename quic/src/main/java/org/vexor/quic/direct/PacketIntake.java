@@ -16,36 +16,42 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.quic.quiche.ChannelCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 
-/// Passes the packets of established connections directly to quiche. One per UDP channel; event
-/// loop only.
+/// Passes the received packets of established connections directly to quiche, the QUIC library,
+/// bypassing Netty's codec. There is one instance per UDP channel. Event loop only.
+///
+/// A connection's native address is -1 once quiche has freed the connection.
 public final class PacketIntake {
-  /// The length of local connection IDs, which every packet carries. Netty uses two of the bytes
-  /// for the channel's index.
+  /// The length of this endpoint's connection IDs. On a server with several channels, Netty stores
+  /// the channel's index in the first two bytes.
   public static final int ID_BYTES = Long.BYTES + Short.BYTES;
 
-  /// The connection ID follows the first byte, whose top bit is 0 in a short header (RFC 9000
-  /// §17.3.1).
+  /// The offset of the connection ID in a short-header packet. It follows the first byte, whose top
+  /// bit is 0 in a short header (RFC 9000 §17.3.1).
   private static final int ID_OFFSET = 1;
 
   /// An upper bound for the size of a datagram.
   private static final int DATAGRAM_BYTES = 64 * 1024;
 
-  /// Keyed by the last eight bytes of a connection ID, which are random. Netty's own table needs an
-  /// allocation and a slow hash for each lookup.
+  /// A cache of connections, keyed by the last eight bytes of the connection ID, which are random.
+  /// Netty's own table needs an allocation and a slow hash for each lookup.
   private final LongObjectHashMap<KnownId> knownIds = new LongObjectHashMap<>();
 
+  /// The connections that have received packets in the current read batch.
   private final List<DirectConnection> touched = new ArrayList<>();
+
   private final MemorySegment memory = Arena.ofAuto().allocate(DATAGRAM_BYTES);
   private final ByteBuf datagram = Unpooled.wrappedBuffer(memory.asByteBuffer());
 
-  /// @param prefix the first two bytes of the connection ID
+  /// An entry of the connection ID cache.
+  ///
+  /// @param prefix the first two bytes of the connection ID, which are not part of the key
   private record KnownId(short prefix, DirectConnection connection) {}
 
-  /// Consumes a packet if it belongs to an established connection.
+  /// Consumes a packet if it has a short header and belongs to an established connection.
   ///
-  /// @param packet released if it is consumed
+  /// @param packet the received packet, which is released if it is consumed
   /// @param codec Netty's QUIC codec of the same channel
-  /// @return whether it was consumed
+  /// @return whether the packet was consumed
   public boolean take(DatagramPacket packet, ChannelHandler codec) {
     ByteBuf bytes = packet.content();
     int length = bytes.readableBytes();
@@ -85,7 +91,7 @@ public final class PacketIntake {
     }
     QuicChannel channel = ChannelCalls.byId(codec, bytes.nioBuffer(at, ID_BYTES));
     DirectConnection connection = channel == null ? null : channel.attr(DirectConnection.KEY).get();
-    // An entry for a closed connection would never be removed.
+    // Cache only open connections, because the entry of a closed one would never be removed.
     if (known == null && connection != null && connection.channel().isOpen()) {
       knownIds.put(key, new KnownId(prefix, connection));
       connection.idKeys.add(key);
@@ -111,7 +117,8 @@ public final class PacketIntake {
     }
   }
 
-  /// Reports the error as Netty does. quiche has already queued a CONNECTION_CLOSE if one is due.
+  /// Reports a receive error in the same way as Netty's codec. If the error calls for a
+  /// CONNECTION_CLOSE, quiche has already queued it.
   private static void failed(DirectConnection connection, int result) {
     var _ = connection.channel().pipeline().fireExceptionCaught(ChannelCalls.exception(result));
     if (ChannelCalls.isFatal(result)) {
@@ -119,10 +126,11 @@ public final class PacketIntake {
     }
   }
 
-  /// Drains quiche's datagram queue after each packet, because one packet can hold hundreds and
-  /// quiche drops what overflows.
+  /// Passes the datagrams in quiche's receive queue to the sink. This runs after each packet,
+  /// because one packet can hold hundreds of datagrams, and quiche drops datagrams when the queue
+  /// is full.
   private void deliver(DirectConnection from, DatagramSink sink) {
-    // The sink may close the connection.
+    // The sink may close the connection, so the address is read again after each datagram.
     long address = from.address();
     while (address != -1) {
       int length = QuicheCalls.receiveDatagram(address, memory.address(), DATAGRAM_BYTES);
@@ -161,13 +169,14 @@ public final class PacketIntake {
       if (outlet.isPresent()) {
         outlet.get().send(next);
       }
-      // Netty sends the remainder at the end of its read batch.
+      // Netty sends any remaining packets at the end of its read batch.
       next.sent();
     }
     touched.clear();
   }
 
-  /// Removes a connection's IDs from the table, when it has closed or retired some of them.
+  /// Removes a connection's IDs from the cache. Called when the connection has closed, or has
+  /// retired some of its IDs.
   public void forget(DirectConnection connection) {
     for (long key : connection.idKeys) {
       knownIds.remove(key);

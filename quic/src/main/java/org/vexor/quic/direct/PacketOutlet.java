@@ -10,13 +10,15 @@ import org.vexor.quic.quiche.ChannelCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Sockaddr;
 
-/// Lets quiche write packets directly into a port's send memory. One per UDP channel; event loop
-/// only.
+/// Lets quiche, the QUIC library, write outgoing packets directly into a UDP port's send buffers.
+/// There is one instance per UDP channel. Event loop only.
 public final class PacketOutlet {
-  /// Bounds one call, so that a connection cannot monopolize its event loop.
+  /// The maximum number of packets per call of [#send], so that one connection cannot monopolize
+  /// its event loop.
   private static final int MAX_PACKETS = 4_096;
 
-  /// Offsets of the words by which a `sockaddr_in6` is compared with the previous one.
+  /// The offsets of the second to fourth words of a `sockaddr_in6`. A packet's destination is
+  /// compared with the previous destination word by word.
   private static final int MIDDLE = 8;
 
   private static final int NEXT = 16;
@@ -31,8 +33,9 @@ public final class PacketOutlet {
     this.port = port;
   }
 
-  /// Sends the packets that the connection may send now, until the port is full. The caller must
-  /// then flush through Netty, which sends the remainder and sets the timers.
+  /// Sends the packets that quiche has ready for a connection, until the port's send buffers are
+  /// full. The caller must then flush the connection through Netty, which sends any remaining
+  /// packets and sets the connection's timers.
   public void send(DirectConnection from) {
     long address = from.address();
     int capacity = address == -1 ? 0 : QuicheCalls.maxPacketBytes(address);
@@ -54,6 +57,8 @@ public final class PacketOutlet {
     port.end();
   }
 
+  /// Returns the destination of the packet that quiche has just generated. The address is decoded
+  /// only if it differs from that of the connection's previous packet.
   private Endpoint destination(DirectConnection from) {
     long start = info.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset);
     boolean ipv4 = Sockaddr.isIpv4(info, destinationOffset);

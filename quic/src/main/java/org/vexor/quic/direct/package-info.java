@@ -1,6 +1,7 @@
-/// Direct packet I/O between a UDP channel and quiche, for established connections. Netty examines
-/// streams, paths and timers after every packet, and passes packets and datagrams through two
-/// pipelines. Here that examination happens once per read batch, and only bytes are passed.
+/// Direct packet I/O between a UDP channel and quiche, the QUIC library, for established
+/// connections. Netty's codec examines a connection's streams, paths and timers after every packet,
+/// and passes the data through both the UDP channel's and the connection's pipeline. This package
+/// bypasses both pipelines, and has Netty examine each connection only once per read batch.
 ///
 /// ```
 /// channel ─packet─▶ PacketIntake ─known ID─▶ quiche ─▶ DatagramSink
@@ -10,9 +11,9 @@
 ///
 /// Start with [PacketIntake] and [PacketOutlet]; [MovedPeers] handles migration. Event loop only.
 ///
-/// Each packet reaches quiche once; long headers and unknown connection IDs always go through
-/// Netty. Packets leave in the order in which quiche generates them. Nothing is allocated per
-/// packet. See RFC 9000 §17.3, RFC 9221 and `quiche.h`.
+/// Each packet reaches quiche exactly once. Packets with a long header or an unknown connection ID
+/// always go through Netty. Packets leave in the order in which quiche generates them. Nothing is
+/// allocated per packet. See RFC 9000 §17.3, RFC 9221 and `quiche.h`.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.quic.direct;

@@ -4,8 +4,9 @@ import io.netty.handler.codec.quic.QuicChannel;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// A unidirectional stream that is reset before its first byte. It is the smallest ack-eliciting
-/// frame available, because Netty cannot send a PING.
+/// Sends a keep-alive in the form of a unidirectional stream that is reset without carrying data.
+/// Netty cannot send a PING frame, and RESET_STREAM is the smallest ack-eliciting frame that is
+/// available.
 public final class AbandonedStream {
   private static final int NO_ERROR = 0;
 
@@ -19,6 +20,7 @@ public final class AbandonedStream {
       return;
     }
     long stream = QuicheCalls.nextStream(channel);
+    // An empty write opens the stream, so that it can be reset.
     int _ = QuicheCalls.send(address, stream, Scratch.ofThread().address(), 0, false);
     int _ = QuicheCalls.shutdown(address, stream, QuicheCalls.SHUTDOWN_WRITE, NO_ERROR);
     QuicheCalls.sendAndFlush(channel);

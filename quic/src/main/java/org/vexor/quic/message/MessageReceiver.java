@@ -10,7 +10,7 @@ import org.vexor.quic.quiche.Scratch;
 /// Reads one message per unidirectional stream from an established connection. The channel's
 /// auto-read must be off. Event loop only.
 public final class MessageReceiver {
-  /// The error code of STOP_SENDING, which Solana's clients ignore.
+  /// The error code that is sent in STOP_SENDING frames. Solana clients ignore its value.
   private static final int STOP_SENDING_CODE = 0;
 
   private final QuicChannel channel;
@@ -21,8 +21,10 @@ public final class MessageReceiver {
   private final MessageSink sink;
   private final LongObjectHashMap<PartialMessage> unfinished = new LongObjectHashMap<>(4);
 
-  /// @param maxBytes the maximum message size, below 64 KiB
-  /// @param timeoutNs the timeout between the first and the last byte of a message
+  /// Creates a receiver. Must be called on the channel's event loop.
+  ///
+  /// @param maxBytes the maximum message size, which must be less than 64 KiB
+  /// @param timeoutNs the maximum time between the first and the last byte of a message
   public MessageReceiver(QuicChannel channel, int maxBytes, long timeoutNs, MessageSink sink) {
     if (maxBytes < 1 || maxBytes >= Scratch.CAPACITY_BYTES) {
       throw new IllegalArgumentException(
@@ -40,9 +42,9 @@ public final class MessageReceiver {
     this.sink = sink;
   }
 
-  /// Reads as many streams as the sink allows.
+  /// Reads the readable streams, up to the number that [MessageSink#allowance] returns.
   ///
-  /// @return whether the allowance was used up, so that more may be readable
+  /// @return whether reading stopped at that limit, in which case more streams may be readable
   public boolean read(long nowNs) {
     int left = sink.allowance();
     long address = QuicheCalls.address(connection);
@@ -70,7 +72,7 @@ public final class MessageReceiver {
     do {
       count = QuicheCalls.next(iterator, streams);
       for (int i = 0; i < count; i++) {
-        // The sink may have closed the connection.
+        // The sink may have closed the connection, in which case the address is -1.
         long address = QuicheCalls.address(connection);
         if (left-- == 0 || address == -1) {
           return address != -1;
@@ -104,7 +106,10 @@ public final class MessageReceiver {
     }
   }
 
-  /// Processes the bytes in the scratch buffer, and returns whether the stream is finished.
+  /// Processes the `count` bytes that were just read into the scratch buffer.
+  ///
+  /// @param fin whether these are the last bytes of the stream
+  /// @return whether the stream needs no more reading
   private boolean consume(long address, long stream, int count, boolean ended, long nowNs) {
     PartialMessage before = unfinished.isEmpty() ? null : unfinished.get(stream);
     int length = count + (before == null ? 0 : before.length());
@@ -134,7 +139,8 @@ public final class MessageReceiver {
     return true;
   }
 
-  /// Stops the incomplete streams whose timeout has expired.
+  /// Discards the incomplete messages whose timeout has expired, and sends STOP_SENDING for their
+  /// streams.
   public void expire(long nowNs) {
     long address = QuicheCalls.address(connection);
     if (address == -1 || unfinished.isEmpty()) {
@@ -162,7 +168,8 @@ public final class MessageReceiver {
     return unfinished.size();
   }
 
-  /// Sends the flow control updates of a read that happened outside a read batch.
+  /// Sends the flow control updates that result from reading. This is needed only if [#read] was
+  /// called outside the event loop's processing of received packets.
   public void flush() {
     if (QuicheCalls.address(connection) != -1) {
       QuicheCalls.sendAndFlush(channel);

@@ -4,37 +4,41 @@ import io.netty.handler.codec.quic.QuicChannel;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// Sends one message per unidirectional stream on an established connection. Event loop only.
+/// Sends one message per unidirectional stream on an established connection, by calling quiche, the
+/// QUIC library, directly. Event loop only.
 ///
-/// @param <T> the caller's handle for a message
+/// @param <T> the type of the object by which the caller identifies a message
 public final class MessageSender<T> {
-  /// The result of an offer.
+  /// The result of [#offer].
   public enum Taken {
-    /// The message was accepted; any remainder is written as capacity becomes available.
+    /// The message was accepted. Bytes that cannot be written at once are written as capacity
+    /// becomes available.
     YES,
 
-    /// The peer's stream limit is reached.
+    /// The message was refused because the peer's stream limit is reached.
     NO_CREDIT,
 
-    /// The congestion window, flow control or the sender's in-flight limit allows no more.
+    /// The message was refused because of the congestion window, flow control or the limit on
+    /// unacknowledged messages.
     NO_ROOM,
 
-    /// The connection is closed.
+    /// The message was refused because the connection is closed.
     CLOSED
   }
 
   /// Receives the outcomes of messages, in the order in which they were accepted.
   public interface Outcome<T> {
-    /// The peer has acknowledged the whole message.
+    /// Called when the peer has acknowledged the whole message.
     ///
-    /// @param takenNs the time that was passed to the offer
+    /// @param offeredNs the time that was passed to [MessageSender#offer]
     void acknowledged(T message, long takenNs);
 
-    /// The peer has sent STOP_SENDING.
+    /// Called when the peer has refused the message with STOP_SENDING.
     void stopped(T message, long takenNs);
   }
 
-  /// The initial size of the ring, which is enough for most connections.
+  /// The initial capacity of the ring buffer of unacknowledged messages, which is enough for most
+  /// connections. The ring consists of three parallel arrays, and its capacity is a power of two.
   private static final int INITIAL_SLOTS = 16;
 
   private final QuicChannel channel;
@@ -50,18 +54,22 @@ public final class MessageSender<T> {
   private long head;
   private long tail;
 
-  /// The last accepted message; quiche has not yet taken the bytes from `remainderOffset` on.
+  /// The bytes of the last accepted message. Those from `remainderOffset` on have not been written
+  /// to quiche yet.
   private byte[] remainder = {};
 
   private int remainderOffset;
 
-  /// @param underWay the maximum number of unacknowledged messages
+  /// Creates a sender that flushes through Netty's pipeline.
+  ///
+  /// @param maxInFlight the maximum number of unacknowledged messages
   public MessageSender(QuicChannel channel, int underWay, Outcome<T> outcome) {
     this(channel, underWay, outcome, () -> QuicheCalls.sendAndFlush(channel));
   }
 
-  /// Creates a sender that flushes by another path than Netty's pipeline.
+  /// Creates a sender that flushes by calling `sendPackets`.
   ///
+  /// @param maxInFlight the maximum number of unacknowledged messages
   /// @param sendPackets sends the packets that quiche has pending for the connection
   public MessageSender(
       QuicChannel channel, int maxInFlight, Outcome<T> outcome, Runnable sendPackets) {
@@ -79,11 +87,11 @@ public final class MessageSender<T> {
     return address == -1 ? 0 : QuicheCalls.streamsLeft(address);
   }
 
-  /// Accepts a message if its stream can be opened now. It is sent at the next [#flush], or at the
-  /// end of the current read batch.
+  /// Accepts a message if its stream can be opened now. The message is sent at the next [#flush],
+  /// or at the end of the current batch of received packets.
   ///
-  /// @param bytes 1 to 65,535 bytes, which must not change until they are acknowledged
-  /// @param nowNs passed back with the outcome
+  /// @param bytes the content, 1 to 65,535 bytes, which must not change until it is acknowledged
+  /// @param nowNs the current time, which is passed back with the outcome
   public Taken offer(T message, byte[] bytes, long nowNs) {
     long address = QuicheCalls.address(connection);
     if (address == -1) {
@@ -100,7 +108,8 @@ public final class MessageSender<T> {
     }
     int slot = (int) tail & mask;
     streams[slot] = QuicheCalls.nextStream(channel);
-    // Interleaving would delay every message that spans packets. A failure recurs on the write.
+    // Send the streams one after another: interleaving would delay every message that spans several
+    // packets. The result is ignored, because the write below would fail with the same error.
     int _ = QuicheCalls.openSequential(address, streams[slot]);
     messages[slot] = message;
     takenNs[slot] = nowNs;
@@ -141,14 +150,14 @@ public final class MessageSender<T> {
     if (taken >= 0) {
       remainderOffset += taken;
     } else if (taken != QuicheCalls.DONE) {
-      // The peer stopped the stream or the connection is closing; settle() or the close reports it.
+      // The peer stopped the stream, which settle() will report, or the connection is closing.
       remainderOffset = remainder.length;
     }
     return remainderOffset == remainder.length;
   }
 
-  /// Reports the outcomes known so far, and continues a partly written message. Call it when
-  /// packets have arrived.
+  /// Reports the messages that have been acknowledged or stopped, and continues writing a partly
+  /// written message. Call it when packets have arrived.
   public void settle() {
     while (head != tail) {
       long address = QuicheCalls.address(connection);
@@ -159,7 +168,7 @@ public final class MessageSender<T> {
       int slot = (int) head & mask;
       long capacity = whole ? QuicheCalls.capacity(address, streams[slot]) : 0;
       if (capacity >= 0) {
-        // The newest message may be partly written while the oldest is still in flight.
+        // The oldest message is still in flight, but the newest may have bytes left to write.
         boolean _ = writeRemainder(address);
         return;
       }
@@ -185,21 +194,23 @@ public final class MessageSender<T> {
     return message;
   }
 
-  /// Sends the accepted messages. Needed only outside a read batch.
+  /// Sends the accepted messages. This is not needed while the event loop is processing received
+  /// packets, because it flushes afterwards.
   public void flush() {
     if (QuicheCalls.address(connection) != -1) {
       sendPackets.run();
     }
   }
 
-  /// Returns the number of accepted messages without an outcome.
+  /// Returns the number of messages in flight: those that were accepted and have no outcome yet.
   public int underWay() {
     return (int) (tail - head);
   }
 
-  /// Removes and returns the oldest message without an outcome, after the connection has closed.
+  /// Removes and returns the oldest message in flight. Use it after the connection has closed, to
+  /// collect the messages that will never have an outcome.
   ///
-  /// @throws IllegalStateException if [#underWay] is 0
+  /// @throws IllegalStateException if no message is in flight
   public T abandon() {
     if (head == tail) {
       throw new IllegalStateException("no message is in flight");

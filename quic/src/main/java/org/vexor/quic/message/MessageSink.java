@@ -2,7 +2,8 @@ package org.vexor.quic.message;
 
 import java.nio.ByteBuffer;
 
-/// Receives the messages of one connection, on its event loop.
+/// Receives the messages of one connection, each of which is the content of one unidirectional
+/// stream. Methods are called on the connection's event loop.
 public interface MessageSink {
   /// Why a stream yielded no message.
   enum Refusal {
@@ -19,8 +20,8 @@ public interface MessageSink {
     TOO_SLOW
   }
 
-  /// Returns how many streams may be read now. The others stay unread, and hold the peer's stream
-  /// credit.
+  /// Returns how many streams may be read now. Any further streams stay unread, and keep counting
+  /// against the peer's stream limit.
   int allowance();
 
   /// Called with a complete message, which is valid only during the call.

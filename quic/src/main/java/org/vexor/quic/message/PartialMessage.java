@@ -26,6 +26,7 @@ final class PartialMessage {
     return length;
   }
 
+  /// Appends the first `count` bytes of the scratch memory.
   void add(Scratch scratch, int count) {
     if (length + count > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(length + count, 2 * bytes.length));

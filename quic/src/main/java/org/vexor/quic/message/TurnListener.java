@@ -5,17 +5,20 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.AttributeKey;
 import org.vexor.quic.quiche.CodecCalls;
 
-/// Runs on a connection's event loop at the end of each read batch in which it received packets,
-/// before responses are sent.
+/// A listener for the end of a read batch, which is a group of packets that the event loop reads
+/// together. It runs on a connection's event loop after each batch in which the connection received
+/// packets, before responses are sent.
 @FunctionalInterface
 public interface TurnListener {
   /// The channel attribute that holds a connection's listener.
   AttributeKey<TurnListener> KEY = AttributeKey.valueOf(TurnListener.class, "turn");
 
+  /// Called when the connection has received packets.
   void packetsCame();
 
-  /// Notifies each connection of a codec that has received packets since its last
-  /// `channelReadComplete`.
+  /// Calls the listener of each connection that has received packets in the current read batch.
+  ///
+  /// @param codec Netty's QUIC codec, which owns the connections
   static void tellAll(ChannelHandler codec) {
     for (Object touched : CodecCalls.touched(codec)) {
       TurnListener listener = ((QuicChannel) touched).attr(KEY).get();

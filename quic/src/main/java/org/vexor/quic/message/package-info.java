@@ -1,10 +1,11 @@
-/// Messages as used by Solana's TPU: the sender opens a unidirectional stream, writes one message,
-/// ends the stream, and expects no response. Start with [MessageSender] and [MessageReceiver].
-/// Event loop only.
+/// Messages as used by Solana's transaction port (TPU): the sender opens a unidirectional stream,
+/// writes one message, ends the stream, and expects no response. Start with [MessageSender] and
+/// [MessageReceiver]. Event loop only.
 ///
 /// Netty creates a channel with a pipeline and promises for each stream, which costs several times
-/// as much as quiche's own work. These classes bypass Netty: a [TurnListener] calls quiche
-/// directly, after a batch of packets is read and before the responses are sent.
+/// as much as the work of quiche, the underlying QUIC library. These classes therefore call quiche
+/// directly. A [TurnListener] runs them after a batch of packets is read and before the responses
+/// are sent.
 ///
 /// A message is delivered whole or not at all. Incomplete messages are bounded in number, size and
 /// time. See RFC 9000 §2 to §4 and `quiche.h`.

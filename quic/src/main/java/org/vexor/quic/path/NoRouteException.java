@@ -1,6 +1,7 @@
 package org.vexor.quic.path;
 
-/// Signals that no route allowed by the policy reached the peer. The decision lists the attempts.
+/// Signals that the peer could not be reached over any route that the [RoutePolicy] allows.
+/// [#decision] lists the attempts.
 public final class NoRouteException extends RuntimeException {
   private final transient RouteDecision decision;
 

@@ -2,12 +2,14 @@ package org.vexor.quic.path;
 
 import java.time.Duration;
 
-/// The timeouts of route selection.
+/// The timeouts for choosing between the direct route to a peer and a tunnel.
 ///
-/// @param headStart the direct route's head start in a race
+/// @param headStart how long the direct attempt runs alone before the tunnel is tried too, under
+///   [RoutePolicy#RACE]
 /// @param directTimeout the timeout of a direct attempt when a tunnel is available as a fallback
 /// @param failureMemory how long the direct route to a peer is skipped after it failed
-/// @param returnInterval how often the direct route is retried beside a tunnelled connection
+/// @param returnInterval the minimum interval between attempts to return to the direct route while
+///   a tunnelled connection is open
 /// @param rememberedPeers the maximum number of peers for which failures and retries are recorded
 public record PathOptions(
     Duration headStart,
@@ -15,7 +17,8 @@ public record PathOptions(
     Duration failureMemory,
     Duration returnInterval,
     int rememberedPeers) {
-  /// The head start is from RFC 8305 §5. The direct timeout allows for one lost packet.
+  /// The default options. The head start is the connection attempt delay of Happy Eyeballs (RFC
+  /// 8305 §5). The direct timeout allows for one lost packet.
   public static final PathOptions DEFAULT =
       new PathOptions(
           Duration.ofMillis(250),

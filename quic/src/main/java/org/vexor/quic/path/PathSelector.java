@@ -27,13 +27,16 @@ public final class PathSelector {
   private final Consumer<RouteDecision> observer;
   private final RecentFailures failures;
 
-  /// Peers for which the direct route was tried recently.
+  /// The peers for which the direct route failed or was retried within the retry interval.
   private final RecentFailures recentlyTried;
 
   private final AtomicInteger consecutiveTunnelOnlyPeers = new AtomicInteger();
 
-  /// @param tunnel queried for each connection; empty while no tunnel is available
-  /// @param policy queried for each connection
+  /// Creates a selector.
+  ///
+  /// @param tunnel returns the tunnel route, or empty while none is available; called for each
+  ///   connection
+  /// @param policy returns the policy for a peer's address; called for each connection
   /// @param observer receives each decision before the connection is returned; must not block
   public PathSelector(
       Route direct,
@@ -52,7 +55,8 @@ public final class PathSelector {
     this.recentlyTried = new RecentFailures(options.returnInterval(), options.rememberedPeers());
   }
 
-  /// Connects over a route that the policy allows. The stage fails with [NoRouteException].
+  /// Connects over a route that the policy allows. The stage fails with [NoRouteException] if no
+  /// such route reaches the peer.
   public CompletionStage<RoutedConnection> connect(ConnectRequest request) {
     RoutePolicy rule = policy.apply(request.remote());
     Optional<Route> other = tunnel.get();
@@ -84,11 +88,11 @@ public final class PathSelector {
     return result.minimalCompletionStage();
   }
 
-  /// Retries the direct route beside a tunnelled connection, if the policy prefers it and the retry
-  /// interval has passed. Only a success is reported to the observer.
+  /// Retries the direct route while a tunnelled connection is open, if the policy prefers the
+  /// direct route and the retry interval has passed. Only a success is reported to the observer.
   ///
-  /// @param present the route decision of the open connection
-  /// @return empty if no attempt is due
+  /// @param current the route decision of the open connection
+  /// @return the stage of the new connection, or empty if no attempt is due
   public Optional<CompletionStage<RoutedConnection>> better(
       RouteDecision present, ConnectRequest request) {
     RoutePolicy rule = policy.apply(request.remote());
@@ -99,7 +103,7 @@ public final class PathSelector {
       return Optional.empty();
     }
     recentlyTried.add(request.remote(), nowNs);
-    // The direct route must be as fast as it had to be to win initially.
+    // Allow the direct route as much time as it had before the tunnel was tried.
     Duration limit = rule == RoutePolicy.RACE ? options.headStart() : options.directTimeout();
     var selection = new RouteSelection(request.withTimeout(limit), rule, timer, observer);
     selection.retryDirect(direct);

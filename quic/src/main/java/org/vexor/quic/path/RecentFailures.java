@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.Map;
 import org.vexor.base.BoundedMaps;
 
-/// A bounded set of peers to which a direct connection recently failed or was attempted, depending
-/// on the instance. Entries expire, and the oldest is evicted first. Thread-safe.
+/// A bounded set of peer addresses in which each entry expires after a fixed retention time. When
+/// the set is full, the oldest entry is evicted. [PathSelector] uses it to remember the peers for
+/// which the direct route recently failed or was tried. Thread-safe.
 final class RecentFailures {
   private final Duration retention;
   private final Map<InetSocketAddress, Long> failedNs;
@@ -16,6 +17,7 @@ final class RecentFailures {
     this.failedNs = BoundedMaps.fifo(capacity);
   }
 
+  /// Adds an address, or restarts its retention time if it is already present.
   synchronized void add(InetSocketAddress remote, long nowNs) {
     failedNs.remove(remote);
     failedNs.put(remote, nowNs);

@@ -10,7 +10,7 @@ public interface Route {
   /// Returns a display name, such as `direct` or `tunnel by proxy.example`.
   String name();
 
-  /// Connects; see [QuicClient#connect].
+  /// Connects to a peer over this route, as [QuicClient#connect] does.
   CompletionStage<QuicConnection> connect(ConnectRequest request);
 
   /// Returns a route that connects with `client`.

@@ -4,15 +4,16 @@ import java.time.Duration;
 
 /// The result of trying one route.
 ///
-/// @param took the time until the outcome was known
-/// @param detail the cause of a failure
+/// @param route the name of the route
+/// @param took the time from the start of the attempt until its outcome was known
+/// @param detail the cause of a failure, or an empty string
 public record RouteAttempt(String route, Outcome outcome, Duration took, String detail) {
   /// How an attempt ended.
   public enum Outcome {
     CONNECTED,
     FAILED,
 
-    /// Another route connected first. This connection is closed, now or when it completes.
+    /// Another route connected first. If this attempt still succeeds, its connection is closed.
     OVERTAKEN
   }
 }

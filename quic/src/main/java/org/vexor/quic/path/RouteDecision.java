@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /// Which route reached a peer, and why it was chosen.
 ///
-/// @param route the chosen route; empty if none worked
-/// @param attempts in order of completion
+/// @param route the name of the chosen route, or empty if none worked
+/// @param attempts the attempts, in order of completion
 public record RouteDecision(
     InetSocketAddress remote,
     RoutePolicy policy,
@@ -32,13 +32,14 @@ public record RouteDecision(
     /// The direct route to this peer failed recently, and was skipped.
     DIRECT_FAILED_RECENTLY,
 
-    /// The direct route failed for the last few peers, and was skipped.
+    /// The direct route was skipped, because the last few peers were reachable only through the
+    /// tunnel.
     DIRECT_DOWN,
 
     /// The direct route worked again while the tunnel was in use.
     DIRECT_AGAIN,
 
-    /// The route won the race.
+    /// Under [RoutePolicy#RACE], this route connected first.
     WON_RACE,
 
     /// The policy calls for a tunnel, but none is available.

@@ -1,13 +1,16 @@
 package org.vexor.quic.path;
 
-/// Which routes a connection may take.
+/// Which routes a connection may take: the direct route to the peer, a tunnel through a proxy, or
+/// both.
 public enum RoutePolicy {
   DIRECT_ONLY,
   TUNNEL_ONLY,
 
-  /// Direct first; the tunnel if that fails or has failed recently.
+  /// Tries the direct route first, and uses the tunnel if the direct route fails or has failed
+  /// recently.
   TUNNEL_IF_DIRECT_FAILS,
 
-  /// Both, with a head start for the direct route; the first to connect wins.
+  /// Tries both routes concurrently, with a head start for the direct route, and uses the first
+  /// that connects.
   RACE
 }

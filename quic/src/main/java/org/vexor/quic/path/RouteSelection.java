@@ -13,8 +13,8 @@ import org.vexor.quic.QuicConnection;
 import org.vexor.quic.path.RouteAttempt.Outcome;
 import org.vexor.quic.path.RouteDecision.Reason;
 
-/// The route attempts of one connection. They complete on different threads, and the first success
-/// wins. Thread-safe.
+/// Runs the route attempts for one connection, and completes [#result] with the first that
+/// succeeds. Attempts may complete on different threads. Thread-safe.
 final class RouteSelection {
   /// The reason phrase for closing a connection that lost the race.
   private static final String OVERTAKEN = "another route was faster";
@@ -54,10 +54,12 @@ final class RouteSelection {
     return List.copyOf(attempts);
   }
 
+  /// Tries the only route that the policy allows.
   void only(Route route) {
     attempt(route, request, Reason.POLICY, this::failIfExhausted);
   }
 
+  /// Tries the tunnel that the policy requires, or fails at once if none is available.
   void only(Optional<Route> route) {
     if (route.isPresent()) {
       only(route.get());
@@ -66,15 +68,17 @@ final class RouteSelection {
     }
   }
 
+  /// Tries the direct route alone, because no tunnel is available as a fallback.
   void preferred(Route route) {
     attempt(route, request, Reason.DIRECT_PREFERRED, () -> fail(Reason.NO_TUNNEL));
   }
 
+  /// Tries the tunnel without trying the direct route, and reports `why` as the reason.
   void skipDirect(Route tunnel, Reason why) {
     attempt(tunnel, request, why, this::failIfExhausted);
   }
 
-  /// Tries the direct route beside an open tunnelled connection. A failure is not reported to the
+  /// Tries the direct route while a tunnelled connection is open. A failure is not reported to the
   /// observer.
   void retryDirect(Route direct) {
     attempt(
@@ -84,6 +88,7 @@ final class RouteSelection {
         () -> fail(Reason.NOTHING_CAME_THROUGH, decision -> {}));
   }
 
+  /// Tries `first` for at most `firstTimeout`, and `second` if that attempt fails.
   void withFallback(Route first, Route second, Duration firstTimeout) {
     Duration timeout =
         request.timeout().compareTo(firstTimeout) < 0 ? request.timeout() : firstTimeout;
@@ -94,6 +99,7 @@ final class RouteSelection {
         () -> attempt(second, request, Reason.DIRECT_FAILED, this::failIfExhausted));
   }
 
+  /// Tries `first`, and starts `second` after `headStart` or as soon as `first` fails.
   void race(Route first, Route second, Duration headStart) {
     var other = new Once(() -> attempt(second, request, Reason.WON_RACE, this::failIfExhausted));
     attempt(
@@ -107,8 +113,8 @@ final class RouteSelection {
     timer.after(headStart, other);
   }
 
-  /// Starts the second attempt of a race, after the head start or when the first fails, unless the
-  /// race is already decided.
+  /// Runs a task at most once, and only while the selection is undecided. A race uses it to start
+  /// the second attempt either after the head start or when the first attempt fails.
   private final class Once implements Runnable {
     private final Runnable task;
     private boolean ran;

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// Private members of Netty's QUIC channel and codec that process a read batch. Event loop only.
+/// Calls private members of Netty's QUIC channel and codec, so that packets can be passed directly
+/// to quiche, the QUIC library, while Netty's state stays consistent. A read batch is a group of
+/// packets that the event loop reads together. Event loop only.
 public final class ChannelCalls {
 
   private static final MethodHandle MARK_TOUCHED;
@@ -132,7 +134,8 @@ public final class ChannelCalls {
     return CodecCalls.touched(codec);
   }
 
-  /// Adds a connection to that queue, so that Netty flushes it at the end of the batch.
+  /// Records that a connection has received packets in the current read batch, so that Netty
+  /// flushes it at the end of the batch.
   public static void touch(ChannelHandler codec, QuicChannel channel) {
     try {
       if ((boolean) MARK_TOUCHED.invokeExact(channel)) {
@@ -171,14 +174,15 @@ public final class ChannelCalls {
     }
   }
 
-  /// Discards the channel's state of a stream.
+  /// Removes a closed stream from the channel's table of streams.
   public static void forgetStream(QuicChannel channel, long stream) {
     CodecCalls.forgetStream(channel, stream);
   }
 
-  /// Sets the source and destination addresses of the next received packet.
+  /// Sets the source and destination addresses of the packet that is passed to quiche next.
   ///
-  /// @param info from [#receiveInfo]; written only if an address has changed
+  /// @param info the buffer that [#receiveInfo] returns; it is written only if an address has
+  ///   changed
   public static void travelled(
       QuicChannel channel, ByteBuffer info, InetSocketAddress from, InetSocketAddress to) {
     try {
@@ -193,8 +197,9 @@ public final class ChannelCalls {
     }
   }
 
-  /// Compares by identity: the channel's addresses and `info` are updated together, so only the
-  /// same object proves that `info` is current.
+  /// Returns whether two addresses are different objects. Equality would not be enough: a channel's
+  /// addresses and its `quiche_recv_info` are updated together, so only the same object proves that
+  /// the `quiche_recv_info` is current.
   @SuppressWarnings("ReferenceEquality")
   private static boolean hasChanged(@Nullable InetSocketAddress previous, InetSocketAddress now) {
     return previous != now;
@@ -209,6 +214,7 @@ public final class ChannelCalls {
     }
   }
 
+  /// Returns the native address of a direct buffer's current position.
   public static long address(ByteBuffer memory) {
     try {
       return (long) MEMORY_ADDRESS.invokeExact(memory);
@@ -217,8 +223,10 @@ public final class ChannelCalls {
     }
   }
 
-  /// Lets Netty process the events, streams and unconsumed datagrams of the packets received so
-  /// far.
+  /// Lets Netty process the events, stream data and unconsumed datagrams that result from the
+  /// packets received so far.
+  ///
+  /// @param connection the object that [QuicheCalls#connection] returns for the channel
   public static void process(QuicChannel channel, Object connection) {
     try {
       int guard = (int) GUARD.invokeExact(channel);

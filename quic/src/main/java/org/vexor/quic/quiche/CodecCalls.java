@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BiPredicate;
 
-/// Private members of Netty's QUIC codec that have no public equivalent. Event loop only.
+/// Calls private members of Netty's QUIC codec that have no public equivalent. Event loop only.
 public final class CodecCalls {
   private static final MethodHandle TOUCHED;
   private static final MethodHandle FORGET_STREAM;
@@ -43,7 +43,8 @@ public final class CodecCalls {
 
   private CodecCalls() {}
 
-  /// The connections that received packets in the current read batch.
+  /// Returns the codec's queue of the connections that have received packets since its last
+  /// `channelReadComplete` event.
   @SuppressWarnings("unchecked")
   public static Queue<Object> touched(ChannelHandler codec) {
     try {
@@ -53,7 +54,7 @@ public final class CodecCalls {
     }
   }
 
-  /// Discards the channel's state of a stream.
+  /// Removes a closed stream from the channel's table of streams.
   public static void forgetStream(QuicChannel channel, long stream) {
     try {
       FORGET_STREAM.invokeExact(channel, stream);
@@ -62,10 +63,11 @@ public final class CodecCalls {
     }
   }
 
-  /// Makes a server codec process Initial packets with a matching token as if they had none.
-  /// Netty's token handler can only drop such a packet or treat it as the response to a Retry.
+  /// Makes a server codec process certain Initial packets as if they had no token. Netty's token
+  /// handler cannot do this: it can only drop such a packet or treat it as the response to a Retry.
   ///
-  /// @param codec already added to its pipeline
+  /// @param codec a server codec that has already been added to its pipeline
+  /// @param shouldIgnore takes a packet's token and sender, and returns whether to ignore the token
   public static void ignoreTokens(
       ChannelHandler codec, BiPredicate<ByteBuf, InetSocketAddress> ignored) {
     var next = Objects.requireNonNull((QuicHeaderProcessor) HEADER_PROCESSOR.get(codec));

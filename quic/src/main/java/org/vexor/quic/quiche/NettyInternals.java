@@ -13,18 +13,21 @@ public final class NettyInternals {
 
   private NettyInternals() {}
 
-  /// The version on the class path; `unknown` in a repackaged jar.
+  /// Returns the version of the Netty on the class path, or `unknown` if Netty was repackaged
+  /// without its manifest.
   public static String version() {
     return Objects.requireNonNullElse(
         Quic.class.getPackage().getImplementationVersion(), "unknown");
   }
 
-  /// Links the members that have no public alternative, and returns the failure, if any.
+  /// Looks up the private Netty members without which QUIC cannot run. Returns a description of the
+  /// failure, or empty on success.
   public static Optional<String> linkRequired() {
     return link(QuicheCalls.class, CodecCalls.class);
   }
 
-  /// Links the members that only direct packet I/O needs, and returns the failure, if any.
+  /// Looks up the private Netty members that are needed only to bypass Netty's pipeline (direct
+  /// packet I/O). Returns a description of the failure, or empty on success.
   public static Optional<String> linkDirectIo() {
     return link(ChannelCalls.class, Sockaddr.class);
   }
@@ -40,7 +43,7 @@ public final class NettyInternals {
     }
   }
 
-  /// An error message that names the version, the reason and the fix.
+  /// Returns an error message that names the incompatible Netty version, the reason and the fix.
   public static String incompatible(String reason) {
     return "Netty %s is not compatible with Vexor's QUIC: %s. Use io.netty:netty-bom:%s"
         .formatted(version(), reason, TESTED_VERSION);

@@ -6,22 +6,27 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodHandles.Lookup;
 import java.lang.invoke.MethodType;
 
-/// Netty's package-private JNI bindings to quiche. Event loop only.
+/// Calls quiche, the native QUIC library, through Netty's package-private JNI bindings. A `long
+/// connection` parameter is the native address that [#address] returns, and an `address` parameter
+/// is the native address of a data buffer. Event loop only.
 public final class QuicheCalls {
-  /// There is no more work to do. This and the following codes are from `enum quiche_error`.
+  /// The result code for "nothing more to do". This and the next three codes are from `enum
+  /// quiche_error`.
   public static final int DONE = -1;
 
-  /// A datagram exceeds the path MTU.
+  /// A buffer is too small; when a datagram is sent, this means that it exceeds the path MTU.
   public static final int BUFFER_TOO_SHORT = -2;
 
   /// The stream does not exist, or has been freed.
   public static final int INVALID_STREAM_STATE = -7;
 
+  /// The peer has sent STOP_SENDING for the stream.
   public static final int STREAM_STOPPED = -15;
 
-  /// `enum quiche_shutdown`.
+  /// The direction in which [#shutdown] sends STOP_SENDING, from `enum quiche_shutdown`.
   public static final int SHUTDOWN_READ = 0;
 
+  /// The direction in which [#shutdown] sends RESET_STREAM.
   public static final int SHUTDOWN_WRITE = 1;
 
   /// quiche's default stream urgency.
@@ -133,7 +138,8 @@ public final class QuicheCalls {
     }
   }
 
-  /// Sends and flushes quiche's pending packets. During a read batch, Netty defers that to its end.
+  /// Sends and flushes quiche's pending packets. While Netty is reading a batch of packets, it
+  /// defers this to the end of the batch.
   public static void sendAndFlush(QuicChannel channel) {
     try {
       SEND_AND_FLUSH.invokeExact(channel);
@@ -154,11 +160,11 @@ public final class QuicheCalls {
     }
   }
 
-  /// Generates the next packet.
+  /// Generates the next outgoing packet.
   ///
   /// @param info the address of a `quiche_send_info` to fill
-  /// @return its length, 0 to retry, [#DONE] if there is nothing to send, or another negative error
-  ///   code
+  /// @return the packet's length, 0 if the call should be repeated, [#DONE] if there is nothing to
+  ///   send, or another negative error code
   public static int sendPacket(long connection, long address, int capacity, long info) {
     try {
       return (int) PACKET_SEND.invokeExact(connection, address, capacity, info);
@@ -201,6 +207,7 @@ public final class QuicheCalls {
 
   /// Writes to a stream, opening it if necessary.
   ///
+  /// @param fin whether these are the last bytes of the stream
   /// @return the number of bytes accepted, or a negative error code
   public static int send(long connection, long stream, long address, int length, boolean end) {
     try {
@@ -236,6 +243,10 @@ public final class QuicheCalls {
     }
   }
 
+  /// Aborts one direction of a stream with an application error code.
+  ///
+  /// @param direction [#SHUTDOWN_READ] or [#SHUTDOWN_WRITE]
+  /// @return 0, or a negative error code
   public static int shutdown(long connection, long stream, int direction, long code) {
     try {
       return (int) STREAM_SHUTDOWN.invokeExact(connection, stream, direction, code);
@@ -244,8 +255,9 @@ public final class QuicheCalls {
     }
   }
 
-  /// Returns a stream's send capacity. It is negative once the stream is fully acknowledged and
-  /// freed, and [#STREAM_STOPPED] after STOP_SENDING.
+  /// Returns how many bytes can be written to a stream now, or a negative error code:
+  /// [#INVALID_STREAM_STATE] once the stream is fully acknowledged and freed, and [#STREAM_STOPPED]
+  /// after the peer has sent STOP_SENDING.
   public static long capacity(long connection, long stream) {
     try {
       return (long) STREAM_CAPACITY.invokeExact(connection, stream);
@@ -272,8 +284,8 @@ public final class QuicheCalls {
     }
   }
 
-  /// Returns an iterator over the readable streams, or -1 if there is none. The caller must free
-  /// it.
+  /// Returns a native iterator over the readable streams, or -1 if quiche created none. The caller
+  /// must release it with [#free].
   public static long readable(long connection) {
     try {
       return (long) READABLE.invokeExact(connection);
@@ -282,6 +294,7 @@ public final class QuicheCalls {
     }
   }
 
+  /// Fills `streams` with the iterator's next stream IDs, and returns their number.
   public static int next(long iterator, long[] streams) {
     try {
       return (int) ITERATOR_NEXT.invokeExact(iterator, streams);
@@ -290,6 +303,7 @@ public final class QuicheCalls {
     }
   }
 
+  /// Frees an iterator that [#readable] returned.
   public static void free(long iterator) {
     try {
       ITERATOR_FREE.invokeExact(iterator);

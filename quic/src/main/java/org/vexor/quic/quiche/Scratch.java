@@ -8,13 +8,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 
-/// Native scratch memory for calls into quiche, shared by the connections of one event loop. Each
-/// call overwrites its contents.
+/// Native scratch memory for calls into quiche, the QUIC library. It consists of a data buffer and
+/// the output parameters of a stream read. The connections of one event loop share one instance, so
+/// its contents are valid only until the next use.
 public final class Scratch {
-  /// Larger than any message.
+  /// The size of the data buffer, which is larger than any message or datagram.
   public static final int CAPACITY_BYTES = 64 * 1024;
 
-  /// The number of stream IDs fetched per call.
+  /// The number of stream IDs that are fetched from quiche in one call.
   private static final int STREAM_ID_BATCH = 128;
 
   private static final int FLAGS_BYTES = 16;
@@ -41,7 +42,7 @@ public final class Scratch {
     buffer = Unpooled.wrappedBuffer(memory.asByteBuffer());
   }
 
-  /// Returns the instance of the calling event loop.
+  /// Returns the instance of the calling thread.
   public static Scratch ofThread() {
     return OF_THREAD.get();
   }
@@ -51,6 +52,7 @@ public final class Scratch {
     return streams;
   }
 
+  /// Returns the native address of the data buffer.
   public long address() {
     return memory.address();
   }
@@ -60,6 +62,8 @@ public final class Scratch {
     return flags.address();
   }
 
+  /// Returns the address to which quiche writes the error code if a stream read finds the stream
+  /// reset.
   public long resetCodeAddress() {
     return flags.address() + RESET_CODE_OFFSET;
   }
@@ -69,21 +73,24 @@ public final class Scratch {
     return flags.get(ValueLayout.JAVA_BYTE, 0) != 0;
   }
 
+  /// Copies `length` bytes from `source` to the start of the data buffer.
   public void fill(byte[] source, int offset, int length) {
     MemorySegment.copy(source, offset, memory, ValueLayout.JAVA_BYTE, 0, length);
   }
 
+  /// Copies the first `length` bytes of the data buffer to `target`, starting at `offset`.
   public void copyTo(byte[] target, int offset, int length) {
     MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, 0, target, offset, length);
   }
 
-  /// Returns the memory as a buffer, into which other buffers copy without allocating. It must not
-  /// be released.
+  /// Returns the data buffer as a `ByteBuf`, into which other buffers can be copied without
+  /// allocating. It must not be released.
   public ByteBuf buffer() {
     return buffer;
   }
 
-  /// Returns a view of the first `length` bytes, valid until the next use of this memory.
+  /// Returns a view of the first `length` bytes of the data buffer, which is valid until the buffer
+  /// is next used.
   public ByteBuffer lend(int length) {
     return bytes.clear().limit(length);
   }

@@ -12,10 +12,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 
-/// Decodes the `sockaddr` structures that Netty passes to quiche and quiche returns. Thread-safe.
+/// Decodes the native `sockaddr` structures that Netty exchanges with quiche, the QUIC library.
+/// Thread-safe.
 ///
-/// Netty writes the port in native byte order up to 4.2.21, and in network byte order since 4.2.22.
-/// The order is detected by letting Netty encode known addresses.
+/// Netty writes the port in native byte order up to version 4.2.21, and in network byte order since
+/// 4.2.22. This class detects the order by letting Netty encode known addresses.
 public final class Sockaddr {
   private static final short AF_INET = 2;
   private static final int PORT_OFFSET = 2;
@@ -29,11 +30,12 @@ public final class Sockaddr {
 
   private Sockaddr() {}
 
+  /// Returns whether the `sockaddr` at `offset` holds an IPv4 address.
   public static boolean isIpv4(MemorySegment memory, long offset) {
     return memory.get(ValueLayout.JAVA_SHORT_UNALIGNED, offset) == AF_INET;
   }
 
-  /// Decodes the `sockaddr_in` or `sockaddr_in6` at `offset`. Allocates.
+  /// Decodes the `sockaddr_in` or `sockaddr_in6` at `offset`. Each call allocates a new address.
   public static InetSocketAddress read(MemorySegment memory, long offset) {
     return read(memory, offset, PORT_ORDER);
   }

@@ -5,13 +5,14 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Extracts the candidate connection IDs from a packet quoted in an ICMP error. A short header does
-/// not encode the length of its ID, so there is one candidate per length.
+/// Extracts the possible destination connection IDs from a QUIC packet that is quoted in an ICMP
+/// error. A short header does not encode the length of its connection ID, so there is one candidate
+/// per possible length.
 final class QuotedIds {
-  /// A shorter ID could be guessed by an off-path attacker.
+  /// The minimum length of a candidate, because an off-path attacker could guess a shorter ID.
   private static final int MIN_ID_BYTES = 8;
 
-  /// RFC 9000 §17.2.
+  /// The maximum length of a connection ID (RFC 9000 §17.2).
   private static final int MAX_ID_BYTES = 20;
 
   /// The header form bit, which is set only during the handshake (RFC 9000 §17.2).
@@ -19,6 +20,8 @@ final class QuotedIds {
 
   private QuotedIds() {}
 
+  /// Returns the candidate IDs, each in Netty's form as the key and as raw bytes as the value. The
+  /// map is empty if the packet has a long header or is too short.
   static Map<QuicConnectionAddress, byte[]> of(ByteBuffer packet) {
     if (!packet.hasRemaining() || (packet.get(packet.position()) & LONG_HEADER) != 0) {
       return Map.of();

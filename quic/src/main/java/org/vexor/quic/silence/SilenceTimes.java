@@ -2,17 +2,18 @@ package org.vexor.quic.silence;
 
 import java.time.Duration;
 
-/// The intervals of dead peer detection.
+/// The intervals of dead peer detection, which sends probes to a peer that has been silent.
 ///
-/// @param first the silence before the first probe; it doubles with each answered probe while the
-///   peer sends nothing else
+/// @param first the initial probe interval: how long a peer may be silent before it is probed. The
+///   interval doubles after each answered probe, as long as the peer sends nothing else
 /// @param longest the maximum probe interval
-/// @param lost the silence after which the peer is considered dead
+/// @param lost the peer timeout: how long a peer may be silent before it is considered dead
 public record SilenceTimes(Duration first, Duration longest, Duration lost) {
-  /// The first interval just exceeds the 500 ms keep-alive of Vexor's clients, so that live ones
-  /// are never probed. The maximum is the shortest common NAT timeout.
+  /// The default initial probe interval. It just exceeds the 500 ms keep-alive interval of Vexor's
+  /// clients, so that they are not probed while they are alive.
   private static final Duration FIRST_INTERVAL = Duration.ofMillis(600);
 
+  /// The default maximum probe interval, which is the shortest common NAT timeout.
   private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
   public SilenceTimes {
@@ -26,7 +27,7 @@ public record SilenceTimes(Duration first, Duration longest, Duration lost) {
     }
   }
 
-  /// Returns the default probe intervals with this timeout.
+  /// Returns the default probe intervals with the peer timeout `lost`.
   public static SilenceTimes lostAfter(Duration lost) {
     return new SilenceTimes(FIRST_INTERVAL, MAX_INTERVAL, lost);
   }

@@ -13,18 +13,22 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Dead peer detection for the connections of one datagram channel. Event loop only.
+/// Dead peer detection for the connections of one datagram channel. It polls each peer's
+/// [SilentPeer] state, which probes the peer if it is silent, and matches ICMP errors to peers.
+/// Event loop only.
 public final class SilenceWatch {
-  /// The resolution of silence measurements.
+  /// The interval at which peers are polled, and so the resolution of their timeouts.
   private static final long POLL_INTERVAL_MS = 50;
 
   private final LongSupplier clockNs;
 
-  /// Each peer stores its index, so that removal takes constant time.
+  /// The monitored peers. Each peer stores its index in this list, so that removal takes constant
+  /// time.
   private final List<SilentPeer> peers = new ArrayList<>();
 
-  /// The peers with an outstanding probe, by destination connection ID. Thousands may share an
-  /// address, and each ICMP error concerns only one.
+  /// The peers with an outstanding probe, by the peer's connection ID. The address would not do as
+  /// a key, because thousands of connections may share an address, and an ICMP error concerns only
+  /// one of them.
   private final Map<QuicConnectionAddress, SilentPeer> probed = new HashMap<>();
 
   private Optional<Future<?>> pollTask = Optional.empty();
@@ -33,7 +37,7 @@ public final class SilenceWatch {
     this.clockNs = clockNs;
   }
 
-  /// Starts monitoring a peer, counting its silence from now, until [#remove].
+  /// Starts monitoring a peer until [#remove] is called. The peer's silence is measured from now.
   ///
   /// @param loop the channel's event loop
   public SilentPeer add(EventLoop loop, SilentPeer.Connection connection, SilenceTimes times) {
@@ -72,9 +76,11 @@ public final class SilenceWatch {
     peer.id = Optional.empty();
   }
 
+  /// Lets each peer send a probe or time out, and updates the table of probed peers.
   void poll() {
     long nowNs = clockNs.getAsLong();
-    // Iterate backwards: a peer that is removed meanwhile is replaced by one already visited.
+    // Iterate backwards, because polling may remove a peer. Its position is then filled by the last
+    // peer, which has already been visited.
     for (int i = peers.size() - 1; i >= 0; i--) {
       SilentPeer peer = peers.get(i);
       if (peer.hasMoved()) {
@@ -90,10 +96,10 @@ public final class SilenceWatch {
     }
   }
 
-  /// Handles an ICMP port unreachable error for a packet of this channel.
+  /// Handles an ICMP port unreachable error for a packet that this channel sent.
   ///
-  /// @param to the packet's destination
-  /// @param quoted the start of the packet
+  /// @param destination the packet's destination
+  /// @param quoted the start of the packet, as quoted in the ICMP error
   public void undelivered(InetSocketAddress to, ByteBuffer quoted) {
     Map<QuicConnectionAddress, byte[]> ids = QuotedIds.of(quoted);
     for (QuicConnectionAddress id : ids.keySet()) {

@@ -5,19 +5,22 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The liveness state of one peer. Event loop only.
+/// The liveness state of one peer. A peer that has been silent for the probe interval is probed. It
+/// is considered dead if it stays silent until the timeout, or if its port is repeatedly reported
+/// as unreachable. Event loop only.
 public final class SilentPeer {
-  /// A peer is dead after this many consecutive probes, 2 s in all, cause port unreachable errors.
-  /// After a NAT rebinding, a packet from its new port arrives sooner: Vexor's clients send every
-  /// 500 ms. Probes are counted instead of time, which also passes while this process is paused.
+  /// The number of consecutive probes that must cause an ICMP port unreachable error before the
+  /// peer is considered dead. These probes span 2 s. If the cause is only a NAT rebinding, a packet
+  /// from the peer's new port arrives within that time, because Vexor's clients send every 500 ms.
+  /// The limit is a count and not a duration, so that a pause of this process cannot exhaust it.
   private static final int MAX_REFUSALS = 9;
 
   private static final long REFUSAL_INTERVAL_NS = 250_000_000;
 
-  /// The index in the list of [SilenceWatch]; negative after removal.
+  /// This peer's index in the list of [SilenceWatch], or a negative value after its removal.
   int index;
 
-  /// The key in the table of probed peers, while a probe is outstanding.
+  /// The peer's connection ID, under which [SilenceWatch] finds it while a probe is outstanding.
   Optional<QuicConnectionAddress> id = Optional.empty();
 
   final Connection connection;
@@ -42,7 +45,8 @@ public final class SilentPeer {
     /// Returns whether `id` is the destination connection ID of packets to the peer.
     boolean isPeerId(byte[] id);
 
-    /// Returns that connection ID, or empty if only [#isPeerId] is supported.
+    /// Returns the destination connection ID of packets to the peer, or empty if the implementation
+    /// supports only [#isPeerId].
     default Optional<QuicConnectionAddress> peerId() {
       return Optional.empty();
     }
@@ -71,17 +75,18 @@ public final class SilentPeer {
     refusals = 0;
   }
 
-  /// Records that a packet arrived. One call per read batch is enough.
+  /// Records that a packet has arrived from the peer. One call per batch of packets is enough.
   public void heard() {
     heard = true;
     refusals = 0;
   }
 
+  /// Sends a probe if one is due, or closes the connection if the peer has timed out.
   void poll(long nowNs) {
     if (heard) {
       heard = false;
       lastPacketNs = nowNs;
-      // A mere response to a probe doubles the interval; other traffic resets it.
+      // If the peer only responded to a probe, double the interval. Other traffic resets it.
       probeIntervalNs =
           probing
               ? Math.min(2 * probeIntervalNs, times.longest().toNanos())

@@ -18,8 +18,9 @@ final class CertificateChain {
 
   /// Returns the ordered chain, or empty if the key matches no certificate.
   ///
-  /// @param key the private key of the leaf
-  /// @param given certificates in any order; those outside the chain are appended
+  /// @param key the private key of the leaf certificate
+  /// @param certificates the certificates in any order; those that are not part of the chain are
+  ///   appended to the result
   static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> given) {
     Optional<X509Certificate> leaf = given.stream().filter(each -> matches(key, each)).findFirst();
     if (leaf.isEmpty()) {
@@ -41,6 +42,7 @@ final class CertificateChain {
     return rest.stream().filter(each -> each.getSubjectX500Principal().equals(wanted)).findFirst();
   }
 
+  /// Returns whether `key` belongs to the certificate, by signing and verifying a test message.
   private static boolean matches(PrivateKey key, X509Certificate certificate) {
     String algorithm =
         switch (key.getAlgorithm()) {

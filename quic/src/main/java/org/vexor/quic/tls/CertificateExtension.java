@@ -10,8 +10,9 @@ import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.Collection;
 
-/// The X.509 extensions (RFC 5280 §4.2) that strict clients require: OpenSSL with `-x509_strict`,
-/// and therefore Python 3.13 and later, and Apple's systems.
+/// Encodes the X.509 extensions (RFC 5280 §4.2) that strict TLS clients require. Such clients
+/// include Apple's operating systems, OpenSSL with `-x509_strict`, and Python 3.13 and later, which
+/// enables that mode.
 final class CertificateExtension {
   private static final byte[] SUBJECT_KEY = Der.oid(0x55, 0x1d, 0x0e);
   private static final byte[] AUTHORITY_KEY = Der.oid(0x55, 0x1d, 0x23);
@@ -22,13 +23,15 @@ final class CertificateExtension {
   private static final byte[] SERVER = Der.oid(0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x01);
   private static final byte[] TRUE = {Der.BOOLEAN, 1, (byte) 0xff};
 
-  /// Key usages (§4.2.1.3), each after its count of unused bits: keyCertSign with cRLSign, and
-  /// digitalSignature.
+  /// The key usage of a CA, keyCertSign and cRLSign (RFC 5280 §4.2.1.3). As in every DER bit
+  /// string, the first byte is the number of unused bits.
   private static final byte[] SIGNS_CERTIFICATES = {1, 0x06};
 
+  /// The key usage of a server, digitalSignature.
   private static final byte[] SIGNS_HANDSHAKES = {7, (byte) 0x80};
 
-  /// The size of the point at the end of a P-256 SubjectPublicKeyInfo.
+  /// The size of the elliptic curve point, which is the public key itself, at the end of a P-256
+  /// SubjectPublicKeyInfo.
   private static final int POINT_BYTES = 65;
 
   private CertificateExtension() {}
@@ -61,7 +64,7 @@ final class CertificateExtension {
     };
   }
 
-  /// Derives a key identifier by the first method of §4.2.1.2.
+  /// Derives a key identifier as the SHA-1 hash of the public key (RFC 5280 §4.2.1.2, method 1).
   private static byte[] identifier(PublicKey key) {
     byte[] encoded = key.getEncoded();
     try {

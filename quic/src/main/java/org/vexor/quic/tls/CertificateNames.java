@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /// The subject alternative names of a server certificate.
 ///
-/// @param names lower-case DNS names; the wildcard of `*.example.com` matches one label
+/// @param names the DNS names in lower case; a wildcard, as in `*.example.com`, matches one label
+/// @param addresses the IP addresses
 public record CertificateNames(Set<String> names, Set<InetAddress> addresses) {
   private static final int DNS = 2;
   private static final int ADDRESS = 7;
@@ -36,7 +37,7 @@ public record CertificateNames(Set<String> names, Set<InetAddress> addresses) {
       Collection<List<?>> all = certificate.getSubjectAlternativeNames();
       return all == null ? List.of() : all;
     } catch (CertificateParsingException _) {
-      return List.of(); // Clients cannot parse them either.
+      return List.of(); // Malformed names are of no use to clients either.
     }
   }
 

@@ -18,21 +18,24 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import javax.security.auth.x500.X500Principal;
 
-/// Signs certificates with a P-256 key (RFC 5280 §4.1).
+/// Creates X.509 certificates (RFC 5280 §4.1) and signs them with a P-256 key.
 ///
-/// @param issuer the subject name of the signing key
+/// @param issuer the name of the CA that owns `key`
 record CertificateSigner(X500Principal issuer, PrivateKey key, SecureRandom random) {
   private static final byte[] ECDSA_WITH_SHA256 =
       value(Der.SEQUENCE, Der.oid(0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02));
   private static final byte[] VERSION_3 = {Der.INTEGER, 1, 2};
   private static final int SERIAL_BITS = 63;
 
-  /// Allows for clock skew.
+  /// How long before its creation a certificate becomes valid, to allow for clock skew.
   private static final Duration BACKDATED = Duration.ofHours(1);
 
-  /// Dates from 2050 on use GeneralizedTime instead of UTCTime (§4.1.2.5).
+  /// Dates from 2050 on are encoded as GeneralizedTime instead of UTCTime (RFC 5280 §4.1.2.5).
   private static final Instant GENERALIZED_TIME_FROM = Instant.parse("2050-01-01T00:00:00Z");
 
+  /// Issues a certificate for `subjectKey` that expires at `now` plus `validity`.
+  ///
+  /// @param extensions the DER-encoded X.509 extensions
   X509Certificate sign(
       X500Principal subject,
       PublicKey subjectKey,

@@ -7,11 +7,12 @@ public enum ClientCertificate {
   /// No certificate is requested.
   IGNORED(ClientAuth.NONE),
 
-  /// A certificate is requested, and clients without one are anonymous, as on a Solana node.
+  /// A certificate is requested, but clients without one are accepted as anonymous, as on a Solana
+  /// node.
   REQUESTED(ClientAuth.OPTIONAL),
 
-  /// Clients without a certificate are refused. Their own handshake succeeds first, and the
-  /// connection then closes with TLS alert 116.
+  /// Clients without a certificate are refused. In TLS 1.3 such a client first sees its handshake
+  /// succeed, and the connection then closes with the alert certificate_required (116).
   REQUIRED(ClientAuth.REQUIRE);
 
   private final ClientAuth netty;

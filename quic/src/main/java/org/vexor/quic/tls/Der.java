@@ -5,7 +5,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// The subset of DER (ITU-T X.690) that certificates need, for values of up to 65,535 bytes.
+/// Encodes and decodes the subset of ASN.1 DER (ITU-T X.690) that certificates and keys need.
+/// Encoded values are limited to 65,535 bytes.
 final class Der {
   static final int BOOLEAN = 0x01;
   static final int INTEGER = 0x02;
@@ -17,6 +18,7 @@ final class Der {
   static final int GENERALIZED_TIME = 0x18;
   static final int SEQUENCE = 0x30;
   static final int SET = 0x31;
+  // Context-specific tags, written [0], [2] and so on in ASN.1. The last two are constructed.
   static final int CONTEXT_0_PRIMITIVE = 0x80;
   static final int CONTEXT_2_PRIMITIVE = 0x82;
   static final int CONTEXT_7_PRIMITIVE = 0x87;
@@ -29,7 +31,7 @@ final class Der {
 
   private Der() {}
 
-  /// Encodes the concatenation of `parts` as one value.
+  /// Encodes a value with this tag whose content is the concatenation of `parts`.
   static byte[] value(int tag, byte[]... parts) {
     int length = 0;
     for (byte[] part : parts) {
@@ -53,6 +55,7 @@ final class Der {
     return bytes.toByteArray();
   }
 
+  /// Encodes a value with this tag whose content is an ASCII string.
   static byte[] text(int tag, String ascii) {
     return value(tag, ascii.getBytes(StandardCharsets.US_ASCII));
   }
@@ -66,7 +69,7 @@ final class Der {
     return value(OBJECT_IDENTIFIER, content);
   }
 
-  /// Returns the content of the next value, and advances `from` past it.
+  /// Returns the content of the next value, and advances `source` past it.
   ///
   /// @throws IllegalArgumentException if the value has another tag or is truncated
   static ByteBuffer read(ByteBuffer from, int tag) {
@@ -86,7 +89,7 @@ final class Der {
         return content;
       }
     } catch (BufferUnderflowException | IndexOutOfBoundsException | ArithmeticException _) {
-      // Reported below.
+      // The value is truncated or its length is invalid; the exception below reports that.
     }
     throw new IllegalArgumentException("malformed DER: expected a complete value with tag " + tag);
   }

@@ -19,9 +19,9 @@ public final class Ed25519Key {
     this.bytes = bytes;
   }
 
-  /// Copies a key.
+  /// Returns a key with a copy of these bytes.
   ///
-  /// @throws IllegalArgumentException if it does not have 32 bytes
+  /// @throws IllegalArgumentException if there are not exactly 32 bytes
   public static Ed25519Key of(byte[] bytes) {
     if (bytes.length != LENGTH_BYTES) {
       throw new IllegalArgumentException(
@@ -62,7 +62,7 @@ public final class Ed25519Key {
     return Arrays.hashCode(bytes);
   }
 
-  /// Returns 64 hexadecimal digits.
+  /// Returns the key as 64 hexadecimal digits.
   @Override
   public String toString() {
     return HexFormat.of().formatHex(bytes);

@@ -24,21 +24,23 @@ import java.util.Set;
 import javax.security.auth.x500.X500Principal;
 import org.vexor.base.DurableFile;
 
-/// A self-signed CA and one server certificate, for servers without a public name. Clients trust
-/// `ca.pem`, which stays valid when the certificate is renewed. Keys are ECDSA P-256, which every
-/// TLS library supports.
+/// A self-signed CA and one server certificate that it has issued, for servers without a public DNS
+/// name. Clients trust the CA certificate, `ca.pem`, which stays valid when the server certificate
+/// is renewed. The keys are ECDSA P-256, which every TLS library supports.
 public final class LocalAuthority {
   private static final X500Principal SERVER = new X500Principal("CN=Vexor proxy");
   private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3_650);
 
-  /// Apple's systems reject server certificates that are valid for more than 825 days.
+  /// The validity of a server certificate. Apple's operating systems reject server certificates
+  /// that are valid for more than 825 days.
   private static final Duration SERVER_VALIDITY = Duration.ofDays(820);
 
-  /// A certificate is renewed this long before it expires, because servers run for months.
+  /// How long before its expiry a certificate is due for renewal. The margin is long because a
+  /// server may run for months without a restart.
   private static final Duration RENEWAL_MARGIN = Duration.ofDays(90);
 
-  /// Bounds the names, and the addresses, that a renewal keeps. Every handshake carries them, and
-  /// temporary IPv6 addresses would accumulate.
+  /// A renewal keeps old DNS names only up to this total, and likewise old IP addresses. Every
+  /// handshake carries them, and temporary IPv6 addresses would otherwise accumulate.
   private static final int MAX_NAMES = 16;
 
   private static final int LINE_CHARACTERS = 64;
@@ -58,7 +60,7 @@ public final class LocalAuthority {
     this.server = server;
   }
 
-  /// Generates the keys and certificates.
+  /// Generates a new CA and a server certificate, each with a new key.
   ///
   /// @param names the server's DNS names, such as `localhost`
   /// @param addresses the server's IP addresses
@@ -113,7 +115,8 @@ public final class LocalAuthority {
         authority, Optional.of(key), new TlsIdentity(own.getPrivate(), List.of(server)));
   }
 
-  /// Returns whether the certificate covers these names and addresses, and is not due for renewal.
+  /// Returns whether the server certificate covers these names and addresses, and is not due for
+  /// renewal.
   public boolean isGoodFor(
       Collection<String> names, Collection<InetAddress> addresses, Instant now) {
     CertificateNames known = server.names();
@@ -122,10 +125,10 @@ public final class LocalAuthority {
         && now.plus(RENEWAL_MARGIN).isBefore(server.validUntil());
   }
 
-  /// Issues a new certificate for these names and addresses, and for a bounded number of the old
-  /// ones.
+  /// Issues a new server certificate from the same CA. It covers these names and addresses, and a
+  /// limited number of those in the old certificate.
   ///
-  /// @return empty if the CA's private key is not available
+  /// @return the CA with the new certificate, or empty if the CA's private key is not available
   public Optional<LocalAuthority> renewed(
       Collection<String> names,
       Collection<InetAddress> addresses,
@@ -159,10 +162,11 @@ public final class LocalAuthority {
     return server;
   }
 
-  /// Loads the files written by [#save], so that clients keep their `ca.pem`.
+  /// Loads the files written by [#save], so that the `ca.pem` that clients already have stays
+  /// valid.
   ///
-  /// @return empty if the directory has no such files
-  /// @throws IllegalArgumentException if they are damaged
+  /// @return empty if the directory has no `cert.pem`
+  /// @throws IllegalArgumentException if the files are corrupt
   public static Optional<LocalAuthority> load(Path directory) {
     if (!Files.exists(directory.resolve(CERTIFICATE))) {
       return Optional.empty();
@@ -175,8 +179,8 @@ public final class LocalAuthority {
             TlsIdentity.fromPem(directory.resolve(CERTIFICATE), directory.resolve(KEY))));
   }
 
-  /// Issues a new server certificate from the CA in a directory, whatever the state of `cert.pem`
-  /// and `key.pem`. An interrupted [#save] can leave those two missing or mismatched.
+  /// Issues a new server certificate from the CA files in a directory, without reading `cert.pem`
+  /// and `key.pem`. An interrupted [#save] can leave those two files missing or mismatched.
   ///
   /// @return empty if the CA's certificate or key is missing
   /// @throws IllegalArgumentException if the CA's files are corrupt or do not match
@@ -200,8 +204,8 @@ public final class LocalAuthority {
     }
   }
 
-  /// Writes `ca.pem`, `cert.pem` and their keys `ca-key.pem` and `key.pem`, which only the owner
-  /// can read.
+  /// Writes the certificates `ca.pem` and `cert.pem`, and their private keys `ca-key.pem` and
+  /// `key.pem`. Only the owner can read the key files.
   public void save(Path directory) throws IOException {
     try {
       DurableFile.createDirectories(directory);

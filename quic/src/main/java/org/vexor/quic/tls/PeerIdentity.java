@@ -9,9 +9,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 /// The authenticated identity of a peer.
 ///
-/// @param certificates its chain, leaf first; empty for a client without a certificate
-/// @param untrustedIssuer CAs are configured but none issued the certificate, so only its key is
-///   authenticated
+/// @param certificates the peer's certificate chain, leaf first; empty for a client without a
+///   certificate
+/// @param untrustedIssuer whether CAs are configured but none of them issued the certificate, in
+///   which case only the peer's key is authenticated
 public record PeerIdentity(List<X509Certificate> certificates, boolean untrustedIssuer) {
   public PeerIdentity(List<X509Certificate> certificates) {
     this(certificates, false);

@@ -17,16 +17,18 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// A trust manager that accepts Ed25519 keys instead of CAs. Each connection may pin one key, which
-/// is held as long as its engine.
+/// A trust manager that authenticates peers by their Ed25519 public key instead of by a CA. A
+/// connection may pin the one key that it accepts; the pin is kept until the connection's
+/// `SSLEngine` is garbage collected. Without a pin, any Ed25519 key is accepted.
 ///
-/// It lists no accepted issuers, because a client would then send only a certificate from one of
-/// them.
+/// [#getAcceptedIssuers] returns no issuers, because a client would otherwise send its certificate
+/// only if one of them had issued it.
 final class PeerKeyCheck extends X509ExtendedTrustManager {
   private final Optional<Ed25519Key> defaultPin;
   private final Map<SSLEngine, Ed25519Key> pins = Collections.synchronizedMap(new WeakHashMap<>());
 
-  /// Validates client certificates where CAs are trusted besides keys.
+  /// Validates client certificates against CAs. It is present only on a server that accepts both
+  /// CA-issued certificates and bare keys.
   private final Optional<X509TrustManager> issuers;
 
   PeerKeyCheck(PeerTrust trust) {
@@ -65,20 +67,21 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
     }
   }
 
-  /// Like [#of], but also for a server that trusts CAs and any client key.
+  /// Returns the trust manager for a server that accepts keys, either alone or in addition to CAs.
+  /// Returns empty if the server trusts only CAs.
   static Optional<PeerKeyCheck> ofServer(PeerTrust trust) {
     return trust instanceof PeerTrust.Authorities named && named.orAnyClientKey()
         ? Optional.of(new PeerKeyCheck(trust))
         : of(trust);
   }
 
-  /// Returns the trust manager for key-based trust, or empty if CAs are trusted.
+  /// Returns the trust manager for key-based trust, or empty if trust is based on CAs.
   static Optional<PeerKeyCheck> of(PeerTrust trust) {
     return trust.byKey() ? Optional.of(new PeerKeyCheck(trust)) : Optional.empty();
   }
 
-  /// Returns the peer of a completed handshake, or empty if it does not have the pinned key. The
-  /// check is repeated here because a resumed session skips the trust manager.
+  /// Returns the peer of a completed handshake, or empty if the peer does not have the pinned key.
+  /// The key is checked again here, because a resumed session skips the trust manager.
   static Optional<PeerIdentity> verify(Optional<PeerKeyCheck> keys, SSLEngine engine) {
     PeerIdentity peer = PeerIdentity.of(engine);
     if (keys.isPresent() && keys.get().issuers.isPresent()) {
@@ -92,11 +95,12 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
     return accepted ? Optional.of(peer) : Optional.empty();
   }
 
+  /// Requires the peer of the engine's connection to have this key.
   void pin(SSLEngine engine, Ed25519Key key) {
     pins.put(engine, key);
   }
 
-  /// Returns the key that the peer of this connection must have.
+  /// Returns the key that the peer of this connection must have, or empty if any key is accepted.
   Optional<Ed25519Key> pinOf(SSLEngine engine) {
     return Optional.ofNullable(pins.get(engine)).or(() -> defaultPin);
   }

@@ -7,13 +7,13 @@ import java.util.List;
 /// How a peer's certificate chain is verified. TLS always proves that the peer holds the private
 /// key of the leaf certificate.
 public sealed interface PeerTrust {
-  /// The JVM's trust store. Clients also verify the host name.
+  /// Trusts the CAs in the JVM's trust store. Clients also verify the host name.
   record SystemAuthorities() implements PeerTrust {}
 
-  /// Only these CAs. Clients also verify the host name.
+  /// Trusts only the CAs in `roots`. Clients also verify the host name.
   ///
-  /// @param orAnyClientKey servers only: also accept any Ed25519 client key, and report it through
-  ///   [PeerIdentity#untrustedIssuer]
+  /// @param orAnyClientKey whether a server also accepts a client with any Ed25519 key, and marks
+  ///   it with [PeerIdentity#untrustedIssuer]
   record Authorities(List<X509Certificate> roots, boolean orAnyClientKey) implements PeerTrust {
     public Authorities(List<X509Certificate> roots) {
       this(roots, false);
@@ -27,11 +27,12 @@ public sealed interface PeerTrust {
     }
   }
 
-  /// Only this Ed25519 key. The certificate's issuer, names, validity and signature are ignored.
+  /// Trusts only this Ed25519 key. The certificate's issuer, names, validity and signature are
+  /// ignored.
   record PinnedKey(Ed25519Key key) implements PeerTrust {}
 
-  /// Any Ed25519 key; the connection reports the peer's identity. For Solana servers, and clients
-  /// that do not know the server's identity.
+  /// Accepts any Ed25519 key, which the application can then read from the connection. This is for
+  /// Solana servers, and for clients that do not know the server's identity in advance.
   record AnyKey() implements PeerTrust {}
 
   /// Trusts the CA certificates in a PEM file.
@@ -39,12 +40,13 @@ public sealed interface PeerTrust {
     return new Authorities(PemFiles.certificates(file));
   }
 
-  /// For servers: the CAs of a PEM file, and any Ed25519 key for the application to authorize.
+  /// Trusts the CA certificates in a PEM file, and also accepts a client with any Ed25519 key,
+  /// which the application must then authorize itself. For servers only.
   static PeerTrust authoritiesOrAnyClientKey(Path file) {
     return new Authorities(PemFiles.certificates(file), true);
   }
 
-  /// Whether trust is based on keys rather than CAs.
+  /// Returns whether trust is based on keys rather than CAs.
   default boolean byKey() {
     return this instanceof PinnedKey || this instanceof AnyKey;
   }

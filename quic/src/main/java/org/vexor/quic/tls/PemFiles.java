@@ -9,8 +9,8 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads certificates and private keys from PEM files (RFC 7468), which may hold both. Netty's own
-/// reader refuses Ed25519 keys.
+/// Reads certificates and private keys from PEM files (RFC 7468); one file may hold both. Netty's
+/// own reader is not used because it refuses Ed25519 keys.
 final class PemFiles {
   /// The three labels that OpenSSL accepts for a certificate.
   private static final List<String> CERTIFICATES =
@@ -61,9 +61,11 @@ final class PemFiles {
     return section.label().equals("PKCS7");
   }
 
-  /// Returns the unencrypted private key of a file: Ed25519, EC or RSA, in PKCS#8, PKCS#1 or SEC 1.
+  /// Returns the first private key of a file. The key must be unencrypted, of type Ed25519, EC or
+  /// RSA, and in PKCS#8, PKCS#1 or SEC 1 format.
   ///
-  /// @throws IllegalArgumentException if it has no such key; the message says how to convert it
+  /// @throws IllegalArgumentException if the file has no such key; the message says how to convert
+  ///   it
   static PrivateKey privateKey(Path file) {
     List<PemSection> sections = PemSection.parse(PemSection.bytes(file));
     try {

@@ -14,8 +14,8 @@ import org.vexor.base.text.UserFile;
 
 /// One BEGIN/END block of a PEM file (RFC 7468). Text outside the blocks is ignored.
 ///
-/// @param label such as `CERTIFICATE`
-/// @param encrypted whether the label or the RFC 1421 headers say that it needs a password
+/// @param label the type in the BEGIN line, such as `CERTIFICATE`
+/// @param encrypted whether the label or the RFC 1421 headers mark the content as encrypted
 /// @param text the base64 content
 record PemSection(String label, boolean encrypted, String text) {
   private static final Pattern SECTION =
@@ -35,7 +35,7 @@ record PemSection(String label, boolean encrypted, String text) {
     }
   }
 
-  /// The sections of a file's content, in order; none if it is not PEM.
+  /// Returns the blocks of a file's content in order, or an empty list if the content is not PEM.
   static List<PemSection> parse(byte[] content) {
     var sections = new ArrayList<PemSection>();
     Matcher found = SECTION.matcher(UserFile.decodeLeniently(content));
@@ -51,6 +51,9 @@ record PemSection(String label, boolean encrypted, String text) {
     return sections;
   }
 
+  /// Reads a whole file.
+  ///
+  /// @throws IllegalArgumentException if the file is too large
   /// @throws UncheckedIOException if the file cannot be read
   static byte[] bytes(Path file) {
     try {
@@ -62,7 +65,7 @@ record PemSection(String label, boolean encrypted, String text) {
     }
   }
 
-  /// Describes the failure; the message of some exceptions is only the file name.
+  /// Describes an I/O failure. The message of some exceptions consists only of the file name.
   private static String reason(IOException e) {
     return switch (e) {
       case NoSuchFileException _ -> "no such file";

@@ -11,9 +11,13 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import java.util.Optional;
 
-/// Decodes private keys in the common formats: PKCS#8 (certbot, OpenSSL 3), and PKCS#1 for RSA and
-/// SEC 1 for EC (acme.sh, lego, Caddy, step, older OpenSSL). The JDK reads only PKCS#8, so the
-/// others are wrapped in it.
+/// Decodes private keys in the common formats:
+///
+/// - PKCS#8, which certbot and OpenSSL 3 write
+/// - PKCS#1 for RSA and SEC 1 for EC, which acme.sh, lego, Caddy, step and older versions of
+///   OpenSSL write
+///
+/// The JDK reads only PKCS#8, so keys in the other formats are first wrapped in a PKCS#8 structure.
 final class PrivateKeys {
   private static final List<String> ALGORITHMS = List.of("Ed25519", "EC", "RSA");
   private static final String PKCS8 = "PRIVATE KEY";
@@ -23,16 +27,18 @@ final class PrivateKeys {
   private static final byte[] VERSION_0 = {Der.INTEGER, 1, 0};
   private static final byte[] NULL = {5, 0};
 
-  /// rsaEncryption (RFC 8017 appendix A.1), id-ecPublicKey (RFC 5480 §2.1.1).
+  /// The object identifier rsaEncryption (RFC 8017 appendix A.1).
   private static final byte[] RSA = Der.oid(0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01);
 
+  /// The object identifier id-ecPublicKey (RFC 5480 §2.1.1).
   private static final byte[] ELLIPTIC = Der.oid(0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01);
 
   private PrivateKeys() {}
 
-  /// Returns the first private key among the blocks, if any.
+  /// Returns the first private key in the PEM sections, if any.
   ///
-  /// @throws IllegalArgumentException if it is unusable; the message never contains the key
+  /// @throws IllegalArgumentException if that key is encrypted, malformed or unsupported; the
+  ///   message never contains the key
   static Optional<PrivateKey> first(List<PemSection> sections) {
     for (PemSection each : sections) {
       if (each.label().endsWith(PKCS8)) {
@@ -59,8 +65,8 @@ final class PrivateKeys {
     return value(Der.SEQUENCE, VERSION_0, algorithm, value(Der.OCTET_STRING, key));
   }
 
-  /// Extracts the curve from an ECPrivateKey (RFC 5915 §3), where it follows the version and the
-  /// key.
+  /// Extracts the curve's identifier from an ECPrivateKey (RFC 5915 §3), where it follows the
+  /// version and the key.
   private static byte[] curve(byte[] encoded) {
     ByteBuffer inside = Der.read(ByteBuffer.wrap(encoded), Der.SEQUENCE);
     ByteBuffer _ = Der.read(inside, Der.INTEGER);

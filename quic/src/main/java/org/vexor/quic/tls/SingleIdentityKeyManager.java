@@ -11,12 +11,14 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 
-/// A key manager that presents one identity for any requested key type. BoringSSL's names for key
-/// types vary by version and side (`EC`, `EdDSA`, `Ed25519`, `ED25519`). The JDK's key managers
-/// would then find no key, and a client would silently send no certificate.
+/// A key manager that presents the same identity for every requested key type. BoringSSL's names
+/// for key types differ between versions, and between client and server (`EC`, `EdDSA`, `Ed25519`,
+/// `ED25519`). The JDK's key managers would find no key for some of these names, and a client would
+/// then silently send no certificate.
 final class SingleIdentityKeyManager extends X509ExtendedKeyManager {
-  /// A handshake fetches the key and the chain by alias in two calls. Recent aliases are kept, so
-  /// that a rotation between the calls cannot mix two identities.
+  /// The number of recent aliases to remember. A handshake fetches the key and the certificate
+  /// chain by alias in two separate calls. Remembering the alias ensures that both calls see the
+  /// same credentials, even if the identity is replaced in between.
   private static final int MAX_ALIASES = 4;
 
   private final TlsIdentity identity;

@@ -10,8 +10,9 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 
-/// The dummy X.509 certificate of Solana nodes, whose only meaningful content is the Ed25519
-/// identity key. Its signature is invalid; the TLS handshake signature proves the identity.
+/// Builds the dummy X.509 certificate that Solana nodes use, whose only meaningful content is the
+/// node's Ed25519 identity key. The certificate's own signature is invalid; the signature in the
+/// TLS handshake proves the identity.
 final class SolanaCertificate {
   private static final byte[] ED25519 = {0x2b, 0x65, 0x70};
   private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};
@@ -22,7 +23,8 @@ final class SolanaCertificate {
 
   private SolanaCertificate() {}
 
-  /// Returns the same bytes as Agave does for this key.
+  /// Returns the DER-encoded certificate for a key. The bytes are identical to those that the Agave
+  /// validator generates.
   ///
   /// @param publicKey the 32 bytes of an Ed25519 key
   static byte[] encode(byte[] publicKey) {

@@ -15,8 +15,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 
-/// TLS over TCP with the same identities and trust as [TlsContext], for protocols that can fall
-/// back from QUIC. It uses the JDK's TLS 1.3 or 1.2, without early data or key logs. Thread-safe.
+/// A context for TLS over TCP, for protocols that can fall back from QUIC to TCP. It takes the same
+/// options as [TlsContext]. It uses the JDK's TLS 1.3 or 1.2, and supports neither early data nor
+/// key logs. Thread-safe.
 public final class TcpTlsContext {
   private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
   private static final String CHECK_HOST_NAME = "HTTPS";
@@ -88,12 +89,12 @@ public final class TcpTlsContext {
     }
   }
 
-  /// Returns the first pipeline handler of an accepted connection.
+  /// Creates the TLS handler for an accepted connection. Add it first in the pipeline.
   public SslHandler accept(ByteBufAllocator allocator) {
     return context.newHandler(allocator);
   }
 
-  /// Returns the first pipeline handler of a client connection.
+  /// Creates the TLS handler for a client connection. Add it first in the pipeline.
   ///
   /// @param host the name that the server's certificate must have; a DNS name is also sent as SNI
   public SslHandler connect(ByteBufAllocator allocator, String host, int port) {

@@ -10,11 +10,13 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 
-/// The TLS state that the connections of one endpoint share: keys, trust and the session cache.
-/// Thread-safe. Its native memory is freed once it and its connections are unreachable.
+/// The TLS state that the QUIC connections of one endpoint share: keys, trust and the session
+/// cache. Thread-safe. It needs no closing: its native memory is freed once it and its connections
+/// have been garbage collected.
 public final class TlsContext {
-  /// BoringSSL omits Ed25519 and P-521 unless they are listed. The others are used by public CAs;
-  /// RSA PKCS#1 only for signing certificates (RFC 8446 §4.2.3).
+  /// The supported signature algorithms. They are listed explicitly because BoringSSL's defaults
+  /// omit Ed25519 and P-521. The others are those that public CAs use. TLS 1.3 allows RSA PKCS#1
+  /// only for signatures in certificates (RFC 8446 §4.2.3).
   private static final String[] SIGNATURE_ALGORITHMS = {
     "ed25519",
     "ecdsa_secp256r1_sha256",
@@ -28,15 +30,16 @@ public final class TlsContext {
     "rsa_pkcs1_sha512"
   };
 
-  /// Key-exchange groups for TPU and votor. Netty's default starts with X25519MLKEM768, whose key
-  /// share splits the ClientHello over two packets; validators negotiate X25519.
+  /// The key exchange groups for Solana's transaction (TPU) and consensus (votor) protocols.
+  /// Validators negotiate X25519. Netty's default list starts with X25519MLKEM768, whose large key
+  /// share would split the ClientHello over two packets.
   private static final String[] SOLANA_GROUPS = {"x25519", "secp256r1", "secp384r1", "secp521r1"};
 
   private static final String CHECK_HOST_NAME = "HTTPS";
   private static final int SESSION_CACHE_ENTRIES = 4_096;
 
-  /// The hexadecimal digits of a pinned key in its session's host name: enough to be unique, and
-  /// within the 63 characters of a DNS label.
+  /// How many hexadecimal digits of a pinned key [#sessionHost] uses. They are enough to be unique,
+  /// and fit into the 63 characters of a DNS label.
   private static final int KEY_LABEL_DIGITS = 32;
 
   private final QuicSslContext context;
@@ -103,16 +106,16 @@ public final class TlsContext {
     return new TlsContext(context, keys);
   }
 
-  /// Creates the engine of an accepted connection.
+  /// Creates the TLS engine for an accepted connection.
   public QuicSslEngine accept(ByteBufAllocator allocator) {
     return context.newEngine(allocator);
   }
 
-  /// Creates the engine of a client connection.
+  /// Creates the TLS engine for a client connection.
   ///
   /// @param host the name that the server's certificate must have; a DNS name is also sent as SNI
-  /// @param pin the only key to accept
-  /// @throws IllegalArgumentException if a key is pinned although CAs are trusted
+  /// @param pin the only server key to accept, if any; `host` is then ignored
+  /// @throws IllegalArgumentException if a key is pinned although trust is based on CAs
   public QuicSslEngine connect(
       ByteBufAllocator allocator, String host, int port, Optional<Ed25519Key> pin) {
     if (pin.isEmpty()) {
@@ -130,8 +133,9 @@ public final class TlsContext {
     return engine;
   }
 
-  /// Sessions are cached by host and port, and resumption sends no certificate. Deriving the host
-  /// from the key keeps the sessions of different keys apart. Solana servers ignore SNI.
+  /// Returns a synthetic host name for a pinned key. Sessions are cached by host and port, and the
+  /// server sends no certificate in a resumed session, so sessions with different keys must be
+  /// cached under different names. The name is also sent as SNI, which Solana servers ignore.
   private static String sessionHost(Ed25519Key pin) {
     return pin.toString().substring(0, KEY_LABEL_DIGITS) + ".sol";
   }

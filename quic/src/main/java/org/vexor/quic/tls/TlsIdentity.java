@@ -26,7 +26,7 @@ public final class TlsIdentity {
 
   private final Supplier<Credentials> credentials;
 
-  /// A key with its chain, which rotate together.
+  /// A private key and its certificate chain, which are always replaced together.
   record Credentials(PrivateKey key, List<X509Certificate> chain) {}
 
   private TlsIdentity(Supplier<Credentials> credentials) {
@@ -38,10 +38,11 @@ public final class TlsIdentity {
     this(() -> fixed);
   }
 
-  /// Reads an identity from two PEM files, or from one that holds both parts.
+  /// Reads an identity from PEM files. Both paths may name the same file.
   ///
-  /// @param certificates the leaf and its intermediate certificates, in any order
-  /// @param privateKey an unencrypted Ed25519, EC or RSA key, in PKCS#8, PKCS#1 or SEC 1
+  /// @param certificates the file with the leaf and its intermediate certificates, in any order
+  /// @param privateKey the file with an unencrypted Ed25519, EC or RSA key, in PKCS#8, PKCS#1 or
+  ///   SEC 1 format
   /// @throws IllegalArgumentException if a file has other content, or the key matches no
   ///   certificate
   /// @throws java.io.UncheckedIOException if a file cannot be read
@@ -57,14 +58,15 @@ public final class TlsIdentity {
     return new TlsIdentity(key, chain);
   }
 
-  /// Returns an identity that can be rotated while endpoints use it.
+  /// Returns an identity that delegates to the supplier's current identity, so that certificates
+  /// can be rotated while endpoints are running.
   ///
-  /// @param now queried for each handshake; must be fast and thread-safe
+  /// @param current called for each handshake; must be fast and thread-safe
   public static TlsIdentity following(Supplier<TlsIdentity> now) {
     return new TlsIdentity(() -> now.get().credentials());
   }
 
-  /// Returns a consistent snapshot for one handshake.
+  /// Returns the current key and chain as one consistent snapshot.
   Credentials credentials() {
     return credentials.get();
   }
@@ -114,7 +116,7 @@ public final class TlsIdentity {
     }
   }
 
-  /// Returns the chain, leaf first.
+  /// Returns the certificate chain, leaf first.
   public List<X509Certificate> certificates() {
     return credentials().chain();
   }

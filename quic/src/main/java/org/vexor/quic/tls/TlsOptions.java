@@ -6,13 +6,16 @@ import java.util.Optional;
 
 /// The TLS configuration of an endpoint.
 ///
-/// @param identity the certificate and key; required for servers
-/// @param trust peer verification; a client connection may pin a key instead
-/// @param clientCertificate servers only: whether to request a client certificate
-/// @param applicationProtocols ALPN names in order of preference, at least one
-/// @param resumption clients only: whether to resume sessions; servers always issue tickets
-/// @param earlyData whether to send or accept 0-RTT data, which can be replayed; needs resumption
-/// @param keyLog a file for the TLS secrets of all connections, for Wireshark; not for production
+/// @param identity the endpoint's certificate and key; required for servers
+/// @param trust how the peer's certificate is verified; with key-based trust, each client
+///   connection may also pin a key
+/// @param clientCertificate whether a server requests a client certificate; ignored by clients
+/// @param applicationProtocols the ALPN names in order of preference, at least one
+/// @param resumption whether a client resumes sessions; servers always issue session tickets
+/// @param earlyData whether to send or accept 0-RTT data, which an attacker can replay; requires
+///   `resumption`
+/// @param keyLog a file to which the TLS secrets of all connections are written, so that Wireshark
+///   can decrypt them; not for production
 public record TlsOptions(
     Optional<TlsIdentity> identity,
     PeerTrust trust,
@@ -21,10 +24,10 @@ public record TlsOptions(
     boolean resumption,
     boolean earlyData,
     Optional<Path> keyLog) {
-  /// ALPN of a Solana TPU port.
+  /// The ALPN name of a Solana validator's transaction port (TPU).
   public static final String SOLANA_TPU = "solana-tpu";
 
-  /// ALPN of Alpenglow's votor port.
+  /// The ALPN name of votor, the voting protocol of Solana's Alpenglow consensus.
   public static final String SOLANA_VOTOR = "alpenglow-v1";
 
   public TlsOptions {
@@ -38,7 +41,7 @@ public record TlsOptions(
     }
   }
 
-  /// No certificate, and the JVM's trust store.
+  /// Returns options for this ALPN name that have no identity and trust the JVM's trust store.
   public static TlsOptions of(String applicationProtocol) {
     return new TlsOptions(
         Optional.empty(),
@@ -50,7 +53,8 @@ public record TlsOptions(
         Optional.empty());
   }
 
-  /// For a TPU client or server: trust by key, the TPU's ALPN, and no 0-RTT because of replays.
+  /// Returns options for a TPU client or server. They accept any Ed25519 key, and disable 0-RTT
+  /// data because it could be replayed.
   public static TlsOptions solana(TlsIdentity identity) {
     return of(SOLANA_TPU)
         .withIdentity(identity)

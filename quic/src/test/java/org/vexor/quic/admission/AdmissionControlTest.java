@@ -9,6 +9,7 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/// Tests the limits on concurrent handshakes and connections, in total and per address.
 final class AdmissionControlTest {
   private static final ConnectionLimits LIMITS =
       ConnectionLimits.DEFAULT.withConnections(3, 2).withHandshakes(3, 2);

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/// Tests the rate limits for new handshakes, set to 2 per minute per address and 3 per second in
+/// total.
 final class ArrivalRatesTest {
   private final AtomicLong nowNs = new AtomicLong();
   private final AdmissionControl control =

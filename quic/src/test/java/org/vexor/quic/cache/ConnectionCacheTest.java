@@ -35,6 +35,8 @@ import org.vexor.quic.path.RoutePolicy;
 import org.vexor.quic.path.RoutedConnection;
 import org.vexor.quic.tls.TlsOptions;
 
+/// Tests the reuse, eviction, reconnection and keep-alives of cached connections, on a simulated
+/// clock.
 final class ConnectionCacheTest {
   private static final CacheOptions OPTIONS = CacheOptions.DEFAULT.withCapacity(2);
 
@@ -165,7 +167,7 @@ final class ConnectionCacheTest {
     InetSocketAddress address = server.localAddress();
     Target target = Target.of(address, Lab.serverKey());
     QuicConnection first = open(target);
-    first.close(1, "lost"); // The cache sees this like a close by the peer.
+    first.close(1, "lost"); // The cache treats this like a close by the peer.
     Lab.await(first.closed());
     Lab.await("noticed", () -> cache.count(CacheEvent.LOST) == 1);
     assertInstanceOf(Lookup.BackedOff.class, cache.find(target));
@@ -173,7 +175,7 @@ final class ConnectionCacheTest {
         "open again",
         () -> {
           timer.advance(
-              OPTIONS.firstPause()); // Repeated, because the backoff may not have started yet.
+              OPTIONS.firstPause()); // The backoff may not have started yet.
           return cache.find(target) instanceof Lookup.Open;
         });
     assertEquals(2, cache.count(CacheEvent.CONNECTED));
@@ -195,7 +197,7 @@ final class ConnectionCacheTest {
     assertTrue(second.isOpen());
     assertSame(second, open(target));
     assertEquals(0, cache.count(CacheEvent.LOST), "nobody lost anything");
-    second.close(1, "lost"); // The cache sees this like a close by the peer.
+    second.close(1, "lost"); // The cache treats this like a close by the peer.
     Lab.await("noticed", () -> cache.count(CacheEvent.LOST) == 1);
   }
 

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A timer that advances only on request.
+/// A timer for tests, whose clock moves only when [#advance] is called.
 public final class ManualTimer implements Timer {
   private final List<Task> tasks = new ArrayList<>();
   private long nowNs;
@@ -23,7 +23,7 @@ public final class ManualTimer implements Timer {
     tasks.add(new Task(nowNs + delay.toNanos(), task));
   }
 
-  /// Advances by `time`, and runs the due tasks in order.
+  /// Advances the clock by `duration`, and runs the tasks that become due, in order.
   public void advance(Duration time) {
     long untilNs;
     synchronized (this) {

@@ -29,6 +29,7 @@ import org.vexor.quic.path.RouteAttempt.Outcome;
 import org.vexor.quic.path.RouteDecision.Reason;
 import org.vexor.quic.tls.TlsOptions;
 
+/// Tests the choice between the direct route and a tunnel under each [RoutePolicy].
 final class PathSelectorTest {
   private final Lab lab = Lab.nio();
   private final ManualTimer timer = new ManualTimer();
@@ -38,7 +39,7 @@ final class PathSelectorTest {
   private QuicClient client;
   private ConnectRequest request;
 
-  /// A route whose attempts the test completes.
+  /// A route whose connection attempts stay pending until the test completes or fails them.
   private static final class GatedRoute implements Route {
     private final String name;
     private final List<CompletableFuture<QuicConnection>> attempts = new ArrayList<>();

@@ -19,12 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests dead peer detection: probe intervals, timeouts and ICMP port unreachable errors.
 final class SilentPeerTest {
   private static final SilenceTimes TIMES =
       new SilenceTimes(Duration.ofMillis(600), Duration.ofSeconds(5), Duration.ofSeconds(10));
   private static final byte[] ID = {1, 2, 3, 4, 5, 6, 7, 8, 9};
 
-  /// Only required by `add`: the test polls the watch itself, on a simulated clock.
+  /// The event loop that `SilenceWatch.add` requires. The tests do not depend on the polling that
+  /// is scheduled there; they advance a simulated clock and call `poll` themselves.
   private final EventLoop loop = new DefaultEventLoop();
 
   private final Recorded connection = new Recorded();
@@ -32,12 +34,15 @@ final class SilentPeerTest {
   private final SilenceWatch watch = new SilenceWatch(() -> nowNs);
   private final SilentPeer peer = watch.add(loop, connection, TIMES);
 
+  /// A connection that counts the probes sent on it, and records why it was closed.
   private static final class Recorded implements SilentPeer.Connection {
     private InetSocketAddress address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_000);
     private byte[] id = ID;
     private boolean known = true;
     private int probes;
+
+    /// The reason for which the connection was closed, or empty while it is open.
     private Optional<String> gone = Optional.empty();
 
     @Override
@@ -76,7 +81,8 @@ final class SilentPeerTest {
     watch.poll();
   }
 
-  /// Returns a packet with this first byte, followed by a connection ID.
+  /// Returns a packet with this first byte, followed by a connection ID. A first byte of 0x40 makes
+  /// a short header, and 0xc0 a long header.
   private static ByteBuffer packet(int firstByte, byte[] id) {
     return ByteBuffer.allocate(64).put((byte) firstByte).put(id).put(new byte[40]).flip();
   }
@@ -105,7 +111,7 @@ final class SilentPeerTest {
       peer.heard();
       advance(0);
     }
-    // 0.6 + 1.2 + 2.4 + 4.8 + 5 + 5 seconds.
+    // Six probe intervals of 0.6, 1.2, 2.4, 4.8, 5 and 5 s take 190 polls of 100 ms.
     assertEquals(190, polls);
     advance(100);
     peer.heard();
@@ -114,7 +120,8 @@ final class SilentPeerTest {
     assertEquals(7, connection.probes, "it was lively, so it is asked early again");
   }
 
-  /// Answers this many probes with port unreachable errors.
+  /// Answers this many probes with ICMP port unreachable errors. Each error is reported twice, and
+  /// must be counted only once.
   private void refusedFor(int probeCount) {
     for (int i = 0; i < probeCount; i++) {
       refuse(connection.id);

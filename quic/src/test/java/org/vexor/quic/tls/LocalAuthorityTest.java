@@ -20,6 +20,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests creating, renewing, saving and loading a local CA and its server certificate.
 final class LocalAuthorityTest {
   private static final int BASIC_CONSTRAINT_NONE = -1;
 
@@ -45,7 +46,9 @@ final class LocalAuthorityTest {
     assertEquals(List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1"), names);
   }
 
-  /// Apple's systems require the serverAuth key usage, and at most 825 days of validity.
+  /// Apple's operating systems require the serverAuth extended key usage (OID 1.3.6.1.5.5.7.3.1),
+  /// and at most 825 days of validity. OpenSSL's strict mode requires key identifiers, which are
+  /// the last 20 bytes of their extensions.
   @Test
   void satisfiesStrictClients() throws Exception {
     LocalAuthority created =

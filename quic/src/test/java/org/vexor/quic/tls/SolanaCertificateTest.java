@@ -14,8 +14,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
+/// Tests the dummy X.509 certificate that carries a Solana node's identity key.
 final class SolanaCertificateTest {
-  /// Agave's certificate template has 249 bytes.
+  /// The certificate that the Agave validator generates has 249 bytes.
   @Property(tries = 100)
   void isOfAgavesSizeAndHoldsTheKey(@ForAll @Size(32) byte[] key) {
     byte[] encoded = SolanaCertificate.encode(key);

@@ -37,8 +37,8 @@ final class TlsIdentityTest {
             .getMessage());
   }
 
-  /// The file has EC parameters and a key as OpenSSL writes them, then the CA certificate, then the
-  /// leaf.
+  /// The file contains EC parameters and a key as OpenSSL writes them, then the intermediate CA
+  /// certificate, and then the leaf certificate.
   @Test
   void oneFileMayHoldAllInAnyOrder() {
     Path file = resource("one-file.pem");
@@ -103,7 +103,7 @@ final class TlsIdentityTest {
       List<PemSection> _ = PemSection.parse(PemSection.bytes(file));
       TlsIdentity _ = TlsIdentity.fromPem(file, file);
     } catch (IllegalArgumentException _) {
-      // A refusal is the only allowed failure.
+      // Invalid input may cause this exception, but no other.
     }
   }
 }
