@@ -45,7 +45,7 @@ public final class Gossip {
   }
 
   private static GossipService join(Endpoint entrypoint, Bootstrap.Outcome.Learned learned) {
-    Endpoint any = Endpoint.parse("0.0.0.0:0");
+    Endpoint wildcardAddress = Endpoint.parse("0.0.0.0:0");
     long startedUs = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
     var options =
         GossipOptions.of(
@@ -55,7 +55,7 @@ public final class Gossip {
             List.of(entrypoint));
     return GossipService.start(
         PacketEngines.local(EngineOptions.DEFAULT),
-        PortOptions.bind(any),
+        PortOptions.bind(wildcardAddress),
         Keypair.generate(),
         options,
         GossipListener.NONE,

@@ -62,13 +62,13 @@ public final class TestIdentities {
   private static byte[] fakeSignature(
       byte[] key, int keyOffset, byte[] message, int offset, int length) {
     // The checksum is a 64-bit FNV-1a hash.
-    long sum = 0xcbf29ce484222325L;
+    long checksum = 0xcbf29ce484222325L;
     for (int i = offset; i < offset + length; i++) {
-      sum = (sum ^ message[i]) * 0x100000001b3L;
+      checksum = (checksum ^ message[i]) * 0x100000001b3L;
     }
     byte[] signature = new byte[Signature.LENGTH];
     System.arraycopy(key, keyOffset, signature, 0, Pubkey.LENGTH);
-    ByteBuffer.wrap(signature).putLong(Pubkey.LENGTH, sum);
+    ByteBuffer.wrap(signature).putLong(Pubkey.LENGTH, checksum);
     return signature;
   }
 

@@ -42,28 +42,29 @@ import org.vexor.quic.tls.TlsOptions;
 public final class ProxyClient implements AutoCloseable {
   /// The packet engine's sizes. Each packet buffer (frame) holds any QUIC packet on Ethernet, and
   /// there are enough buffers for a burst of a few milliseconds.
-  private static final EngineOptions ENGINE = new EngineOptions(2_048, 4_096, 1_024);
+  private static final EngineOptions ENGINE_OPTIONS = new EngineOptions(2_048, 4_096, 1_024);
 
   private static final long SHUTDOWN_TIMEOUT_MS = 50;
 
-  private final PacketEngine engine = PacketEngines.local(ENGINE);
+  private final PacketEngine engine = PacketEngines.local(ENGINE_OPTIONS);
   private final RateSampler rates = new RateSampler(engine.counters(), System::nanoTime);
-  private final PortLoops packets;
+  private final PortLoops packetLoops;
   private final EventLoopGroup tcp;
   private final MasqueClient client;
 
   private ProxyClient(
-      ClientOptions options, Optional<MarkedSockets> marked, ProxyResolver resolver) {
-    packets = PortLoops.start("masque-packets", 1, () -> engine);
+      ClientOptions options, Optional<MarkedSockets> markedSockets, ProxyResolver resolver) {
+    packetLoops = PortLoops.start("masque-packets", 1, () -> engine);
     tcp =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("masque-tcp", true), NioIoHandler.newFactory());
     DatagramTransport datagrams =
-        marked
-            .map(sockets -> toProxy().withOption(PacketChannelConfig.SO_MARK, sockets.mark()))
-            .orElseGet(this::toProxy);
+        markedSockets
+            .map(
+                sockets -> proxyTransport().withOption(PacketChannelConfig.SO_MARK, sockets.mark()))
+            .orElseGet(this::proxyTransport);
     TcpTransport streams =
-        marked
+        markedSockets
             .map(sockets -> new TcpTransport(sockets.loop(), sockets::newTcpChannel))
             .orElse(TcpTransport.nio(tcp));
     client = MasqueClient.start(options, Optional.of(datagrams), Optional.of(streams), resolver);
@@ -72,9 +73,9 @@ public final class ProxyClient implements AutoCloseable {
   /// Returns the UDP transport for connections to the proxy. It disables IP fragmentation, as path
   /// MTU discovery requires (RFC 9000 §14), and reports ICMP port unreachable errors if the backend
   /// supports that.
-  private DatagramTransport toProxy() {
+  private DatagramTransport proxyTransport() {
     DatagramTransport unfragmented =
-        packets.transport().withOption(PacketChannelConfig.UNFRAGMENTED, true);
+        packetLoops.transport().withOption(PacketChannelConfig.UNFRAGMENTED, true);
     return engine.report().mode().equals(ChannelEngine.MODE)
         ? unfragmented
         : unfragmented.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
@@ -123,12 +124,12 @@ public final class ProxyClient implements AutoCloseable {
 
   /// Returns the UDP transport whose channels run on the `masque-packets` thread.
   public DatagramTransport transport() {
-    return packets.transport();
+    return packetLoops.transport();
   }
 
   /// The packet engine and its thread, which can also poll devices such as TUN.
   public EngineThread packetThread() {
-    return new EngineThread(engine, packets.executor());
+    return new EngineThread(engine, packetLoops.executor());
   }
 
   /// The event loop for TCP connections.
@@ -153,6 +154,6 @@ public final class ProxyClient implements AutoCloseable {
     var _ =
         tcp.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
             .awaitUninterruptibly();
-    packets.close();
+    packetLoops.close();
   }
 }

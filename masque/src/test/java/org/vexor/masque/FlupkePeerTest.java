@@ -69,20 +69,20 @@ import tech.kwik.flupke.server.Http3ApplicationProtocolFactory;
 @EnabledOnOs(OS.LINUX)
 final class FlupkePeerTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-  private static final int LENGTH = 1_200;
+  private static final int PAYLOAD_BYTES = 1_200;
   private static final int TIMEOUT_SECONDS = 20;
 
   /// The bytes before the payload of a capsule: one for the type DATAGRAM (RFC 9297 §3.5), two for
   /// the length, and one for context ID 0 (RFC 9298).
-  private static final int CAPSULE_HEADER = 4;
+  private static final int CAPSULE_HEADER_BYTES = 4;
 
-  private static final int TWO_BYTES = 0x4000;
+  private static final int TWO_BYTE_VARINT_PREFIX = 0x4000;
 
   /// The stream limit of the flupke server. It must be set, because kwik allows no streams by
   /// default.
-  private static final int STREAMS = 10;
+  private static final int MAX_STREAMS = 10;
 
-  private static final int WINDOW = 1 << 16;
+  private static final int BUFFER_BYTES = 1 << 16;
 
   private final LocalAuthority authority =
       LocalAuthority.create(
@@ -97,7 +97,7 @@ final class FlupkePeerTest {
   @Test
   @Timeout(TIMEOUT_SECONDS)
   void flupkeClientUsesOurProxyWithCapsules() throws Exception {
-    UdpTarget target = echo();
+    UdpTarget target = startUdpEcho();
     UriTemplate template = UriTemplate.ofProxy("https://127.0.0.1");
     MasqueProxy proxy =
         lab.register(
@@ -137,29 +137,29 @@ final class FlupkePeerTest {
             "connect-udp",
             "https");
 
-    byte[] sent = capsule(RecordedTunnel.bytes(LENGTH));
+    byte[] sent = capsule(RecordedTunnel.bytes(PAYLOAD_BYTES));
     OutputStream out = stream.getOutputStream();
     out.write(sent);
     out.flush();
-    byte[] back = new byte[sent.length];
-    assertEquals(back.length, stream.getInputStream().readNBytes(back, 0, back.length));
-    assertArrayEquals(sent, back);
+    byte[] received = new byte[sent.length];
+    assertEquals(received.length, stream.getInputStream().readNBytes(received, 0, received.length));
+    assertArrayEquals(sent, received);
     out.close();
   }
 
   private static byte[] capsule(byte[] payload) {
-    ByteBuf bytes = Unpooled.buffer(CAPSULE_HEADER + payload.length);
-    bytes.writeByte(0).writeShort(TWO_BYTES | (1 + payload.length)).writeByte(0);
+    ByteBuf bytes = Unpooled.buffer(CAPSULE_HEADER_BYTES + payload.length);
+    bytes.writeByte(0).writeShort(TWO_BYTE_VARINT_PREFIX | (1 + payload.length)).writeByte(0);
     return ByteBufUtil.getBytes(bytes.writeBytes(payload));
   }
 
-  private UdpTarget echo() throws IOException {
+  private UdpTarget startUdpEcho() throws IOException {
     var socket = lab.register(new DatagramSocket(0, LOOPBACK), DatagramSocket::close);
     Thread _ =
         Thread.ofVirtual()
             .start(
                 () -> {
-                  var packet = new DatagramPacket(new byte[2 * LENGTH], 2 * LENGTH);
+                  var packet = new DatagramPacket(new byte[2 * PAYLOAD_BYTES], 2 * PAYLOAD_BYTES);
                   try {
                     while (true) {
                       socket.receive(packet);
@@ -174,8 +174,8 @@ final class FlupkePeerTest {
 
   @Test
   void ourClientFallsBackToCapsulesWithFlupkeServer() throws Exception {
-    int port = serve();
-    var echoed = new Echoes();
+    int port = startFlupkeServer();
+    var recorder = new PayloadRecorder();
     MasqueClient client =
         lab.register(
             MasqueClient.start(
@@ -187,7 +187,7 @@ final class FlupkePeerTest {
                 Optional.of(lab.transport),
                 Optional.empty()),
             MasqueClient::close);
-    UdpTunnel tunnel = client.open(UdpTarget.of("192.0.2.1:53"), echoed);
+    UdpTunnel tunnel = client.open(UdpTarget.of("192.0.2.1:53"), recorder);
     MasqueLab.await(
         () -> tunnel + " to open: " + tunnel.state() + ", " + client.status(),
         () -> tunnel.state() instanceof TunnelState.Open);
@@ -195,14 +195,14 @@ final class FlupkePeerTest {
     assertEquals(HttpVersion.HTTP_3, open.version());
     assertFalse(open.datagrams());
 
-    assertTrue(tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(LENGTH))));
-    MasqueLab.await("the echo", () -> !echoed.payloads.isEmpty());
-    assertArrayEquals(RecordedTunnel.bytes(LENGTH), echoed.payloads.remove());
+    assertTrue(tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(PAYLOAD_BYTES))));
+    MasqueLab.await("the echo", () -> !recorder.payloads.isEmpty());
+    assertArrayEquals(RecordedTunnel.bytes(PAYLOAD_BYTES), recorder.payloads.remove());
     assertEquals(1, tunnel.counters().capsulesSent());
   }
 
   /// Starts an HTTP/3 server that echoes the bytes of each CONNECT-UDP stream, and so each capsule.
-  private int serve() throws Exception {
+  private int startFlupkeServer() throws Exception {
     var socket = lab.register(new DatagramSocket(0, LOOPBACK), DatagramSocket::close);
     char[] password = {'x'};
     KeyStore keys = KeyStore.getInstance("PKCS12");
@@ -218,11 +218,11 @@ final class FlupkePeerTest {
             .withKeyStore(keys, "own", password, "secp256r1")
             .withConfiguration(
                 ServerConnectionConfig.builder()
-                    .maxOpenPeerInitiatedBidirectionalStreams(STREAMS)
-                    .maxOpenPeerInitiatedUnidirectionalStreams(STREAMS)
-                    .maxConnectionBufferSize(WINDOW)
-                    .maxBidirectionalStreamBufferSize(WINDOW)
-                    .maxUnidirectionalStreamBufferSize(WINDOW)
+                    .maxOpenPeerInitiatedBidirectionalStreams(MAX_STREAMS)
+                    .maxOpenPeerInitiatedUnidirectionalStreams(MAX_STREAMS)
+                    .maxConnectionBufferSize(BUFFER_BYTES)
+                    .maxBidirectionalStreamBufferSize(BUFFER_BYTES)
+                    .maxUnidirectionalStreamBufferSize(BUFFER_BYTES)
                     .build())
             .withLogger(new NullLogger())
             .build();
@@ -230,14 +230,13 @@ final class FlupkePeerTest {
         HttpVersion.HTTP_3.alpn(),
         new Http3ApplicationProtocolFactory(
             // The request handler sets no status, so that the CONNECT-UDP extension responds.
-            (_, _) -> {},
-            Map.of("connect-udp", _ -> FlupkePeerTest::grant)));
+            (_, _) -> {}, Map.of("connect-udp", _ -> FlupkePeerTest::acceptAndEcho)));
     server.start();
     lab.register(server, ServerConnector::close);
     return socket.getLocalPort();
   }
 
-  private static void grant(
+  private static void acceptAndEcho(
       HttpHeaders headers,
       String protocol,
       String authority,
@@ -249,7 +248,7 @@ final class FlupkePeerTest {
         Thread.ofVirtual()
             .start(
                 () -> {
-                  byte[] buffer = new byte[2 * LENGTH];
+                  byte[] buffer = new byte[2 * PAYLOAD_BYTES];
                   try (InputStream in = stream.getInputStream();
                       OutputStream out = stream.getOutputStream()) {
                     for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
@@ -262,7 +261,7 @@ final class FlupkePeerTest {
                 });
   }
 
-  private static final class Echoes implements TunnelListener {
+  private static final class PayloadRecorder implements TunnelListener {
     private final Queue<byte[]> payloads = new ConcurrentLinkedQueue<>();
 
     @Override

@@ -6,13 +6,13 @@ import java.util.concurrent.TimeUnit;
 /// takes. Thread-safe.
 final class LinkShaper {
   private long bitsPerSecond;
-  private long freeNs = System.nanoTime();
+  private long busyUntilNs = System.nanoTime();
 
   /// Sets the bandwidth.
   ///
-  /// @param bits the bandwidth in bits per second, or 0 for unlimited
-  synchronized void rate(long bits) {
-    bitsPerSecond = bits;
+  /// @param newBitsPerSecond the bandwidth in bits per second, or 0 for unlimited
+  synchronized void setBandwidth(long newBitsPerSecond) {
+    bitsPerSecond = newBitsPerSecond;
   }
 
   /// Accounts for the transmission of `bytes` bytes, after all earlier ones.
@@ -23,8 +23,8 @@ final class LinkShaper {
     if (bitsPerSecond == 0) {
       return 0;
     }
-    long startNs = Math.max(nowNs, freeNs);
-    freeNs = startNs + TimeUnit.SECONDS.toNanos(Byte.SIZE * (long) bytes) / bitsPerSecond;
-    return freeNs - nowNs;
+    long startNs = Math.max(nowNs, busyUntilNs);
+    busyUntilNs = startNs + TimeUnit.SECONDS.toNanos(Byte.SIZE * (long) bytes) / bitsPerSecond;
+    return busyUntilNs - nowNs;
   }
 }

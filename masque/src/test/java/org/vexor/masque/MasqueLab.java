@@ -37,7 +37,7 @@ public final class MasqueLab implements AutoCloseable {
 
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
-  private final List<Runnable> open = Collections.synchronizedList(new ArrayList<>());
+  private final List<Runnable> closeActions = Collections.synchronizedList(new ArrayList<>());
 
   public final DatagramTransport transport =
       DatagramTransport.of("nio", loops, NioDatagramChannel::new);
@@ -81,7 +81,7 @@ public final class MasqueLab implements AutoCloseable {
 
   /// Registers a resource to be closed with the lab.
   public <T> T register(T resource, Consumer<T> close) {
-    open.add(() -> close.accept(resource));
+    closeActions.add(() -> close.accept(resource));
     return resource;
   }
 
@@ -90,15 +90,15 @@ public final class MasqueLab implements AutoCloseable {
   }
 
   /// Spins until `condition` holds, and fails with `description` after the timeout.
-  public static void await(String what, BooleanSupplier condition) {
-    await(() -> what, condition);
+  public static void await(String description, BooleanSupplier condition) {
+    await(() -> description, condition);
   }
 
-  public static void await(Supplier<String> what, BooleanSupplier condition) {
+  public static void await(Supplier<String> description, BooleanSupplier condition) {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("timed out waiting for " + what.get());
+        throw new AssertionError("timed out waiting for " + description.get());
       }
       Thread.onSpinWait();
     }
@@ -106,7 +106,7 @@ public final class MasqueLab implements AutoCloseable {
 
   @Override
   public void close() {
-    open.reversed().forEach(Runnable::run);
+    closeActions.reversed().forEach(Runnable::run);
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 }

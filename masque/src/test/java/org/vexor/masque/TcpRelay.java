@@ -28,8 +28,8 @@ public final class TcpRelay implements AutoCloseable {
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final Channel server;
 
-  private final LinkShaper up = new LinkShaper();
-  private final LinkShaper down = new LinkShaper();
+  private final LinkShaper toServer = new LinkShaper();
+  private final LinkShaper toClient = new LinkShaper();
 
   private TcpRelay(EventLoopGroup loops, int port, int serverPort, Duration delay) {
     server = listen(loops, port, serverPort, delay);
@@ -45,8 +45,8 @@ public final class TcpRelay implements AutoCloseable {
 
   /// Limits the bandwidth of each direction, shared by all connections.
   public TcpRelay limitBandwidth(long bitsPerSecond) {
-    up.rate(bitsPerSecond);
-    down.rate(bitsPerSecond);
+    toServer.setBandwidth(bitsPerSecond);
+    toClient.setBandwidth(bitsPerSecond);
     return this;
   }
 
@@ -56,8 +56,8 @@ public final class TcpRelay implements AutoCloseable {
 
   /// Pauses the relay if `paused` is true, and resumes it otherwise. Data is delayed rather than
   /// lost, as it is by TCP retransmission during an outage.
-  public void cut(boolean now) {
-    connections.forEach(each -> each.config().setAutoRead(!now));
+  public void setPaused(boolean paused) {
+    connections.forEach(each -> each.config().setAutoRead(!paused));
   }
 
   @Override
@@ -66,7 +66,7 @@ public final class TcpRelay implements AutoCloseable {
   }
 
   private Channel listen(EventLoopGroup loops, int port, int serverPort, Duration delay) {
-    var pairs =
+    var initializer =
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel client) {
@@ -75,7 +75,7 @@ public final class TcpRelay implements AutoCloseable {
                 .group(client.eventLoop())
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .handler(new DelayingHandler(client, delay, down))
+                .handler(new DelayingHandler(client, delay, toClient))
                 .connect(new InetSocketAddress(MasqueLab.anyPort().getAddress(), serverPort))
                 .addListener(
                     (ChannelFuture connected) -> {
@@ -83,7 +83,7 @@ public final class TcpRelay implements AutoCloseable {
                         connections.add(connected.channel());
                         client
                             .pipeline()
-                            .addLast(new DelayingHandler(connected.channel(), delay, up));
+                            .addLast(new DelayingHandler(connected.channel(), delay, toServer));
                         client.config().setAutoRead(true);
                       } else {
                         var _ = client.close();
@@ -96,23 +96,23 @@ public final class TcpRelay implements AutoCloseable {
         .channel(NioServerSocketChannel.class)
         .childOption(ChannelOption.AUTO_READ, false)
         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-        .childHandler(pairs)
+        .childHandler(initializer)
         .bind(new InetSocketAddress(MasqueLab.anyPort().getAddress(), port))
         .syncUninterruptibly()
         .channel();
   }
 
   private static final class DelayingHandler extends ChannelInboundHandlerAdapter {
-    private final Channel other;
+    private final Channel destination;
     private final long delayNs;
-    private final LinkShaper line;
+    private final LinkShaper shaper;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private long lastNs;
-    private boolean ended;
+    private long lastDeliveryNs;
+    private boolean inputShutdown;
 
-    private DelayingHandler(Channel other, Duration delay, LinkShaper line) {
-      this.line = line;
-      this.other = other;
+    private DelayingHandler(Channel destination, Duration delay, LinkShaper shaper) {
+      this.shaper = shaper;
+      this.destination = destination;
       this.delayNs = delay.toNanos();
     }
 
@@ -120,15 +120,18 @@ public final class TcpRelay implements AutoCloseable {
     /// oldest queued task rather than its own, which preserves the order.
     private void schedule(Runnable task) {
       tasks.add(task);
-      long inNs = Math.max(delayNs, lastNs - System.nanoTime());
-      var _ = other.eventLoop().schedule(() -> tasks.remove().run(), inNs, TimeUnit.NANOSECONDS);
+      long dueInNs = Math.max(delayNs, lastDeliveryNs - System.nanoTime());
+      var _ =
+          destination
+              .eventLoop()
+              .schedule(() -> tasks.remove().run(), dueInNs, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-      long waitNs = line.transmit(((ByteBuf) message).readableBytes());
+      long waitNs = shaper.transmit(((ByteBuf) message).readableBytes());
       if (waitNs > 0) {
-        lastNs = System.nanoTime() + waitNs + delayNs;
+        lastDeliveryNs = System.nanoTime() + waitNs + delayNs;
         // Stop reading until the data has been transmitted, so that TCP flow control slows the
         // sender.
         context.channel().config().setAutoRead(false);
@@ -142,17 +145,17 @@ public final class TcpRelay implements AutoCloseable {
       }
       schedule(
           () -> {
-            var _ = other.writeAndFlush((ByteBuf) message);
+            var _ = destination.writeAndFlush((ByteBuf) message);
           });
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
-        ended = true;
+        inputShutdown = true;
         schedule(
             () -> {
-              var _ = ((DuplexChannel) other).shutdownOutput();
+              var _ = ((DuplexChannel) destination).shutdownOutput();
             });
       }
     }
@@ -161,10 +164,10 @@ public final class TcpRelay implements AutoCloseable {
     public void channelInactive(ChannelHandlerContext context) {
       schedule(
           () -> {
-            if (!ended) {
-              boolean _ = other.config().setOption(ChannelOption.SO_LINGER, 0);
+            if (!inputShutdown) {
+              boolean _ = destination.config().setOption(ChannelOption.SO_LINGER, 0);
             }
-            var _ = other.close();
+            var _ = destination.close();
           });
     }
 

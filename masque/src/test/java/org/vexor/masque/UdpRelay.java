@@ -23,7 +23,7 @@ public final class UdpRelay implements AutoCloseable {
   private static final long MAX_QUEUE_DELAY_NS = 200_000_000;
 
   private final Selector selector;
-  private final DatagramChannel front;
+  private final DatagramChannel listener;
   private final SocketAddress server;
 
   /// For each client address, the channel that forwards its datagrams to the server.
@@ -31,24 +31,24 @@ public final class UdpRelay implements AutoCloseable {
 
   private final Queue<Delayed> inFlight =
       new PriorityQueue<>(Comparator.comparingLong(Delayed::dueNs));
-  private final LinkShaper up = new LinkShaper();
-  private final LinkShaper down = new LinkShaper();
+  private final LinkShaper toServer = new LinkShaper();
+  private final LinkShaper toClient = new LinkShaper();
   private final Random random = new Random(7);
   private final Thread thread;
-  private volatile boolean cut;
+  private volatile boolean outage;
   private volatile boolean rebindPending;
   private volatile int maxBytes = MAX_DATAGRAM_BYTES;
   private volatile long delayNs;
   private volatile double loss;
 
-  private record Delayed(DatagramChannel by, SocketAddress to, ByteBuffer bytes, long dueNs) {}
+  private record Delayed(DatagramChannel via, SocketAddress to, ByteBuffer bytes, long dueNs) {}
 
   private UdpRelay(int port, int serverPort) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     selector = Selector.open();
-    front = DatagramChannel.open();
-    front.bind(new InetSocketAddress(loopback, port)).configureBlocking(false);
-    front.register(selector, SelectionKey.OP_READ);
+    listener = DatagramChannel.open();
+    listener.bind(new InetSocketAddress(loopback, port)).configureBlocking(false);
+    listener.register(selector, SelectionKey.OP_READ);
     server = new InetSocketAddress(loopback, serverPort);
     thread = Thread.ofPlatform().daemon().unstarted(this::run);
   }
@@ -61,8 +61,8 @@ public final class UdpRelay implements AutoCloseable {
   }
 
   /// Simulates an outage: while `dropAll` is true, all datagrams are silently dropped.
-  public void cut(boolean now) {
-    cut = now;
+  public void outage(boolean dropAll) {
+    outage = dropAll;
   }
 
   /// Emulates NAT rebinding: clients get new source ports, and the old ones are closed.
@@ -85,19 +85,19 @@ public final class UdpRelay implements AutoCloseable {
   /// Limits the bandwidth of each direction. Datagrams that would queue for more than 200 ms are
   /// dropped.
   public UdpRelay limitBandwidth(long bitsPerSecond) {
-    up.rate(bitsPerSecond);
-    down.rate(bitsPerSecond);
+    toServer.setBandwidth(bitsPerSecond);
+    toClient.setBandwidth(bitsPerSecond);
     return this;
   }
 
   public int port() throws IOException {
-    return ((InetSocketAddress) front.getLocalAddress()).getPort();
+    return ((InetSocketAddress) listener.getLocalAddress()).getPort();
   }
 
   private void run() {
     ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_DATAGRAM_BYTES);
     try {
-      while (front.isOpen()) {
+      while (listener.isOpen()) {
         Delayed next = inFlight.peek();
         if (next == null) {
           selector.select();
@@ -115,7 +115,7 @@ public final class UdpRelay implements AutoCloseable {
         deliver();
       }
     } catch (IOException | ClosedSelectorException e) {
-      if (front.isOpen()) {
+      if (listener.isOpen()) {
         throw new AssertionError("the relay failed", e);
       }
     }
@@ -130,17 +130,17 @@ public final class UdpRelay implements AutoCloseable {
         source != null;
         source = from.receive(buffer.clear())) {
       buffer.flip();
-      if (cut || buffer.remaining() > maxBytes || random.nextDouble() < loss) {
+      if (outage || buffer.remaining() > maxBytes || random.nextDouble() < loss) {
         continue;
       }
-      long waitNs = (client == null ? up : down).transmit(buffer.remaining());
+      long waitNs = (client == null ? toServer : toClient).transmit(buffer.remaining());
       if (waitNs > MAX_QUEUE_DELAY_NS) {
         continue;
       }
       ByteBuffer bytes = ByteBuffer.allocate(buffer.remaining()).put(buffer).flip();
       inFlight.add(
           new Delayed(
-              client == null ? upstream(source) : front,
+              client == null ? upstream(source) : listener,
               client == null ? server : client,
               bytes,
               System.nanoTime() + waitNs + delayNs));
@@ -152,7 +152,7 @@ public final class UdpRelay implements AutoCloseable {
     for (Delayed next = inFlight.peek();
         next != null && next.dueNs - nowNs <= 0;
         next = inFlight.peek()) {
-      int _ = next.by.send(next.bytes, next.to);
+      int _ = next.via.send(next.bytes, next.to);
       inFlight.remove();
     }
   }
@@ -164,23 +164,23 @@ public final class UdpRelay implements AutoCloseable {
         each.close();
       }
       upstreams.clear();
-      inFlight.removeIf(delayed -> !delayed.by.isOpen());
+      inFlight.removeIf(delayed -> !delayed.via.isOpen());
     }
-    DatagramChannel known = upstreams.get(client);
-    if (known == null) {
-      known = DatagramChannel.open();
-      known.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      known.configureBlocking(false);
-      known.register(selector, SelectionKey.OP_READ, client);
-      upstreams.put(client, known);
+    DatagramChannel channel = upstreams.get(client);
+    if (channel == null) {
+      channel = DatagramChannel.open();
+      channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      channel.configureBlocking(false);
+      channel.register(selector, SelectionKey.OP_READ, client);
+      upstreams.put(client, channel);
     }
-    return known;
+    return channel;
   }
 
   @Override
   public void close() {
     try {
-      front.close();
+      listener.close();
       selector.close();
       thread.join();
       for (DatagramChannel each : upstreams.values()) {

@@ -31,16 +31,16 @@ final class DatagramReader implements DatagramHandler {
 
   /// The last result of [#recipient], cached with the two halves of its 128-bit IP address so that
   /// consecutive datagrams to the same address allocate nothing.
-  private InetSocketAddress target = local;
+  private InetSocketAddress lastRecipient = local;
 
-  private long targetHigh;
-  private long targetLow;
+  private long lastRecipientHigh;
+  private long lastRecipientLow;
   private boolean alwaysReportBoundAddress;
   private Optional<Endpoint> peer = Optional.empty();
   private boolean inReadLoop;
   private boolean readPending;
   private boolean drainScheduled;
-  private boolean peerRefused;
+  private boolean portUnreachablePending;
   private volatile long droppedFromOthers;
   private volatile long droppedUnread;
 
@@ -55,8 +55,8 @@ final class DatagramReader implements DatagramHandler {
   void local(InetSocketAddress address, boolean always) {
     local = address;
     alwaysReportBoundAddress = always;
-    targetHigh = 0;
-    targetLow = 0;
+    lastRecipientHigh = 0;
+    lastRecipientLow = 0;
   }
 
   /// Restricts delivery to datagrams from `connectedPeer`. An empty value lifts the restriction.
@@ -85,7 +85,7 @@ final class DatagramReader implements DatagramHandler {
     if (!queued.isEmpty()) {
       drain();
     }
-    if (queued.isEmpty() && reading()) {
+    if (queued.isEmpty() && isReading()) {
       deliver(message(datagram));
     } else if (queued.size() < MAX_QUEUED) {
       queued.add(message(datagram));
@@ -99,10 +99,10 @@ final class DatagramReader implements DatagramHandler {
   /// write.
   @Override
   public void onPeerRefused(PacketPort port) {
-    if (reading()) {
+    if (isReading()) {
       channel.pipeline().fireExceptionCaught(portUnreachable());
     } else {
-      peerRefused = true;
+      portUnreachablePending = true;
     }
   }
 
@@ -115,10 +115,10 @@ final class DatagramReader implements DatagramHandler {
   /// Returns and clears the port unreachable error that has not been reported yet, if any. The
   /// caller fails the next write with it.
   Optional<PortUnreachableException> takePendingError() {
-    if (!peerRefused) {
+    if (!portUnreachablePending) {
       return Optional.empty();
     }
-    peerRefused = false;
+    portUnreachablePending = false;
     return Optional.of(portUnreachable());
   }
 
@@ -141,7 +141,7 @@ final class DatagramReader implements DatagramHandler {
         loop.peers().address(datagram.sourceHigh(), datagram.sourceLow(), datagram.sourcePort());
     long frame = datagram.retain();
     if (frame != Datagram.NOT_RETAINED) {
-      return loop.frames().borrow(datagram, frame, recipient(datagram), sender);
+      return loop.framePool().borrow(datagram, frame, recipient(datagram), sender);
     }
     ByteBuf copy = channel.alloc().directBuffer(datagram.length());
     copy.writeBytes(
@@ -158,12 +158,12 @@ final class DatagramReader implements DatagramHandler {
     if (alwaysReportBoundAddress || (high | low) == 0) {
       return local;
     }
-    if (low != targetLow || high != targetHigh) {
-      targetHigh = high;
-      targetLow = low;
-      target = new Endpoint(high, low, local.getPort()).toSocketAddress();
+    if (low != lastRecipientLow || high != lastRecipientHigh) {
+      lastRecipientHigh = high;
+      lastRecipientLow = low;
+      lastRecipient = new Endpoint(high, low, local.getPort()).toSocketAddress();
     }
-    return target;
+    return lastRecipient;
   }
 
   /// Handles `Channel.read()`: requests one read, and schedules the delivery of queued datagrams.
@@ -182,38 +182,38 @@ final class DatagramReader implements DatagramHandler {
 
   private void drain() {
     drainScheduled = false;
-    while (!queued.isEmpty() && reading()) {
+    while (!queued.isEmpty() && isReading()) {
       deliver(queued.remove());
     }
     completeRead();
   }
 
-  private boolean reading() {
+  private boolean isReading() {
     return inReadLoop || readPending || channel.config().isAutoRead();
   }
 
   private void deliver(DatagramPacket message) {
-    ExtendedHandle handle = handle();
+    ExtendedHandle allocatorHandle = allocatorHandle();
     if (!inReadLoop) {
       inReadLoop = true;
-      handle.reset(channel.config());
+      allocatorHandle.reset(channel.config());
       channel.registration().requestReadComplete();
     }
     readPending = false;
     int length = message.content().readableBytes();
-    handle.incMessagesRead(1);
-    handle.attemptedBytesRead(length);
-    handle.lastBytesRead(length);
+    allocatorHandle.incMessagesRead(1);
+    allocatorHandle.attemptedBytesRead(length);
+    allocatorHandle.lastBytesRead(length);
     channel.pipeline().fireChannelRead(message);
     // The handle ends a read loop at its message limit or, with auto-read off, after one message.
-    if (inReadLoop && !handle.continueReading(UncheckedBooleanSupplier.TRUE_SUPPLIER)) {
+    if (inReadLoop && !allocatorHandle.continueReading(UncheckedBooleanSupplier.TRUE_SUPPLIER)) {
       completeRead();
     }
   }
 
   /// Returns the allocator handle, which limits the messages per read loop. The cast is safe
   /// because all of Netty's allocators create an `ExtendedHandle`.
-  private ExtendedHandle handle() {
+  private ExtendedHandle allocatorHandle() {
     return (ExtendedHandle) channel.unsafe().recvBufAllocHandle();
   }
 
@@ -221,7 +221,7 @@ final class DatagramReader implements DatagramHandler {
   void completeRead() {
     if (inReadLoop) {
       inReadLoop = false;
-      handle().readComplete();
+      allocatorHandle().readComplete();
       channel.pipeline().fireChannelReadComplete();
     }
   }

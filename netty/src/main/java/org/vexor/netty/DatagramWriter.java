@@ -28,7 +28,7 @@ final class DatagramWriter {
   }
 
   /// The source address that leaves the choice to the port.
-  private static final Endpoint ANY = new Endpoint(0, 0, 0);
+  private static final Endpoint ANY_SOURCE = new Endpoint(0, 0, 0);
 
   private final PacketDatagramChannel channel;
   private Optional<Endpoint> peer = Optional.empty();
@@ -54,7 +54,7 @@ final class DatagramWriter {
   /// @param pendingError if present, the first message fails with this error instead of being sent
   Outcome write(ChannelOutboundBuffer in, int limit, Optional<? extends IOException> pendingError) {
     Optional<? extends IOException> error = pendingError;
-    for (int taken = 0; taken < limit; taken++) {
+    for (int count = 0; count < limit; count++) {
       Object message = in.current();
       if (message == null) {
         return Outcome.DONE;
@@ -94,14 +94,14 @@ final class DatagramWriter {
     }
     // Netty replaces a cancelled write with an empty buffer, which must not be sent.
     return message instanceof EmptyByteBuf
-        || commit((ByteBuf) message, Integer.MAX_VALUE, peer(), ANY);
+        || commit((ByteBuf) message, Integer.MAX_VALUE, peer(), ANY_SOURCE);
   }
 
-  /// Returns the source address that a message requests through its sender, or [#ANY] if it
+  /// Returns the source address that a message requests through its sender, or [#ANY_SOURCE] if it
   /// requests none. The port uses a requested address only if it belongs to this host.
   private Endpoint source(@Nullable InetSocketAddress sender) {
     return sender == null || sender.isUnresolved() || sender.getAddress().isAnyLocalAddress()
-        ? ANY
+        ? ANY_SOURCE
         : channel.loop().peers().endpoint(sender);
   }
 
@@ -131,7 +131,7 @@ final class DatagramWriter {
       if (offset == PacketPort.FULL) {
         return false;
       }
-      check(offset, bytes, port);
+      checkReservation(offset, bytes, port);
       copy(content, content.readerIndex() + writtenBytes, port, offset, bytes);
       port.commit(bytes, to.high(), to.low(), to.port(), source.high(), source.low());
       writtenBytes += bytes;
@@ -145,7 +145,7 @@ final class DatagramWriter {
     return offset == PacketPort.FULL && port.flush() > 0 ? port.reserve(bytes) : offset;
   }
 
-  private static void check(long offset, int bytes, PacketPort port) throws IOException {
+  private static void checkReservation(long offset, int bytes, PacketPort port) throws IOException {
     if (offset == PacketPort.TOO_LARGE) {
       throw new IOException(
           "a datagram of "

@@ -10,11 +10,11 @@ import org.vexor.packet.Datagram;
 /// A `ByteBuf` over a frame, which is one of a packet engine's receive buffers. The last release
 /// returns the frame to the engine. The capacity is the datagram's length and cannot grow.
 final class FrameByteBuf extends SegmentByteBuf {
-  private static final ResourceLeakDetector<ByteBuf> LEAKS =
+  private static final ResourceLeakDetector<ByteBuf> LEAK_DETECTOR =
       ResourceLeakDetectorFactory.instance().newResourceLeakDetector(ByteBuf.class);
 
   private @Nullable FramePacket packet;
-  private @Nullable ResourceLeakTracker<ByteBuf> leak;
+  private @Nullable ResourceLeakTracker<ByteBuf> leakTracker;
   private long frame;
 
   /// Creates a buffer that wraps nothing and has a reference count of 0 until [#init] is called.
@@ -25,35 +25,35 @@ final class FrameByteBuf extends SegmentByteBuf {
   /// Reinitializes this buffer as the content of `message`, with one reference and the whole
   /// datagram readable.
   ///
-  /// @param retained the frame handle that [Datagram#retain] returned
-  void init(FramePacket message, Datagram datagram, long retained) {
+  /// @param retainedFrame the frame handle that [Datagram#retain] returned
+  void init(FramePacket message, Datagram datagram, long retainedFrame) {
     packet = message;
-    frame = retained;
+    frame = retainedFrame;
     wrap(datagram.segment(), datagram.offset(), datagram.length());
-    leak = LEAKS.track(this);
+    leakTracker = LEAK_DETECTOR.track(this);
   }
 
   @Override
   public ByteBuf touch() {
-    if (leak != null) {
-      leak.record();
+    if (leakTracker != null) {
+      leakTracker.record();
     }
     return this;
   }
 
   @Override
   public ByteBuf touch(Object hint) {
-    if (leak != null) {
-      leak.record(hint);
+    if (leakTracker != null) {
+      leakTracker.record(hint);
     }
     return this;
   }
 
   @Override
   protected void deallocate() {
-    if (leak != null) {
-      boolean _ = leak.close(this);
-      leak = null;
+    if (leakTracker != null) {
+      boolean _ = leakTracker.close(this);
+      leakTracker = null;
     }
     FramePacket message = packet;
     packet = null;

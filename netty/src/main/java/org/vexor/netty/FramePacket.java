@@ -76,9 +76,9 @@ final class FramePacket extends DatagramPacket {
 
   /// Unlinks and returns the next packet in the pool's stack of returned packets.
   @Nullable FramePacket takeNext() {
-    FramePacket taken = next;
+    FramePacket successor = next;
     next = null;
-    return taken;
+    return successor;
   }
 
   @Override

@@ -12,8 +12,8 @@ import java.net.SocketException;
 import org.jspecify.annotations.Nullable;
 
 /// A base class that implements the many `joinGroup` and `leaveGroup` overloads of Netty's
-/// `DatagramChannel` in terms of one method, [#membership]. Source-specific multicast and `block`
-/// are not supported. It also narrows the channel's addresses to `InetSocketAddress`.
+/// `DatagramChannel` in terms of one method, [#setMembership]. Source-specific multicast and
+/// `block` are not supported. It also narrows the channel's addresses to `InetSocketAddress`.
 abstract class MulticastChannel extends AbstractChannel implements DatagramChannel {
   private static final String SOURCE_SPECIFIC_UNSUPPORTED =
       "source-specific multicast is not supported; filter by sender in a handler";
@@ -25,7 +25,7 @@ abstract class MulticastChannel extends AbstractChannel implements DatagramChann
   /// Joins or leaves a multicast group on a network interface. Called on the event loop.
   ///
   /// @throws IOException if the channel is not bound or the operation fails
-  abstract void membership(InetAddress group, NetworkInterface networkInterface, boolean join)
+  abstract void setMembership(InetAddress group, NetworkInterface networkInterface, boolean join)
       throws IOException;
 
   /// Returns the interface to use when the caller specifies none.
@@ -64,7 +64,8 @@ abstract class MulticastChannel extends AbstractChannel implements DatagramChann
       boolean join,
       ChannelPromise promise) {
     try {
-      membership(group, networkInterface == null ? multicastInterface() : networkInterface, join);
+      setMembership(
+          group, networkInterface == null ? multicastInterface() : networkInterface, join);
       promise.setSuccess();
     } catch (IOException | RuntimeException e) {
       promise.setFailure(e);

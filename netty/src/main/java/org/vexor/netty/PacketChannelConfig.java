@@ -50,10 +50,10 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   /// Supplies the default buffer sizes. Its address is not used.
   private static final PortOptions DEFAULTS = PortOptions.bind(Endpoint.loopback(0));
 
-  private record Option(Supplier<@Nullable Object> get, Consumer<Object> set) {}
+  private record OptionAccessor(Supplier<@Nullable Object> get, Consumer<Object> set) {}
 
-  private final PacketDatagramChannel socket;
-  private final Map<ChannelOption<?>, Option> options = new HashMap<>();
+  private final PacketDatagramChannel packetChannel;
+  private final Map<ChannelOption<?>, OptionAccessor> options = new HashMap<>();
   private final Map<PortSetting, Integer> settings = new EnumMap<>(PortSetting.class);
   private volatile int receiveBufferBytes = DEFAULTS.receiveBufferBytes();
   private volatile int sendBufferBytes = DEFAULTS.sendBufferBytes();
@@ -66,7 +66,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   @SuppressWarnings({"deprecation", "this-escape"})
   PacketChannelConfig(PacketDatagramChannel channel) {
     super(channel, new FixedRecvByteBufAllocator(2048));
-    socket = channel;
+    packetChannel = channel;
     option(ChannelOption.SO_BROADCAST, this::isBroadcast, this::setBroadcast);
     option(ChannelOption.SO_RCVBUF, this::getReceiveBufferSize, this::setReceiveBufferSize);
     option(ChannelOption.SO_SNDBUF, this::getSendBufferSize, this::setSendBufferSize);
@@ -95,12 +95,13 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   @SuppressWarnings("unchecked") // A ChannelOption<T> only carries values of type T.
   private <T> void option(
       ChannelOption<T> option, Supplier<? extends @Nullable T> get, Consumer<T> set) {
-    options.put(option, new Option(get::get, value -> set.accept((T) value)));
+    options.put(option, new OptionAccessor(get::get, value -> set.accept((T) value)));
   }
 
   /// Returns the options with which to open a port that is bound to `localEndpoint`.
-  PortOptions portOptions(Endpoint at) {
-    return new PortOptions(at, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress);
+  PortOptions portOptions(Endpoint localEndpoint) {
+    return new PortOptions(
+        localEndpoint, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress);
   }
 
   /// Applies the stored settings to a newly opened port.
@@ -121,7 +122,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
 
   /// Applies a setting to the port if the channel is bound, and stores it for [#apply].
   private synchronized void set(PortSetting setting, int value) {
-    socket
+    packetChannel
         .port()
         .ifPresent(
             port -> {
@@ -141,7 +142,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   }
 
   private void checkUnbound(String option) {
-    if (socket.port().isPresent()) {
+    if (packetChannel.port().isPresent()) {
       throw new ChannelException(option + " must be set before the channel is bound");
     }
   }
@@ -163,18 +164,18 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   @Override
   @SuppressWarnings({"unchecked", "NullAway"}) // Netty expects null for an unset option.
   public <T> T getOption(ChannelOption<T> option) {
-    Option known = options.get(option);
-    return known == null ? super.getOption(option) : (T) known.get().get();
+    OptionAccessor accessor = options.get(option);
+    return accessor == null ? super.getOption(option) : (T) accessor.get().get();
   }
 
   @Override
   public <T> boolean setOption(ChannelOption<T> option, T value) {
-    Option known = options.get(option);
-    if (known == null) {
+    OptionAccessor accessor = options.get(option);
+    if (accessor == null) {
       return super.setOption(option, value);
     }
     validate(option, value);
-    known.set().accept(value);
+    accessor.set().accept(value);
     return true;
   }
 
@@ -285,18 +286,20 @@ public final class PacketChannelConfig extends DefaultChannelConfig
 
   @Override
   public @Nullable InetAddress getInterface() {
-    NetworkInterface chosen = networkInterface;
-    return chosen == null ? null : chosen.inetAddresses().findFirst().orElse(null);
+    NetworkInterface multicastInterface = networkInterface;
+    return multicastInterface == null
+        ? null
+        : multicastInterface.inetAddresses().findFirst().orElse(null);
   }
 
   @Override
   public PacketChannelConfig setInterface(InetAddress address) {
     try {
-      NetworkInterface named = NetworkInterface.getByInetAddress(address);
-      if (named == null) {
+      NetworkInterface owner = NetworkInterface.getByInetAddress(address);
+      if (owner == null) {
         throw new ChannelException("no interface of this host has the address " + address);
       }
-      return setNetworkInterface(named);
+      return setNetworkInterface(owner);
     } catch (SocketException e) {
       throw new ChannelException(e);
     }
@@ -308,15 +311,15 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   }
 
   @Override
-  public PacketChannelConfig setNetworkInterface(NetworkInterface chosen) {
-    set(PortSetting.MULTICAST_INTERFACE, chosen.getIndex());
-    networkInterface = chosen;
+  public PacketChannelConfig setNetworkInterface(NetworkInterface multicastInterface) {
+    set(PortSetting.MULTICAST_INTERFACE, multicastInterface.getIndex());
+    networkInterface = multicastInterface;
     return this;
   }
 
   @Override
   protected void autoReadCleared() {
-    socket.stopReading();
+    packetChannel.stopReading();
   }
 
   @Override

@@ -111,8 +111,8 @@ public final class PacketDatagramChannel extends MulticastChannel {
     return port.orElseThrow();
   }
 
-  private void open(Endpoint at) throws IOException {
-    PortOptions options = config.portOptions(at);
+  private void open(Endpoint endpoint) throws IOException {
+    PortOptions options = config.portOptions(endpoint);
     try {
       PacketPort opened = loop().engine().open(options, reader);
       port = Optional.of(opened);
@@ -318,13 +318,13 @@ public final class PacketDatagramChannel extends MulticastChannel {
   }
 
   @Override
-  void membership(InetAddress group, NetworkInterface on, boolean join) throws IOException {
-    PacketPort member = port.orElseThrow(ClosedChannelException::new);
+  void setMembership(InetAddress group, NetworkInterface on, boolean join) throws IOException {
+    PacketPort boundPort = port.orElseThrow(ClosedChannelException::new);
     Endpoint endpoint = Endpoint.of(group, 0);
     try {
-      boolean done =
-          join ? member.join(endpoint, on.getIndex()) : member.leave(endpoint, on.getIndex());
-      if (!done) {
+      boolean supported =
+          join ? boundPort.join(endpoint, on.getIndex()) : boundPort.leave(endpoint, on.getIndex());
+      if (!supported) {
         throw new UnsupportedOperationException(
             "multicast is not supported on "
                 + loop().engine().report().backend().label()
@@ -337,15 +337,15 @@ public final class PacketDatagramChannel extends MulticastChannel {
 
   @Override
   NetworkInterface multicastInterface() throws SocketException {
-    NetworkInterface chosen = config.getNetworkInterface();
+    NetworkInterface selected = config.getNetworkInterface();
     InetAddress address = local.map(InetSocketAddress::getAddress).orElse(null);
-    if (chosen == null && address != null) {
-      chosen = NetworkInterface.getByInetAddress(address);
+    if (selected == null && address != null) {
+      selected = NetworkInterface.getByInetAddress(address);
     }
-    if (chosen == null) {
+    if (selected == null) {
       throw new SocketException("no multicast interface: pass one, or set IP_MULTICAST_IF");
     }
-    return chosen;
+    return selected;
   }
 
   @Override

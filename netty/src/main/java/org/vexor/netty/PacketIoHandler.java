@@ -40,7 +40,7 @@ public final class PacketIoHandler implements IoHandler {
   private final PacketLoop loop;
   private final ThreadAwareExecutor executor;
   private final IdleMode idleMode;
-  private boolean moderating;
+  private boolean sleepBeforeNextRun;
 
   private PacketIoHandler(PacketEngine engine, ThreadAwareExecutor executor, IdleMode idleMode) {
     this.loop = new PacketLoop(engine, executor);
@@ -74,7 +74,7 @@ public final class PacketIoHandler implements IoHandler {
   @Override
   public int run(IoHandlerContext context) {
     try {
-      if (moderating && context.canBlock()) {
+      if (sleepBeforeNextRun && context.canBlock()) {
         LockSupport.parkNanos(MODERATION_SLEEP_NS);
       }
       int handled = runOnce(context);
@@ -82,7 +82,7 @@ public final class PacketIoHandler implements IoHandler {
         idle(context);
         handled = runOnce(context);
       }
-      moderating =
+      sleepBeforeNextRun =
           idleMode == IdleMode.MODERATE
               && handled >= MODERATION_MIN_WORK
               && handled < MODERATION_MAX_WORK;

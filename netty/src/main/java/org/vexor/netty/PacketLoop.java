@@ -9,7 +9,7 @@ import org.vexor.packet.PacketEngine;
 /// cache and pending events. Confined to the event loop.
 final class PacketLoop {
   private final PacketEngine engine;
-  private final FramePool frames;
+  private final FramePool framePool;
   private final PeerTable peers = new PeerTable();
   private final List<PacketRegistration> registrations = new ArrayList<>();
   private final List<PacketRegistration> pendingReadCompletes = new ArrayList<>();
@@ -21,15 +21,15 @@ final class PacketLoop {
 
   PacketLoop(PacketEngine engine, ThreadAwareExecutor executor) {
     this.engine = engine;
-    this.frames = new FramePool(engine, executor);
+    this.framePool = new FramePool(engine, executor);
   }
 
   PacketEngine engine() {
     return engine;
   }
 
-  FramePool frames() {
-    return frames;
+  FramePool framePool() {
+    return framePool;
   }
 
   PeerTable peers() {
@@ -43,7 +43,7 @@ final class PacketLoop {
     return registration;
   }
 
-  void cancelled(PacketRegistration registration) {
+  void unregister(PacketRegistration registration) {
     registrations.remove(registration);
   }
 

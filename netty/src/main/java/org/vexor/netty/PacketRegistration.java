@@ -88,7 +88,7 @@ final class PacketRegistration implements IoRegistration {
       return false;
     }
     valid = false;
-    loop.cancelled(this);
+    loop.unregister(this);
     handle.unregistered();
     return true;
   }

@@ -13,7 +13,7 @@ public final class PacketTransport {
 
   /// Holds the result of the check, which runs on first use.
   private static final class Availability {
-    static final Optional<String> REASON = probe();
+    static final Optional<String> FAILURE_REASON = probe();
 
     private static Optional<String> probe() {
       try {
@@ -27,12 +27,12 @@ public final class PacketTransport {
 
   /// Returns whether an engine can be opened. The result of the first call is cached.
   public static boolean isAvailable() {
-    return Availability.REASON.isEmpty();
+    return Availability.FAILURE_REASON.isEmpty();
   }
 
   /// Returns why no engine can be opened, or null if the transport is available.
   public static @Nullable Throwable unavailabilityCause() {
-    return Availability.REASON.map(PortException::new).orElse(null);
+    return Availability.FAILURE_REASON.map(PortException::new).orElse(null);
   }
 
   /// Ensures that the transport is available.

@@ -30,17 +30,17 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
   private MemorySegment memory = MemorySegment.NULL;
-  private long base;
+  private long segmentOffset;
 
   /// A view of the whole segment or, if the segment is too large for a `ByteBuffer`, of this
   /// buffer's range. Its position and limit never change.
   private ByteBuffer view = ByteBuffer.allocate(0);
 
   /// A duplicate of [#view] whose position and limit [#internalNioBuffer] may change.
-  private ByteBuffer scratch = view;
+  private ByteBuffer internalView = view;
 
   /// The offset of this buffer in [#view].
-  private int viewBase;
+  private int viewOffset;
 
   private int capacity;
 
@@ -54,11 +54,11 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
     if (!fitsOneView || !segment.equals(memory)) {
       // Create a new view only if the segment has changed or is too large for one ByteBuffer.
       view = (fitsOneView ? segment : segment.asSlice(offset, length)).asByteBuffer();
-      scratch = view.duplicate();
+      internalView = view.duplicate();
       memory = segment;
     }
-    viewBase = fitsOneView ? (int) offset : 0;
-    base = offset;
+    viewOffset = fitsOneView ? (int) offset : 0;
+    segmentOffset = offset;
     capacity = length;
     maxCapacity(length);
     resetRefCnt();
@@ -123,17 +123,17 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
 
   @Override
   public final long memoryAddress() {
-    return memory.address() + base;
+    return memory.address() + segmentOffset;
   }
 
   @Override
   protected final byte _getByte(int index) {
-    return memory.get(JAVA_BYTE, base + index);
+    return memory.get(JAVA_BYTE, segmentOffset + index);
   }
 
   @Override
   protected final short _getShort(int index) {
-    return memory.get(SHORT, base + index);
+    return memory.get(SHORT, segmentOffset + index);
   }
 
   @Override
@@ -153,7 +153,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
 
   @Override
   protected final int _getInt(int index) {
-    return memory.get(INT, base + index);
+    return memory.get(INT, segmentOffset + index);
   }
 
   @Override
@@ -163,7 +163,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
 
   @Override
   protected final long _getLong(int index) {
-    return memory.get(LONG, base + index);
+    return memory.get(LONG, segmentOffset + index);
   }
 
   @Override
@@ -173,12 +173,12 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
 
   @Override
   protected final void _setByte(int index, int value) {
-    memory.set(JAVA_BYTE, base + index, (byte) value);
+    memory.set(JAVA_BYTE, segmentOffset + index, (byte) value);
   }
 
   @Override
   protected final void _setShort(int index, int value) {
-    memory.set(SHORT, base + index, (short) value);
+    memory.set(SHORT, segmentOffset + index, (short) value);
   }
 
   @Override
@@ -200,7 +200,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
 
   @Override
   protected final void _setInt(int index, int value) {
-    memory.set(INT, base + index, value);
+    memory.set(INT, segmentOffset + index, value);
   }
 
   @Override
@@ -210,7 +210,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
 
   @Override
   protected final void _setLong(int index, long value) {
-    memory.set(LONG, base + index, value);
+    memory.set(LONG, segmentOffset + index, value);
   }
 
   @Override
@@ -223,10 +223,15 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
     checkDstIndex(index, length, dstIndex, dst.capacity());
     if (dst.hasArray()) {
       MemorySegment.copy(
-          memory, JAVA_BYTE, base + index, dst.array(), dst.arrayOffset() + dstIndex, length);
+          memory,
+          JAVA_BYTE,
+          segmentOffset + index,
+          dst.array(),
+          dst.arrayOffset() + dstIndex,
+          length);
     } else if (dst.nioBufferCount() == 1) {
       ByteBuffer to = dst.internalNioBuffer(dstIndex, length);
-      to.put(to.position(), view, viewBase + index, length);
+      to.put(to.position(), view, viewOffset + index, length);
     } else {
       dst.setBytes(dstIndex, nioBuffer(index, length));
     }
@@ -236,7 +241,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   @Override
   public final ByteBuf getBytes(int index, byte[] dst, int dstIndex, int length) {
     checkDstIndex(index, length, dstIndex, dst.length);
-    MemorySegment.copy(memory, JAVA_BYTE, base + index, dst, dstIndex, length);
+    MemorySegment.copy(memory, JAVA_BYTE, segmentOffset + index, dst, dstIndex, length);
     return this;
   }
 
@@ -244,7 +249,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   public final ByteBuf getBytes(int index, ByteBuffer dst) {
     int length = dst.remaining();
     checkIndex(index, length);
-    dst.put(dst.position(), view, viewBase + index, length).position(dst.limit());
+    dst.put(dst.position(), view, viewOffset + index, length).position(dst.limit());
     return this;
   }
 
@@ -277,7 +282,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   @Override
   public final ByteBuf setBytes(int index, byte[] src, int srcIndex, int length) {
     checkSrcIndex(index, length, srcIndex, src.length);
-    MemorySegment.copy(src, srcIndex, memory, JAVA_BYTE, base + index, length);
+    MemorySegment.copy(src, srcIndex, memory, JAVA_BYTE, segmentOffset + index, length);
     return this;
   }
 
@@ -323,14 +328,14 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   @Override
   public final ByteBuffer nioBuffer(int index, int length) {
     checkIndex(index, length);
-    return view.slice(viewBase + index, length);
+    return view.slice(viewOffset + index, length);
   }
 
   /// Returns the same `ByteBuffer` on every call, as Netty's contract allows. Not thread-safe.
   @Override
   public final ByteBuffer internalNioBuffer(int index, int length) {
     checkIndex(index, length);
-    return scratch.limit(viewBase + index + length).position(viewBase + index);
+    return internalView.limit(viewOffset + index + length).position(viewOffset + index);
   }
 
   @Override

@@ -24,8 +24,8 @@ import org.vexor.packet.batch.BatchEngine;
 
 /// Measures what an event loop allocates per datagram, including Netty's own code.
 final class AllocationTest {
-  private static final int BURST = 32;
-  private static final int ROUND = 20_000;
+  private static final int DATAGRAMS_PER_BURST = 32;
+  private static final int DATAGRAMS_PER_ROUND = 20_000;
 
   /// The JDK's foreign function calls allocate until the JIT has compiled them, so the test runs up
   /// to this many rounds and uses the lowest result.
@@ -36,7 +36,7 @@ final class AllocationTest {
 
   private static final long TIMEOUT_NS = 60_000_000_000L;
 
-  private final Level level = ResourceLeakDetector.getLevel();
+  private final Level originalLeakLevel = ResourceLeakDetector.getLevel();
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private int acknowledged;
 
@@ -47,13 +47,13 @@ final class AllocationTest {
 
   @AfterEach
   void restoreLeakDetection() {
-    ResourceLeakDetector.setLevel(level);
+    ResourceLeakDetector.setLevel(originalLeakLevel);
   }
 
   @Test
   void receptionAllocatesNothing() throws Exception {
-    ByteBuf total = Unpooled.directBuffer(4).writeInt(0);
-    var count =
+    ByteBuf reply = Unpooled.directBuffer(4).writeInt(0);
+    var countingHandler =
         new ChannelInboundHandlerAdapter() {
           private int received;
 
@@ -67,12 +67,12 @@ final class AllocationTest {
           public void channelReadComplete(ChannelHandlerContext context) {
             // Reply once per read loop with the number of datagrams received, so that the sender
             // can track progress.
-            total.setInt(0, received);
+            reply.setInt(0, received);
             received = 0;
-            Object _ = context.writeAndFlush(total.retain(), context.voidPromise());
+            Object _ = context.writeAndFlush(reply.retain(), context.voidPromise());
           }
         };
-    report("received", perDatagram(count, true));
+    assertNoAllocation("received", allocatedBytesPerDatagram(countingHandler, true));
   }
 
   @Test
@@ -91,21 +91,22 @@ final class AllocationTest {
             context.flush();
           }
         };
-    report("echoed", perDatagram(echo, false));
+    assertNoAllocation("echoed", allocatedBytesPerDatagram(echo, false));
   }
 
-  private static void report(String what, double bytes) {
-    System.out.printf("allocated per datagram %s: %.3f B%n", what, bytes);
-    assertTrue(bytes <= MAX_BYTES_PER_DATAGRAM, () -> what + ": " + bytes + " B for each datagram");
+  private static void assertNoAllocation(String operation, double bytes) {
+    System.out.printf("allocated per datagram %s: %.3f B%n", operation, bytes);
+    assertTrue(
+        bytes <= MAX_BYTES_PER_DATAGRAM, () -> operation + ": " + bytes + " B for each datagram");
   }
 
   /// Returns the bytes that the event loop allocates per datagram when it runs `handler`.
   ///
   /// @param repliesCarryCount whether each reply holds the number of datagrams that it
   ///   acknowledges; otherwise it acknowledges one
-  private double perDatagram(ChannelInboundHandlerAdapter handler, boolean repliesCarryCount)
-      throws Exception {
-    try (TestLoops lab =
+  private double allocatedBytesPerDatagram(
+      ChannelInboundHandlerAdapter handler, boolean repliesCarryCount) throws Exception {
+    try (TestLoops loops =
             new TestLoops(1, () -> new BatchEngine(EngineOptions.DEFAULT), IdleMode.BLOCK);
         PacketEngine engine = new BatchEngine(EngineOptions.DEFAULT)) {
       PacketPort client =
@@ -116,33 +117,37 @@ final class AllocationTest {
                       repliesCarryCount
                           ? datagram.segment().asSlice(datagram.offset(), 4).asByteBuffer().getInt()
                           : 1);
-      PacketDatagramChannel channel = lab.bind(handler);
+      PacketDatagramChannel channel = loops.bind(handler);
       channel.connect(client.localEndpoint().toSocketAddress()).sync();
-      long loop = lab.group().submit(() -> Thread.currentThread().threadId()).get();
+      long loopThreadId = loops.group().submit(() -> Thread.currentThread().threadId()).get();
       Endpoint to = Endpoint.of(TestLoops.addressOf(channel));
-      double best = Double.MAX_VALUE;
-      for (int round = 0; round < MAX_ROUNDS && best > MAX_BYTES_PER_DATAGRAM; round++) {
-        long before = threads.getThreadAllocatedBytes(loop);
-        exchange(engine, client, to, ROUND);
-        best = Math.min(best, (double) (threads.getThreadAllocatedBytes(loop) - before) / ROUND);
+      double lowest = Double.MAX_VALUE;
+      for (int round = 0; round < MAX_ROUNDS && lowest > MAX_BYTES_PER_DATAGRAM; round++) {
+        long before = threads.getThreadAllocatedBytes(loopThreadId);
+        exchange(engine, client, to, DATAGRAMS_PER_ROUND);
+        lowest =
+            Math.min(
+                lowest,
+                (double) (threads.getThreadAllocatedBytes(loopThreadId) - before)
+                    / DATAGRAMS_PER_ROUND);
       }
-      return best;
+      return lowest;
     }
   }
 
   private void exchange(PacketEngine engine, PacketPort client, Endpoint to, int datagrams) {
     var bytes = MemorySegment.ofArray(new byte[64]);
-    long start = System.nanoTime();
+    long startNs = System.nanoTime();
     acknowledged = 0;
-    for (int sent = 0; sent < datagrams; sent += BURST) {
-      for (int i = 0; i < BURST; i++) {
+    for (int sent = 0; sent < datagrams; sent += DATAGRAMS_PER_BURST) {
+      for (int i = 0; i < DATAGRAMS_PER_BURST; i++) {
         assertTrue(client.send(bytes, 0, 64, to));
       }
-      while (acknowledged < sent + BURST) {
+      while (acknowledged < sent + DATAGRAMS_PER_BURST) {
         if (engine.doWork() == 0) {
           engine.await(1_000_000);
         }
-        assertTrue(System.nanoTime() - start < TIMEOUT_NS, "only " + acknowledged + " came back");
+        assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, "only " + acknowledged + " came back");
       }
     }
   }

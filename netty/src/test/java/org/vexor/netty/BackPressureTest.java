@@ -29,19 +29,20 @@ import org.vexor.packet.memory.MemoryNetwork;
 final class BackPressureTest {
   private static final int PORT_CAPACITY = TestLoops.OPTIONS.sendFrames();
 
-  private final AtomicBoolean stuck = new AtomicBoolean();
+  private final AtomicBoolean stalled = new AtomicBoolean();
   private final MemoryNetwork network = new MemoryNetwork(1);
-  private final TestLoops lab =
+  private final TestLoops senderLoops =
       new TestLoops(
-          1, () -> new StallingEngine(network.engine(TestLoops.OPTIONS), stuck), IdleMode.BLOCK);
-  private final TestLoops remote =
+          1, () -> new StallingEngine(network.engine(TestLoops.OPTIONS), stalled), IdleMode.BLOCK);
+  private final TestLoops receiverLoops =
       new TestLoops(1, () -> network.engine(TestLoops.OPTIONS), IdleMode.BLOCK);
   private final Inbox inbox = new Inbox();
   private final LinkedBlockingQueue<Boolean> writability = new LinkedBlockingQueue<>();
-  private final PacketDatagramChannel receiver = remote.bind(inbox);
+  private final PacketDatagramChannel receiver = receiverLoops.bind(inbox);
   private final PacketDatagramChannel sender =
       TestLoops.bind(
-          lab.bootstrap(
+          senderLoops
+              .bootstrap(
                   new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelWritabilityChanged(ChannelHandlerContext context) {
@@ -52,14 +53,14 @@ final class BackPressureTest {
 
   @AfterEach
   void close() {
-    stuck.set(false);
-    lab.close();
-    remote.close();
+    stalled.set(false);
+    senderLoops.close();
+    receiverLoops.close();
     inbox.packets.forEach(DatagramPacket::release);
   }
 
-  private List<ChannelFuture> writeWhileStuck(int datagrams) {
-    stuck.set(true);
+  private List<ChannelFuture> writeWhileStalled(int datagrams) {
+    stalled.set(true);
     var writes = new ArrayList<ChannelFuture>();
     for (int i = 0; i < datagrams; i++) {
       writes.add(sender.writeAndFlush(TestLoops.packet(i, TestLoops.addressOf(receiver))));
@@ -70,14 +71,14 @@ final class BackPressureTest {
 
   @Test
   void resumesInOrderWhenPortDrains() throws InterruptedException {
-    List<ChannelFuture> writes = writeWhileStuck(200);
+    List<ChannelFuture> writes = writeWhileStalled(200);
     assertFalse(writability.take());
     assertFalse(sender.isWritable());
     assertTrue(writes.get(PORT_CAPACITY - 1).isSuccess(), "the port took it");
     assertFalse(writes.get(PORT_CAPACITY).isDone(), "the port had no room for it");
-    stuck.set(false);
+    stalled.set(false);
     // Wake the loop, as a socket engine would when its socket becomes writable.
-    lab.group().next().execute(() -> {});
+    senderLoops.group().next().execute(() -> {});
     for (int i = 0; i < 200; i++) {
       assertEquals(i, inbox.takeInt());
     }
@@ -89,10 +90,10 @@ final class BackPressureTest {
 
   @Test
   void resumesAfterReregistration() {
-    List<ChannelFuture> writes = writeWhileStuck(40);
+    List<ChannelFuture> writes = writeWhileStalled(40);
     sender.deregister().syncUninterruptibly();
-    stuck.set(false);
-    remote.group().register(sender).syncUninterruptibly();
+    stalled.set(false);
+    receiverLoops.group().register(sender).syncUninterruptibly();
     // The datagrams that the old port had accepted were sent when it closed, so none is missing.
     for (int i = 0; i < 40; i++) {
       assertEquals(i, inbox.takeInt());
@@ -102,9 +103,9 @@ final class BackPressureTest {
 
   @Test
   void closeFailsPendingWritesAndCountsCommittedOnes() {
-    List<ChannelFuture> writes = writeWhileStuck(40);
+    List<ChannelFuture> writes = writeWhileStalled(40);
     var port = sender.port().orElseThrow();
-    stuck.set(true);
+    stalled.set(true);
     sender.close().syncUninterruptibly();
     assertInstanceOf(ClosedChannelException.class, writes.get(39).awaitUninterruptibly().cause());
     // Every datagram that the port accepted is counted, either as sent by the final flush on close,

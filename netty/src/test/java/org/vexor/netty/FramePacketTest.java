@@ -28,9 +28,9 @@ import org.vexor.packet.memory.MemoryNetwork;
 /// Tests when a packet, its `ByteBuf` and its frame (the engine's receive buffer) are recycled.
 @ExtendWith(LeakCheck.Extension.class)
 final class FramePacketTest {
-  private static final InetSocketAddress FIRST =
+  private static final InetSocketAddress FIRST_ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-  private static final InetSocketAddress SECOND =
+  private static final InetSocketAddress SECOND_ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 2);
 
   private final PacketEngine engine =
@@ -44,7 +44,12 @@ final class FramePacketTest {
           (_, datagram) -> {
             long frame = datagram.retain();
             assertTrue(frame >= 0, "the frame of the one before is back");
-            borrowed.add(pool.borrow(datagram, frame, FIRST, borrowed.isEmpty() ? FIRST : SECOND));
+            borrowed.add(
+                pool.borrow(
+                    datagram,
+                    frame,
+                    FIRST_ADDRESS,
+                    borrowed.isEmpty() ? FIRST_ADDRESS : SECOND_ADDRESS));
           });
 
   private record SingleThreadExecutor(Thread thread) implements ThreadAwareExecutor {
@@ -124,8 +129,8 @@ final class FramePacketTest {
     assertNotSame(packet, next, "somebody may still ask it");
     assertSame(buffer, next.content(), "but nobody its buffer");
     assertEquals(0, packet.refCnt());
-    assertEquals(FIRST, packet.sender());
-    assertEquals(SECOND, next.sender());
+    assertEquals(FIRST_ADDRESS, packet.sender());
+    assertEquals(SECOND_ADDRESS, next.sender());
     assertTrue(next.release());
   }
 
@@ -136,11 +141,11 @@ final class FramePacketTest {
     assertFalse(packet.release());
     // Act like a handler that passes the content to another thread: retain the content, and release
     // the packet.
-    ByteBuf unused = packet.content().retain();
+    ByteBuf content = packet.content().retain();
     assertFalse(packet.release());
-    assertEquals(FIRST, packet.sender());
+    assertEquals(FIRST_ADDRESS, packet.sender());
     assertTrue(packet.release());
-    assertEquals(0, unused.refCnt());
+    assertEquals(0, content.refCnt());
     assertSame(packet, receive(2));
     assertTrue(packet.release());
   }

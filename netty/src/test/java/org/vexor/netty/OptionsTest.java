@@ -24,17 +24,18 @@ import org.vexor.packet.batch.BatchEngine;
 final class OptionsTest {
   private final Inbox inbox = new Inbox();
 
-  private static TestLoops sockets() {
+  private static TestLoops socketLoops() {
     return new TestLoops(2, () -> new BatchEngine(TestLoops.OPTIONS), IdleMode.BLOCK);
   }
 
   @Test
   void socketOptionsCanBeSetAndRead() throws Exception {
     NetworkInterface loopback = NetworkInterface.getByName("lo");
-    try (TestLoops lab = sockets()) {
+    try (TestLoops loops = socketLoops()) {
       PacketDatagramChannel channel =
           TestLoops.bind(
-              lab.bootstrap(inbox)
+              loops
+                  .bootstrap(inbox)
                   .option(ChannelOption.SO_RCVBUF, 100_000)
                   .option(ChannelOption.SO_SNDBUF, 50_000)
                   .option(ChannelOption.SO_REUSEADDR, true)
@@ -58,23 +59,23 @@ final class OptionsTest {
 
   @Test
   void rejectsLateInvalidAndUnsupportedOptions() {
-    try (TestLoops lab = sockets()) {
-      PacketDatagramChannel channel = lab.bind(inbox);
-      var late =
+    try (TestLoops loops = socketLoops()) {
+      PacketDatagramChannel channel = loops.bind(inbox);
+      var lateError =
           assertThrows(
               ChannelException.class,
               () -> channel.config().setOption(ChannelOption.SO_RCVBUF, 100_000));
-      assertTrue(String.valueOf(late.getMessage()).contains("SO_RCVBUF"));
-      var impossible =
+      assertTrue(String.valueOf(lateError.getMessage()).contains("SO_RCVBUF"));
+      var invalidError =
           assertThrows(ChannelException.class, () -> channel.config().setTimeToLive(999));
-      assertTrue(String.valueOf(impossible.getMessage()).contains("MULTICAST_HOPS=999"));
+      assertTrue(String.valueOf(invalidError.getMessage()).contains("MULTICAST_HOPS=999"));
     }
-    try (TestLoops lab = TestLoops.simulated(1)) {
-      var bind = lab.bootstrap(inbox).option(ChannelOption.IP_TOS, 1).bind("127.0.0.1", 0);
-      var refused = assertInstanceOf(BindException.class, bind.awaitUninterruptibly().cause());
-      assertTrue(String.valueOf(refused.getMessage()).contains("TRAFFIC_CLASS"));
+    try (TestLoops loops = TestLoops.simulated(1)) {
+      var bind = loops.bootstrap(inbox).option(ChannelOption.IP_TOS, 1).bind("127.0.0.1", 0);
+      var bindError = assertInstanceOf(BindException.class, bind.awaitUninterruptibly().cause());
+      assertTrue(String.valueOf(bindError.getMessage()).contains("TRAFFIC_CLASS"));
       assertFalse(bind.channel().isActive(), "nothing is open after that");
-      PacketDatagramChannel channel = lab.bind(inbox);
+      PacketDatagramChannel channel = loops.bind(inbox);
       var group = Endpoint.parse("239.1.2.3:0").address();
       var join = channel.joinGroup(group).awaitUninterruptibly();
       assertTrue(String.valueOf(join.cause()).contains("multicast"), join::toString);
@@ -83,8 +84,8 @@ final class OptionsTest {
 
   @Test
   void reusePortSharesPortAcrossLoops() {
-    try (TestLoops lab = sockets()) {
-      var bootstrap = lab.bootstrap(inbox).option(UnixChannelOption.SO_REUSEPORT, true);
+    try (TestLoops loops = socketLoops()) {
+      var bootstrap = loops.bootstrap(inbox).option(UnixChannelOption.SO_REUSEPORT, true);
       PacketDatagramChannel first = TestLoops.bind(bootstrap);
       InetSocketAddress shared = TestLoops.addressOf(first);
       var second = (PacketDatagramChannel) bootstrap.bind(shared).syncUninterruptibly().channel();

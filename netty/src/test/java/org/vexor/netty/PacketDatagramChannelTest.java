@@ -29,22 +29,22 @@ import org.vexor.packet.Endpoint;
 
 @ExtendWith(LeakCheck.Extension.class)
 final class PacketDatagramChannelTest {
-  private final TestLoops lab = TestLoops.simulated(2);
+  private final TestLoops loops = TestLoops.simulated(2);
   private final Inbox inbox = new Inbox();
 
   @AfterEach
   void close() {
-    lab.close();
+    loops.close();
     inbox.packets.forEach(DatagramPacket::release);
   }
 
   private PacketDatagramChannel sender() {
-    return lab.bind(new ChannelInboundHandlerAdapter());
+    return loops.bind(new ChannelInboundHandlerAdapter());
   }
 
   @Test
   void reportsItsBackend() {
-    PacketDatagramChannel channel = lab.bind(inbox);
+    PacketDatagramChannel channel = loops.bind(inbox);
     assertEquals(Backend.MEMORY, channel.report().orElseThrow().backend());
     var report = channel.attr(PacketDatagramChannel.BACKEND_REPORT).get().get();
     assertEquals(Backend.MEMORY, report.backend());
@@ -54,7 +54,7 @@ final class PacketDatagramChannelTest {
 
   @Test
   void deliversFrameWithoutCopying() {
-    PacketDatagramChannel receiver = lab.bind(inbox);
+    PacketDatagramChannel receiver = loops.bind(inbox);
     PacketDatagramChannel sender = sender();
     sender.writeAndFlush(TestLoops.packet(7, TestLoops.addressOf(receiver))).syncUninterruptibly();
     DatagramPacket packet = inbox.take();
@@ -69,7 +69,7 @@ final class PacketDatagramChannelTest {
   void connectedChannelReceivesOnlyFromPeer() {
     PacketDatagramChannel peer = sender();
     PacketDatagramChannel other = sender();
-    PacketDatagramChannel receiver = lab.bind(inbox);
+    PacketDatagramChannel receiver = loops.bind(inbox);
     receiver.connect(TestLoops.addressOf(peer)).syncUninterruptibly();
     other.writeAndFlush(TestLoops.packet(1, TestLoops.addressOf(receiver))).syncUninterruptibly();
     TestLoops.await(() -> receiver.droppedFromOthers() == 1);
@@ -83,7 +83,7 @@ final class PacketDatagramChannelTest {
   @Test
   void withoutAutoReadEachReadGivesOneDatagramAndNoneIsLost() {
     PacketDatagramChannel receiver =
-        TestLoops.bind(lab.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
+        TestLoops.bind(loops.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
     PacketDatagramChannel sender = sender();
     for (int i = 0; i < 10; i++) {
       sender
@@ -95,8 +95,8 @@ final class PacketDatagramChannelTest {
     for (int i = 0; i < 3; i++) {
       receiver.read();
       assertEquals(i, inbox.takeInt());
-      int due = i + 1;
-      TestLoops.await(() -> inbox.readCompleteCount == due);
+      int expectedReads = i + 1;
+      TestLoops.await(() -> inbox.readCompleteCount == expectedReads);
     }
     assertTrue(inbox.packets.isEmpty());
     receiver.config().setAutoRead(true);
@@ -108,7 +108,7 @@ final class PacketDatagramChannelTest {
   @Test
   void unreadDatagramsAreBoundedAndCounted() {
     PacketDatagramChannel receiver =
-        TestLoops.bind(lab.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
+        TestLoops.bind(loops.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
     PacketDatagramChannel sender = sender();
     int sent = DatagramReader.MAX_QUEUED + 5;
     for (int i = 0; i < sent; i++) {
@@ -145,7 +145,8 @@ final class PacketDatagramChannelTest {
         };
     PacketDatagramChannel receiver =
         TestLoops.bind(
-            lab.bootstrap(handler)
+            loops
+                .bootstrap(handler)
                 .option(
                     ChannelOption.RECVBUF_ALLOCATOR,
                     new io.netty.channel.FixedRecvByteBufAllocator(2048).maxMessagesPerRead(3)));
@@ -165,13 +166,13 @@ final class PacketDatagramChannelTest {
 
   @Test
   void addressCanBeReboundAfterClose() {
-    PacketDatagramChannel first = lab.bind(inbox);
+    PacketDatagramChannel first = loops.bind(inbox);
     InetSocketAddress address = TestLoops.addressOf(first);
     first.close().syncUninterruptibly();
     assertFalse(first.isOpen());
     var write = first.writeAndFlush(TestLoops.packet(1, address)).awaitUninterruptibly();
     assertInstanceOf(ClosedChannelException.class, write.cause());
-    Channel second = lab.bootstrap(inbox).bind(address).syncUninterruptibly().channel();
+    Channel second = loops.bootstrap(inbox).bind(address).syncUninterruptibly().channel();
     sender().writeAndFlush(TestLoops.packet(2, address)).syncUninterruptibly();
     assertEquals(2, inbox.takeInt());
     second.close().syncUninterruptibly();
@@ -179,17 +180,17 @@ final class PacketDatagramChannelTest {
 
   @Test
   void movesToAnotherLoopWithItsAddress() {
-    PacketDatagramChannel receiver = lab.bind(inbox);
+    PacketDatagramChannel receiver = loops.bind(inbox);
     InetSocketAddress address = TestLoops.addressOf(receiver);
-    var before = receiver.eventLoop();
+    var oldLoop = receiver.eventLoop();
     receiver.deregister().syncUninterruptibly();
     assertTrue(receiver.isOpen());
-    var after = lab.group().next();
-    if (after.equals(before)) {
-      after = lab.group().next();
+    var newLoop = loops.group().next();
+    if (newLoop.equals(oldLoop)) {
+      newLoop = loops.group().next();
     }
-    after.register(receiver).syncUninterruptibly();
-    assertEquals(after, receiver.eventLoop());
+    newLoop.register(receiver).syncUninterruptibly();
+    assertEquals(newLoop, receiver.eventLoop());
     assertEquals(address, TestLoops.addressOf(receiver));
     sender().writeAndFlush(TestLoops.packet(5, address)).syncUninterruptibly();
     assertEquals(5, inbox.takeInt());
@@ -201,17 +202,18 @@ final class PacketDatagramChannelTest {
     InetSocketAddress to = TestLoops.addressOf(channel);
     var tooLarge =
         channel.writeAndFlush(new DatagramPacket(Unpooled.buffer(2000).writeZero(1473), to));
-    var large = assertInstanceOf(IOException.class, tooLarge.awaitUninterruptibly().cause());
+    var sizeError = assertInstanceOf(IOException.class, tooLarge.awaitUninterruptibly().cause());
     assertTrue(
-        String.valueOf(large.getMessage()).contains("1473")
-            && String.valueOf(large.getMessage()).contains("1472"));
-    var family =
+        String.valueOf(sizeError.getMessage()).contains("1473")
+            && String.valueOf(sizeError.getMessage()).contains("1472"));
+    var wrongFamily =
         channel.writeAndFlush(TestLoops.packet(1, Endpoint.parse("[::1]:9").toSocketAddress()));
-    assertInstanceOf(SocketException.class, family.awaitUninterruptibly().cause());
+    assertInstanceOf(SocketException.class, wrongFamily.awaitUninterruptibly().cause());
     var noPort = channel.writeAndFlush(TestLoops.packet(1, Endpoint.loopback(0).toSocketAddress()));
     assertInstanceOf(SocketException.class, noPort.awaitUninterruptibly().cause());
-    var unknown = channel.writeAndFlush("text");
-    assertInstanceOf(UnsupportedOperationException.class, unknown.awaitUninterruptibly().cause());
+    var unsupportedType = channel.writeAndFlush("text");
+    assertInstanceOf(
+        UnsupportedOperationException.class, unsupportedType.awaitUninterruptibly().cause());
     assertTrue(channel.isOpen());
     assertTrue(channel.writeAndFlush(TestLoops.packet(1, to)).awaitUninterruptibly().isSuccess());
   }
@@ -219,16 +221,17 @@ final class PacketDatagramChannelTest {
   @Test
   void rejectsSecondBindAndAddressInUse() {
     PacketDatagramChannel channel = sender();
-    InetSocketAddress taken = TestLoops.addressOf(channel);
-    assertThrows(AlreadyBoundException.class, () -> channel.bind(taken).syncUninterruptibly());
-    var second = lab.bootstrap(inbox).bind(taken).awaitUninterruptibly();
-    var refused = assertInstanceOf(BindException.class, second.cause());
-    assertTrue(String.valueOf(refused.getMessage()).contains("in use"), refused::toString);
+    InetSocketAddress boundAddress = TestLoops.addressOf(channel);
+    assertThrows(
+        AlreadyBoundException.class, () -> channel.bind(boundAddress).syncUninterruptibly());
+    var second = loops.bootstrap(inbox).bind(boundAddress).awaitUninterruptibly();
+    var bindError = assertInstanceOf(BindException.class, second.cause());
+    assertTrue(String.valueOf(bindError.getMessage()).contains("in use"), bindError::toString);
   }
 
   @Test
   void splitsSegmentedPacket() {
-    PacketDatagramChannel receiver = lab.bind(inbox);
+    PacketDatagramChannel receiver = loops.bind(inbox);
     // 100 full segments and a short one, more than the 16 that the port can queue.
     var content = Unpooled.buffer(1000);
     for (int i = 0; i < 100; i++) {
@@ -249,7 +252,7 @@ final class PacketDatagramChannelTest {
 
   @Test
   void sendsEmptyDatagramsAndSkipsCancelledOnes() {
-    PacketDatagramChannel receiver = lab.bind(inbox);
+    PacketDatagramChannel receiver = loops.bind(inbox);
     PacketDatagramChannel sender = sender();
     sender.connect(TestLoops.addressOf(receiver)).syncUninterruptibly();
     sender
@@ -266,18 +269,18 @@ final class PacketDatagramChannelTest {
 
   @Test
   void copiesWhenEngineIsShortOfFrames() {
-    PacketDatagramChannel receiver = lab.bind(inbox);
+    PacketDatagramChannel receiver = loops.bind(inbox);
     PacketDatagramChannel sender = sender();
-    int held = TestLoops.OPTIONS.receiveFrames() + 20;
-    for (int i = 0; i < held; i++) {
+    int datagramCount = TestLoops.OPTIONS.receiveFrames() + 20;
+    for (int i = 0; i < datagramCount; i++) {
       sender
           .writeAndFlush(TestLoops.packet(i, TestLoops.addressOf(receiver)))
           .syncUninterruptibly();
     }
-    TestLoops.await(() -> inbox.packets.size() == held);
-    List<DatagramPacket> all = List.copyOf(inbox.packets);
-    assertTrue(all.stream().anyMatch(packet -> !(packet instanceof FramePacket)));
-    for (int i = 0; i < held; i++) {
+    TestLoops.await(() -> inbox.packets.size() == datagramCount);
+    List<DatagramPacket> packets = List.copyOf(inbox.packets);
+    assertTrue(packets.stream().anyMatch(packet -> !(packet instanceof FramePacket)));
+    for (int i = 0; i < datagramCount; i++) {
       assertEquals(i, inbox.takeInt());
     }
     sender.writeAndFlush(TestLoops.packet(9, TestLoops.addressOf(receiver))).syncUninterruptibly();
@@ -288,7 +291,7 @@ final class PacketDatagramChannelTest {
 
   @Test
   void closesFromItsOwnHandler() {
-    var closing =
+    var closingHandler =
         new ChannelInboundHandlerAdapter() {
           @Override
           public void channelRead(io.netty.channel.ChannelHandlerContext context, Object message) {
@@ -296,7 +299,7 @@ final class PacketDatagramChannelTest {
             Object _ = context.close();
           }
         };
-    PacketDatagramChannel receiver = lab.bind(closing);
+    PacketDatagramChannel receiver = loops.bind(closingHandler);
     PacketDatagramChannel sender = sender();
     for (int i = 0; i < 8; i++) {
       Object _ = sender.write(TestLoops.packet(i, TestLoops.addressOf(receiver)));

@@ -29,47 +29,47 @@ final class PacketIoHandlerTest {
   @Test
   void aSleepingLoopIsWokenByEveryTask() throws Exception {
     int tasks = 200;
-    try (TestLoops lab =
+    try (TestLoops loops =
         new TestLoops(1, () -> new BatchEngine(TestLoops.OPTIONS), IdleMode.BLOCK)) {
-      lab.bind(new Inbox());
-      long start = System.nanoTime();
+      loops.bind(new Inbox());
+      long startNs = System.nanoTime();
       for (int i = 0; i < tasks; i++) {
-        assertEquals(i, lab.group().submit(() -> {}, i).get());
+        assertEquals(i, loops.group().submit(() -> {}, i).get());
       }
-      assertTrue(System.nanoTime() - start < tasks * MISSED_WAKEUP_NS / 4);
+      assertTrue(System.nanoTime() - startNs < tasks * MISSED_WAKEUP_NS / 4);
     }
   }
 
   @Test
   void timersRunWhileNothingIsReceived() throws Exception {
-    try (TestLoops lab = TestLoops.simulated(1)) {
-      lab.bind(new Inbox());
-      assertEquals(5, lab.group().schedule(() -> 5, 3, TimeUnit.MILLISECONDS).get());
+    try (TestLoops loops = TestLoops.simulated(1)) {
+      loops.bind(new Inbox());
+      assertEquals(5, loops.group().schedule(() -> 5, 3, TimeUnit.MILLISECONDS).get());
     }
   }
 
   @Test
   void busyPollHandlesDatagramsAndTasks() throws Exception {
     var network = new MemoryNetwork(1);
-    try (TestLoops lab =
+    try (TestLoops loops =
         new TestLoops(1, () -> network.engine(TestLoops.OPTIONS), IdleMode.BUSY_POLL)) {
       var inbox = new Inbox();
-      PacketDatagramChannel channel = lab.bind(inbox);
+      PacketDatagramChannel channel = loops.bind(inbox);
       channel
           .writeAndFlush(TestLoops.packet(4, TestLoops.addressOf(channel)))
           .syncUninterruptibly();
       assertEquals(4, inbox.takeInt());
-      assertEquals(1, lab.group().submit(() -> 1).get());
+      assertEquals(1, loops.group().submit(() -> 1).get());
     }
   }
 
   @Test
   void moderateModeHandlesBurstsTasksAndTimers() throws Exception {
     var network = new MemoryNetwork(1);
-    try (TestLoops lab =
+    try (TestLoops loops =
         new TestLoops(1, () -> network.engine(TestLoops.OPTIONS), IdleMode.MODERATE)) {
       var inbox = new Inbox();
-      PacketDatagramChannel channel = lab.bind(inbox);
+      PacketDatagramChannel channel = loops.bind(inbox);
       for (int i = 0; i < 40; i++) {
         var _ = channel.write(TestLoops.packet(i, TestLoops.addressOf(channel)));
       }
@@ -77,8 +77,8 @@ final class PacketIoHandlerTest {
       for (int i = 0; i < 40; i++) {
         assertEquals(i, inbox.takeInt());
       }
-      assertEquals(1, lab.group().submit(() -> 1).get());
-      assertEquals(5, lab.group().schedule(() -> 5, 3, TimeUnit.MILLISECONDS).get());
+      assertEquals(1, loops.group().submit(() -> 1).get());
+      assertEquals(5, loops.group().schedule(() -> 5, 3, TimeUnit.MILLISECONDS).get());
     }
   }
 
@@ -87,7 +87,7 @@ final class PacketIoHandlerTest {
     var engines = new ArrayList<PacketEngine>();
     var network = new MemoryNetwork(1);
     PacketDatagramChannel channel;
-    try (TestLoops lab =
+    try (TestLoops loops =
         new TestLoops(
             2,
             () -> {
@@ -95,7 +95,7 @@ final class PacketIoHandlerTest {
               return engines.getLast();
             },
             IdleMode.BLOCK)) {
-      channel = lab.bind(new Inbox());
+      channel = loops.bind(new Inbox());
     }
     assertTrue(channel.closeFuture().isDone());
     for (PacketEngine engine : engines) {
@@ -107,42 +107,42 @@ final class PacketIoHandlerTest {
 
   @Test
   void anEngineThatDoesNotOpenFailsTheGroup() {
-    var refusal = new PortException("no such device");
-    var failed =
+    var openFailure = new PortException("no such device");
+    var thrown =
         assertThrows(
             IllegalStateException.class,
             () ->
                 new TestLoops(
                     1,
                     () -> {
-                      throw refusal;
+                      throw openFailure;
                     },
                     IdleMode.BLOCK));
-    assertEquals(refusal, failed.getCause());
+    assertEquals(openFailure, thrown.getCause());
   }
 
   @Test
   void rejectsMixingWithOtherTransports() throws Exception {
-    try (TestLoops lab = TestLoops.simulated(1)) {
-      var foreign =
+    try (TestLoops loops = TestLoops.simulated(1)) {
+      var nioBind =
           new Bootstrap()
-              .group(lab.group())
+              .group(loops.group())
               .channel(NioDatagramChannel.class)
               .handler(new ChannelInboundHandlerAdapter())
               .bind(0)
               .awaitUninterruptibly();
-      assertInstanceOf(IllegalStateException.class, foreign.cause());
+      assertInstanceOf(IllegalStateException.class, nioBind.cause());
     }
-    var nio = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    var ours =
+    var nioGroup = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    var packetBind =
         new Bootstrap()
-            .group(nio)
+            .group(nioGroup)
             .channel(PacketDatagramChannel.class)
             .handler(new ChannelInboundHandlerAdapter())
             .bind(0)
             .awaitUninterruptibly();
-    assertInstanceOf(IllegalStateException.class, ours.cause());
-    nio.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    assertInstanceOf(IllegalStateException.class, packetBind.cause());
+    nioGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
   }
 
   @Test

@@ -27,31 +27,31 @@ final class RecipientTest {
 
   @Test
   void reportsDestinationAddressAndRepliesFromIt() {
-    try (TestLoops lab = new TestLoops(1, () -> new BatchEngine(OPTIONS), IdleMode.BLOCK)) {
+    try (TestLoops loops = new TestLoops(1, () -> new BatchEngine(OPTIONS), IdleMode.BLOCK)) {
       var requests = new TestLoops.Inbox();
       var replies = new TestLoops.Inbox();
       var wildcard = new InetSocketAddress("0.0.0.0", 0);
-      var server = (PacketDatagramChannel) bind(lab, requests, wildcard);
-      var echo = (PacketDatagramChannel) bind(lab, new Echo(), wildcard);
-      PacketDatagramChannel client = lab.bind(replies);
+      var server = (PacketDatagramChannel) bind(loops, requests, wildcard);
+      var echo = (PacketDatagramChannel) bind(loops, new Echo(), wildcard);
+      PacketDatagramChannel client = loops.bind(replies);
       for (String host : new String[] {"127.0.0.1", "127.0.0.2", "127.0.0.1"}) {
-        var to = new InetSocketAddress(host, TestLoops.addressOf(server).getPort());
-        client.writeAndFlush(TestLoops.packet(1, to)).syncUninterruptibly();
+        var serverAddress = new InetSocketAddress(host, TestLoops.addressOf(server).getPort());
+        client.writeAndFlush(TestLoops.packet(1, serverAddress)).syncUninterruptibly();
         DatagramPacket packet = requests.take();
-        assertEquals(to, packet.recipient());
+        assertEquals(serverAddress, packet.recipient());
         assertTrue(packet.release());
 
-        var from = new InetSocketAddress(host, TestLoops.addressOf(echo).getPort());
-        client.writeAndFlush(TestLoops.packet(2, from)).syncUninterruptibly();
-        DatagramPacket answer = replies.take();
-        assertEquals(from, answer.sender());
-        assertTrue(answer.release());
+        var echoAddress = new InetSocketAddress(host, TestLoops.addressOf(echo).getPort());
+        client.writeAndFlush(TestLoops.packet(2, echoAddress)).syncUninterruptibly();
+        DatagramPacket reply = replies.take();
+        assertEquals(echoAddress, reply.sender());
+        assertTrue(reply.release());
       }
     }
   }
 
   private static io.netty.channel.Channel bind(
-      TestLoops lab, io.netty.channel.ChannelHandler handler, InetSocketAddress address) {
-    return lab.bootstrap(handler).bind(address).syncUninterruptibly().channel();
+      TestLoops loops, io.netty.channel.ChannelHandler handler, InetSocketAddress address) {
+    return loops.bootstrap(handler).bind(address).syncUninterruptibly().channel();
   }
 }

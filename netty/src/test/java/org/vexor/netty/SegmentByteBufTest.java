@@ -33,40 +33,41 @@ import org.junit.jupiter.api.io.TempDir;
 final class SegmentByteBufTest {
   private static final int GUARD_BYTES = 13;
 
-  private static final ByteBuf DIRECT = Unpooled.directBuffer().writeShort(0x0304);
+  private static final ByteBuf DIRECT_SOURCE = Unpooled.directBuffer().writeShort(0x0304);
 
   /// Operations that read or write at a given index.
   private static final List<BiFunction<ByteBuf, Integer, Object>> ACCESSES =
       List.of(
-          (buffer, at) -> buffer.getByte(at),
-          (buffer, at) -> buffer.getShort(at),
-          (buffer, at) -> buffer.getShortLE(at),
-          (buffer, at) -> buffer.getMedium(at),
-          (buffer, at) -> buffer.getUnsignedMedium(at),
-          (buffer, at) -> buffer.getMediumLE(at),
-          (buffer, at) -> buffer.getInt(at),
-          (buffer, at) -> buffer.getIntLE(at),
-          (buffer, at) -> buffer.getLong(at),
-          (buffer, at) -> buffer.getLongLE(at),
-          (buffer, at) -> buffer.setByte(at, 0x1fe),
-          (buffer, at) -> buffer.setShort(at, 0x1a2b3),
-          (buffer, at) -> buffer.setShortLE(at, 0x1a2b3),
-          (buffer, at) -> buffer.setMedium(at, 0xa1b2c3d4),
-          (buffer, at) -> buffer.setMediumLE(at, 0xa1b2c3d4),
-          (buffer, at) -> buffer.setInt(at, 0xa1b2c3d4),
-          (buffer, at) -> buffer.setIntLE(at, 0xa1b2c3d4),
-          (buffer, at) -> buffer.setLong(at, 0xa1b2c3d4e5f60718L),
-          (buffer, at) -> buffer.setLongLE(at, 0xa1b2c3d4e5f60718L),
-          (buffer, at) -> buffer.setBytes(at, new byte[] {9, 8, 7}),
-          (buffer, at) -> buffer.setBytes(at, ByteBuffer.wrap(new byte[] {6, 5, 4, 3})),
-          (buffer, at) -> buffer.setBytes(at, Unpooled.wrappedBuffer(new byte[] {1, 2}), 0, 2),
-          (buffer, at) -> buffer.setBytes(at, DIRECT, 0, 2),
-          (buffer, at) -> buffer.setZero(at, 3),
-          (buffer, at) -> buffer.indexOf(at, buffer.capacity(), (byte) 0),
-          (buffer, at) -> buffer.slice(at, 4).getInt(0),
-          (buffer, at) -> buffer.nioBuffer(at, 8).getLong(),
-          (buffer, at) -> buffer.internalNioBuffer(at, 8).getLong(),
-          (buffer, at) -> heapCopy(buffer.copy(at, 8)));
+          (buffer, index) -> buffer.getByte(index),
+          (buffer, index) -> buffer.getShort(index),
+          (buffer, index) -> buffer.getShortLE(index),
+          (buffer, index) -> buffer.getMedium(index),
+          (buffer, index) -> buffer.getUnsignedMedium(index),
+          (buffer, index) -> buffer.getMediumLE(index),
+          (buffer, index) -> buffer.getInt(index),
+          (buffer, index) -> buffer.getIntLE(index),
+          (buffer, index) -> buffer.getLong(index),
+          (buffer, index) -> buffer.getLongLE(index),
+          (buffer, index) -> buffer.setByte(index, 0x1fe),
+          (buffer, index) -> buffer.setShort(index, 0x1a2b3),
+          (buffer, index) -> buffer.setShortLE(index, 0x1a2b3),
+          (buffer, index) -> buffer.setMedium(index, 0xa1b2c3d4),
+          (buffer, index) -> buffer.setMediumLE(index, 0xa1b2c3d4),
+          (buffer, index) -> buffer.setInt(index, 0xa1b2c3d4),
+          (buffer, index) -> buffer.setIntLE(index, 0xa1b2c3d4),
+          (buffer, index) -> buffer.setLong(index, 0xa1b2c3d4e5f60718L),
+          (buffer, index) -> buffer.setLongLE(index, 0xa1b2c3d4e5f60718L),
+          (buffer, index) -> buffer.setBytes(index, new byte[] {9, 8, 7}),
+          (buffer, index) -> buffer.setBytes(index, ByteBuffer.wrap(new byte[] {6, 5, 4, 3})),
+          (buffer, index) ->
+              buffer.setBytes(index, Unpooled.wrappedBuffer(new byte[] {1, 2}), 0, 2),
+          (buffer, index) -> buffer.setBytes(index, DIRECT_SOURCE, 0, 2),
+          (buffer, index) -> buffer.setZero(index, 3),
+          (buffer, index) -> buffer.indexOf(index, buffer.capacity(), (byte) 0),
+          (buffer, index) -> buffer.slice(index, 4).getInt(0),
+          (buffer, index) -> buffer.nioBuffer(index, 8).getLong(),
+          (buffer, index) -> buffer.internalNioBuffer(index, 8).getLong(),
+          (buffer, index) -> heapCopy(buffer.copy(index, 8)));
 
   @Property(tries = 300)
   void agreesWithAHeapBuffer(@ForAll long seed, @ForAll @IntRange(min = 16, max = 60) int length) {
@@ -77,14 +78,14 @@ final class SegmentByteBufTest {
     GuardedBuffer buffer = wrap(content);
     for (int i = 0; i < 50; i++) {
       var access = ACCESSES.get(random.nextInt(ACCESSES.size()));
-      int at = random.nextInt(length - 8);
-      Object wanted = access.apply(expected, at);
-      Object got = access.apply(buffer, at);
-      assertEquals(wanted, got);
+      int index = random.nextInt(length - 8);
+      Object expectedResult = access.apply(expected, index);
+      Object actualResult = access.apply(buffer, index);
+      assertEquals(expectedResult, actualResult);
       assertEquals(expected, buffer);
     }
     assertEquals(expected.hashCode(), buffer.hashCode());
-    buffer.assertNothingElseTouched();
+    buffer.assertGuardBytesIntact();
   }
 
   @Test
@@ -100,17 +101,17 @@ final class SegmentByteBufTest {
     composite.addComponent(true, Unpooled.buffer(4, 4).writeZero(4));
     composite.setBytes(0, buffer, 0, 8);
     assertEquals(Unpooled.wrappedBuffer(content), heapCopy(composite));
-    var into = ByteBuffer.allocate(8);
-    buffer.getBytes(0, into);
-    assertEquals(0, into.remaining());
-    assertArrayEquals(content, into.array());
+    var destination = ByteBuffer.allocate(8);
+    buffer.getBytes(0, destination);
+    assertEquals(0, destination.remaining());
+    assertArrayEquals(content, destination.array());
     var out = new ByteArrayOutputStream();
     buffer.getBytes(0, out, 4);
     assertArrayEquals(new byte[] {1, 2, 3, 4}, out.toByteArray());
     var in = new ByteArrayInputStream(new byte[] {11, 12, 13});
     assertEquals(2, buffer.setBytes(0, in, 2));
     assertEquals(0x0b0c0304, buffer.getInt(0));
-    buffer.assertNothingElseTouched();
+    buffer.assertGuardBytesIntact();
   }
 
   @Test
@@ -129,7 +130,7 @@ final class SegmentByteBufTest {
       assertEquals(3, buffer.setBytes(2, file, 1, 3));
     }
     assertEquals(0x0708020304060708L, buffer.getLong(0));
-    buffer.assertNothingElseTouched();
+    buffer.assertGuardBytesIntact();
   }
 
   @Test
@@ -178,20 +179,20 @@ final class SegmentByteBufTest {
 
   /// A buffer with guard bytes before and after its range, which reveal out-of-bounds writes.
   private static final class GuardedBuffer extends SegmentByteBuf {
-    private static final byte UNTOUCHED = 0x55;
+    private static final byte GUARD_VALUE = 0x55;
 
     private final MemorySegment memory;
 
     GuardedBuffer(int length) {
       memory = Arena.ofAuto().allocate(GUARD_BYTES + length + GUARD_BYTES);
-      memory.fill(UNTOUCHED);
+      memory.fill(GUARD_VALUE);
     }
 
-    void assertNothingElseTouched() {
+    void assertGuardBytesIntact() {
       for (int i = 0; i < GUARD_BYTES; i++) {
-        assertEquals(UNTOUCHED, memory.get(java.lang.foreign.ValueLayout.JAVA_BYTE, i));
+        assertEquals(GUARD_VALUE, memory.get(java.lang.foreign.ValueLayout.JAVA_BYTE, i));
         assertEquals(
-            UNTOUCHED,
+            GUARD_VALUE,
             memory.get(java.lang.foreign.ValueLayout.JAVA_BYTE, memory.byteSize() - 1 - i));
       }
     }

@@ -12,11 +12,11 @@ import org.vexor.packet.TrafficCounters;
 
 /// An engine that neither sends nor receives while a flag is set, to simulate a full socket buffer.
 final class StallingEngine extends ForwardingEngine {
-  private final AtomicBoolean stuck;
+  private final AtomicBoolean stalled;
 
-  StallingEngine(PacketEngine inner, AtomicBoolean stuck) {
+  StallingEngine(PacketEngine inner, AtomicBoolean stalled) {
     super(inner);
-    this.stuck = stuck;
+    this.stalled = stalled;
   }
 
   @Override
@@ -26,7 +26,7 @@ final class StallingEngine extends ForwardingEngine {
 
   @Override
   public int doWork() {
-    return stuck.get() ? 0 : super.doWork();
+    return stalled.get() ? 0 : super.doWork();
   }
 
   private final class StallingPort implements PacketPort {
@@ -38,7 +38,7 @@ final class StallingEngine extends ForwardingEngine {
 
     @Override
     public int flush() {
-      return stuck.get() ? 0 : port.flush();
+      return stalled.get() ? 0 : port.flush();
     }
 
     @Override
@@ -62,8 +62,8 @@ final class StallingEngine extends ForwardingEngine {
     }
 
     @Override
-    public void commit(int lengthBytes, long high, long low, int number) {
-      port.commit(lengthBytes, high, low, number);
+    public void commit(int lengthBytes, long high, long low, int destinationPort) {
+      port.commit(lengthBytes, high, low, destinationPort);
     }
 
     @Override

@@ -77,10 +77,11 @@ final class TestLoops implements AutoCloseable {
   }
 
   static void await(BooleanSupplier condition) {
-    long start = System.nanoTime();
+    long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
       assertTrue(
-          System.nanoTime() - start < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), "waited in vain");
+          System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
+          "waited in vain");
       Thread.onSpinWait();
     }
   }

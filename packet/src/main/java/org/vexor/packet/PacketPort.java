@@ -103,8 +103,8 @@ public interface PacketPort extends AutoCloseable {
   /// shred version, before they reach this process. The filter is best effort, so the handler must
   /// still check.
   ///
-  /// The drops are counted by [TrafficCounters#filtered]. The kernel keeps these counts per
-  /// queue and not per port, so enable the filter on only one port number of an interface.
+  /// The drops are counted by [TrafficCounters#filtered]. The kernel keeps these counts per queue
+  /// and not per port, so enable the filter on only one port number of an interface.
   ///
   /// @param shredVersion the expected version, 0 to 65535; a negative value turns the filter off
   /// @return false if the backend has no such filter. AF_XDP is the only backend that has one

@@ -41,8 +41,9 @@ public final class PortException extends RuntimeException {
   /// Wraps the failure of a system call, and keeps the fix that it suggests.
   ///
   /// @param what the resource that could not be opened, such as `AF_XDP on eth0`
-  public static PortException of(String what, KernelException refused) {
-    return new PortException(what + " not opened: " + refused.failure(), refused.remedy(), refused);
+  public static PortException of(String what, KernelException kernelError) {
+    return new PortException(
+        what + " not opened: " + kernelError.failure(), kernelError.remedy(), kernelError);
   }
 
   private static String message(String outcome, String remedy) {

@@ -54,9 +54,9 @@ public record PortOptions(
   }
 
   /// Returns a copy with another local address.
-  public PortOptions withBind(Endpoint other) {
+  public PortOptions withBind(Endpoint localAddress) {
     return new PortOptions(
-        other, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, senders);
+        localAddress, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, senders);
   }
 
   public PortOptions withReusePort() {

@@ -8,11 +8,11 @@ import java.net.InetAddress;
 /// @param low the lower half of the network address
 /// @param bits the prefix length within the 128-bit form; for IPv4, 96 more than in CIDR notation
 public record Subnet(long high, long low, int bits) {
-  private static final int BITS = 128;
-  private static final int MAPPED_BITS = 96;
+  private static final int ADDRESS_BITS = 128;
+  private static final int IPV4_MAPPED_PREFIX_BITS = 96;
 
   public Subnet {
-    if (bits < 0 || bits > BITS) {
+    if (bits < 0 || bits > ADDRESS_BITS) {
       throw new IllegalArgumentException("prefix length " + bits + " is not between 0 and 128");
     }
     high &= mask(bits);
@@ -38,13 +38,14 @@ public record Subnet(long high, long low, int bits) {
           "'" + text + "' is not a valid address or network, such as 192.0.2.7 or 10.0.0.0/8", e);
     }
     Endpoint first = Endpoint.of(address, 0);
-    int maxLength = first.isIpv4() ? BITS - MAPPED_BITS : BITS;
+    int maxLength = first.isIpv4() ? ADDRESS_BITS - IPV4_MAPPED_PREFIX_BITS : ADDRESS_BITS;
     String length = slash < 0 ? Integer.toString(maxLength) : text.substring(slash + 1);
     if (!length.matches("\\d{1,3}") || Integer.parseInt(length) > maxLength) {
       throw new IllegalArgumentException(
           "'" + text + "': the prefix length must be between 0 and " + maxLength);
     }
-    return new Subnet(first.high(), first.low(), Integer.parseInt(length) + BITS - maxLength);
+    return new Subnet(
+        first.high(), first.low(), Integer.parseInt(length) + ADDRESS_BITS - maxLength);
   }
 
   /// Returns whether the subnet contains an address that is encoded as in [Endpoint].
@@ -54,7 +55,7 @@ public record Subnet(long high, long low, int bits) {
 
   /// Returns whether this is an IPv4 subnet.
   public boolean isIpv4() {
-    return bits >= MAPPED_BITS && Endpoint.isIpv4(high, low);
+    return bits >= IPV4_MAPPED_PREFIX_BITS && Endpoint.isIpv4(high, low);
   }
 
   /// Returns the CIDR notation.
@@ -62,6 +63,6 @@ public record Subnet(long high, long low, int bits) {
   public String toString() {
     return Endpoint.address(high, low).getHostAddress()
         + "/"
-        + (isIpv4() ? bits - MAPPED_BITS : bits);
+        + (isIpv4() ? bits - IPV4_MAPPED_PREFIX_BITS : bits);
   }
 }

@@ -31,21 +31,22 @@ public final class UdpPort implements AutoCloseable {
 
   /// Binds a port.
   ///
-  /// @param here an address for [Endpoint#parse], such as `0.0.0.0:9000`; port 0 is ephemeral
+  /// @param bindAddress an address for [Endpoint#parse], such as `0.0.0.0:9000`; port 0 is
+  ///   ephemeral
   /// @param handler receives each datagram, which is valid only during the call
-  /// @throws IllegalArgumentException if `here` is invalid
+  /// @throws IllegalArgumentException if `bindAddress` is invalid
   /// @throws PortException if the port cannot be bound
-  public static UdpPort open(String here, DatagramHandler handler) {
-    return open(Endpoint.parse(here), handler);
+  public static UdpPort open(String bindAddress, DatagramHandler handler) {
+    return open(Endpoint.parse(bindAddress), handler);
   }
 
   /// Binds a port.
   ///
   /// @throws PortException when it cannot be bound
-  public static UdpPort open(Endpoint here, DatagramHandler handler) {
-    PacketEngine engine = PacketEngines.open(Selection.automatic(here));
+  public static UdpPort open(Endpoint bindAddress, DatagramHandler handler) {
+    PacketEngine engine = PacketEngines.open(Selection.automatic(bindAddress));
     try {
-      return new UdpPort(engine, engine.open(PortOptions.bind(here), handler));
+      return new UdpPort(engine, engine.open(PortOptions.bind(bindAddress), handler));
     } catch (RuntimeException e) {
       engine.close();
       throw e;

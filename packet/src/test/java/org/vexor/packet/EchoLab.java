@@ -13,11 +13,11 @@ import org.vexor.testkit.net.VirtualHosts;
 public final class EchoLab implements AutoCloseable {
   public static final int PORT = 9004;
   private static final long TIMEOUT_NS = 60_000_000_000L;
-  private static final int BYTES = 200;
+  private static final int PAYLOAD_BYTES = 200;
 
   private final VirtualHosts hosts;
   private final PacketEngine near;
-  private final PacketEngine far;
+  private final PacketEngine clientEngine;
 
   /// Opens the engines of both hosts. The engines and the hosts are closed with this fixture.
   ///
@@ -25,7 +25,8 @@ public final class EchoLab implements AutoCloseable {
   public EchoLab(VirtualHosts hosts, Supplier<PacketEngine> engineUnderTest) {
     this.hosts = hosts;
     near = in(hosts.left(), engineUnderTest);
-    far = in(hosts.right(), () -> new BatchEngine(EngineOptions.DEFAULT.withFrames(2048, 1024)));
+    clientEngine =
+        in(hosts.right(), () -> new BatchEngine(EngineOptions.DEFAULT.withFrames(2048, 1024)));
   }
 
   /// Runs an action in a host's network namespace.
@@ -72,7 +73,7 @@ public final class EchoLab implements AutoCloseable {
     return in(
         hosts.right(),
         () -> {
-          PacketPort port = far.open(PortOptions.bind(bind), (_, _) -> {});
+          PacketPort port = clientEngine.open(PortOptions.bind(bind), (_, _) -> {});
           if (!port.connect(at(server))) {
             throw new AssertionError("not connected");
           }
@@ -98,16 +99,19 @@ public final class EchoLab implements AutoCloseable {
 
   /// Sends `count` requests and waits for as many replies.
   public void roundTrip(PacketPort client, String server, int count) {
-    long goal = client.counters().received() + count;
+    long expectedCount = client.counters().received() + count;
     for (int i = 0; i < count; i++) {
       send(client, server);
     }
-    drive(() -> client.counters().received() >= goal, "%d answers of %s".formatted(count, server));
+    drive(
+        () -> client.counters().received() >= expectedCount,
+        "%d answers of %s".formatted(count, server));
   }
 
   /// Queues one request to the echo port of `server`.
   public static void send(PacketPort client, String server) {
-    if (!client.send(MemorySegment.ofArray(new byte[BYTES]), 0, BYTES, at(server))) {
+    if (!client.send(
+        MemorySegment.ofArray(new byte[PAYLOAD_BYTES]), 0, PAYLOAD_BYTES, at(server))) {
       throw new AssertionError("no room for a question");
     }
   }
@@ -117,14 +121,14 @@ public final class EchoLab implements AutoCloseable {
   /// @param what describes the condition, for the failure message after a timeout
   public void drive(BooleanSupplier until, String what) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
-      driveHere(until, what);
+      driveInCurrentNamespace(until, what);
     }
   }
 
-  private void driveHere(BooleanSupplier until, String what) {
+  private void driveInCurrentNamespace(BooleanSupplier until, String what) {
     long start = System.nanoTime();
     while (!until.getAsBoolean()) {
-      if (near.doWork() + far.doWork() == 0) {
+      if (near.doWork() + clientEngine.doWork() == 0) {
         Thread.onSpinWait();
       }
       if (System.nanoTime() - start > TIMEOUT_NS) {
@@ -135,8 +139,8 @@ public final class EchoLab implements AutoCloseable {
                     near.report().toText(),
                     near.counters().received(),
                     near.counters().drops(),
-                    far.counters().received(),
-                    far.counters().drops()));
+                    clientEngine.counters().received(),
+                    clientEngine.counters().drops()));
       }
     }
   }
@@ -144,7 +148,7 @@ public final class EchoLab implements AutoCloseable {
   @Override
   public void close() {
     near.close();
-    far.close();
+    clientEngine.close();
     hosts.close();
   }
 }

@@ -31,11 +31,11 @@ final class HostContractTest {
     BATCH(Wanted.UDP, DeviceMode.AUTO),
     CHANNEL(Wanted.UDP, DeviceMode.AUTO);
 
-    private final Wanted wanted;
+    private final Wanted backend;
     private final DeviceMode mode;
 
-    Engine(Wanted wanted, DeviceMode mode) {
-      this.wanted = wanted;
+    Engine(Wanted backend, DeviceMode mode) {
+      this.backend = backend;
       this.mode = mode;
     }
 
@@ -44,7 +44,7 @@ final class HostContractTest {
           ? new ChannelEngine(EngineOptions.DEFAULT)
           : PacketEngines.open(
               Selection.automatic(Endpoint.parse("0.0.0.0:0"))
-                  .withWanted(wanted)
+                  .withWanted(backend)
                   .withXdpMode(mode)
                   .withInterface("v0"));
     }
@@ -119,8 +119,8 @@ final class HostContractTest {
         while (sender.queued() > 0) {
           int _ = sender.flush();
         }
-        int soFar = sent + 1;
-        lab.drive(() -> receiver.counters().received() >= soFar, "a burst");
+        int expectedCount = sent + 1;
+        lab.drive(() -> receiver.counters().received() >= expectedCount, "a burst");
       }
       assertEquals(BURST + 1, receiver.counters().received());
     }
@@ -155,7 +155,7 @@ final class HostContractTest {
       PacketPort port = lab.openEcho("0.0.0.0");
       PacketPort client = lab.client("0.0.0.0", "10.77.0.1");
       lab.roundTrip(client, "10.77.0.1", 20);
-      if (engine.wanted == Wanted.AF_XDP) {
+      if (engine.backend == Wanted.AF_XDP) {
         // An interface has only one XDP program, so detach ours first.
         ForeignProgram.detachAny(hosts.left());
       }

@@ -70,7 +70,7 @@ public abstract class PacketPortContract {
 
   @Test
   void deliversPayloadAndSource() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     PacketPort sender = sender();
     byte[] payload = bytes(100, 1);
     assertTrue(send(sender, payload, receiver.localEndpoint()));
@@ -81,7 +81,7 @@ public abstract class PacketPortContract {
 
   @Test
   void preservesBoundariesFromEmptyToMaxPayload() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     PacketPort sender = sender();
     int[] lengths = {0, 1, 2, 63, 64, 1203, 1228, 1232, sender.maxPayloadBytes()};
     for (int length : lengths) {
@@ -103,7 +103,7 @@ public abstract class PacketPortContract {
 
   @Test
   void reportsFullQueueWithoutLosingDatagrams() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     PacketPort sender = sender();
     int committed = 0;
     while (send(sender, bytes(64, committed), receiver.localEndpoint())) {
@@ -123,7 +123,7 @@ public abstract class PacketPortContract {
 
   @Test
   void cancelledReservationSendsNothing() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     PacketPort sender = sender();
     assertTrue(sender.reserve(10) >= 0);
     sender.cancel();
@@ -145,7 +145,7 @@ public abstract class PacketPortContract {
 
   @Test
   void commitsLessThanReserved() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     PacketPort sender = sender();
     long at = sender.reserve(500);
     MemorySegment.copy(MemorySegment.ofArray(bytes(7, 7)), 0, sender.sendSegment(), at, 7);
@@ -157,7 +157,7 @@ public abstract class PacketPortContract {
 
   @Test
   void countsSentAndReceivedTraffic() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     PacketPort sender = sender();
     for (int i = 0; i < 20; i++) {
       assertTrue(send(sender, bytes(30 + i, i), receiver.localEndpoint()));
@@ -208,9 +208,9 @@ public abstract class PacketPortContract {
                       datagram.segment(), datagram.offset(), datagram.length(), datagram.source()));
             });
     PacketPort client = near.open(PortOptions.bind(nearAddress()), this::collect);
-    List<Endpoint> asked = farAddresses();
+    List<Endpoint> serverAddresses = farAddresses();
     for (int round = 0; round < 3; round++) {
-      for (Endpoint address : asked) {
+      for (Endpoint address : serverAddresses) {
         int expected = received.size() + 1;
         Endpoint to = address.withPort(echo.localEndpoint().port());
         assertTrue(send(client, bytes(33, round), to));
@@ -248,15 +248,15 @@ public abstract class PacketPortContract {
     Subnet clientOnly = new Subnet(client.high(), client.low(), 128);
     Subnet others = Subnet.parse(client.isIpv4() ? "198.51.100.0/24" : "2001:db8::/32");
     PortOptions options = PortOptions.bind(farAddress());
-    PacketPort closed = far.open(options.withSenders(List.of(others)), this::collect);
+    PacketPort denyingPort = far.open(options.withSenders(List.of(others)), this::collect);
     PacketPort open = far.open(options.withSenders(List.of(others, clientOnly)), this::collect);
     PacketPort sender = sender();
-    assertTrue(send(sender, bytes(7, 1), closed.localEndpoint()));
+    assertTrue(send(sender, bytes(7, 1), denyingPort.localEndpoint()));
     assertTrue(send(sender, bytes(8, 2), open.localEndpoint()));
     drive(() -> received.size() == 1);
     assertArrayEquals(bytes(8, 2), received.getFirst());
     drive(() -> far.counters().dropped(DropReason.RECEIVE_NOT_ALLOWED) == 1);
-    assertEquals(0, closed.counters().received());
+    assertEquals(0, denyingPort.counters().received());
   }
 
   @Test
@@ -296,7 +296,7 @@ public abstract class PacketPortContract {
               } else if (frame != Datagram.NOT_RETAINED) {
                 far.release(frame);
               }
-              collect(receiverOf(), datagram);
+              collect(firstFarPort(), datagram);
             });
     PacketPort sender = sender();
     int total = 10 * OPTIONS.receiveFrames();
@@ -308,8 +308,9 @@ public abstract class PacketPortContract {
     assertEquals(8, retained.size());
     for (int i = 0; i < retained.size(); i++) {
       long[] frame = retained.get(i);
-      byte[] kept = segments.get(i).asSlice(frame[1], frame[2]).toArray(ValueLayout.JAVA_BYTE);
-      assertArrayEquals(bytes(200, i), kept);
+      byte[] retainedBytes =
+          segments.get(i).asSlice(frame[1], frame[2]).toArray(ValueLayout.JAVA_BYTE);
+      assertArrayEquals(bytes(200, i), retainedBytes);
     }
     Thread other = new Thread(() -> retained.forEach(frame -> far.release(frame[0])));
     other.start();
@@ -321,14 +322,14 @@ public abstract class PacketPortContract {
   @Test
   void keepsReceivingWhenAllRetainableFramesAreRetained() {
     var frames = new ArrayList<Long>();
-    var refused = new int[1];
+    var failedRetains = new int[1];
     PacketPort receiver =
         far.open(
             PortOptions.bind(farAddress()),
             (port, datagram) -> {
               long frame = datagram.retain();
               if (frame == Datagram.NOT_RETAINED) {
-                refused[0]++;
+                failedRetains[0]++;
               } else {
                 frames.add(frame);
               }
@@ -341,13 +342,13 @@ public abstract class PacketPortContract {
       assertTrue(send(sender, bytes(20, i), receiver.localEndpoint()));
       drive(() -> received.size() == expected);
     }
-    assertTrue(refused[0] > 0, "some retains must have been refused");
-    assertEquals(total, frames.size() + refused[0]);
+    assertTrue(failedRetains[0] > 0, "some retains must have been refused");
+    assertEquals(total, frames.size() + failedRetains[0]);
     frames.forEach(far::release);
-    int before = refused[0];
+    int before = failedRetains[0];
     assertTrue(send(sender, bytes(20, 0), receiver.localEndpoint()));
     drive(() -> received.size() == total + 1);
-    assertEquals(before, refused[0]);
+    assertEquals(before, failedRetains[0]);
   }
 
   @Test
@@ -391,22 +392,22 @@ public abstract class PacketPortContract {
 
   @Test
   void closedPortRejectsSendsAndCanBeRebound() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     Endpoint endpoint = receiver.localEndpoint();
     receiver.close();
     receiver.close();
     assertFalse(receiver.isOpen());
     assertEquals(PacketPort.CLOSED, receiver.reserve(1));
     assertTrue(far.ports().isEmpty());
-    PacketPort again = far.open(PortOptions.bind(endpoint), this::collect);
-    assertEquals(endpoint, again.localEndpoint());
+    PacketPort rebound = far.open(PortOptions.bind(endpoint), this::collect);
+    assertEquals(endpoint, rebound.localEndpoint());
     assertTrue(send(sender(), bytes(9, 9), endpoint));
     drive(() -> received.size() == 1);
   }
 
   @Test
   void closingAPortFlushesWhatWasCommitted() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     PacketPort sender = sender();
     assertTrue(send(sender, bytes(40, 4), receiver.localEndpoint()));
     sender.close();
@@ -433,7 +434,7 @@ public abstract class PacketPortContract {
 
   @Test
   void closingEngineClosesPortsAndIsIdempotent() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     far.close();
     far.close();
     assertFalse(receiver.isOpen());
@@ -443,7 +444,7 @@ public abstract class PacketPortContract {
 
   @Test
   void bindConflictNamesTheAddress() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     var error =
         assertThrows(
             PortException.class,
@@ -454,7 +455,7 @@ public abstract class PacketPortContract {
 
   @Test
   void wakeupFromAnotherThreadEndsAwait() throws InterruptedException {
-    collecting();
+    openReceiver();
     Thread waiting = new Thread(() -> far.await(TIMEOUT_NS));
     long start = System.nanoTime();
     waiting.start();
@@ -465,7 +466,7 @@ public abstract class PacketPortContract {
 
   @Test
   void awaitEndsWhenADatagramArrives() {
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     assertTrue(send(sender(), bytes(3, 3), receiver.localEndpoint()));
     near.doWork();
     long start = System.nanoTime();
@@ -485,9 +486,9 @@ public abstract class PacketPortContract {
     int committed = 0;
     for (int round = 0; round < 300; round++) {
       for (int burst = random.nextInt(6); burst > 0; burst--) {
-        boolean forth = random.nextBoolean();
+        boolean fromNear = random.nextBoolean();
         byte[] payload = bytes(random.nextInt(1400), round);
-        if (send(forth ? a : b, payload, (forth ? b : a).localEndpoint())) {
+        if (send(fromNear ? a : b, payload, (fromNear ? b : a).localEndpoint())) {
           committed++;
         }
       }
@@ -503,7 +504,7 @@ public abstract class PacketPortContract {
 
   @Test
   void reportsBackendInUse() {
-    collecting();
+    openReceiver();
     BackendReport report = far.report();
     assertEquals(backend(), report.backend());
     assertFalse(report.mode().isEmpty());
@@ -513,9 +514,9 @@ public abstract class PacketPortContract {
 
   @Test
   void bindsEphemeralPortForZero() {
-    assertNotEquals(0, collecting().localEndpoint().port());
+    assertNotEquals(0, openReceiver().localEndpoint().port());
     assertNotEquals(
-        collecting().localEndpoint(), collecting().localEndpoint(), "two ports, two numbers");
+        openReceiver().localEndpoint(), openReceiver().localEndpoint(), "two ports, two numbers");
   }
 
   @Test
@@ -535,7 +536,7 @@ public abstract class PacketPortContract {
                 refusals[0]++;
               }
             });
-    PacketPort receiver = collecting();
+    PacketPort receiver = openReceiver();
     Endpoint peer = receiver.localEndpoint();
     assumeTrue(sender.connect(peer), "this backend connects no ports");
     assertTrue(send(sender, bytes(9, 1), peer));
@@ -544,11 +545,11 @@ public abstract class PacketPortContract {
     assertEquals(0, refusals[0]);
     assertTrue(send(sender, bytes(9, 2), peer));
     drive(() -> refusals[0] > 0);
-    PacketPort again = far.open(PortOptions.bind(peer), this::collect);
-    assertTrue(send(sender, bytes(9, 3), again.localEndpoint()), "it goes on after that");
+    PacketPort rebound = far.open(PortOptions.bind(peer), this::collect);
+    assertTrue(send(sender, bytes(9, 3), rebound.localEndpoint()), "it goes on after that");
     drive(() -> received.size() == 2);
     sender.disconnect();
-    PacketPort other = collecting();
+    PacketPort other = openReceiver();
     assertTrue(send(other, bytes(9, 4), sender.localEndpoint()));
     drive(() -> received.size() == 3);
   }
@@ -572,7 +573,7 @@ public abstract class PacketPortContract {
     }
   }
 
-  private PacketPort collecting() {
+  private PacketPort openReceiver() {
     return far.open(PortOptions.bind(farAddress()), this::collect);
   }
 
@@ -580,7 +581,7 @@ public abstract class PacketPortContract {
     return near.open(PortOptions.bind(nearAddress()), this::collect);
   }
 
-  private PacketPort receiverOf() {
+  private PacketPort firstFarPort() {
     return far.ports().getFirst();
   }
 

@@ -31,9 +31,9 @@ final class SubnetTest {
 
   @Test
   void rejectsMalformedText() {
-    for (String wrong :
+    for (String malformed :
         new String[] {"", "localhost", "10.0.0.0/33", "10.0.0.0/", "::/129", "/8"}) {
-      assertThrows(IllegalArgumentException.class, () -> Subnet.parse(wrong), wrong);
+      assertThrows(IllegalArgumentException.class, () -> Subnet.parse(malformed), malformed);
     }
   }
 

@@ -38,8 +38,8 @@ final class BlackHoleDetector {
   private static final int NO_STREAM = -1;
 
   private final QuicChannel channel;
-  private final Object connection;
-  private final byte[] type;
+  private final Object quicheConnection;
+  private final byte[] probeStreamType;
   private final Runnable onBlackHole;
   private long sentBytes;
 
@@ -52,16 +52,17 @@ final class BlackHoleDetector {
   /// The number of poll intervals since the last probe in which packets arrived from the peer.
   private int activePolls;
 
-  private long received;
+  private long receivedPackets;
 
   /// Creates a detector, which starts with the first call of [#schedulePoll].
   ///
-  /// @param type the first bytes of each probe stream: a stream type that the peer discards
+  /// @param probeStreamType the first bytes of each probe stream: a stream type that the peer
+  ///   discards
   /// @param onBlackHole called once if a black hole is detected
-  BlackHoleDetector(QuicChannel channel, byte[] type, Runnable onBlackHole) {
+  BlackHoleDetector(QuicChannel channel, byte[] probeStreamType, Runnable onBlackHole) {
     this.channel = channel;
-    this.connection = QuicheCalls.connection(channel);
-    this.type = type;
+    this.quicheConnection = QuicheCalls.connection(channel);
+    this.probeStreamType = probeStreamType;
     this.onBlackHole = onBlackHole;
   }
 
@@ -72,33 +73,33 @@ final class BlackHoleDetector {
   }
 
   private void poll() {
-    long address = QuicheCalls.address(connection);
+    long address = QuicheCalls.address(quicheConnection);
     // An address of -1 means that the native connection has been freed.
     if (address == -1) {
       return;
     }
-    Future<QuicConnectionPathStats> stats = channel.collectPathStats(0);
-    if (!stats.isSuccess()) {
+    Future<QuicConnectionPathStats> statsFuture = channel.collectPathStats(0);
+    if (!statsFuture.isSuccess()) {
       return;
     }
-    QuicConnectionPathStats now = stats.getNow();
-    activePolls += now.recv() > received ? 1 : 0;
-    received = now.recv();
+    QuicConnectionPathStats pathStats = statsFuture.getNow();
+    activePolls += pathStats.recv() > receivedPackets ? 1 : 0;
+    receivedPackets = pathStats.recv();
     if (probeStream != NO_STREAM && QuicheCalls.capacity(address, probeStream) < 0) {
       // The probe was fully acknowledged, so quiche has freed its stream.
       probeStream = NO_STREAM;
     }
-    probeDue |= now.sentBytes() - sentBytes > EndpointOptions.SMALLEST_MTU;
-    sentBytes = now.sentBytes();
-    if (probeStream != NO_STREAM && probeTimedOut(now)) {
+    probeDue |= pathStats.sentBytes() - sentBytes > EndpointOptions.SMALLEST_MTU;
+    sentBytes = pathStats.sentBytes();
+    if (probeStream != NO_STREAM && probeTimedOut(pathStats)) {
       onBlackHole.run();
       return;
     }
     if (probeStream == NO_STREAM
         && probeDue
-        && now.pmtu() > EndpointOptions.SMALLEST_MTU
+        && pathStats.pmtu() > EndpointOptions.SMALLEST_MTU
         && System.nanoTime() - probeSentNs >= PROBE_INTERVAL_NS) {
-      sendProbe(address, Math.toIntExact(now.pmtu()) - OVERHEAD_BYTES);
+      sendProbe(address, Math.toIntExact(pathStats.pmtu()) - OVERHEAD_BYTES);
     }
     schedulePoll();
   }
@@ -106,8 +107,8 @@ final class BlackHoleDetector {
   /// Returns whether the outstanding probe has timed out. Only poll intervals in which packets
   /// arrived from the peer count towards the timeout, so a silent peer is not mistaken for a black
   /// hole.
-  private boolean probeTimedOut(QuicConnectionPathStats now) {
-    long timeoutNs = Math.max(PROBE_TIMEOUT_NS, TIMEOUT_ROUND_TRIPS * now.rtt());
+  private boolean probeTimedOut(QuicConnectionPathStats pathStats) {
+    long timeoutNs = Math.max(PROBE_TIMEOUT_NS, TIMEOUT_ROUND_TRIPS * pathStats.rtt());
     return System.nanoTime() - probeSentNs >= timeoutNs
         && activePolls >= timeoutNs / POLL_INTERVAL_NS - 1;
   }
@@ -117,7 +118,7 @@ final class BlackHoleDetector {
       return;
     }
     Scratch scratch = Scratch.ofThread();
-    scratch.fill(Arrays.copyOf(type, length), 0, length);
+    scratch.fill(Arrays.copyOf(probeStreamType, length), 0, length);
     probeStream = QuicheCalls.nextStream(channel);
     probeSentNs = System.nanoTime();
     activePolls = 0;

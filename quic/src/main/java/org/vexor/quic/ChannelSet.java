@@ -18,7 +18,7 @@ import org.vexor.netty.PacketDatagramChannel;
 /// The bound datagram channels of an endpoint.
 final class ChannelSet {
   /// The name of the QUIC codec in each channel's pipeline.
-  static final String QUIC = "quic";
+  static final String CODEC_NAME = "quic";
 
   private final List<Channel> channels;
 
@@ -38,29 +38,30 @@ final class ChannelSet {
       boolean samePort,
       Supplier<ChannelHandler> handler) {
     var bound = new ArrayList<Channel>();
-    InetSocketAddress next = address;
+    InetSocketAddress bindAddress = address;
     boolean reusePort =
         samePort && count > 1 && !transport.options().containsKey(UnixChannelOption.SO_REUSEPORT);
     if (reusePort) {
       // Bind once without SO_REUSEPORT, which fails if another process is using the port. With
       // SO_REUSEPORT, the two processes would silently share the port.
       ChannelSet exclusive = bind(transport, address, 1, false, ChannelInboundHandlerAdapter::new);
-      next = exclusive.addresses().getFirst();
+      bindAddress = exclusive.addresses().getFirst();
       exclusive.close();
     }
     DatagramTransport shared =
         reusePort ? transport.withOption(UnixChannelOption.SO_REUSEPORT, true) : transport;
     for (int i = 0; i < count; i++) {
-      ChannelFuture future = bootstrap(shared, handler.get()).bind(next).awaitUninterruptibly();
+      ChannelFuture future =
+          bootstrap(shared, handler.get()).bind(bindAddress).awaitUninterruptibly();
       if (!future.isSuccess()) {
         new ChannelSet(bound).close();
         throw new IllegalStateException(
-            "QUIC endpoint cannot bind %s: %s".formatted(next, future.cause().getMessage()),
+            "QUIC endpoint cannot bind %s: %s".formatted(bindAddress, future.cause().getMessage()),
             future.cause());
       }
       bound.add(future.channel());
       if (samePort) {
-        next = (InetSocketAddress) future.channel().localAddress();
+        bindAddress = (InetSocketAddress) future.channel().localAddress();
       }
     }
     return new ChannelSet(bound);
@@ -88,8 +89,8 @@ final class ChannelSet {
   /// address of a port that is tunnelled through a proxy can change later.
   private static InetSocketAddress address(Channel channel) {
     var bound = (InetSocketAddress) channel.localAddress();
-    return channel instanceof PacketDatagramChannel own
-        ? own.port().map(port -> port.localEndpoint().toSocketAddress()).orElse(bound)
+    return channel instanceof PacketDatagramChannel packetChannel
+        ? packetChannel.port().map(port -> port.localEndpoint().toSocketAddress()).orElse(bound)
         : bound;
   }
 
@@ -118,8 +119,8 @@ final class ChannelSet {
           .eventLoop()
           .execute(
               () -> {
-                if (channel.isOpen() && channel.pipeline().get(QUIC) != null) {
-                  channel.pipeline().remove(QUIC);
+                if (channel.isOpen() && channel.pipeline().get(CODEC_NAME) != null) {
+                  channel.pipeline().remove(CODEC_NAME);
                   channel.pipeline().remove(DirectIoHandler.class); // It needs the codec.
                 }
               });

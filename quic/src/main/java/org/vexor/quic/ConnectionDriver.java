@@ -104,7 +104,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
-    connection.delivered();
+    connection.endDatagramBatch();
     context.fireChannelReadComplete();
   }
 
@@ -123,9 +123,9 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
       case QuicConnection.PathChanged _ -> pathChanged();
       case QuicPathEvent.PeerMigrated _ -> {
         QuicChannel channel = connection.channel();
-        DirectIoHandler pass = channel.parent().pipeline().get(DirectIoHandler.class);
-        if (pass.directIo()) {
-          pass.movedPeers().moved(channel);
+        DirectIoHandler directIoHandler = channel.parent().pipeline().get(DirectIoHandler.class);
+        if (directIoHandler.directIo()) {
+          directIoHandler.movedPeers().moved(channel);
         }
         pathChanged();
       }
@@ -202,10 +202,10 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
       return new CloseReason(
           established ? CloseReason.Kind.IDLE_TIMEOUT : CloseReason.Kind.HANDSHAKE_TIMEOUT, 0, "");
     }
-    boolean slow = failure.filter(ConnectTimeoutException.class::isInstance).isPresent();
-    String text = slow ? "handshake timeout" : failure.map(Throwable::toString).orElse("");
+    boolean timedOut = failure.filter(ConnectTimeoutException.class::isInstance).isPresent();
+    String text = timedOut ? "handshake timeout" : failure.map(Throwable::toString).orElse("");
     CloseReason.Kind kind =
-        slow ? CloseReason.Kind.HANDSHAKE_TIMEOUT : CloseReason.Kind.HANDSHAKE_FAILED;
+        timedOut ? CloseReason.Kind.HANDSHAKE_TIMEOUT : CloseReason.Kind.HANDSHAKE_FAILED;
     return established
         ? new CloseReason(CloseReason.Kind.LOCAL, 0, text)
         : new CloseReason(kind, 0, text);

@@ -9,20 +9,20 @@ final class ConnectionSetup {
   /// Adds a [ConnectionDriver] and the application's handlers to the connection's pipeline, and
   /// returns the driver.
   static ConnectionDriver add(
-      QuicConnection connection, Application application, ConnectionDriver.Lifecycle guard) {
+      QuicConnection connection, Application application, ConnectionDriver.Lifecycle lifecycle) {
     return switch (application) {
       case Application.Callbacks callbacks ->
-          add(connection, callbacks.handlers().apply(connection), guard);
+          add(connection, callbacks.handlers().apply(connection), lifecycle);
       case Application.Messages messages -> {
         // The MessageDriver reads the streams directly from quiche, so Netty must not read them.
         connection.channel().config().setAutoRead(false);
         var handler =
             new MessageDriver(
                 messages.handlers().apply(connection), messages.maxBytes(), messages.patience());
-        yield add(connection, handler, guard);
+        yield add(connection, handler, lifecycle);
       }
       case Application.Handlers handlers -> {
-        var driver = new ConnectionDriver(connection, Optional.empty(), guard);
+        var driver = new ConnectionDriver(connection, Optional.empty(), lifecycle);
         connection.channel().pipeline().addLast(driver);
         handlers.initializer().accept(connection, connection.channel());
         yield driver;
@@ -31,13 +31,13 @@ final class ConnectionSetup {
   }
 
   private static ConnectionDriver add(
-      QuicConnection connection, ConnectionHandler handler, ConnectionDriver.Lifecycle guard) {
+      QuicConnection connection, ConnectionHandler handler, ConnectionDriver.Lifecycle lifecycle) {
     connection.onDatagrams(
         payload ->
             handler.datagram(
                 connection,
                 payload.internalNioBuffer(payload.readerIndex(), payload.readableBytes())));
-    var driver = new ConnectionDriver(connection, Optional.of(handler), guard);
+    var driver = new ConnectionDriver(connection, Optional.of(handler), lifecycle);
     connection.channel().pipeline().addLast(driver);
     return driver;
   }

@@ -53,7 +53,7 @@ final class ConnectionStreams {
       return;
     }
     channel
-        .createStream(kind.netty(), new StreamOpener(connection, receiver))
+        .createStream(kind.nettyType(), new StreamOpener(connection, receiver))
         .addListener(
             (Future<QuicStreamChannel> future) -> {
               if (future.isSuccess()) {
@@ -78,7 +78,7 @@ final class ConnectionStreams {
   ///
   /// @return true if the stream or the whole connection has ended, or false if quiche still holds
   ///   the stream and the caller should try again later
-  boolean closeForgotten(QuicStreamChannel stream) {
+  boolean closeIfFreed(QuicStreamChannel stream) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     long address = direct == null ? -1 : direct.address();
     if (address == -1) {

@@ -31,7 +31,7 @@ final class DatagramSender {
   private static final long HELD_RETRY_MS = 2;
 
   private final QuicChannel channel;
-  private final DirectIoHandler pass;
+  private final DirectIoHandler directIoHandler;
   private final PathLimit limit;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
   private final Runnable drainTask = this::runScheduledDrain;
@@ -48,7 +48,7 @@ final class DatagramSender {
   private Optional<DirectConnection> connection = Optional.empty();
 
   /// The datagram last taken from `queue`, if quiche has not accepted it yet. It is sent first.
-  private Optional<ByteBuf> first = Optional.empty();
+  private Optional<ByteBuf> head = Optional.empty();
 
   /// Datagrams that exceed the current path MTU while discovery may still raise it.
   private final Queue<ByteBuf> held = new ArrayDeque<>();
@@ -66,9 +66,12 @@ final class DatagramSender {
   }
 
   DatagramSender(
-      QuicChannel channel, DirectIoHandler pass, EndpointOptions options, Runnable pathChanged) {
+      QuicChannel channel,
+      DirectIoHandler directIoHandler,
+      EndpointOptions options,
+      Runnable pathChanged) {
     this.channel = channel;
-    this.pass = pass;
+    this.directIoHandler = directIoHandler;
     this.limit =
         new PathLimit(
             channel, options.discoverPathMtu() ? options.maxUdpPayloadBytes() : 0, pathChanged);
@@ -124,15 +127,15 @@ final class DatagramSender {
     }
     if (canWriteNow() && length <= limit.maxBytes()) {
       if (blocked) {
-        boolean _ = count(WriteResult.QUEUE_FULL);
+        boolean _ = handleResult(WriteResult.QUEUE_FULL);
         return skip(payload);
       }
       Scratch scratch = Scratch.ofThread();
       ByteBuf buffer = scratch.buffer().clear();
       buffer.writeBytes(prefix).writeBytes(payload, payload.readerIndex(), payload.readableBytes());
-      boolean taken = count(write(scratch.address(), length));
+      boolean accepted = handleResult(write(scratch.address(), length));
       boolean _ = skip(payload);
-      return taken;
+      return accepted;
     }
     return enqueue(channel.alloc().directBuffer(length).writeBytes(prefix).writeBytes(payload));
   }
@@ -157,7 +160,7 @@ final class DatagramSender {
       unsupported.incrementAndGet();
       return false;
     }
-    if (length > maximum && !holds(length)) {
+    if (length > maximum && !wouldHold(length)) {
       tooLarge.incrementAndGet();
       return false;
     }
@@ -171,13 +174,13 @@ final class DatagramSender {
   private boolean canWriteNow() {
     return channel.eventLoop().inEventLoop()
         && connection.isPresent()
-        && first.isEmpty()
+        && head.isEmpty()
         && queue.isEmpty();
   }
 
   /// Returns whether an oversized datagram would be held until path MTU discovery ends. Always
   /// false outside the event loop.
-  boolean holds(int length) {
+  boolean wouldHold(int length) {
     return channel.eventLoop().inEventLoop()
         && !closed
         && held.size() < MAX_HELD
@@ -197,7 +200,7 @@ final class DatagramSender {
   }
 
   private void retryHeld() {
-    for (int left = held.size(); left > 0; left--) {
+    for (int remaining = held.size(); remaining > 0; remaining--) {
       ByteBuf next = held.remove();
       int length = next.readableBytes();
       boolean mayFit = limit.mayFitSoon(length);
@@ -220,9 +223,9 @@ final class DatagramSender {
       return hold(payload);
     }
     if (canWriteNow()) {
-      boolean taken = count(blocked ? WriteResult.QUEUE_FULL : write(payload));
+      boolean accepted = handleResult(blocked ? WriteResult.QUEUE_FULL : write(payload));
       payload.release();
-      return taken;
+      return accepted;
     }
     if (!queue.offer(payload)) {
       payload.release();
@@ -241,12 +244,12 @@ final class DatagramSender {
   /// Handles the result of a write that bypassed `queue`, and returns whether quiche accepted the
   /// datagram. A refused datagram is dropped: when the congestion window is full, dropping some
   /// datagrams is better than delaying all of them.
-  private boolean count(WriteResult result) {
+  private boolean handleResult(WriteResult result) {
     if (result == WriteResult.QUEUE_FULL) {
       queueFull.incrementAndGet();
       if (!blocked) {
         blocked = true;
-        pass.retry(this);
+        directIoHandler.resumeLater(this);
       }
     }
     return result == WriteResult.ACCEPTED;
@@ -270,33 +273,33 @@ final class DatagramSender {
   }
 
   private WriteResult write(long memory, int length) {
-    DirectConnection to = connection.orElseThrow();
-    int result = write(to, memory, length);
+    DirectConnection target = connection.orElseThrow();
+    int result = write(target, memory, length);
     if (result == QuicheCalls.DONE) {
       // Sending packets frees queue space, unless the congestion window is full.
-      pass.flush(to);
-      result = write(to, memory, length);
+      directIoHandler.flush(target);
+      result = write(target, memory, length);
     }
     if (result == QuicheCalls.DONE) {
       return WriteResult.QUEUE_FULL;
     }
     if (result >= 0) {
       sent.incrementAndGet();
-      to.given();
+      target.given();
       scheduleDrain();
       return WriteResult.ACCEPTED;
     }
     if (result == QuicheCalls.BUFFER_TOO_SHORT) {
       tooLarge.incrementAndGet();
-      limit.expire();
+      limit.markStale();
     } else {
       closedDrops.incrementAndGet();
     }
     return WriteResult.DROPPED;
   }
 
-  private static int write(DirectConnection to, long memory, int length) {
-    long address = to.address();
+  private static int write(DirectConnection target, long memory, int length) {
+    long address = target.address();
     return address == -1 ? FREED : QuicheCalls.sendDatagram(address, memory, length);
   }
 
@@ -318,25 +321,25 @@ final class DatagramSender {
     }
     limit.check(System.nanoTime());
     while (peek().isPresent()) {
-      ByteBuf next = first.orElseThrow();
+      ByteBuf next = head.orElseThrow();
       if (write(next) == WriteResult.QUEUE_FULL) {
         blocked = true;
-        pass.retry(this);
+        directIoHandler.resumeLater(this);
         break;
       }
-      first = Optional.empty();
+      head = Optional.empty();
       next.release();
     }
     if (connection.get().isUnsent()) {
-      pass.flush(connection.get());
+      directIoHandler.flush(connection.get());
     }
   }
 
   private Optional<ByteBuf> peek() {
-    if (first.isEmpty()) {
-      first = Optional.ofNullable(queue.poll());
+    if (head.isEmpty()) {
+      head = Optional.ofNullable(queue.poll());
     }
-    return first;
+    return head;
   }
 
   /// Counts an incoming datagram.
@@ -352,21 +355,37 @@ final class DatagramSender {
     closedDrops.addAndGet(held.size());
     held.clear();
     while (peek().isPresent()) {
-      first.orElseThrow().release();
-      first = Optional.empty();
+      head.orElseThrow().release();
+      head = Optional.empty();
       closedDrops.incrementAndGet();
     }
-    connection.ifPresent(pass::forget);
+    connection.ifPresent(directIoHandler::removeConnection);
   }
 
   DatagramCounters counters() {
-    long out = sent.get();
-    long full = queueFull.get();
-    long large = tooLarge.get();
-    long refused = unsupported.get();
-    long late = closedDrops.get();
-    long in = offered.get();
-    long left = Math.max(0, in - out - full - large - refused - late);
-    return new DatagramCounters(in, out, left, full, large, refused, late, received.get());
+    long sentCount = sent.get();
+    long queueFullCount = queueFull.get();
+    long tooLargeCount = tooLarge.get();
+    long unsupportedCount = unsupported.get();
+    long closedCount = closedDrops.get();
+    long offeredCount = offered.get();
+    long remaining =
+        Math.max(
+            0,
+            offeredCount
+                - sentCount
+                - queueFullCount
+                - tooLargeCount
+                - unsupportedCount
+                - closedCount);
+    return new DatagramCounters(
+        offeredCount,
+        sentCount,
+        remaining,
+        queueFullCount,
+        tooLargeCount,
+        unsupportedCount,
+        closedCount,
+        received.get());
   }
 }

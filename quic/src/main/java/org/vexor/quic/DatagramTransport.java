@@ -44,9 +44,9 @@ public record DatagramTransport(
   }
 
   public <T> DatagramTransport withOption(ChannelOption<T> option, T value) {
-    var more = new LinkedHashMap<>(options);
-    more.put(option, value);
-    return new DatagramTransport(name, loops, channels, more, segments);
+    var newOptions = new LinkedHashMap<>(options);
+    newOptions.put(option, value);
+    return new DatagramTransport(name, loops, channels, newOptions, segments);
   }
 
   /// Returns a copy that uses GSO. The channels must accept a `SegmentedDatagramPacket`, as Netty's

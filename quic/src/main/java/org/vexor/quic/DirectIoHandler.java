@@ -25,10 +25,10 @@ import org.vexor.quic.silence.SilenceWatch;
 /// the blocked datagram senders, because the batch may have contained acknowledgements that open a
 /// congestion window, and Netty has no event for that. Event loop only.
 final class DirectIoHandler extends ChannelDuplexHandler {
-  private final Queue<DatagramSender> blocked = new ArrayDeque<>();
+  private final Queue<DatagramSender> blockedSenders = new ArrayDeque<>();
   private final PacketIntake intake = new PacketIntake();
   private final MovedPeers movedPeers = new MovedPeers();
-  private final SilenceWatch silence = new SilenceWatch(System::nanoTime);
+  private final SilenceWatch silenceWatch = new SilenceWatch(System::nanoTime);
 
   /// Writes outgoing packets directly to the UDP port. It is present only if the channel runs on a
   /// Vexor packet engine and direct packet I/O is enabled.
@@ -53,14 +53,14 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   }
 
   /// Returns the dead peer detector of this channel.
-  SilenceWatch silence() {
-    return silence;
+  SilenceWatch silenceWatch() {
+    return silenceWatch;
   }
 
   /// Registers a blocked sender, to be resumed after the next read batch. The sender must not be
   /// registered already.
-  void retry(DatagramSender sender) {
-    blocked.add(sender);
+  void resumeLater(DatagramSender sender) {
+    blockedSenders.add(sender);
   }
 
   /// Sends a connection's pending packets. Packets that do not fit into the port's send buffer are
@@ -77,7 +77,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   }
 
   /// Removes a closed connection from the connection ID table.
-  void forget(DirectConnection connection) {
+  void removeConnection(DirectConnection connection) {
     intake.forget(connection);
   }
 
@@ -110,7 +110,7 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof UndeliveredDatagram(var to, var quoted)) {
-      silence.undelivered(to, quoted);
+      silenceWatch.undelivered(to, quoted);
     } else {
       super.userEventTriggered(context, event);
     }
@@ -123,8 +123,8 @@ final class DirectIoHandler extends ChannelDuplexHandler {
   }
 
   private void resumeBlocked() {
-    for (int left = blocked.size(); left > 0; left--) {
-      DatagramSender next = blocked.poll();
+    for (int remaining = blockedSenders.size(); remaining > 0; remaining--) {
+      DatagramSender next = blockedSenders.poll();
       if (next != null) {
         next.resume();
       }

@@ -204,16 +204,16 @@ public record EndpointOptions(
     return with(builder -> builder.congestionControl = algorithm);
   }
 
-  public EndpointOptions withHystart(boolean on) {
-    return with(builder -> builder.hystart = on);
+  public EndpointOptions withHystart(boolean enabled) {
+    return with(builder -> builder.hystart = enabled);
   }
 
   public EndpointOptions withMigration(boolean allowed) {
     return with(builder -> builder.migration = allowed);
   }
 
-  public EndpointOptions withQlog(Path folder) {
-    return with(builder -> builder.qlogFolder = Optional.of(folder));
+  public EndpointOptions withQlog(Path directory) {
+    return with(builder -> builder.qlogFolder = Optional.of(directory));
   }
 
   private EndpointOptions with(Consumer<Builder> change) {

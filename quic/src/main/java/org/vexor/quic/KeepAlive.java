@@ -35,10 +35,10 @@ public interface KeepAlive {
   /// Returns a rate-limited keep-alive, which calls `delegate` at most three times per negotiated
   /// idle timeout of a connection. Peers use timeouts from 2 to 30 s, so a fixed interval that
   /// suits the shortest timeout would send needless packets on thousands of connections.
-  static KeepAlive asThePeerNeeds(KeepAlive sign) {
+  static KeepAlive asThePeerNeeds(KeepAlive delegate) {
     return connection -> {
       if (connection.keepAliveDue(connection.idleTimeout().dividedBy(3))) {
-        sign.send(connection);
+        delegate.send(connection);
       }
     };
   }

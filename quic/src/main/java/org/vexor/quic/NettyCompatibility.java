@@ -48,9 +48,9 @@ final class NettyCompatibility {
     if (direct.isEmpty()) {
       return true;
     }
-    Optional<String> fallback = check.apply(false);
-    if (fallback.isPresent()) {
-      throw new IllegalStateException(NettyInternals.incompatible(fallback.get()));
+    Optional<String> fallbackFailure = check.apply(false);
+    if (fallbackFailure.isPresent()) {
+      throw new IllegalStateException(NettyInternals.incompatible(fallbackFailure.get()));
     }
     LOG.log(
         System.Logger.Level.WARNING,

@@ -31,37 +31,37 @@ final class PathLimit {
 
   /// How long after the handshake the MTU may still grow: a typical round trip, plus the maximum
   /// ACK delay of 25 ms.
-  private static final long SETTLING_NS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long DISCOVERY_DURATION_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final QuicChannel channel;
   private final int largestPacketBytes;
-  private final Runnable changed;
+  private final Runnable onChange;
 
   /// The difference between the path MTU and the datagram limit. It is derived in [#enable],
   /// because Netty does not expose the length of the peer's connection IDs. It is empty if the
   /// limit is the peer's own maximum datagram size, which does not depend on the MTU.
   private OptionalInt overheadBytes = OptionalInt.empty();
 
-  private long checkedNs;
-  private long settledNs;
+  private long lastRefreshNs;
+  private long discoveryEndNs;
   private volatile int maxBytes;
   private Optional<Future<?>> nextPoll = Optional.empty();
   private boolean closed;
 
   /// @param largestPacketBytes the upper bound of MTU probes, or 0 without discovery
-  /// @param changed called when the limit changes
-  PathLimit(QuicChannel channel, int largestPacketBytes, Runnable changed) {
+  /// @param onChange called when the limit changes
+  PathLimit(QuicChannel channel, int largestPacketBytes, Runnable onChange) {
     this.channel = channel;
     this.largestPacketBytes = largestPacketBytes;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
   /// Sets the initial limit and starts polling. Called when the peer has enabled datagrams.
   ///
   /// @param maximum the datagram limit in bytes that Netty reported
   void enable(int maximum) {
-    checkedNs = System.nanoTime();
-    settledNs = checkedNs + SETTLING_NS;
+    lastRefreshNs = System.nanoTime();
+    discoveryEndNs = lastRefreshNs + DISCOVERY_DURATION_NS;
     int mtu = pathMtu().orElse(0);
     // On a client, Netty reports the limit before discovery starts, and bases it on the largest
     // packet size instead of the current MTU.
@@ -96,15 +96,15 @@ final class PathLimit {
 
   /// Refreshes the limit if it was last refreshed at least [#CHECK_INTERVAL_NS] ago.
   void check(long nowNs) {
-    if (nowNs - checkedNs >= CHECK_INTERVAL_NS) {
+    if (nowNs - lastRefreshNs >= CHECK_INTERVAL_NS) {
       refresh(nowNs);
     }
   }
 
   /// Makes the next [#check] refresh the limit. Called when quiche has refused a datagram as too
   /// large although it was within the limit.
-  void expire() {
-    checkedNs = System.nanoTime() - CHECK_INTERVAL_NS;
+  void markStale() {
+    lastRefreshNs = System.nanoTime() - CHECK_INTERVAL_NS;
   }
 
   /// Returns whether a datagram of this size fits now, or may fit once discovery ends.
@@ -113,25 +113,25 @@ final class PathLimit {
       return false;
     }
     long nowNs = System.nanoTime();
-    if (nowNs - checkedNs >= ON_DEMAND_INTERVAL_NS) {
+    if (nowNs - lastRefreshNs >= ON_DEMAND_INTERVAL_NS) {
       refresh(nowNs);
     }
-    boolean settling = nowNs - settledNs < 0;
+    boolean discovering = nowNs - discoveryEndNs < 0;
     return bytes <= maxBytes
-        || (settling && bytes <= largestPacketBytes - overheadBytes.getAsInt());
+        || (discovering && bytes <= largestPacketBytes - overheadBytes.getAsInt());
   }
 
   private void refresh(long nowNs) {
     if (maxBytes == 0) {
       return;
     }
-    checkedNs = nowNs;
+    lastRefreshNs = nowNs;
     OptionalInt mtu = pathMtu();
     if (mtu.isPresent() && overheadBytes.isPresent()) {
       int maximum = mtu.getAsInt() - overheadBytes.getAsInt();
       if (maximum > 0 && maximum != maxBytes) {
         maxBytes = maximum;
-        changed.run();
+        onChange.run();
       }
     }
   }

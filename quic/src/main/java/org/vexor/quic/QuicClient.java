@@ -28,8 +28,8 @@ public final class QuicClient extends QuicEndpoint {
       AttributeKey.valueOf(QuicClient.class, "request");
 
   /// The attribute of a datagram channel that holds its [DirectIoHandler].
-  private static final AttributeKey<DirectIoHandler> PASS =
-      AttributeKey.valueOf(QuicClient.class, "pass");
+  private static final AttributeKey<DirectIoHandler> DIRECT_IO_HANDLER =
+      AttributeKey.valueOf(QuicClient.class, "directIoHandler");
 
   private final EndpointOptions options;
   private final TlsContext tls;
@@ -46,7 +46,8 @@ public final class QuicClient extends QuicEndpoint {
     super(transport, directIo);
     this.options = options;
     this.tls = TlsContext.client(tls);
-    this.channels = ChannelSet.bind(transport, local, channelCount, false, this::codec);
+    this.channels =
+        ChannelSet.bind(transport, local, channelCount, false, this::newChannelInitializer);
   }
 
   /// Creates a client and binds its UDP ports.
@@ -64,26 +65,26 @@ public final class QuicClient extends QuicEndpoint {
         transport, local, channelCount, tls, options, NettyCompatibility.directIo());
   }
 
-  private ChannelHandler codec() {
+  private ChannelHandler newChannelInitializer() {
     return new ChannelInitializer<>() {
       @Override
       protected void initChannel(Channel channel) {
-        var pass = new DirectIoHandler(directIo);
-        channel.attr(PASS).set(pass);
+        var directIoHandler = new DirectIoHandler(directIo);
+        channel.attr(DIRECT_IO_HANDLER).set(directIoHandler);
         // Report the bound address, even a wildcard, as the recipient of each packet, because that
         // is the local address by which quiche identifies the network path.
         channel.attr(PacketDatagramChannel.NAMES_ITSELF).set(true);
         channel
             .pipeline()
-            .addLast(pass)
+            .addLast(directIoHandler)
             .addLast(
-                ChannelSet.QUIC,
-                Codecs.client(options).sslEngineProvider(QuicClient.this::engine).build());
+                ChannelSet.CODEC_NAME,
+                Codecs.client(options).sslEngineProvider(QuicClient.this::newSslEngine).build());
       }
     };
   }
 
-  private QuicSslEngine engine(QuicChannel connection) {
+  private QuicSslEngine newSslEngine(QuicChannel connection) {
     ConnectRequest request = connection.attr(REQUEST).get();
     return tls.connect(
         connection.alloc(), request.serverName(), request.remote().getPort(), request.pin());
@@ -93,7 +94,7 @@ public final class QuicClient extends QuicEndpoint {
   /// [ConnectException].
   public CompletionStage<QuicConnection> connect(ConnectRequest request) {
     Channel channel = channels.get(nextChannel.getAndIncrement());
-    var attempt = new ConnectAttempt(request, channel.attr(PASS).get());
+    var attempt = new ConnectAttempt(request, channel.attr(DIRECT_IO_HANDLER).get());
     QuicChannelBootstrap bootstrap =
         QuicChannel.newBootstrap(channel)
             .remoteAddress(request.remote())
@@ -104,9 +105,11 @@ public final class QuicClient extends QuicEndpoint {
             .handler(attempt);
     options
         .qlogFolder()
-        .ifPresent(folder -> bootstrap.option(QuicChannelOption.QLOG, Codecs.qlog(folder)));
+        .ifPresent(directory -> bootstrap.option(QuicChannelOption.QLOG, Codecs.qlog(directory)));
     counters().addStarted();
-    bootstrap.connect().addListener((Future<QuicChannel> future) -> attempt.done(future));
+    bootstrap
+        .connect()
+        .addListener((Future<QuicChannel> future) -> attempt.onConnectComplete(future));
     return attempt.opened.minimalCompletionStage();
   }
 
@@ -115,24 +118,24 @@ public final class QuicClient extends QuicEndpoint {
   private final class ConnectAttempt extends ChannelInitializer<QuicChannel>
       implements ConnectionDriver.Lifecycle {
     private final ConnectRequest request;
-    private final DirectIoHandler pass;
+    private final DirectIoHandler directIoHandler;
     private final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
     private Optional<ConnectionDriver> driver = Optional.empty();
 
-    private ConnectAttempt(ConnectRequest request, DirectIoHandler pass) {
+    private ConnectAttempt(ConnectRequest request, DirectIoHandler directIoHandler) {
       this.request = request;
-      this.pass = pass;
+      this.directIoHandler = directIoHandler;
     }
 
     @Override
     protected void initChannel(QuicChannel channel) {
-      var connection = new QuicConnection(channel, true, request.remote(), pass, options);
-      var _ = connection.opened().whenComplete(this::pass);
+      var connection = new QuicConnection(channel, true, request.remote(), directIoHandler, options);
+      var _ = connection.opened().whenComplete(this::completeOpened);
       driver = Optional.of(ConnectionSetup.add(connection, request.application(), this));
     }
 
     /// Passes the outcome of the handshake on to the caller of [#connect].
-    private void pass(QuicConnection connection, Throwable failure) {
+    private void completeOpened(QuicConnection connection, Throwable failure) {
       if (failure == null) {
         opened.complete(connection);
       } else {
@@ -140,7 +143,7 @@ public final class QuicClient extends QuicEndpoint {
       }
     }
 
-    private void done(Future<QuicChannel> future) {
+    private void onConnectComplete(Future<QuicChannel> future) {
       if (!future.isSuccess()) {
         if (driver.isPresent()) {
           driver.get().failed(future.cause());
@@ -151,8 +154,8 @@ public final class QuicClient extends QuicEndpoint {
     }
 
     @Override
-    public Optional<PeerIdentity> verify(SSLEngine engine) {
-      return tls.verify(engine);
+    public Optional<PeerIdentity> verify(SSLEngine newSslEngine) {
+      return tls.verify(newSslEngine);
     }
 
     @Override

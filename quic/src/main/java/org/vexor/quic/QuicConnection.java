@@ -32,13 +32,13 @@ import org.vexor.quic.tls.PeerIdentity;
 public final class QuicConnection {
   private final QuicChannel channel;
   private final boolean client;
-  private final InetSocketAddress firstRemote;
-  private final Duration ownIdleTimeout;
-  private final DirectIoHandler pass;
+  private final InetSocketAddress initialRemoteAddress;
+  private final Duration localIdleTimeout;
+  private final DirectIoHandler directIoHandler;
   private final DatagramSender datagrams;
   private final ConnectionStreams streams;
   private Optional<DatagramSink> sink = Optional.empty();
-  private boolean delivering;
+  private boolean datagramBatchOpen;
   private final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
   private final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
   private volatile long lastKeepAliveNs = System.nanoTime();
@@ -49,15 +49,15 @@ public final class QuicConnection {
       QuicChannel channel,
       boolean client,
       InetSocketAddress remote,
-      DirectIoHandler pass,
+      DirectIoHandler directIoHandler,
       EndpointOptions options) {
     this.channel = channel;
     this.client = client;
-    this.firstRemote = remote;
-    this.ownIdleTimeout = options.idleTimeout();
-    this.pass = pass;
+    this.initialRemoteAddress = remote;
+    this.localIdleTimeout = options.idleTimeout();
+    this.directIoHandler = directIoHandler;
     this.streams = new ConnectionStreams(this, channel);
-    this.datagrams = new DatagramSender(channel, pass, options, this::pathChanged);
+    this.datagrams = new DatagramSender(channel, directIoHandler, options, this::pathChanged);
   }
 
   /// Returns whether this endpoint initiated the connection.
@@ -67,7 +67,7 @@ public final class QuicConnection {
 
   /// Returns the peer's current address, or its last one after the connection has closed.
   public InetSocketAddress remoteAddress() {
-    return MovedPeers.placeOf(channel, firstRemote);
+    return MovedPeers.placeOf(channel, initialRemoteAddress);
   }
 
   /// Returns the authenticated peer; it has no certificates until the handshake is complete.
@@ -85,7 +85,7 @@ public final class QuicConnection {
   /// Returns how many more streams of this kind the peer allows. This is often 0 until the peer's
   /// first packet after the handshake has arrived.
   public long streamCredit(StreamKind kind) {
-    return channel.peerAllowedStreams(kind.netty());
+    return channel.peerAllowedStreams(kind.nettyType());
   }
 
   /// Returns whether the peer's stream limit allows another stream. Check this before opening a
@@ -101,13 +101,13 @@ public final class QuicConnection {
   }
 
   /// Returns whether `interval` has passed since the last keep-alive, and if so records a new one.
-  boolean keepAliveDue(Duration time) {
+  boolean keepAliveDue(Duration interval) {
     long nowNs = System.nanoTime();
-    boolean silent = nowNs - lastKeepAliveNs >= time.toNanos();
-    if (silent) {
+    boolean due = nowNs - lastKeepAliveNs >= interval.toNanos();
+    if (due) {
       lastKeepAliveNs = nowNs;
     }
-    return silent;
+    return due;
   }
 
   /// Opens a stream. The stage fails if the peer's stream limit is reached or the connection is
@@ -128,19 +128,19 @@ public final class QuicConnection {
   ///
   /// @return whether the stream had been freed
   public boolean closeForgotten(QuicStreamChannel stream) {
-    return streams.closeForgotten(stream);
+    return streams.closeIfFreed(stream);
   }
 
   /// Creates a sender of messages, one per unidirectional stream, which is much cheaper than
   /// [#openStream]. Create and use it on the event loop, once the connection is open.
   ///
   /// @param maxInFlight the maximum number of unacknowledged messages
-  public <T> MessageSender<T> messages(int underWay, MessageSender.Outcome<T> outcome) {
+  public <T> MessageSender<T> messages(int maxInFlight, MessageSender.Outcome<T> outcome) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     // Until the handshake is complete, 0-RTT data can be sent only through Netty's pipeline.
     return direct == null
-        ? new MessageSender<>(channel, underWay, outcome)
-        : new MessageSender<>(channel, underWay, outcome, () -> pass.flush(direct));
+        ? new MessageSender<>(channel, maxInFlight, outcome)
+        : new MessageSender<>(channel, maxInFlight, outcome, () -> directIoHandler.flush(direct));
   }
 
   /// Sets the listener that runs on the event loop after each batch of received packets, before
@@ -161,14 +161,14 @@ public final class QuicConnection {
   boolean deliver(ByteBuf payload) {
     datagrams.received();
     sink.ifPresent(target -> target.datagram(payload));
-    delivering = sink.isPresent();
-    return delivering;
+    datagramBatchOpen = sink.isPresent();
+    return datagramBatchOpen;
   }
 
   /// Notifies the sink that a batch of datagrams from Netty's pipeline has ended. Event loop only.
-  void delivered() {
-    if (delivering) {
-      delivering = false;
+  void endDatagramBatch() {
+    if (datagramBatchOpen) {
+      datagramBatchOpen = false;
       sink.ifPresent(DatagramSink::datagramsRead);
     }
   }
@@ -199,11 +199,13 @@ public final class QuicConnection {
   /// [#onTurn].
   ///
   /// @param probe sends an ack-eliciting packet; called on the event loop
-  public void watchSilence(SilenceTimes times, Runnable sign) {
+  public void watchSilence(SilenceTimes times, Runnable probe) {
     SilentPeer peer =
-        pass.silence().add(channel.eventLoop(), new WatchedConnection(this, channel, sign), times);
+        directIoHandler
+            .silenceWatch()
+            .add(channel.eventLoop(), new WatchedConnection(this, channel, probe), times);
     onTurn(peer::heard);
-    channel.closeFuture().addListener(_ -> pass.silence().remove(peer));
+    channel.closeFuture().addListener(_ -> directIoHandler.silenceWatch().remove(peer));
   }
 
   /// Starts MTU black hole detection. If large packets stop reaching the peer, the connection
@@ -211,8 +213,8 @@ public final class QuicConnection {
   /// MTU. Call it once, on the event loop, when the connection is open.
   ///
   /// @param streamType the first bytes of each probe stream, which make the peer discard the stream
-  public void watchPath(byte[] type) {
-    new BlackHoleDetector(channel, type, () -> closeDeadPeer("the path MTU is too small"))
+  public void watchPath(byte[] streamType) {
+    new BlackHoleDetector(channel, streamType, () -> closeDeadPeer("the path MTU is too small"))
         .schedulePoll();
   }
 
@@ -241,8 +243,8 @@ public final class QuicConnection {
   public Duration idleTimeout() {
     QuicTransportParameters peer = channel.peerTransportParameters();
     long peerMs = peer == null ? 0 : peer.maxIdleTimeout();
-    return peerMs == 0 || peerMs > ownIdleTimeout.toMillis()
-        ? ownIdleTimeout
+    return peerMs == 0 || peerMs > localIdleTimeout.toMillis()
+        ? localIdleTimeout
         : Duration.ofMillis(peerMs);
   }
 
@@ -280,7 +282,7 @@ public final class QuicConnection {
   /// dropped. This is the case just after the handshake, while path MTU discovery may still raise
   /// the limit. Always false outside the event loop.
   public boolean holdsDatagram(int bytes) {
-    return datagrams.holds(bytes);
+    return datagrams.wouldHold(bytes);
   }
 
   public DatagramCounters datagramCounters() {
@@ -315,8 +317,8 @@ public final class QuicConnection {
     closeAs(true, code, new CloseReason(CloseReason.Kind.LOCAL, code, text));
   }
 
-  void closeDeadPeer(String why) {
-    closeAs(false, 0, new CloseReason(CloseReason.Kind.PEER_GONE, 0, why));
+  void closeDeadPeer(String reasonPhrase) {
+    closeAs(false, 0, new CloseReason(CloseReason.Kind.PEER_GONE, 0, reasonPhrase));
   }
 
   /// Sends an application or transport CONNECTION_CLOSE, and records `reason` unless one is set.
@@ -371,7 +373,7 @@ public final class QuicConnection {
   void onClosed(CloseReason reason) {
     datagrams.close();
     closed.complete(reason);
-    opened.completeExceptionally(new ConnectException(firstRemote, reason));
+    opened.completeExceptionally(new ConnectException(initialRemoteAddress, reason));
   }
 
   @Override

@@ -33,7 +33,7 @@ public final class QuicServer extends QuicEndpoint {
   private final TlsContext tls;
   private final Application application;
   private final AdmissionControl admission;
-  private final AdmissionGate.Maker gates;
+  private final AdmissionGate.Maker gateFactory;
   private final ChannelSet channels;
 
   QuicServer(
@@ -50,7 +50,8 @@ public final class QuicServer extends QuicEndpoint {
     this.tls = TlsContext.server(tls);
     this.application = application;
     this.admission = new AdmissionControl(limits, System::nanoTime);
-    this.gates = new AdmissionGate.Maker(admission, new SecureRandom(), System::currentTimeMillis);
+    this.gateFactory =
+        new AdmissionGate.Maker(admission, new SecureRandom(), System::currentTimeMillis);
     var dispatcher = new Dispatcher();
     this.channels =
         ChannelSet.bind(
@@ -58,7 +59,7 @@ public final class QuicServer extends QuicEndpoint {
             local,
             channelCount,
             true,
-            () -> channelCount > 1 ? dispatcher : new SingleChannel());
+            () -> channelCount > 1 ? dispatcher : new SingleChannelInitializer());
   }
 
   /// Binds the port and starts accepting connections.
@@ -91,24 +92,24 @@ public final class QuicServer extends QuicEndpoint {
   ///   default generator derives every further ID from the first one, and so returns duplicates.
   ///   Netty then never has enough IDs, and computes a dozen hashes for each received packet
   private void addCodec(Channel channel, QuicConnectionIdGenerator ids) {
-    AdmissionGate gate = gates.gate(PacketIntake.ID_BYTES);
-    var pass = new DirectIoHandler(directIo);
+    AdmissionGate gate = gateFactory.gate(PacketIntake.ID_BYTES);
+    var directIoHandler = new DirectIoHandler(directIo);
     QuicServerCodecBuilder builder =
         Codecs.server(options)
             .tokenHandler(gate)
             .sslEngineProvider(connection -> tls.accept(connection.alloc()))
             .connectionIdAddressGenerator(ids)
             .option(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, transport().segments())
-            .handler(new Acceptor(gate, pass));
+            .handler(new Acceptor(gate, directIoHandler));
     options
         .qlogFolder()
-        .ifPresent(folder -> builder.option(QuicChannelOption.QLOG, Codecs.qlog(folder)));
+        .ifPresent(directory -> builder.option(QuicChannelOption.QLOG, Codecs.qlog(directory)));
     ChannelHandler codec = builder.build();
-    channel.pipeline().addLast(pass).addLast(ChannelSet.QUIC, codec);
+    channel.pipeline().addLast(directIoHandler).addLast(ChannelSet.CODEC_NAME, codec);
     CodecCalls.ignoreTokens(codec, gate::isForeign);
   }
 
-  private final class SingleChannel extends ChannelInitializer<Channel> {
+  private final class SingleChannelInitializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
       addCodec(channel, QuicConnectionIdGenerator.randomGenerator());
@@ -133,11 +134,11 @@ public final class QuicServer extends QuicEndpoint {
   @ChannelHandler.Sharable
   private final class Acceptor extends ChannelInitializer<QuicChannel> {
     private final AdmissionGate gate;
-    private final DirectIoHandler pass;
+    private final DirectIoHandler directIoHandler;
 
-    private Acceptor(AdmissionGate gate, DirectIoHandler pass) {
+    private Acceptor(AdmissionGate gate, DirectIoHandler directIoHandler) {
       this.gate = gate;
-      this.pass = pass;
+      this.directIoHandler = directIoHandler;
     }
 
     @Override
@@ -146,7 +147,7 @@ public final class QuicServer extends QuicEndpoint {
           gate.claim()
               .orElseThrow(() -> new IllegalStateException("the connection was not admitted"));
       var remote = (InetSocketAddress) channel.remoteSocketAddress();
-      var connection = new QuicConnection(channel, false, remote, pass, options);
+      var connection = new QuicConnection(channel, false, remote, directIoHandler, options);
       counters().addStarted();
       ConnectionSetup.add(connection, application, new AcceptedConnection(connection, ticket));
     }
@@ -166,7 +167,10 @@ public final class QuicServer extends QuicEndpoint {
       this.ticket = ticket;
       long timeoutNs = admission.limits().handshakeTimeout().toNanos();
       deadline =
-          connection.channel().eventLoop().schedule(this::expire, timeoutNs, TimeUnit.NANOSECONDS);
+          connection
+              .channel()
+              .eventLoop()
+              .schedule(this::onHandshakeTimeout, timeoutNs, TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -184,7 +188,7 @@ public final class QuicServer extends QuicEndpoint {
       return admitted;
     }
 
-    private void expire() {
+    private void onHandshakeTimeout() {
       ticket.giveBackTimedOut();
       connection.closeAs(
           false, 0, new CloseReason(CloseReason.Kind.HANDSHAKE_TIMEOUT, 0, "handshake timeout"));

@@ -44,14 +44,14 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
   static Optional<String> run(boolean directIo) {
     var test = new SelfTest();
     var network = new MemoryNetwork(0);
-    InetSocketAddress any = Endpoint.loopback(0).toSocketAddress();
+    InetSocketAddress loopbackAddress = Endpoint.loopback(0).toSocketAddress();
     TlsOptions tls = TlsOptions.solana(TlsIdentity.solanaEphemeral(new SecureRandom()));
     var receiver = new Application.Messages(_ -> test, PAYLOAD.length, TIMEOUT);
     try (PortLoops loops = PortLoops.start("quic-self-test", 2, () -> network.engine(ENGINE));
         var server =
             new QuicServer(
                 loops.transport(),
-                any,
+                loopbackAddress,
                 1,
                 tls,
                 EndpointOptions.DEFAULT,
@@ -59,7 +59,8 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
                 receiver,
                 directIo);
         var client =
-            new QuicClient(loops.transport(), any, 1, tls, EndpointOptions.DEFAULT, directIo)) {
+            new QuicClient(
+                loops.transport(), loopbackAddress, 1, tls, EndpointOptions.DEFAULT, directIo)) {
       QuicConnection connection =
           await(
               client.connect(
@@ -67,7 +68,7 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
                           server.localAddress(),
                           "",
                           new Application.Handlers(
-                              (opened, _) -> opened.onDatagrams(test::received)))
+                              (opened, _) -> opened.onDatagrams(test::onDatagram)))
                       .withTimeout(TIMEOUT)));
       // A datagram is never retransmitted, so it is sent only after the message has shown that the
       // connection works. It then reveals a faulty direct send, which for stream data would be
@@ -88,7 +89,7 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
     return stage.toCompletableFuture().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
-  private void received(ByteBuf bytes) {
+  private void onDatagram(ByteBuf bytes) {
     datagram.complete(Arrays.equals(PAYLOAD, ByteBufUtil.getBytes(bytes)));
   }
 
@@ -115,7 +116,7 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
   }
 
   @Override
-  public void refused(MessageSink.Refusal why) {
+  public void refused(MessageSink.Refusal refusal) {
     message.complete(false);
   }
 
@@ -125,12 +126,12 @@ final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
   }
 
   @Override
-  public void acknowledged(byte[] sent, long takenNs) {
+  public void acknowledged(byte[] sent, long offeredNs) {
     acknowledged.complete(true);
   }
 
   @Override
-  public void stopped(byte[] sent, long takenNs) {
+  public void stopped(byte[] sent, long offeredNs) {
     acknowledged.complete(false);
   }
 }

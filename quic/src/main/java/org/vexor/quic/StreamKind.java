@@ -10,13 +10,13 @@ public enum StreamKind {
   /// Only the initiator sends.
   UNIDIRECTIONAL(QuicStreamType.UNIDIRECTIONAL);
 
-  private final QuicStreamType netty;
+  private final QuicStreamType nettyType;
 
-  StreamKind(QuicStreamType netty) {
-    this.netty = netty;
+  StreamKind(QuicStreamType nettyType) {
+    this.nettyType = nettyType;
   }
 
-  QuicStreamType netty() {
-    return netty;
+  QuicStreamType nettyType() {
+    return nettyType;
   }
 }

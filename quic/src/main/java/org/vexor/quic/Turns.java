@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 /// Its main use is to limit handshakes. If hundreds ran at once on one thread, they would all time
 /// out together, and so would their retries.
 public final class Turns {
-  private final int most;
+  private final int maxPermits;
   private final Executor executor;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int permitsInUse;
@@ -19,8 +19,8 @@ public final class Turns {
   ///
   /// @param maxPermits the maximum number of concurrent tasks
   /// @param executor the executor that runs the tasks
-  public Turns(int most, Executor executor) {
-    this.most = most;
+  public Turns(int maxPermits, Executor executor) {
+    this.maxPermits = maxPermits;
     this.executor = executor;
   }
 
@@ -28,7 +28,7 @@ public final class Turns {
   /// held until [#end] is called.
   public void take(Runnable task) {
     synchronized (this) {
-      if (permitsInUse == most) {
+      if (permitsInUse == maxPermits) {
         waiting.add(task);
         return;
       }

@@ -35,7 +35,7 @@ record WatchedConnection(QuicConnection connection, QuicChannel channel, Runnabl
 
   /// Closes the connection because the peer is considered dead.
   @Override
-  public void gone(String why) {
-    connection.closeDeadPeer(why);
+  public void gone(String reason) {
+    connection.closeDeadPeer(reason);
   }
 }

@@ -23,34 +23,34 @@ import org.vexor.quic.tls.TlsOptions;
 /// timeouts and the memory limit for handshakes.
 final class AdmissionTest {
   private static final int RECEIVE_TIMEOUT_MS = 5_000;
-  private static final int BATCH = 25;
+  private static final int CLIENTS_PER_SOCKET = 25;
   private static final byte[] NO_TOKEN = {};
   private static final ConnectionLimits ALWAYS_RETRY =
       ConnectionLimits.DEFAULT.withRetry(RetryPolicy.ALWAYS);
 
   private final Lab lab = Lab.nio();
   private final Random random = new Random(7);
-  private DatagramSocket attacker;
+  private DatagramSocket rawSocket;
   private InitialForge forge;
 
   @BeforeEach
   void captureAClientHello() throws Exception {
-    attacker = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-    attacker.setSoTimeout(RECEIVE_TIMEOUT_MS);
-    QuicClient victim = lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT);
+    rawSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+    rawSocket.setSoTimeout(RECEIVE_TIMEOUT_MS);
+    QuicClient client = lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT);
     var _ =
-        victim.connect(
+        client.connect(
             ConnectRequest.named(
-                    new InetSocketAddress(attacker.getLocalAddress(), attacker.getLocalPort()),
+                    new InetSocketAddress(rawSocket.getLocalAddress(), rawSocket.getLocalPort()),
                     "",
                     Application.sendOnly())
                 .withTimeout(Duration.ofMillis(1)));
-    forge = InitialForge.capture(attacker);
+    forge = InitialForge.capture(rawSocket);
   }
 
   @AfterEach
   void closeAll() {
-    attacker.close();
+    rawSocket.close();
     lab.close();
   }
 
@@ -82,9 +82,9 @@ final class AdmissionTest {
     return InitialForge.Retry.parse(packet.getData(), packet.getLength());
   }
 
-  private InitialForge.Retry askForRetry(QuicServer server) throws Exception {
-    send(attacker, server, forge.initial(connectionId(), NO_TOKEN));
-    return retry(attacker);
+  private InitialForge.Retry requestRetry(QuicServer server) throws Exception {
+    send(rawSocket, server, forge.initial(connectionId(), NO_TOKEN));
+    return retry(rawSocket);
   }
 
   private static void awaitCount(QuicServer server, AdmissionOutcome outcome, long count) {
@@ -109,10 +109,10 @@ final class AdmissionTest {
   @Test
   void rejectsAReplayedToken() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
-    InitialForge.Retry retry = askForRetry(server);
-    send(attacker, server, forge.initial(retry.connectionId(), retry.token()));
+    InitialForge.Retry retry = requestRetry(server);
+    send(rawSocket, server, forge.initial(retry.connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
-    send(attacker, server, forge.initial(connectionId(), retry.token()));
+    send(rawSocket, server, forge.initial(connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.TOKEN_REPLAYED, 1);
     assertEquals(1, server.admission().count(AdmissionOutcome.ADMITTED));
   }
@@ -120,13 +120,13 @@ final class AdmissionTest {
   @Test
   void aTokenFromAnotherAddressIsRefused() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
-    InitialForge.Retry retry = askForRetry(server);
-    try (var stranger = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
-      send(stranger, server, forge.initial(retry.connectionId(), retry.token()));
+    InitialForge.Retry retry = requestRetry(server);
+    try (var otherAddressSocket = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
+      send(otherAddressSocket, server, forge.initial(retry.connectionId(), retry.token()));
       awaitCount(server, AdmissionOutcome.TOKEN_NOT_OURS, 1);
     }
-    try (var neighbour = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      send(neighbour, server, forge.initial(retry.connectionId(), retry.token()));
+    try (var otherPortSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      send(otherPortSocket, server, forge.initial(retry.connectionId(), retry.token()));
       awaitCount(server, AdmissionOutcome.TOKEN_NOT_OURS, 2);
     }
     assertEquals(0, server.admission().count(AdmissionOutcome.ADMITTED));
@@ -135,14 +135,14 @@ final class AdmissionTest {
   @Test
   void aForgedTokenIsRefused() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
-    InitialForge.Retry retry = askForRetry(server);
-    byte[] changed = retry.token().clone();
-    changed[20] ^= 1;
-    send(attacker, server, forge.initial(retry.connectionId(), changed));
+    InitialForge.Retry retry = requestRetry(server);
+    byte[] tamperedToken = retry.token().clone();
+    tamperedToken[20] ^= 1;
+    send(rawSocket, server, forge.initial(retry.connectionId(), tamperedToken));
     awaitCount(server, AdmissionOutcome.TOKEN_NOT_OURS, 1);
-    send(attacker, server, forge.initial(retry.connectionId(), new byte[30]));
+    send(rawSocket, server, forge.initial(retry.connectionId(), new byte[30]));
     awaitCount(server, AdmissionOutcome.TOKEN_MALFORMED, 1);
-    send(attacker, server, forge.initial(new byte[8], retry.token()));
+    send(rawSocket, server, forge.initial(new byte[8], retry.token()));
     awaitCount(server, AdmissionOutcome.TOKEN_MALFORMED, 2);
     assertEquals(0, server.admission().count(AdmissionOutcome.ADMITTED));
   }
@@ -151,18 +151,18 @@ final class AdmissionTest {
   @Test
   void ignoresATokenOfAnotherServer() throws Exception {
     QuicServer server = server(ConnectionLimits.DEFAULT);
-    send(attacker, server, forge.initial(connectionId(), new byte[30]));
+    send(rawSocket, server, forge.initial(connectionId(), new byte[30]));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
-    send(attacker, server, forge.initial(connectionId(), new byte[70]));
+    send(rawSocket, server, forge.initial(connectionId(), new byte[70]));
     awaitCount(server, AdmissionOutcome.ADMITTED, 2);
   }
 
   @Test
   void aForeignTokenGetsARetryWhenAddressValidationIsRequired() throws Exception {
     QuicServer server = server(ALWAYS_RETRY);
-    send(attacker, server, forge.initial(new byte[8], new byte[30]));
-    InitialForge.Retry retry = retry(attacker);
-    send(attacker, server, forge.initial(retry.connectionId(), retry.token()));
+    send(rawSocket, server, forge.initial(new byte[8], new byte[30]));
+    InitialForge.Retry retry = retry(rawSocket);
+    send(rawSocket, server, forge.initial(retry.connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
   }
 
@@ -170,7 +170,7 @@ final class AdmissionTest {
   void incompleteHandshakesTimeOut() throws Exception {
     QuicServer server =
         server(ConnectionLimits.DEFAULT.withHandshakeTimeout(Duration.ofMillis(200)));
-    send(attacker, server, forge.initial(connectionId(), NO_TOKEN));
+    send(rawSocket, server, forge.initial(connectionId(), NO_TOKEN));
     awaitCount(server, AdmissionOutcome.HANDSHAKE_TIMED_OUT, 1);
     assertEquals(0, server.admission().handshakes());
     Lab.await("ended", () -> server.counters().ended(CloseReason.Kind.HANDSHAKE_TIMEOUT) == 1);
@@ -181,41 +181,42 @@ final class AdmissionTest {
   /// handshake half open.
   @Test
   void tenThousandHalfOpenHandshakesStayWithinTheConfiguredMemory() throws Throwable {
-    halfOpen(200, 2_000); // Warm up class loading, the JIT compiler and buffer pools.
+    serverWithHalfOpenHandshakes(
+        200, 2_000); // Warm up class loading, the JIT compiler and buffer pools.
     int capacity = 1_000;
-    long grown = grownBytes(capacity);
+    long growthBytes = measureMemoryGrowth(capacity);
     long allowedBytes = capacity * ConnectionLimits.HANDSHAKE_BYTES;
     assertTrue(
-        grown < allowedBytes,
-        () -> grown + " bytes more for " + allowedBytes + " that are allowed");
+        growthBytes < allowedBytes,
+        () -> growthBytes + " bytes more for " + allowedBytes + " that are allowed");
   }
 
-  private long grownBytes(int capacity) throws Throwable {
+  private long measureMemoryGrowth(int capacity) throws Throwable {
     long before = Allocated.bytes();
-    QuicServer server = halfOpen(capacity, 10_000);
-    long grown = Allocated.bytes() - before;
+    QuicServer server = serverWithHalfOpenHandshakes(capacity, 10_000);
+    long growthBytes = Allocated.bytes() - before;
     assertEquals(capacity, server.admission().handshakes());
-    return grown;
+    return growthBytes;
   }
 
   /// Starts a server whose memory limit allows `capacity` concurrent handshakes, lets `attempts`
   /// clients each start a handshake, and returns the server.
-  private QuicServer halfOpen(int capacity, int attempts) throws Exception {
+  private QuicServer serverWithHalfOpenHandshakes(int capacity, int attempts) throws Exception {
     ConnectionLimits limits =
         ALWAYS_RETRY
             .withHandshakes(attempts, attempts)
             .withHandshakeMemory(capacity * ConnectionLimits.HANDSHAKE_BYTES)
             .withHandshakeTimeout(Duration.ofMinutes(1));
     QuicServer server = server(limits);
-    for (int i = 0; i < attempts; i += BATCH) {
+    for (int i = 0; i < attempts; i += CLIENTS_PER_SOCKET) {
       // Use a new socket for each batch. Otherwise the responses to earlier clients would fill the
       // receive buffer, and Retry packets would be lost.
       try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
         socket.setSoTimeout(RECEIVE_TIMEOUT_MS);
-        for (int each = 0; each < BATCH; each++) {
+        for (int each = 0; each < CLIENTS_PER_SOCKET; each++) {
           send(socket, server, forge.initial(connectionId(), NO_TOKEN));
         }
-        for (int each = 0; each < BATCH; each++) {
+        for (int each = 0; each < CLIENTS_PER_SOCKET; each++) {
           InitialForge.Retry retry = retry(socket);
           send(socket, server, forge.initial(retry.connectionId(), retry.token()));
         }

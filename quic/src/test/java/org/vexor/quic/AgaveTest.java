@@ -28,9 +28,9 @@ import org.vexor.testkit.AgavePeer;
 /// both of which use the quinn library.
 @Tag("peer")
 final class AgaveTest {
-  private static final String ALPHABET =
+  private static final String BASE58_ALPHABET =
       "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
-  private static final TlsOptions CLIENT = TlsOptions.solana(Lab.CLIENT_IDENTITY);
+  private static final TlsOptions CLIENT_TLS = TlsOptions.solana(Lab.CLIENT_IDENTITY);
 
   private final Lab lab = Lab.nio();
 
@@ -41,15 +41,15 @@ final class AgaveTest {
 
   private record Server(AgavePeer peer, InetSocketAddress address, Ed25519Key key) {}
 
-  private static Server agave(String... more) throws Exception {
+  private static Server startAgaveServer(String... extraArguments) throws Exception {
     int port;
-    try (var free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
+    try (var portProbe = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      port = portProbe.getLocalPort();
     }
     var arguments = new ArrayList<String>();
     arguments.addAll(List.of("--bind", "127.0.0.1:" + port, "--seconds", "20"));
     arguments.addAll(List.of("--verbose", "--max-connections-per-minute", "1000"));
-    arguments.addAll(List.of(more));
+    arguments.addAll(List.of(extraArguments));
     AgavePeer peer = AgavePeer.start("tpu-server", arguments.toArray(String[]::new));
     String listening = peer.await("listening");
     return new Server(
@@ -64,7 +64,7 @@ final class AgaveTest {
       number =
           number
               .multiply(BigInteger.valueOf(58))
-              .add(BigInteger.valueOf(ALPHABET.indexOf(base58.charAt(i))));
+              .add(BigInteger.valueOf(BASE58_ALPHABET.indexOf(base58.charAt(i))));
     }
     byte[] bytes = new byte[32];
     byte[] signed = number.toByteArray();
@@ -78,7 +78,7 @@ final class AgaveTest {
     BigInteger number = new BigInteger(1, key.bytes());
     while (number.signum() > 0) {
       BigInteger[] parts = number.divideAndRemainder(BigInteger.valueOf(58));
-      digits.append(ALPHABET.charAt(parts[1].intValue()));
+      digits.append(BASE58_ALPHABET.charAt(parts[1].intValue()));
       number = parts[0];
     }
     return digits.reverse().toString();
@@ -129,24 +129,24 @@ final class AgaveTest {
 
   @Test
   void authenticatesMutuallyWithAgave() throws Exception {
-    Ed25519Key own = Lab.CLIENT_IDENTITY.ed25519().orElseThrow();
-    Server server = agave("--stake", base58(own) + "=1000000000");
+    Ed25519Key clientKey = Lab.CLIENT_IDENTITY.ed25519().orElseThrow();
+    Server server = startAgaveServer("--stake", base58(clientKey) + "=1000000000");
     try (var peer = server.peer()) {
-      QuicConnection connection = connect(CLIENT, server);
+      QuicConnection connection = connect(CLIENT_TLS, server);
       assertEquals(server.key(), connection.peer().ed25519().orElseThrow());
       send(connection);
-      String seen = peer.await("\"transaction\"");
-      assertEquals("200", AgavePeer.field(seen, "bytes"));
-      assertEquals("true", AgavePeer.field(seen, "staked"));
+      String logLine = peer.await("\"transaction\"");
+      assertEquals("200", AgavePeer.field(logLine, "bytes"));
+      assertEquals("true", AgavePeer.field(logLine, "staked"));
     }
   }
 
   /// Agave accepts any client certificate, even if its key has no stake.
   @Test
   void agaveServesAnUnknownKeyAsUnstaked() throws Exception {
-    Server server = agave();
+    Server server = startAgaveServer();
     try (var peer = server.peer()) {
-      send(connect(CLIENT, server));
+      send(connect(CLIENT_TLS, server));
       assertEquals("false", AgavePeer.field(peer.await("\"transaction\""), "staked"));
     }
   }
@@ -155,7 +155,7 @@ final class AgaveTest {
   /// then closes the connection with 0x174, the TLS alert certificate_required.
   @Test
   void agaveRefusesAClientWithoutACertificate() throws Exception {
-    Server server = agave();
+    Server server = startAgaveServer();
     try (var _ = server.peer()) {
       TlsOptions anonymous = TlsOptions.of(TlsOptions.SOLANA_TPU).withTrust(new PeerTrust.AnyKey());
       QuicConnection connection =
@@ -171,13 +171,13 @@ final class AgaveTest {
   }
 
   @Test
-  void anAgaveWithAnotherKeyIsRefused() throws Exception {
-    Server server = agave();
+  void refusesAgaveServerWithWrongKey() throws Exception {
+    Server server = startAgaveServer();
     try (var _ = server.peer()) {
-      Ed25519Key other = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
-      QuicClient client = lab.client(CLIENT, EndpointOptions.SOLANA_CLIENT);
+      Ed25519Key wrongKey = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
+      QuicClient client = lab.client(CLIENT_TLS, EndpointOptions.SOLANA_CLIENT);
       var request =
-          ConnectRequest.pinned(server.address(), other, Application.sendOnly())
+          ConnectRequest.pinned(server.address(), wrongKey, Application.sendOnly())
               .withTimeout(Duration.ofSeconds(5));
       var failure =
           assertThrows(ExecutionException.class, () -> Lab.await(client.connect(request)));
@@ -189,9 +189,9 @@ final class AgaveTest {
   /// Agave ignores a stream that is reset before its first byte, and keeps the connection.
   @Test
   void agaveToleratesOurKeepAlives() throws Exception {
-    Server server = agave();
+    Server server = startAgaveServer();
     try (var peer = server.peer()) {
-      QuicConnection connection = connect(CLIENT, server);
+      QuicConnection connection = connect(CLIENT_TLS, server);
       long before = Lab.await(connection.statistics()).packetsReceived();
       KeepAlive.abandonedStream().send(connection);
       Lab.await(
@@ -210,7 +210,7 @@ final class AgaveTest {
 
   /// Agave's client presents its identity certificate, and then sends transactions.
   @Test
-  void agavesClientDeliversToOurServer() throws Exception {
+  void receivesTransactionsFromAgaveClient() throws Exception {
     var serverSide = new Recorder();
     QuicServer server =
         lab.server(

@@ -15,10 +15,10 @@ import java.lang.management.ManagementFactory;
 final class Allocated {
   /// The number of fields in glibc's `struct mallinfo2` (2.33 and later), followed by the indexes
   /// of its fields `hblkhd` and `uordblks`.
-  private static final int FIELDS = 10;
+  private static final int FIELD_COUNT = 10;
 
-  private static final int MAPPED_BYTES = 4;
-  private static final int USED_BYTES = 7;
+  private static final int MAPPED_BYTES_INDEX = 4;
+  private static final int USED_BYTES_INDEX = 7;
 
   private static final MethodHandle MALLINFO2 =
       Linker.nativeLinker()
@@ -26,7 +26,7 @@ final class Allocated {
               Linker.nativeLinker().defaultLookup().findOrThrow("mallinfo2"),
               FunctionDescriptor.of(
                   MemoryLayout.structLayout(
-                      MemoryLayout.sequenceLayout(FIELDS, ValueLayout.JAVA_LONG))));
+                      MemoryLayout.sequenceLayout(FIELD_COUNT, ValueLayout.JAVA_LONG))));
 
   private Allocated() {}
 
@@ -36,8 +36,8 @@ final class Allocated {
     try (Arena arena = Arena.ofConfined()) {
       var info = (MemorySegment) MALLINFO2.invokeExact((SegmentAllocator) arena);
       return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()
-          + info.getAtIndex(ValueLayout.JAVA_LONG, MAPPED_BYTES)
-          + info.getAtIndex(ValueLayout.JAVA_LONG, USED_BYTES);
+          + info.getAtIndex(ValueLayout.JAVA_LONG, MAPPED_BYTES_INDEX)
+          + info.getAtIndex(ValueLayout.JAVA_LONG, USED_BYTES_INDEX);
     }
   }
 }

@@ -38,7 +38,7 @@ final class DirectDatagramTest {
   }
 
   /// Echoes every datagram.
-  private static final class Echo implements ConnectionHandler {
+  private static final class EchoServer implements ConnectionHandler {
     @Override
     public StreamReceiver streamOpened(QuicStream stream) {
       return StreamReceiver.NOTHING;
@@ -51,13 +51,13 @@ final class DirectDatagramTest {
   }
 
   /// Sends an initial batch of datagrams, and then one more for each echo that it receives.
-  private static final class Pump implements ConnectionHandler {
+  private static final class EchoClient implements ConnectionHandler {
     final Queue<byte[]> echoed = new ConcurrentLinkedQueue<>();
     final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
     private final List<byte[]> datagrams;
     private int next;
 
-    Pump(List<byte[]> datagrams) {
+    EchoClient(List<byte[]> datagrams) {
       this.datagrams = datagrams;
     }
 
@@ -71,9 +71,11 @@ final class DirectDatagramTest {
 
     private void send(QuicConnection connection) {
       if (next < datagrams.size()) {
-        byte[] all = datagrams.get(next++);
-        ByteBuf rest = Unpooled.directBuffer(all.length).writeBytes(all, 1, all.length - 1);
-        boolean _ = connection.sendDatagram(new byte[] {all[0]}, rest);
+        byte[] datagramBytes = datagrams.get(next++);
+        ByteBuf rest =
+            Unpooled.directBuffer(datagramBytes.length)
+                .writeBytes(datagramBytes, 1, datagramBytes.length - 1);
+        boolean _ = connection.sendDatagram(new byte[] {datagramBytes[0]}, rest);
         rest.release();
       }
     }
@@ -95,35 +97,38 @@ final class DirectDatagramTest {
   void echoesDatagramsOfSeveralConnectionsUnchanged(String host) throws Exception {
     QuicServer server =
         lab.serverAt(
-            at(host),
+            anyPortOn(host),
             TlsOptions.solana(Lab.SERVER_IDENTITY),
             EndpointOptions.DEFAULT,
             ConnectionLimits.DEFAULT,
-            new Application.Callbacks(_ -> new Echo()));
+            new Application.Callbacks(_ -> new EchoServer()));
     QuicClient client =
-        lab.clientAt(at(host), TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT);
-    var pumps = new ArrayList<Pump>();
+        lab.clientAt(
+            anyPortOn(host), TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT);
+    var echoClients = new ArrayList<EchoClient>();
     for (int i = 0; i < CONNECTIONS; i++) {
-      var pump = new Pump(datagrams(new Random(SEED + i)));
-      pumps.add(pump);
+      var echoClient = new EchoClient(datagrams(new Random(SEED + i)));
+      echoClients.add(echoClient);
       Lab.await(
           client.connect(
               ConnectRequest.pinned(
-                  server.localAddress(), Lab.serverKey(), new Application.Callbacks(_ -> pump))));
+                  server.localAddress(),
+                  Lab.serverKey(),
+                  new Application.Callbacks(_ -> echoClient))));
     }
-    for (Pump pump : pumps) {
-      Lab.await("all back", () -> pump.echoed.size() == DATAGRAMS);
-      for (byte[] sent : pump.datagrams) {
-        assertArrayEquals(sent, pump.echoed.remove());
+    for (EchoClient echoClient : echoClients) {
+      Lab.await("all back", () -> echoClient.echoed.size() == DATAGRAMS);
+      for (byte[] sent : echoClient.datagrams) {
+        assertArrayEquals(sent, echoClient.echoed.remove());
       }
-      DatagramCounters counters = pump.opened.join().datagramCounters();
+      DatagramCounters counters = echoClient.opened.join().datagramCounters();
       assertEquals(DATAGRAMS, counters.offered());
       assertEquals(DATAGRAMS, counters.sent());
       assertEquals(DATAGRAMS, counters.received());
     }
   }
 
-  private static InetSocketAddress at(String host) throws UnknownHostException {
+  private static InetSocketAddress anyPortOn(String host) throws UnknownHostException {
     return new InetSocketAddress(InetAddress.getByName(host), 0);
   }
 

@@ -57,7 +57,7 @@ final class EndpointTest {
   void reportsAPortInUse() {
     TlsOptions tls = TlsOptions.solana(Lab.SERVER_IDENTITY);
     QuicServer server = lab.server(tls, OPTIONS, Recorder.application(serverSide));
-    var refused =
+    var failure =
         assertThrows(
             IllegalStateException.class,
             () ->
@@ -67,14 +67,14 @@ final class EndpointTest {
                     OPTIONS,
                     ConnectionLimits.DEFAULT,
                     Recorder.application(serverSide)));
-    String message = String.valueOf(refused.getMessage());
+    String message = String.valueOf(failure.getMessage());
     assertTrue(message.contains("EADDRINUSE") || message.contains("in use"), message);
   }
 
   /// Received packets are addressed to a specific local address, but quiche identifies the network
   /// path by the wildcard address to which the client is bound.
   @Test
-  void aClientMayBeBoundToAllAddresses() throws Exception {
+  void connectsFromAWildcardAddress() throws Exception {
     QuicServer server =
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY), OPTIONS, Recorder.application(serverSide));
@@ -104,14 +104,14 @@ final class EndpointTest {
     client.close();
     assertEquals(CloseReason.Kind.PEER_TRANSPORT, Lab.await(accepted.closed()).kind());
 
-    QuicClient next = lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), OPTIONS);
-    QuicConnection left = Lab.await(next.connect(request));
+    QuicClient secondClient = lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), OPTIONS);
+    QuicConnection secondConnection = Lab.await(secondClient.connect(request));
     server.close();
-    assertEquals(CloseReason.Kind.PEER_TRANSPORT, Lab.await(left.closed()).kind());
+    assertEquals(CloseReason.Kind.PEER_TRANSPORT, Lab.await(secondConnection.closed()).kind());
   }
 
   @Test
-  void aBidirectionalStreamCarriesBothWays() throws Exception {
+  void echoesABidirectionalStream() throws Exception {
     QuicConnection connection = connect(OPTIONS);
     byte[] sent = new byte[300_000];
     new Random(1).nextBytes(sent);
@@ -153,8 +153,8 @@ final class EndpointTest {
   /// them.
   @Test
   void countsEveryDatagramOfABurstThatOverflowsTheQueue() throws Exception {
-    EndpointOptions small = OPTIONS.withDatagramQueue(16);
-    QuicConnection connection = connect(small);
+    EndpointOptions smallQueueOptions = OPTIONS.withDatagramQueue(16);
+    QuicConnection connection = connect(smallQueueOptions);
     Lab.await(serverSide.opened);
     int accepted = 0;
     for (int i = 0; i < 1_000; i++) {
@@ -264,12 +264,12 @@ final class EndpointTest {
   /// streams.
   @Test
   void nettyHandlersGetStreamsAndDatagrams() throws Exception {
-    var seen = new NettySide();
+    var byteCounter = new ByteCountingHandler();
     QuicServer server =
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY),
             OPTIONS,
-            new Application.Handlers((_, channel) -> channel.pipeline().addLast(seen)));
+            new Application.Handlers((_, channel) -> channel.pipeline().addLast(byteCounter)));
     QuicConnection connection =
         Lab.await(
             lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), OPTIONS)
@@ -281,11 +281,13 @@ final class EndpointTest {
     stream.finish(ByteBuffer.wrap(new byte[700]));
     stream.flush();
     connection.sendDatagram(ByteBuffer.allocate(300));
-    Lab.await("bytes", () -> seen.streamBytes.get() == 700 && seen.datagramBytes.get() == 300);
-    assertTrue(seen.active);
+    Lab.await(
+        "bytes",
+        () -> byteCounter.streamBytes.get() == 700 && byteCounter.datagramBytes.get() == 300);
+    assertTrue(byteCounter.active);
   }
 
-  private static final class NettySide extends ChannelInboundHandlerAdapter {
+  private static final class ByteCountingHandler extends ChannelInboundHandlerAdapter {
     private final AtomicInteger streamBytes = new AtomicInteger();
     private final AtomicInteger datagramBytes = new AtomicInteger();
     private volatile boolean active;
@@ -303,7 +305,7 @@ final class EndpointTest {
             .addLast(
                 new ChannelInboundHandlerAdapter() {
                   @Override
-                  public void channelRead(ChannelHandlerContext on, Object bytes) {
+                  public void channelRead(ChannelHandlerContext streamContext, Object bytes) {
                     count(streamBytes, bytes);
                   }
                 });

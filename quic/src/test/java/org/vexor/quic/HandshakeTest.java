@@ -35,7 +35,7 @@ final class HandshakeTest {
   /// The event loop stalls until the handshake's probe timeout (PTO) is overdue, and the connection
   /// is then closed. Before Netty 4.2.22, such a close sent acknowledgements in an endless loop.
   @Test
-  void closingWithAnOverdueHandshakeProbeReturns() throws Exception {
+  void closeDoesNotHangWhenTheProbeTimeoutIsOverdue() throws Exception {
     try (Lab servers = Lab.nio();
         Lab clients = Lab.nio()) {
       QuicServer server =

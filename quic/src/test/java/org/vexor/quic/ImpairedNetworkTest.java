@@ -22,11 +22,11 @@ import org.vexor.quic.tls.TlsOptions;
 /// Tests QUIC over a simulated network with loss, duplication, delay and reordering.
 final class ImpairedNetworkTest {
   /// The total number of bytes to transfer. Use `-Dvexor.quic.bytes=100000000` for a thorough run.
-  private static final long BYTES = Long.getLong("vexor.quic.bytes", 2_000_000);
+  private static final long TOTAL_BYTES = Long.getLong("vexor.quic.bytes", 2_000_000);
 
   private static final int CONNECTIONS = 16;
   private static final int CHUNK_BYTES = 16_384;
-  private static final Impairment BAD =
+  private static final Impairment IMPAIRMENT =
       Impairment.NONE
           .withLoss(0.05)
           .withDuplication(0.02)
@@ -63,14 +63,14 @@ final class ImpairedNetworkTest {
   }
 
   /// Returns the test data byte at `offset` of the stream with this number.
-  private static byte expected(int number, long at) {
-    return (byte) (number * 31L + at * 7 + (at >>> 12));
+  private static byte expected(int number, long offset) {
+    return (byte) (number * 31L + offset * 7 + (offset >>> 12));
   }
 
   private static CRC32C checksum(int number, long length) {
     var checksum = new CRC32C();
-    for (long at = 0; at < length; at++) {
-      checksum.update(expected(number, at));
+    for (long offset = 0; offset < length; offset++) {
+      checksum.update(expected(number, offset));
     }
     return checksum;
   }
@@ -78,13 +78,13 @@ final class ImpairedNetworkTest {
   /// Computes the length and checksum of a stream's data. The stream's first byte is not data, but
   /// the stream's number, which is its index in `results`.
   private static final class Checksummer implements StreamReceiver {
-    private final List<CompletableFuture<String>> sums;
+    private final List<CompletableFuture<String>> results;
     private final CRC32C checksum = new CRC32C();
     private long length;
     private int number = -1;
 
-    private Checksummer(List<CompletableFuture<String>> sums) {
-      this.sums = sums;
+    private Checksummer(List<CompletableFuture<String>> results) {
+      this.results = results;
     }
 
     @Override
@@ -98,7 +98,7 @@ final class ImpairedNetworkTest {
 
     @Override
     public void finished(QuicStream stream) {
-      sums.get(number).complete(length + " " + checksum.getValue());
+      results.get(number).complete(length + " " + checksum.getValue());
     }
   }
 
@@ -144,29 +144,31 @@ final class ImpairedNetworkTest {
 
   @Test
   void everythingArrivesIntactThroughLossReorderingAndDuplication() throws Exception {
-    var sums = new ArrayList<CompletableFuture<String>>();
+    var results = new ArrayList<CompletableFuture<String>>();
     for (int i = 0; i < CONNECTIONS; i++) {
-      sums.add(new CompletableFuture<>());
+      results.add(new CompletableFuture<>());
     }
-    QuicServer server = server(new Application.Callbacks(_ -> _ -> new Checksummer(sums)));
+    QuicServer server = server(new Application.Callbacks(_ -> _ -> new Checksummer(results)));
     QuicClient client = client(EndpointOptions.DEFAULT);
-    network.impair(BAD);
-    long each = BYTES / CONNECTIONS;
+    network.impair(IMPAIRMENT);
+    long bytesPerConnection = TOTAL_BYTES / CONNECTIONS;
     for (int i = 0; i < CONNECTIONS; i++) {
       QuicConnection connection =
           Lab.await(client.connect(request(server, Application.sendOnly())));
-      var writer = new Writer(i, each);
+      var writer = new Writer(i, bytesPerConnection);
       QuicStream stream = Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, writer));
       stream.channel().eventLoop().execute(() -> writer.start(stream));
     }
     long startNs = System.nanoTime();
     for (int i = 0; i < CONNECTIONS; i++) {
-      String sum = sums.get(i).get(10, TimeUnit.MINUTES);
-      assertEquals(each + " " + checksum(i, each).getValue(), sum);
+      String result = results.get(i).get(10, TimeUnit.MINUTES);
+      assertEquals(bytesPerConnection + " " + checksum(i, bytesPerConnection).getValue(), result);
     }
     System.out.printf(
         "%d bytes in %.1f s, %d datagrams doubled%n",
-        each * CONNECTIONS, (System.nanoTime() - startNs) / 1e9, network.duplicates());
+        bytesPerConnection * CONNECTIONS,
+        (System.nanoTime() - startNs) / 1e9,
+        network.duplicates());
     assertTrue(network.duplicates() > 0);
   }
 
@@ -174,16 +176,16 @@ final class ImpairedNetworkTest {
   void closesASilentConnectionAtTheIdleTimeout() throws Exception {
     var serverSide = new Recorder();
     QuicServer server = server(Recorder.application(serverSide));
-    Duration idle = Duration.ofMillis(500);
-    QuicClient client = client(EndpointOptions.DEFAULT.withIdleTimeout(idle));
+    Duration idleTimeout = Duration.ofMillis(500);
+    QuicClient client = client(EndpointOptions.DEFAULT.withIdleTimeout(idleTimeout));
     QuicConnection connection = Lab.await(client.connect(request(server, Application.sendOnly())));
     Lab.await(serverSide.opened);
     network.impair(Impairment.NONE.withLoss(1));
     long startNs = System.nanoTime();
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(connection.closed()).kind());
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(serverSide.closed).kind());
-    long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-    assertTrue(tookMs < 5 * idle.toMillis(), () -> "noticed after " + tookMs + " ms");
+    long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+    assertTrue(elapsedMs < 5 * idleTimeout.toMillis(), () -> "noticed after " + elapsedMs + " ms");
   }
 
   /// On a lossless network, every datagram that counts as sent arrives.

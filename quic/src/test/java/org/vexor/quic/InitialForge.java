@@ -15,20 +15,20 @@ import javax.crypto.spec.SecretKeySpec;
 /// Builds QUIC Initial packets (RFC 9000 §17.2.2, RFC 9001 §5.2) with any destination connection ID
 /// and token. The packets carry a ClientHello that was captured from a real client.
 final class InitialForge {
-  private static final byte[] SALT =
+  private static final byte[] INITIAL_SALT =
       HexFormat.of().parseHex("38762cf7f55934b34d179ae6a4c80cadccbb7f0a");
   private static final int VERSION_1 = 1;
-  private static final int NUMBER_BYTES = 4;
+  private static final int PACKET_NUMBER_BYTES = 4;
   private static final int TAG_BYTES = 16;
 
   /// The first byte of an Initial packet with a 4-byte packet number.
-  private static final int INITIAL_WITH_4_BYTE_NUMBER = 0xc3;
+  private static final int INITIAL_FIRST_BYTE = 0xc3;
 
-  private final byte[] source;
+  private final byte[] sourceId;
   private final byte[] frames;
 
-  private InitialForge(byte[] source, byte[] frames) {
-    this.source = source;
+  private InitialForge(byte[] sourceId, byte[] frames) {
+    this.sourceId = sourceId;
     this.frames = frames;
   }
 
@@ -38,54 +38,55 @@ final class InitialForge {
     listener.receive(packet);
     ByteBuffer in = ByteBuffer.wrap(packet.getData(), 0, packet.getLength());
     in.position(5);
-    byte[] destination = bytes(in, in.get());
-    byte[] source = bytes(in, in.get());
-    bytes(in, (int) varint(in));
-    int length = (int) varint(in);
-    int numberAt = in.position();
+    byte[] destinationId = readBytes(in, in.get());
+    byte[] sourceId = readBytes(in, in.get());
+    readBytes(in, (int) readVarint(in));
+    int length = (int) readVarint(in);
+    int packetNumberOffset = in.position();
     byte[] datagram = Arrays.copyOf(packet.getData(), packet.getLength());
-    var keys = new Keys(destination);
-    byte[] mask = keys.mask(datagram, numberAt);
+    var keys = new Keys(destinationId);
+    byte[] mask = keys.mask(datagram, packetNumberOffset);
     datagram[0] ^= (byte) (mask[0] & 0x0f);
-    int numberBytes = (datagram[0] & 3) + 1;
-    long number = 0;
-    for (int i = 0; i < numberBytes; i++) {
-      datagram[numberAt + i] ^= mask[1 + i];
-      number = number << 8 | (datagram[numberAt + i] & 0xff);
+    int packetNumberBytes = (datagram[0] & 3) + 1;
+    long packetNumber = 0;
+    for (int i = 0; i < packetNumberBytes; i++) {
+      datagram[packetNumberOffset + i] ^= mask[1 + i];
+      packetNumber = packetNumber << 8 | (datagram[packetNumberOffset + i] & 0xff);
     }
-    int start = numberAt + numberBytes;
-    byte[] header = Arrays.copyOf(datagram, start);
-    byte[] sealed = Arrays.copyOfRange(datagram, start, numberAt + length);
-    return new InitialForge(source, keys.crypt(Cipher.DECRYPT_MODE, number, header, sealed));
+    int payloadOffset = packetNumberOffset + packetNumberBytes;
+    byte[] header = Arrays.copyOf(datagram, payloadOffset);
+    byte[] ciphertext = Arrays.copyOfRange(datagram, payloadOffset, packetNumberOffset + length);
+    return new InitialForge(
+        sourceId, keys.crypt(Cipher.DECRYPT_MODE, packetNumber, header, ciphertext));
   }
 
   /// Returns whether the captured packet starts with a CRYPTO frame (type 6) at offset 0 that holds
   /// the complete ClientHello: its 4-byte header and the 24-bit length given there.
   boolean hasWholeClientHello() {
     ByteBuffer in = ByteBuffer.wrap(frames);
-    return in.get() == 6 && varint(in) == 0 && varint(in) == 4 + (in.getInt() & 0xff_ffff);
+    return in.get() == 6 && readVarint(in) == 0 && readVarint(in) == 4 + (in.getInt() & 0xff_ffff);
   }
 
   /// Builds an encrypted Initial packet with this destination connection ID and token.
-  byte[] initial(byte[] destination, byte[] token) throws GeneralSecurityException {
-    int length = NUMBER_BYTES + frames.length + TAG_BYTES;
+  byte[] initial(byte[] destinationId, byte[] token) throws GeneralSecurityException {
+    int length = PACKET_NUMBER_BYTES + frames.length + TAG_BYTES;
     ByteBuffer header = ByteBuffer.allocate(128);
-    header.put((byte) INITIAL_WITH_4_BYTE_NUMBER).putInt(VERSION_1);
-    header.put((byte) destination.length).put(destination);
-    header.put((byte) source.length).put(source);
+    header.put((byte) INITIAL_FIRST_BYTE).putInt(VERSION_1);
+    header.put((byte) destinationId.length).put(destinationId);
+    header.put((byte) sourceId.length).put(sourceId);
     // The prefix 0x4000 marks a variable-length integer of two bytes (RFC 9000 §16).
     header.putShort((short) (0x4000 | token.length)).put(token);
     header.putShort((short) (0x4000 | length)).putInt(0);
     byte[] plainHeader = Arrays.copyOf(header.array(), header.position());
-    var keys = new Keys(destination);
-    byte[] sealed = keys.crypt(Cipher.ENCRYPT_MODE, 0, plainHeader, frames);
-    byte[] packet = Arrays.copyOf(plainHeader, plainHeader.length + sealed.length);
-    System.arraycopy(sealed, 0, packet, plainHeader.length, sealed.length);
-    int numberAt = plainHeader.length - NUMBER_BYTES;
-    byte[] mask = keys.mask(packet, numberAt);
+    var keys = new Keys(destinationId);
+    byte[] ciphertext = keys.crypt(Cipher.ENCRYPT_MODE, 0, plainHeader, frames);
+    byte[] packet = Arrays.copyOf(plainHeader, plainHeader.length + ciphertext.length);
+    System.arraycopy(ciphertext, 0, packet, plainHeader.length, ciphertext.length);
+    int packetNumberOffset = plainHeader.length - PACKET_NUMBER_BYTES;
+    byte[] mask = keys.mask(packet, packetNumberOffset);
     packet[0] ^= (byte) (mask[0] & 0x0f);
-    for (int i = 0; i < NUMBER_BYTES; i++) {
-      packet[numberAt + i] ^= mask[1 + i];
+    for (int i = 0; i < PACKET_NUMBER_BYTES; i++) {
+      packet[packetNumberOffset + i] ^= mask[1 + i];
     }
     return packet;
   }
@@ -117,19 +118,19 @@ final class InitialForge {
       }
       ByteBuffer in = ByteBuffer.wrap(packet, 0, length);
       in.position(5);
-      bytes(in, in.get());
-      byte[] source = bytes(in, in.get());
-      return new Retry(source, bytes(in, in.remaining() - TAG_BYTES));
+      readBytes(in, in.get());
+      byte[] sourceId = readBytes(in, in.get());
+      return new Retry(sourceId, readBytes(in, in.remaining() - TAG_BYTES));
     }
   }
 
-  private static byte[] bytes(ByteBuffer in, int length) {
+  private static byte[] readBytes(ByteBuffer in, int length) {
     var out = new byte[length];
     in.get(out);
     return out;
   }
 
-  private static long varint(ByteBuffer in) {
+  private static long readVarint(ByteBuffer in) {
     int first = in.get() & 0xff;
     long value = first & 0x3f;
     for (int i = 1; i < 1 << (first >> 6); i++) {
@@ -145,18 +146,18 @@ final class InitialForge {
     private final byte[] iv;
     private final SecretKeySpec headerKey;
 
-    private Keys(byte[] destination) throws GeneralSecurityException {
-      byte[] secret = expand(hmac(SALT, destination), "client in", 32);
-      key = new SecretKeySpec(expand(secret, "quic key", 16), "AES");
-      iv = expand(secret, "quic iv", 12);
-      headerKey = new SecretKeySpec(expand(secret, "quic hp", 16), "AES");
+    private Keys(byte[] destinationId) throws GeneralSecurityException {
+      byte[] secret = hkdfExpandLabel(hmac(INITIAL_SALT, destinationId), "client in", 32);
+      key = new SecretKeySpec(hkdfExpandLabel(secret, "quic key", 16), "AES");
+      iv = hkdfExpandLabel(secret, "quic iv", 12);
+      headerKey = new SecretKeySpec(hkdfExpandLabel(secret, "quic hp", 16), "AES");
     }
 
-    private byte[] crypt(int mode, long number, byte[] header, byte[] input)
+    private byte[] crypt(int mode, long packetNumber, byte[] header, byte[] input)
         throws GeneralSecurityException {
       byte[] nonce = iv.clone();
       for (int i = 0; i < 8; i++) {
-        nonce[4 + i] ^= (byte) (number >>> (56 - 8 * i));
+        nonce[4 + i] ^= (byte) (packetNumber >>> (56 - 8 * i));
       }
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
       cipher.init(mode, key, new GCMParameterSpec(8 * TAG_BYTES, nonce));
@@ -164,10 +165,10 @@ final class InitialForge {
       return cipher.doFinal(input);
     }
 
-    private byte[] mask(byte[] packet, int numberAt) throws GeneralSecurityException {
+    private byte[] mask(byte[] packet, int packetNumberOffset) throws GeneralSecurityException {
       Cipher cipher = Cipher.getInstance("AES/ECB/NoPadding");
       cipher.init(Cipher.ENCRYPT_MODE, headerKey);
-      return cipher.doFinal(packet, numberAt + NUMBER_BYTES, 16);
+      return cipher.doFinal(packet, packetNumberOffset + PACKET_NUMBER_BYTES, 16);
     }
 
     private static byte[] hmac(byte[] key, byte[] data) throws GeneralSecurityException {
@@ -176,7 +177,7 @@ final class InitialForge {
       return mac.doFinal(data);
     }
 
-    private static byte[] expand(byte[] secret, String label, int length)
+    private static byte[] hkdfExpandLabel(byte[] secret, String label, int length)
         throws GeneralSecurityException {
       byte[] name = ("tls13 " + label).getBytes(StandardCharsets.US_ASCII);
       ByteBuffer info = ByteBuffer.allocate(5 + name.length);

@@ -20,7 +20,7 @@ final class KeepAliveTest {
   }
 
   /// A handler that does not read bidirectional streams, and records stream resets.
-  private static final class Paused implements ConnectionHandler {
+  private static final class NonReadingHandler implements ConnectionHandler {
     private final Recorder recorder = new Recorder();
 
     @Override
@@ -36,12 +36,12 @@ final class KeepAliveTest {
   /// data (RFC 9000 §4.1).
   @Test
   void reachesAPeerWhoseFlowControlWindowIsFull() throws Exception {
-    var paused = new Paused();
+    var serverHandler = new NonReadingHandler();
     QuicServer server =
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY),
             EndpointOptions.DEFAULT.withWindows(WINDOW_BYTES, WINDOW_BYTES),
-            new Application.Callbacks(_ -> paused));
+            new Application.Callbacks(_ -> serverHandler));
     QuicConnection connection =
         Lab.await(
             lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT)
@@ -52,12 +52,14 @@ final class KeepAliveTest {
     QuicStream stream =
         Lab.await(connection.openStream(StreamKind.BIDIRECTIONAL, StreamReceiver.NOTHING));
     var _ =
-        Lab.await(Lab.on(connection, () -> stream.write(ByteBuffer.allocate(10 * WINDOW_BYTES))));
+        Lab.await(
+            Lab.runOnEventLoop(
+                connection, () -> stream.write(ByteBuffer.allocate(10 * WINDOW_BYTES))));
     assertFalse(stream.isWritable(), "the window is used up");
     for (int probe = 1; probe <= 3; probe++) {
       int expected = probe;
       boolean _ = connection.execute(() -> AbandonedStream.send(connection.channel()));
-      Lab.await("sign " + probe, () -> paused.recorder.resets.size() == expected);
+      Lab.await("sign " + probe, () -> serverHandler.recorder.resets.size() == expected);
     }
   }
 }

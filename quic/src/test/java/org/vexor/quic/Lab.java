@@ -34,7 +34,7 @@ public final class Lab implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 20;
 
   private final EventLoopGroup loops;
-  private final List<QuicEndpoint> open = Collections.synchronizedList(new ArrayList<>());
+  private final List<QuicEndpoint> endpoints = Collections.synchronizedList(new ArrayList<>());
   public final DatagramTransport transport;
 
   private Lab(EventLoopGroup loops, DatagramTransport transport) {
@@ -93,7 +93,7 @@ public final class Lab implements AutoCloseable {
       ConnectionLimits limits,
       Application application) {
     var server = QuicServer.bind(transport, address, 1, tls, options, limits, application);
-    open.add(server);
+    endpoints.add(server);
     return server;
   }
 
@@ -103,7 +103,7 @@ public final class Lab implements AutoCloseable {
 
   public QuicClient clientAt(InetSocketAddress address, TlsOptions tls, EndpointOptions options) {
     var client = QuicClient.bind(transport, address, 1, tls, options);
-    open.add(client);
+    endpoints.add(client);
     return client;
   }
 
@@ -112,11 +112,11 @@ public final class Lab implements AutoCloseable {
   }
 
   /// Waits until `condition` is true, and fails with the description after a timeout.
-  public static void await(String what, BooleanSupplier condition) {
+  public static void await(String description, BooleanSupplier condition) {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("timed out waiting for " + what);
+        throw new AssertionError("timed out waiting for " + description);
       }
       Thread.onSpinWait();
     }
@@ -124,17 +124,17 @@ public final class Lab implements AutoCloseable {
 
   /// Registers an endpoint that was created elsewhere, so that it is closed with this fixture.
   public void alsoClose(QuicEndpoint endpoint) {
-    open.add(endpoint);
+    endpoints.add(endpoint);
   }
 
   /// Runs a task on a connection's event loop.
-  static <T> CompletionStage<T> on(QuicConnection connection, Supplier<T> task) {
+  static <T> CompletionStage<T> runOnEventLoop(QuicConnection connection, Supplier<T> task) {
     return CompletableFuture.supplyAsync(task, connection.channel().eventLoop());
   }
 
   @Override
   public void close() {
-    open.reversed().forEach(QuicEndpoint::close);
+    endpoints.reversed().forEach(QuicEndpoint::close);
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 }

@@ -30,7 +30,7 @@ import org.vexor.quic.tls.TlsOptions;
 /// channels.
 final class MessagesTest {
   private static final int MAX_BYTES = 4_096;
-  private static final EndpointOptions SERVER =
+  private static final EndpointOptions SERVER_OPTIONS =
       EndpointOptions.DEFAULT.withStreams(0, 64).withDatagramQueue(0);
 
   private final Lab lab = Lab.ports("port", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
@@ -68,8 +68,8 @@ final class MessagesTest {
     }
 
     @Override
-    public void refused(Refusal why) {
-      refusals.merge(why, 1, Integer::sum);
+    public void refused(Refusal reason) {
+      refusals.merge(reason, 1, Integer::sum);
       count.incrementAndGet();
     }
 
@@ -78,7 +78,8 @@ final class MessagesTest {
   }
 
   /// Sends a list of messages as fast as the peer allows, and records their outcomes.
-  private static final class Pump implements ConnectionHandler, MessageSender.Outcome<Integer> {
+  private static final class SendingClient
+      implements ConnectionHandler, MessageSender.Outcome<Integer> {
     final List<byte[]> messages;
     final ConcurrentLinkedQueue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
     final ConcurrentLinkedQueue<Integer> stopped = new ConcurrentLinkedQueue<>();
@@ -86,7 +87,7 @@ final class MessagesTest {
     private int next;
     private Optional<MessageSender<Integer>> sender = Optional.empty();
 
-    Pump(List<byte[]> messages) {
+    SendingClient(List<byte[]> messages) {
       this.messages = messages;
     }
 
@@ -104,20 +105,20 @@ final class MessagesTest {
       opened.complete(connection);
     }
 
-    private void offer(MessageSender<Integer> to) {
+    private void offer(MessageSender<Integer> messageSender) {
       while (next < messages.size()
-          && to.offer(next, messages.get(next), 0) == MessageSender.Taken.YES) {
+          && messageSender.offer(next, messages.get(next), 0) == MessageSender.Taken.YES) {
         next++;
       }
     }
 
     @Override
-    public void acknowledged(Integer message, long takenNs) {
+    public void acknowledged(Integer message, long offeredNs) {
       acknowledged.add(message);
     }
 
     @Override
-    public void stopped(Integer message, long takenNs) {
+    public void stopped(Integer message, long offeredNs) {
       stopped.add(message);
     }
 
@@ -127,21 +128,23 @@ final class MessagesTest {
     }
   }
 
-  private Pump pump(List<byte[]> messages) throws Exception {
+  private SendingClient sendingClient(List<byte[]> messages) throws Exception {
     QuicServer server =
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY),
-            SERVER,
+            SERVER_OPTIONS,
             new Application.Messages(_ -> sink, MAX_BYTES, Duration.ofSeconds(2)));
     QuicClient client =
         lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.SOLANA_CLIENT);
-    var pump = new Pump(messages);
+    var sendingClient = new SendingClient(messages);
     var _ =
         Lab.await(
             client.connect(
                 ConnectRequest.pinned(
-                    server.localAddress(), Lab.serverKey(), new Application.Callbacks(_ -> pump))));
-    return pump;
+                    server.localAddress(),
+                    Lab.serverKey(),
+                    new Application.Callbacks(_ -> sendingClient))));
+    return sendingClient;
   }
 
   private static List<byte[]> messages(int count) {
@@ -158,10 +161,10 @@ final class MessagesTest {
   @Test
   void everyMessageArrivesOnceAndIsAcknowledged() throws Exception {
     List<byte[]> messages = messages(5_000);
-    Pump pump = pump(messages);
-    Lab.await("acknowledgements", () -> pump.acknowledged.size() == messages.size());
+    SendingClient sendingClient = sendingClient(messages);
+    Lab.await("acknowledgements", () -> sendingClient.acknowledged.size() == messages.size());
     assertEquals(messages.size(), sink.messages.size());
-    assertEquals(List.of(), List.copyOf(pump.stopped));
+    assertEquals(List.of(), List.copyOf(sendingClient.stopped));
     sink.messages.sort(Arrays::compare);
     messages.sort(Arrays::compare);
     for (int i = 0; i < messages.size(); i++) {
@@ -175,13 +178,16 @@ final class MessagesTest {
   @Test
   void unreadStreamsApplyBackpressure() throws Exception {
     sink.allowance = 0;
-    Pump pump = pump(messages(1_000));
-    QuicConnection connection = Lab.await(pump.opened);
+    SendingClient sendingClient = sendingClient(messages(1_000));
+    QuicConnection connection = Lab.await(sendingClient.opened);
     Lab.await(
         "streams used up",
         () -> {
           try {
-            return Lab.await(Lab.on(connection, () -> pump.sender.orElseThrow().credit())) == 0;
+            return Lab.await(
+                    Lab.runOnEventLoop(
+                        connection, () -> sendingClient.sender.orElseThrow().credit()))
+                == 0;
           } catch (Exception e) {
             throw new AssertionError(e);
           }
@@ -200,8 +206,9 @@ final class MessagesTest {
 
   @Test
   void refusesEmptyAndOversizedMessages() throws Exception {
-    Pump pump = pump(List.of(new byte[MAX_BYTES + 1], new byte[] {1}, new byte[3 * MAX_BYTES]));
-    QuicConnection connection = Lab.await(pump.opened);
+    SendingClient sendingClient =
+        sendingClient(List.of(new byte[MAX_BYTES + 1], new byte[] {1}, new byte[3 * MAX_BYTES]));
+    QuicConnection connection = Lab.await(sendingClient.opened);
     QuicStream empty =
         Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING));
     empty.finish();
@@ -214,14 +221,15 @@ final class MessagesTest {
     Lab.await("the message", () -> sink.messages.size() == 1);
     Lab.await("both", () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
     Lab.await("empty", () -> sink.refusals.getOrDefault(MessageSink.Refusal.EMPTY, 0) == 1);
-    Lab.await("outcomes", () -> pump.acknowledged.size() + pump.stopped.size() == 3);
-    assertTrue(pump.acknowledged.contains(1));
+    Lab.await(
+        "outcomes", () -> sendingClient.acknowledged.size() + sendingClient.stopped.size() == 3);
+    assertTrue(sendingClient.acknowledged.contains(1));
   }
 
   @Test
   void stopsAStreamThatTimesOut() throws Exception {
-    Pump pump = pump(List.of());
-    QuicConnection connection = Lab.await(pump.opened);
+    SendingClient sendingClient = sendingClient(List.of());
+    QuicConnection connection = Lab.await(sendingClient.opened);
     QuicStream slow =
         Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING));
     boolean _ = slow.write(ByteBuffer.allocate(10));

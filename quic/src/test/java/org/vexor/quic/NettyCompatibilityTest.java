@@ -22,13 +22,13 @@ final class NettyCompatibilityTest {
   }
 
   @Test
-  void theNettyOfTheBuildSupportsDirectIo() {
+  void bundledNettySupportsDirectIo() {
     assertTrue(NettyCompatibility.directIo());
   }
 
   @Test
   @DisabledIfSystemProperty(named = "netty.version", matches = ".+")
-  void theTestedVersionIsThatOfTheBuild() {
+  void testedVersionMatchesTheBuildVersion() {
     assertEquals(NettyInternals.TESTED_VERSION, NettyInternals.version());
   }
 
@@ -39,7 +39,7 @@ final class NettyCompatibilityTest {
   }
 
   @Test
-  void anUnusableNettyFailsWithTheFix() {
+  void incompatibleNettyErrorNamesTheVersionToUse() {
     var failure =
         assertThrows(
             IllegalStateException.class,

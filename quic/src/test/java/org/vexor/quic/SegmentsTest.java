@@ -22,10 +22,10 @@ final class SegmentsTest {
   @Test
   void transfersAStreamWithGso() throws Exception {
     var recorder = new Recorder();
-    var segmented = new AtomicInteger();
+    var gsoMessages = new AtomicInteger();
     try (Lab lab =
         Lab.ports("segments", 2, () -> new ChannelEngine(EngineOptions.DEFAULT))
-            .withSegments(counted(segmented))) {
+            .withSegments(countingAllocator(gsoMessages))) {
       QuicServer server =
           lab.server(
               TlsOptions.solana(Lab.SERVER_IDENTITY),
@@ -46,16 +46,17 @@ final class SegmentsTest {
       stream.flush();
       Lab.await("stream", () -> !recorder.streams.isEmpty());
       assertArrayEquals(sent, recorder.streams.peek());
-      assertTrue(segmented.get() > 0, "some packets were joined");
+      assertTrue(gsoMessages.get() > 0, "some packets were joined");
     }
   }
 
-  private static SegmentedDatagramPacketAllocator counted(AtomicInteger segmented) {
+  private static SegmentedDatagramPacketAllocator countingAllocator(AtomicInteger gsoMessages) {
     return new SegmentedDatagramPacketAllocator() {
       @Override
-      public DatagramPacket newPacket(ByteBuf content, int segmentBytes, InetSocketAddress to) {
-        segmented.incrementAndGet();
-        return new SegmentedDatagramPacket(content, segmentBytes, to);
+      public DatagramPacket newPacket(
+          ByteBuf content, int segmentBytes, InetSocketAddress recipient) {
+        gsoMessages.incrementAndGet();
+        return new SegmentedDatagramPacket(content, segmentBytes, recipient);
       }
     };
   }

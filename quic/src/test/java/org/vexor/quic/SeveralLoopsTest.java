@@ -28,48 +28,50 @@ final class SeveralLoopsTest {
   private static final int CLIENTS = 12;
 
   private final Lab lab = Lab.ports("udp", 2, () -> PacketEngines.local(EngineOptions.DEFAULT));
-  private final List<Relay> relays = new ArrayList<>();
+  private final List<SimulatedNat> nats = new ArrayList<>();
 
   @AfterEach
   void closeAll() {
     lab.close();
-    relays.forEach(Relay::close);
+    nats.forEach(SimulatedNat::close);
   }
 
   /// Simulates a NAT for one client. It forwards packets between the client and the server, and
   /// [#rebind] changes the port that the server sees.
-  private static final class Relay implements AutoCloseable {
-    private final DatagramSocket inside = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+  private static final class SimulatedNat implements AutoCloseable {
+    private final DatagramSocket clientFacingSocket =
+        new DatagramSocket(0, InetAddress.getLoopbackAddress());
     private final InetSocketAddress server;
-    private volatile DatagramSocket outside =
+    private volatile DatagramSocket serverFacingSocket =
         new DatagramSocket(0, InetAddress.getLoopbackAddress());
     private volatile InetSocketAddress client = new InetSocketAddress(0);
 
-    private Relay(InetSocketAddress server) throws IOException {
+    private SimulatedNat(InetSocketAddress server) throws IOException {
       this.server = server;
-      Thread.ofVirtual().start(this::outwards);
-      inwards(outside);
+      Thread.ofVirtual().start(this::forwardToServer);
+      startForwardingToClient(serverFacingSocket);
     }
 
     private InetSocketAddress address() {
-      return new InetSocketAddress(inside.getLocalAddress(), inside.getLocalPort());
+      return new InetSocketAddress(
+          clientFacingSocket.getLocalAddress(), clientFacingSocket.getLocalPort());
     }
 
-    private void outwards() {
+    private void forwardToServer() {
       var packet = new DatagramPacket(new byte[2_048], 2_048);
       try {
         while (true) {
           packet.setLength(2_048);
-          inside.receive(packet);
+          clientFacingSocket.receive(packet);
           client = (InetSocketAddress) packet.getSocketAddress();
-          outside.send(new DatagramPacket(packet.getData(), packet.getLength(), server));
+          serverFacingSocket.send(new DatagramPacket(packet.getData(), packet.getLength(), server));
         }
       } catch (IOException e) {
         // The test closed the socket.
       }
     }
 
-    private void inwards(DatagramSocket from) {
+    private void startForwardingToClient(DatagramSocket from) {
       Thread.ofVirtual()
           .start(
               () -> {
@@ -78,7 +80,8 @@ final class SeveralLoopsTest {
                   while (true) {
                     packet.setLength(2_048);
                     from.receive(packet);
-                    inside.send(new DatagramPacket(packet.getData(), packet.getLength(), client));
+                    clientFacingSocket.send(
+                        new DatagramPacket(packet.getData(), packet.getLength(), client));
                   }
                 } catch (IOException e) {
                   // The socket was closed by a rebinding, or at the end of the test.
@@ -87,17 +90,17 @@ final class SeveralLoopsTest {
     }
 
     private void rebind() throws IOException {
-      DatagramSocket old = outside;
+      DatagramSocket old = serverFacingSocket;
       var next = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-      inwards(next);
-      outside = next;
+      startForwardingToClient(next);
+      serverFacingSocket = next;
       old.close();
     }
 
     @Override
     public void close() {
-      inside.close();
-      outside.close();
+      clientFacingSocket.close();
+      serverFacingSocket.close();
     }
   }
 
@@ -122,25 +125,24 @@ final class SeveralLoopsTest {
     QuicClient client = lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT);
     var connections = new ArrayList<QuicConnection>();
     for (int i = 0; i < CLIENTS; i++) {
-      var relay = new Relay(server.localAddress());
-      relays.add(relay);
+      var nat = new SimulatedNat(server.localAddress());
+      nats.add(nat);
       connections.add(
           Lab.await(
               client.connect(
-                  ConnectRequest.pinned(
-                      relay.address(), Lab.serverKey(), Application.sendOnly()))));
+                  ConnectRequest.pinned(nat.address(), Lab.serverKey(), Application.sendOnly()))));
     }
     Set<Thread> threads = new HashSet<>();
     for (QuicConnection connection : accepted) {
-      threads.add(Lab.await(Lab.on(connection, Thread::currentThread)));
+      threads.add(Lab.await(Lab.runOnEventLoop(connection, Thread::currentThread)));
     }
     assertEquals(2, threads.size(), "both loops got connections");
     for (int round = 0; round < 4; round++) {
       for (QuicConnection connection : connections) {
         echo(connection);
       }
-      for (Relay relay : relays) {
-        relay.rebind();
+      for (SimulatedNat nat : nats) {
+        nat.rebind();
       }
     }
     assertTrue(connections.stream().allMatch(QuicConnection::isOpen));
@@ -148,12 +150,12 @@ final class SeveralLoopsTest {
   }
 
   private static void echo(QuicConnection connection) throws Exception {
-    var side = new Recorder();
+    var recorder = new Recorder();
     QuicStream stream =
-        Lab.await(connection.openStream(StreamKind.BIDIRECTIONAL, side.new Collector(false)));
+        Lab.await(connection.openStream(StreamKind.BIDIRECTIONAL, recorder.new Collector(false)));
     stream.finish(ByteBuffer.wrap(new byte[5_000]));
     stream.flush();
-    Lab.await("echo", () -> !side.streams.isEmpty());
-    assertEquals(5_000, side.streams.element().length);
+    Lab.await("echo", () -> !recorder.streams.isEmpty());
+    assertEquals(5_000, recorder.streams.element().length);
   }
 }

@@ -31,9 +31,9 @@ import org.vexor.quic.tls.TlsOptions;
 /// are issued for `node.example` and 127.0.0.1, and are valid for a century.
 final class TlsTest {
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT;
-  private static final TlsOptions SERVER = TlsOptions.solana(Lab.SERVER_IDENTITY);
-  private static final TlsOptions CLIENT = TlsOptions.solana(Lab.CLIENT_IDENTITY);
-  private static final TlsOptions ANONYMOUS =
+  private static final TlsOptions SERVER_TLS = TlsOptions.solana(Lab.SERVER_IDENTITY);
+  private static final TlsOptions CLIENT_TLS = TlsOptions.solana(Lab.CLIENT_IDENTITY);
+  private static final TlsOptions ANONYMOUS_TLS =
       TlsOptions.of(TlsOptions.SOLANA_TPU).withTrust(new PeerTrust.AnyKey());
 
   private final Lab lab = Lab.nio();
@@ -53,28 +53,29 @@ final class TlsTest {
     return ConnectRequest.pinned(server.localAddress(), key, Recorder.application(clientSide));
   }
 
-  private ConnectRequest named(QuicServer server, String name) {
+  private ConnectRequest requestByName(QuicServer server, String name) {
     return ConnectRequest.named(server.localAddress(), name, Recorder.application(clientSide));
   }
 
-  private CloseReason refused(QuicClient client, ConnectRequest request) {
+  private CloseReason expectConnectFailure(QuicClient client, ConnectRequest request) {
     var failure = assertThrows(ExecutionException.class, () -> Lab.await(client.connect(request)));
     return assertInstanceOf(ConnectException.class, failure.getCause()).reason();
   }
 
   @Test
-  void aServerWithAnotherKeyThanThePinnedOneIsRefused() {
-    QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
-    Ed25519Key other = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
-    CloseReason reason = refused(lab.client(CLIENT, OPTIONS), request(server, other));
+  void refusesAServerWithoutThePinnedKey() {
+    QuicServer server = lab.server(SERVER_TLS, OPTIONS, Recorder.application(serverSide));
+    Ed25519Key wrongKey = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
+    CloseReason reason =
+        expectConnectFailure(lab.client(CLIENT_TLS, OPTIONS), request(server, wrongKey));
     assertEquals(CloseReason.Kind.HANDSHAKE_FAILED, reason.kind());
     assertFalse(serverSide.opened.isDone());
   }
 
   @Test
   void servesAClientWithoutACertificateAsAnonymous() throws Exception {
-    QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
-    Lab.await(lab.client(ANONYMOUS, OPTIONS).connect(request(server, Lab.serverKey())));
+    QuicServer server = lab.server(SERVER_TLS, OPTIONS, Recorder.application(serverSide));
+    Lab.await(lab.client(ANONYMOUS_TLS, OPTIONS).connect(request(server, Lab.serverKey())));
     PeerIdentity peer = Lab.await(serverSide.opened).peer();
     assertEquals(List.of(), peer.certificates());
     assertEquals(Optional.empty(), peer.ed25519());
@@ -84,11 +85,11 @@ final class TlsTest {
   void alertsAClientThatLacksARequiredCertificate() throws Exception {
     QuicServer server =
         lab.server(
-            SERVER.withClientCertificate(ClientCertificate.REQUIRED),
+            SERVER_TLS.withClientCertificate(ClientCertificate.REQUIRED),
             OPTIONS,
             Recorder.application(serverSide));
     QuicConnection connection =
-        Lab.await(lab.client(ANONYMOUS, OPTIONS).connect(request(server, Lab.serverKey())));
+        Lab.await(lab.client(ANONYMOUS_TLS, OPTIONS).connect(request(server, Lab.serverKey())));
     CloseReason reason = Lab.await(connection.closed());
     assertEquals(CloseReason.Kind.PEER_TLS, reason.kind());
     // 0x174 is the TLS alert certificate_required.
@@ -97,11 +98,12 @@ final class TlsTest {
   }
 
   @Test
-  void aServerWithoutTheProtocolIsRefused() {
-    QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
-    QuicClient client = lab.client(CLIENT.withApplicationProtocols(List.of("other")), OPTIONS);
+  void failsWithoutACommonAlpnProtocol() {
+    QuicServer server = lab.server(SERVER_TLS, OPTIONS, Recorder.application(serverSide));
+    QuicClient client = lab.client(CLIENT_TLS.withApplicationProtocols(List.of("other")), OPTIONS);
     CloseReason reason =
-        refused(client, request(server, Lab.serverKey()).withTimeout(Duration.ofMillis(400)));
+        expectConnectFailure(
+            client, request(server, Lab.serverKey()).withTimeout(Duration.ofMillis(400)));
     assertTrue(
         reason.kind() == CloseReason.Kind.HANDSHAKE_TIMEOUT
             || reason.kind() == CloseReason.Kind.PEER_TLS,
@@ -110,8 +112,9 @@ final class TlsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ec", "ed25519", "rsa"})
-  void authenticatesMutuallyWithPemIdentities(String kind) throws Exception {
-    TlsIdentity identity = TlsIdentity.fromPem(resource(kind + ".pem"), resource(kind + ".key"));
+  void authenticatesMutuallyWithPemIdentities(String keyType) throws Exception {
+    TlsIdentity identity =
+        TlsIdentity.fromPem(resource(keyType + ".pem"), resource(keyType + ".key"));
     TlsOptions tls =
         TlsOptions.of("test")
             .withIdentity(identity)
@@ -119,12 +122,13 @@ final class TlsTest {
             .withClientCertificate(ClientCertificate.REQUIRED);
     QuicServer server = lab.server(tls, OPTIONS, Recorder.application(serverSide));
     QuicClient client = lab.client(tls, OPTIONS);
-    QuicConnection connection = Lab.await(client.connect(named(server, "node.example")));
+    QuicConnection connection = Lab.await(client.connect(requestByName(server, "node.example")));
     assertEquals(identity.certificates(), connection.peer().certificates());
     assertEquals(identity.certificates(), Lab.await(serverSide.opened).peer().certificates());
-    Lab.await(client.connect(named(server, "127.0.0.1")));
+    Lab.await(client.connect(requestByName(server, "127.0.0.1")));
     assertEquals(
-        CloseReason.Kind.HANDSHAKE_FAILED, refused(client, named(server, "other.example")).kind());
+        CloseReason.Kind.HANDSHAKE_FAILED,
+        expectConnectFailure(client, requestByName(server, "other.example")).kind());
   }
 
   @Test
@@ -135,7 +139,7 @@ final class TlsTest {
         lab.server(tls.withIdentity(identity), OPTIONS, Recorder.application(serverSide));
     QuicClient client =
         lab.client(tls.withTrust(PeerTrust.authorities(resource("root.pem"))), OPTIONS);
-    QuicConnection connection = Lab.await(client.connect(named(server, "node.example")));
+    QuicConnection connection = Lab.await(client.connect(requestByName(server, "node.example")));
     assertEquals(identity.certificates(), connection.peer().certificates());
   }
 
@@ -146,14 +150,16 @@ final class TlsTest {
     QuicServer server = lab.server(tls, OPTIONS, Recorder.application(serverSide));
     QuicClient client = lab.client(TlsOptions.of("test"), OPTIONS);
     assertEquals(
-        CloseReason.Kind.HANDSHAKE_FAILED, refused(client, named(server, "node.example")).kind());
+        CloseReason.Kind.HANDSHAKE_FAILED,
+        expectConnectFailure(client, requestByName(server, "node.example")).kind());
   }
 
   @Test
   void sendsEarlyDataOnAResumedSession() throws Exception {
     QuicServer server =
-        lab.server(SERVER.withResumption(true, true), OPTIONS, Recorder.application(serverSide));
-    QuicClient client = lab.client(CLIENT.withResumption(true, true), OPTIONS);
+        lab.server(
+            SERVER_TLS.withResumption(true, true), OPTIONS, Recorder.application(serverSide));
+    QuicClient client = lab.client(CLIENT_TLS.withResumption(true, true), OPTIONS);
     QuicConnection first = Lab.await(client.connect(request(server, Lab.serverKey())));
     // The server sends the session ticket right after the handshake, so the ticket has arrived by
     // the time a stream is echoed.
@@ -165,37 +171,39 @@ final class TlsTest {
     first.close(0, "");
     Lab.await(first.closed());
 
-    var second = new EarlySender();
-    QuicConnection again =
+    var earlySender = new EarlySender();
+    QuicConnection resumed =
         Lab.await(
             client.connect(
                 request(server, Lab.serverKey())
-                    .withApplication(new Application.Callbacks(_ -> second))));
-    assertTrue(second.early, "0-RTT was offered");
-    assertEquals(Optional.of(Lab.serverKey()), again.peer().ed25519());
+                    .withApplication(new Application.Callbacks(_ -> earlySender))));
+    assertTrue(earlySender.earlyDataOffered, "0-RTT was offered");
+    assertEquals(Optional.of(Lab.serverKey()), resumed.peer().ed25519());
     Lab.await("early stream", () -> serverSide.streams.size() == 2);
   }
 
   /// A cached session must not let a client that pins a different key connect to the server.
   @Test
   void doesNotResumeTheSessionOfAnotherKey() throws Exception {
-    QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
-    QuicClient client = lab.client(CLIENT, OPTIONS);
+    QuicServer server = lab.server(SERVER_TLS, OPTIONS, Recorder.application(serverSide));
+    QuicClient client = lab.client(CLIENT_TLS, OPTIONS);
     Lab.await(client.connect(request(server, Lab.serverKey())));
-    Ed25519Key other = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
-    assertEquals(CloseReason.Kind.HANDSHAKE_FAILED, refused(client, request(server, other)).kind());
+    Ed25519Key wrongKey = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
+    assertEquals(
+        CloseReason.Kind.HANDSHAKE_FAILED,
+        expectConnectFailure(client, request(server, wrongKey)).kind());
   }
 
   @Test
   void writesTheKeyLogAndQlog(@TempDir Path directory) throws Exception {
-    Path keys = directory.resolve("keys");
-    QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
+    Path keyLog = directory.resolve("keys");
+    QuicServer server = lab.server(SERVER_TLS, OPTIONS, Recorder.application(serverSide));
     QuicClient client =
-        lab.client(CLIENT.withKeyLog(keys), OPTIONS.withQlog(directory.resolve("qlog")));
+        lab.client(CLIENT_TLS.withKeyLog(keyLog), OPTIONS.withQlog(directory.resolve("qlog")));
     QuicConnection connection = Lab.await(client.connect(request(server, Lab.serverKey())));
     connection.close(0, "");
     Lab.await(connection.closed());
-    assertTrue(Files.readString(keys).contains("CLIENT_TRAFFIC_SECRET_0 "));
+    assertTrue(Files.readString(keyLog).contains("CLIENT_TRAFFIC_SECRET_0 "));
     try (var files = Files.list(directory.resolve("qlog"))) {
       assertTrue(files.anyMatch(file -> file.toString().endsWith(".qlog")));
     }
@@ -203,11 +211,11 @@ final class TlsTest {
 
   /// Sends a stream as 0-RTT data.
   private static final class EarlySender implements ConnectionHandler {
-    private volatile boolean early;
+    private volatile boolean earlyDataOffered;
 
     @Override
     public void earlyDataReady(QuicConnection connection) {
-      early = true;
+      earlyDataOffered = true;
       connection
           .openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING)
           .thenAccept(

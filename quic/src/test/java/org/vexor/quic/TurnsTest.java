@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 /// one.
 final class TurnsTest {
   private final List<String> started = new ArrayList<>();
-  private final Turns turns = new Turns(2, Runnable::run);
+  private final Turns semaphore = new Turns(2, Runnable::run);
 
   private void submit(String... names) {
     for (String name : names) {
-      turns.take(() -> started.add(name));
+      semaphore.take(() -> started.add(name));
     }
   }
 
@@ -22,13 +22,13 @@ final class TurnsTest {
   void startsWaitingTasksInOrderAsPermitsAreReleased() {
     submit("a", "b", "c", "d");
     assertEquals(List.of("a", "b"), started);
-    turns.end();
+    semaphore.end();
     assertEquals(List.of("a", "b", "c"), started, "in the order of asking");
-    turns.end();
-    turns.end();
+    semaphore.end();
+    semaphore.end();
     submit("e", "f");
     assertEquals(List.of("a", "b", "c", "d", "e"), started, "d has a place, and e");
-    turns.end();
+    semaphore.end();
     assertEquals("f", started.getLast());
   }
 }

@@ -28,11 +28,11 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// Tests a connection whose server switches between AF_XDP and kernel sockets.
 @RequiresRoot
 final class XdpTest {
-  private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(512, 256);
+  private static final EngineOptions ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(512, 256);
 
   /// How long the engine uses AF_XDP without a call of `confirm()` before it falls back to kernel
   /// sockets. This is long enough to connect and exchange data on a loaded machine.
-  private static final int UNCONFIRMED_SECONDS = 5;
+  private static final int CONFIRMATION_TIMEOUT_SECONDS = 5;
 
   /// Returns a test fixture whose event loop and engine run in the host's network namespace.
   private static Lab lab(Host host, Supplier<PacketEngine> engine) {
@@ -40,7 +40,7 @@ final class XdpTest {
     return Lab.ports(
         host.namespace(),
         1,
-        task -> threads.newThread(() -> inside(host, task)),
+        task -> threads.newThread(() -> runInNamespace(host, task)),
         () -> {
           try (var _ = NetworkNamespace.enter(host.path())) {
             return engine.get();
@@ -48,7 +48,7 @@ final class XdpTest {
         });
   }
 
-  private static void inside(Host host, Runnable task) {
+  private static void runInNamespace(Host host, Runnable task) {
     try (var _ = NetworkNamespace.enter(host.path())) {
       task.run();
     }
@@ -58,28 +58,29 @@ final class XdpTest {
   void aConnectionSurvivesTheMoveFromAfXdpToSocketsAndBack() throws Exception {
     var engine = new CompletableFuture<XdpEngine>();
     try (VirtualHosts hosts = VirtualHosts.create("quic-xdp");
-        Lab left =
+        Lab serverLab =
             lab(
                 hosts.left(),
                 () -> {
                   XdpOptions options =
                       XdpOptions.on("v0")
                           .withRings(256, 256, 128)
-                          .withConfirmation(UNCONFIRMED_SECONDS);
-                  XdpEngine xdp = XdpEngine.open(options, new BatchEngine(FRAMES), FRAMES);
+                          .withConfirmation(CONFIRMATION_TIMEOUT_SECONDS);
+                  XdpEngine xdp =
+                      XdpEngine.open(options, new BatchEngine(ENGINE_OPTIONS), ENGINE_OPTIONS);
                   engine.complete(xdp);
                   return xdp;
                 });
-        Lab right = lab(hosts.right(), () -> new BatchEngine(FRAMES))) {
+        Lab clientLab = lab(hosts.right(), () -> new BatchEngine(ENGINE_OPTIONS))) {
       QuicServer server =
-          left.serverAt(
+          serverLab.serverAt(
               new InetSocketAddress(hosts.left().ipv4(), 9_000),
               TlsOptions.solana(Lab.SERVER_IDENTITY),
               EndpointOptions.DEFAULT,
               ConnectionLimits.DEFAULT,
               Recorder.application(new Recorder()));
       QuicClient client =
-          right.clientAt(
+          clientLab.clientAt(
               new InetSocketAddress(hosts.right().ipv4(), 0),
               TlsOptions.solana(Lab.CLIENT_IDENTITY),
               EndpointOptions.DEFAULT);
@@ -104,21 +105,21 @@ final class XdpTest {
     long deadlineNs = System.nanoTime() + 20_000_000_000L;
     while (!entirelyOnBackend) {
       assertTrue(System.nanoTime() < deadlineNs, () -> "never on " + backend);
-      boolean before = engine.report().backend() == backend;
+      boolean startedOnBackend = engine.report().backend() == backend;
       echo(connection);
-      entirelyOnBackend = before && engine.report().backend() == backend;
+      entirelyOnBackend = startedOnBackend && engine.report().backend() == backend;
     }
   }
 
   private static void echo(QuicConnection connection) throws Exception {
-    var side = new Recorder();
+    var recorder = new Recorder();
     byte[] sent = new byte[50_000];
     new Random(3).nextBytes(sent);
     QuicStream stream =
-        Lab.await(connection.openStream(StreamKind.BIDIRECTIONAL, side.new Collector(false)));
+        Lab.await(connection.openStream(StreamKind.BIDIRECTIONAL, recorder.new Collector(false)));
     stream.finish(ByteBuffer.wrap(sent));
     stream.flush();
-    Lab.await("echo", () -> !side.streams.isEmpty());
-    assertArrayEquals(sent, side.streams.element());
+    Lab.await("echo", () -> !recorder.streams.isEmpty());
+    assertArrayEquals(sent, recorder.streams.element());
   }
 }

@@ -44,7 +44,7 @@ import org.vexor.tpu.send.Submission;
 /// signature statuses. It starts the daemon threads of [Landing], besides those of the JDK's
 /// `HttpClient`. Thread-safe. Use [Landing] to supply your own gossip, blocks or retry rules.
 public final class ClusterSender implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(15);
   private static final long CONNECT_TIMEOUT_NS = 30_000_000_000L;
   private static final long POLL_INTERVAL_NS = 5_000_000;
   private static final long SWEEP_INTERVAL_SECONDS = 10;
@@ -66,12 +66,12 @@ public final class ClusterSender implements AutoCloseable {
 
   private ClusterSender(ClusterRpc rpc, Keypair identity) throws IOException {
     this.rpc = rpc;
-    var any = new InetSocketAddress("0.0.0.0", 0);
+    var wildcardAddress = new InetSocketAddress("0.0.0.0", 0);
     landing =
         new Landing(
             rpc,
             Optional.empty(),
-            loops -> LeaderPaths.direct(loops, any, 1, identity),
+            loops -> LeaderPaths.direct(loops, wildcardAddress, 1, identity),
             LandingRules.DEFAULT,
             (signature, step, _) -> onStep(signature, step),
             _ -> {});
@@ -93,7 +93,7 @@ public final class ClusterSender implements AutoCloseable {
   /// @throws IOException if the upcoming leaders cannot be fetched
   public static ClusterSender connect(String node, Keypair identity) throws IOException {
     RpcUrl url = RpcUrl.parse(node);
-    var client = new RpcClient(List.of(url), TIMEOUT);
+    var client = new RpcClient(List.of(url), RPC_TIMEOUT);
     try {
       var sender = new ClusterSender(new ClusterRpc(client), identity);
       sender.start(url);
@@ -146,18 +146,18 @@ public final class ClusterSender implements AutoCloseable {
     }
     Signature signature = Signature.of(transaction, view.signatureOffset(0));
     var future = new CompletableFuture<TransactionStory>();
-    var before = pendingFutures.putIfAbsent(signature, future);
-    if (before != null) {
-      return before.copy();
+    var existing = pendingFutures.putIfAbsent(signature, future);
+    if (existing != null) {
+      return existing.copy();
     }
     if (landing.history().find(signature).filter(ClusterSender::isFinished).isPresent()
-        || landing.submit(signature, transaction, lastSlot()) == Submission.CLOSED) {
+        || landing.submit(signature, transaction, estimateLastValidSlot()) == Submission.CLOSED) {
       completeFuture(signature);
     }
     return future.copy();
   }
 
-  private long lastSlot() {
+  private long estimateLastValidSlot() {
     return landing
         .plan()
         .estimate()
@@ -209,10 +209,10 @@ public final class ClusterSender implements AutoCloseable {
   /// two consecutive sweeps, because it is also briefly untracked while [#send] is submitting it.
   ///
   /// @param previouslyUntracked the signatures that were untracked at the previous sweep
-  private void sweep(Set<Signature> suspects) {
+  private void sweep(Set<Signature> previouslyUntracked) {
     Set<Signature> untracked = new HashSet<>(pendingFutures.keySet());
     untracked.removeIf(landing::isTracked);
-    suspects.stream().filter(untracked::contains).forEach(this::completeFuture);
+    previouslyUntracked.stream().filter(untracked::contains).forEach(this::completeFuture);
     if (!closed) {
       CompletableFuture.delayedExecutor(SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS)
           .execute(() -> sweep(untracked));

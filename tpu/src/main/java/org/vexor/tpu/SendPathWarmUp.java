@@ -37,7 +37,7 @@ public final class SendPathWarmUp {
   /// 5,000 to 15,000 calls.
   private static final int TRANSACTIONS = 20_000;
 
-  private static final int[] SIZES = {360, 680, 1_040, 1_232};
+  private static final int[] TRANSACTION_SIZES = {360, 680, 1_040, 1_232};
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int UNLIMITED_RATE = 10_000_000;
 
@@ -94,7 +94,9 @@ public final class SendPathWarmUp {
           var _ =
               sender.submit(
                   SendRequest.of(
-                      signature, new byte[SIZES[i % SIZES.length]], SendRequest.NO_LIMIT));
+                      signature,
+                      new byte[TRANSACTION_SIZES[i % TRANSACTION_SIZES.length]],
+                      SendRequest.NO_LIMIT));
           do {
             LockSupport.parkNanos(PAUSE_NS);
           } while (delivered.sum() <= i && !stop.getAsBoolean());

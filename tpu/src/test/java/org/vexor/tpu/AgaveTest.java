@@ -29,11 +29,11 @@ import org.vexor.tpu.server.TpuServer;
 /// Tests interoperability with Agave's TPU server and client.
 @Tag("peer")
 final class AgaveTest {
-  private static final SenderOptions ONCE =
+  private static final SenderOptions NO_RETRIES =
       SenderOptions.DEFAULT
           .withResendEvery(Duration.ZERO)
           .withUnreachableTimeout(Duration.ofSeconds(20));
-  private static final int PER_SECOND = 2_000;
+  private static final int TRANSACTIONS_PER_SECOND = 2_000;
 
   private final TpuLab lab = new TpuLab();
 
@@ -55,9 +55,9 @@ final class AgaveTest {
     }
 
     private void assertReceived(int transactions, long bytes) throws Exception {
-      String all = peer.await("\"final\"");
-      assertEquals("" + transactions, AgavePeer.field(all, "unique"), all);
-      assertEquals("" + bytes, AgavePeer.field(all, "bytes"), all);
+      String finalReport = peer.await("\"final\"");
+      assertEquals("" + transactions, AgavePeer.field(finalReport, "unique"), finalReport);
+      assertEquals("" + bytes, AgavePeer.field(finalReport, "bytes"), finalReport);
     }
   }
 
@@ -67,7 +67,7 @@ final class AgaveTest {
     }
   }
 
-  private String allStake() {
+  private String stakeArgument() {
     return lab.clientKey.publicKey() + "=1000000000";
   }
 
@@ -96,10 +96,10 @@ final class AgaveTest {
 
   @Test
   void everyTransactionOfAStakedClientArrives() throws Exception {
-    Server server = Server.start(freePort(), 4, "--stake", allStake());
+    Server server = Server.start(freePort(), 4, "--stake", stakeArgument());
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(4_000, server.target());
-      send(lab.sender(ONCE, LeaderSource.NONE), transfers, PER_SECOND);
+      send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await("all", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), bytes(transfers));
     }
@@ -112,7 +112,7 @@ final class AgaveTest {
     Server server = Server.start(freePort(), 5);
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(500, server.target());
-      send(lab.sender(ONCE, LeaderSource.NONE), transfers, PER_SECOND);
+      send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
       TpuLab.await("all", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), bytes(transfers));
     }
@@ -121,17 +121,18 @@ final class AgaveTest {
   @Test
   void reconnectsAfterAServerRestart() throws Exception {
     int port = freePort();
-    QuicSender sender = lab.sender(ONCE.withAckTimeout(Duration.ofSeconds(1)), LeaderSource.NONE);
-    Server first = Server.start(port, 20, "--stake", allStake());
+    QuicSender sender =
+        lab.sender(NO_RETRIES.withAckTimeout(Duration.ofSeconds(1)), LeaderSource.NONE);
+    Server first = Server.start(port, 20, "--stake", stakeArgument());
     List<SendRequest> before = transfers(100, first.target());
     try (var _ = first.peer()) {
-      send(sender, before, PER_SECOND);
+      send(sender, before, TRANSACTIONS_PER_SECOND);
       TpuLab.await("before", () -> lab.events.endings(Ending.DELIVERED) == before.size());
       first.peer().kill();
     }
     List<SendRequest> after = transfers(100, first.target());
-    send(sender, after, PER_SECOND);
-    Server second = Server.start(port, 5, "--stake", allStake());
+    send(sender, after, TRANSACTIONS_PER_SECOND);
+    Server second = Server.start(port, 5, "--stake", stakeArgument());
     try (var _ = second.peer()) {
       TpuLab.await(
           "after", () -> lab.events.endings(Ending.DELIVERED) == before.size() + after.size());
@@ -144,14 +145,14 @@ final class AgaveTest {
   @Test
   void backsOffAtTheConnectionLimit() throws Exception {
     Server server =
-        Server.start(freePort(), 3, "--stake", allStake(), "--max-connections-per-peer", "1");
+        Server.start(freePort(), 3, "--stake", stakeArgument(), "--max-connections-per-peer", "1");
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(2, server.target());
-      QuicSender first = lab.sender(ONCE, LeaderSource.NONE);
+      QuicSender first = lab.sender(NO_RETRIES, LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, first.submit(transfers.getFirst()));
       TpuLab.await("the first", () -> lab.events.endings(Ending.DELIVERED) == 1);
       QuicSender second =
-          lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
+          lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, second.submit(transfers.getLast()));
       TpuLab.await("the second", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
       assertTrue(
@@ -171,13 +172,13 @@ final class AgaveTest {
             "--target",
             "127.0.0.1:" + server.localAddress().getPort(),
             "--rate",
-            "" + PER_SECOND,
+            "" + TRANSACTIONS_PER_SECOND,
             "--count",
             "2000",
             "--seconds",
             "10")) {
-      String end = client.await("\"final\"");
-      assertEquals("2000", AgavePeer.field(end, "sent"), end);
+      String finalReport = client.await("\"final\"");
+      assertEquals("2000", AgavePeer.field(finalReport, "sent"), finalReport);
       TpuLab.await("all", () -> lab.received.count.get() == 2_000);
       assertEquals(2_000, lab.received.transactions.size());
       assertEquals(2_000, server.counters().count(ServerEvent.RECEIVED));

@@ -42,7 +42,7 @@ import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
 final class DeliveryTest {
-  private static final SenderOptions ONCE =
+  private static final SenderOptions NO_RETRIES =
       SenderOptions.DEFAULT.withResendEvery(Duration.ZERO).withAckTimeout(Duration.ofSeconds(30));
   private static final ServerLimits UNLIMITED =
       ServerLimits.DEFAULT
@@ -66,7 +66,7 @@ final class DeliveryTest {
     QuicSender sender =
         QuicSender.start(
             paths,
-            ONCE,
+            NO_RETRIES,
             LeaderSource.NONE,
             lab.events,
             paths.timer(),
@@ -184,7 +184,7 @@ final class DeliveryTest {
       // 40 clients get the same loop is 1 in 2^39.
       for (int clients = 1; clients <= 40 && threads.size() < 2; clients++) {
         var _ =
-            lab.sender(Keypair.generate(), ONCE, LeaderSource.NONE)
+            lab.sender(Keypair.generate(), NO_RETRIES, LeaderSource.NONE)
                 .submit(lab.transfer(lab.target(server)));
         int expected = clients;
         TpuLab.await("the acknowledgement", () -> lab.events.acknowledged.get() == expected);

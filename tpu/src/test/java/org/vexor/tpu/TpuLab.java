@@ -52,7 +52,7 @@ public final class TpuLab implements AutoCloseable {
 
   private final Ed25519Signer payer = new Ed25519Signer(Keypair.generate());
   private final List<Runnable> closers = new ArrayList<>();
-  private long transfers;
+  private long transferCount;
 
   /// Records a sender's events.
   public static final class Events implements SendListener {
@@ -130,11 +130,11 @@ public final class TpuLab implements AutoCloseable {
 
   /// Starts a server. If `staked` is true, [#clientKey] has all the stake; otherwise no client has
   /// any.
-  public TpuServer server(InetSocketAddress at, ServerLimits limits, boolean staked) {
+  public TpuServer server(InetSocketAddress bindAddress, ServerLimits limits, boolean staked) {
     TpuServer server =
         TpuServer.start(
             loops(),
-            at,
+            bindAddress,
             1,
             serverKey,
             limits,
@@ -198,7 +198,7 @@ public final class TpuLab implements AutoCloseable {
 
   /// Creates a unique signed transfer.
   public SendRequest transfer(TpuTarget... to) {
-    transfers++;
+    transferCount++;
     var signer =
         new TransactionSigner() {
           @Override
@@ -214,7 +214,8 @@ public final class TpuLab implements AutoCloseable {
     Transaction transaction =
         Transaction.sign(
             new MessageBuilder(payer.publicKey())
-                .add(SystemProgram.transfer(payer.publicKey(), clientKey.publicKey(), transfers))
+                .add(
+                    SystemProgram.transfer(payer.publicKey(), clientKey.publicKey(), transferCount))
                 .buildLegacy(Hash.ZERO),
             List.of(signer));
     return SendRequest.of(
@@ -222,11 +223,11 @@ public final class TpuLab implements AutoCloseable {
         .withTargets(List.of(to));
   }
 
-  public static void await(String what, BooleanSupplier condition) {
+  public static void await(String description, BooleanSupplier condition) {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("timeout waiting for " + what);
+        throw new AssertionError("timeout waiting for " + description);
       }
       Thread.onSpinWait();
     }

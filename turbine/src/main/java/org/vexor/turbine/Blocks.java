@@ -63,7 +63,7 @@ public final class Blocks {
     var shred = new ShredView();
     var hasher = new MerkleHasher();
     byte[] root = new byte[Hash.LENGTH];
-    Capture read =
+    Capture result =
         CaptureReader.read(
             capture,
             datagram -> {
@@ -74,7 +74,7 @@ public final class Blocks {
                 var _ = assembler.offer(shred, root, 0);
               }
             });
-    if (read instanceof Capture.NotRecognised failure) {
+    if (result instanceof Capture.NotRecognised failure) {
       throw new IOException(capture + " is not a shred capture: " + failure.message());
     }
     assembler.finish();

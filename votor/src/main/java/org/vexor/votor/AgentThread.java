@@ -19,7 +19,7 @@ public final class AgentThread implements AutoCloseable {
   private static final int MAX_BATCH = 64;
 
   /// The maximum wait for a task on a non-voting node, which has no vote timers to run.
-  private static final long LISTENER_SLEEP_MS = 100;
+  private static final long NON_VOTER_SLEEP_MS = 100;
 
   private final BlockingQueue<Consumer<VotorAgent>> tasks =
       new ArrayBlockingQueue<>(QUEUE_CAPACITY);
@@ -43,7 +43,7 @@ public final class AgentThread implements AutoCloseable {
     var thread =
         new AgentThread(
             new VotorAgent(setup, broadcast, listener, System.nanoTime()),
-            setup.voter().isPresent() ? VOTER_SLEEP_MS : LISTENER_SLEEP_MS);
+            setup.voter().isPresent() ? VOTER_SLEEP_MS : NON_VOTER_SLEEP_MS);
     thread.thread.start();
     return thread;
   }
@@ -62,7 +62,7 @@ public final class AgentThread implements AutoCloseable {
 
   private void run() {
     while (!closed) {
-      runSafely(consensus -> consensus.doWork(System.nanoTime()));
+      runSafely(votorAgent -> votorAgent.doWork(System.nanoTime()));
       try {
         Consumer<VotorAgent> task = tasks.poll(sleepMs, TimeUnit.MILLISECONDS);
         for (int count = 1; task != null; count++) {

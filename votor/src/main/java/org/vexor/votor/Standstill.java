@@ -8,19 +8,19 @@ import java.util.function.Supplier;
 final class Standstill {
   private static final long TIMEOUT_NS = 10_000_000_000L;
   private static final long RETRANSMIT_INTERVAL_NS = 1_000_000_000;
-  private static final int BATCH = 20;
+  private static final int MAX_BATCH = 20;
 
   private long lastFinalizedNs;
   private long lastSentNs;
-  private int next;
+  private int nextIndex;
 
   Standstill(long nowNs) {
     lastFinalizedNs = nowNs;
   }
 
-  void finalized(long nowNs) {
+  void onFinalized(long nowNs) {
     lastFinalizedNs = nowNs;
-    next = 0;
+    nextIndex = 0;
   }
 
   boolean isActive(long nowNs) {
@@ -35,9 +35,9 @@ final class Standstill {
     }
     lastSentNs = nowNs;
     List<byte[]> all = candidates.get();
-    int from = next < all.size() ? next : 0;
-    int to = Math.min(all.size(), from + BATCH);
-    next = to;
+    int from = nextIndex < all.size() ? nextIndex : 0;
+    int to = Math.min(all.size(), from + MAX_BATCH);
+    nextIndex = to;
     return all.subList(from, to);
   }
 }

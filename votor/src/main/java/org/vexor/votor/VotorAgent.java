@@ -29,7 +29,7 @@ public final class VotorAgent {
   private final Optional<Voter> voter;
   private final Standstill standstill;
   private final Set<Pubkey> forgers = new HashSet<>();
-  private boolean stopped;
+  private boolean votingStopReported;
 
   /// Creates an agent. A voting agent immediately resends the votes in its history.
   ///
@@ -119,11 +119,15 @@ public final class VotorAgent {
     setup
         .voter()
         .ifPresent(
-            rights -> rights.history().votes().forEach(vote -> messages.add(signed(rights, vote))));
+            rights ->
+                rights
+                    .history()
+                    .votes()
+                    .forEach(vote -> messages.add(signAndEncode(rights, vote))));
     return messages;
   }
 
-  private byte[] signed(VotorSetup.VotingRights rights, Vote vote) {
+  private byte[] signAndEncode(VotorSetup.VotingRights rights, Vote vote) {
     return VotorDatagrams.write(
         vote, rights.key().sign(vote.payload(setup.shredVersion())), setup.shredVersion());
   }
@@ -135,10 +139,10 @@ public final class VotorAgent {
 
   /// Signs and broadcasts one of this node's votes, and adds it to the pool.
   private void send(Vote vote) {
-    byte[] datagram = signed(setup.voter().orElseThrow(), vote);
+    byte[] datagram = signAndEncode(setup.voter().orElseThrow(), vote);
     broadcast.accept(datagram);
-    if (VotorDatagrams.read(datagram) instanceof VoteMessage own) {
-      PoolVerdict _ = pool.add(setup.identity(), own);
+    if (VotorDatagrams.read(datagram) instanceof VoteMessage ownVote) {
+      PoolVerdict _ = pool.add(setup.identity(), ownVote);
     }
   }
 
@@ -155,8 +159,8 @@ public final class VotorAgent {
         count++;
       }
     }
-    if (!stopped && voter.flatMap(Voter::failure).isPresent()) {
-      stopped = true;
+    if (!votingStopReported && voter.flatMap(Voter::failure).isPresent()) {
+      votingStopReported = true;
       listener.votingStopped(voter.flatMap(Voter::failure).orElseThrow().toString());
     }
     return count;
@@ -164,13 +168,13 @@ public final class VotorAgent {
 
   private void publish(PoolEvent event, long nowNs) {
     switch (event) {
-      case PoolEvent.Certified made -> {
-        listener.certified(made.certificate());
-        broadcast.accept(VotorDatagrams.write(made.certificate(), setup.shredVersion()));
+      case PoolEvent.Certified certified -> {
+        listener.certified(certified.certificate());
+        broadcast.accept(VotorDatagrams.write(certified.certificate(), setup.shredVersion()));
       }
-      case PoolEvent.Finalized last -> {
-        standstill.finalized(nowNs);
-        listener.finalized(last.finality());
+      case PoolEvent.Finalized finalized -> {
+        standstill.onFinalized(nowNs);
+        listener.finalized(finalized.finality());
       }
       case PoolEvent.ParentReady ready -> listener.parentReady(ready.slot(), ready.parent());
       case PoolEvent.Forged forged -> {

@@ -43,7 +43,7 @@ public final class VotorNode implements AutoCloseable {
             loops, new InetSocketAddress(bind.getAddress(), 0), identity, this::sendCatchUp);
     agent = AgentThread.start(setup, dialler::broadcast, listener);
     try {
-      server = VotorServer.start(loops, bind, identity, this::isStaked, this::received);
+      server = VotorServer.start(loops, bind, identity, this::isStaked, this::onDatagram);
     } catch (RuntimeException e) {
       agent.close();
       dialler.close();
@@ -69,22 +69,22 @@ public final class VotorNode implements AutoCloseable {
     return ranks.apply(nextSlot).filter(map -> map.rankOf(peer).isPresent()).isPresent();
   }
 
-  private void received(Pubkey sender, byte[] datagram) {
+  private void onDatagram(Pubkey sender, byte[] datagram) {
     submit(
-        consensus -> {
-          if (consensus.received(sender, datagram, System.nanoTime())) {
+        votorAgent -> {
+          if (votorAgent.received(sender, datagram, System.nanoTime())) {
             server.ban(sender);
           }
-          consensus.forgers().forEach(server::ban);
-          nextSlot = consensus.root().slot() + 1;
+          votorAgent.forgers().forEach(server::ban);
+          nextSlot = votorAgent.root().slot() + 1;
         });
   }
 
   /// Sends a newly connected peer the latest messages that it may have missed.
   private void sendCatchUp(Pubkey peer) {
     submit(
-        consensus -> {
-          List<byte[]> messages = consensus.retransmittable();
+        votorAgent -> {
+          List<byte[]> messages = votorAgent.retransmittable();
           messages
               .subList(Math.max(0, messages.size() - MAX_CATCH_UP_MESSAGES), messages.size())
               .forEach(each -> dialler.send(peer, each));
@@ -99,14 +99,14 @@ public final class VotorNode implements AutoCloseable {
 
   /// Notifies the node that a block is complete and valid, so that it may vote for it.
   public void blockComplete(BlockRef block, BlockRef parent) {
-    submit(consensus -> consensus.blockComplete(block, parent, System.nanoTime()));
+    submit(votorAgent -> votorAgent.blockComplete(block, parent, System.nanoTime()));
   }
 
   /// Adds a certificate that did not arrive as a datagram, such as one from a block footer.
   public void certificate(Certificate certificate) {
     submit(
-        consensus -> {
-          var _ = consensus.certificate(certificate, System.nanoTime());
+        votorAgent -> {
+          var _ = votorAgent.certificate(certificate, System.nanoTime());
         });
   }
 

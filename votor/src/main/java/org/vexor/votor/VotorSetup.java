@@ -30,7 +30,7 @@ public record VotorSetup(
   /// first certificate that it receives. Only for non-voting nodes.
   public static final BlockRef NOTHING_KNOWN = new BlockRef(-1, Hash.ZERO);
 
-  private static final long SLOT_NS = 250_000_000;
+  private static final long DEFAULT_SLOT_NS = 250_000_000;
 
   /// The credentials and state needed to vote.
   ///
@@ -41,7 +41,8 @@ public record VotorSetup(
   /// Returns the configuration of a non-voting node, with a slot duration of 250 ms.
   public static VotorSetup listener(
       Pubkey identity, int shredVersion, LongFunction<Optional<RankMap>> ranks, BlockRef root) {
-    return new VotorSetup(identity, shredVersion, ranks, _ -> SLOT_NS, root, Optional.empty());
+    return new VotorSetup(
+        identity, shredVersion, ranks, _ -> DEFAULT_SLOT_NS, root, Optional.empty());
   }
 
   /// Returns a copy of this configuration for a node that votes with `key`.

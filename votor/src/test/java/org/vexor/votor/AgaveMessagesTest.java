@@ -29,8 +29,8 @@ final class AgaveMessagesTest {
   private final VotorListener listener =
       new VotorListener() {
         @Override
-        public void finalized(Finality last) {
-          finalizedSlots.add(last.block().slot() + (last.isFast() ? " fast" : " slow"));
+        public void finalized(Finality finality) {
+          finalizedSlots.add(finality.block().slot() + (finality.isFast() ? " fast" : " slow"));
         }
 
         @Override
@@ -46,29 +46,29 @@ final class AgaveMessagesTest {
 
   @Test
   void listenerAcceptsAllMessagesAndFinalizesBlocks() throws IOException {
-    JsonNode lines = new JsonMapper().readTree(Fixtures.solanaBytes("alpenglow/votor.json"));
-    RankMap ranks = RankMapJson.parse(lines.get(0).path("rank_map"));
+    JsonNode entries = new JsonMapper().readTree(Fixtures.solanaBytes("alpenglow/votor.json"));
+    RankMap ranks = RankMapJson.parse(entries.get(0).path("rank_map"));
     var agent =
         new VotorAgent(
             VotorSetup.listener(
                 Pubkey.ZERO,
-                lines.get(0).path("shred_version").asInt(),
+                entries.get(0).path("shred_version").asInt(),
                 _ -> Optional.of(ranks),
                 VotorSetup.NOTHING_KNOWN),
             _ -> {},
             listener,
             0);
-    ByteBuffer all =
+    ByteBuffer datagrams =
         ByteBuffer.wrap(Fixtures.solanaBytes("alpenglow/votor.datagrams"))
             .order(ByteOrder.LITTLE_ENDIAN);
     int votes = 0;
-    for (JsonNode line : lines) {
-      if (line.has("message")) {
-        byte[] datagram = new byte[all.getShort()];
-        all.get(datagram);
-        votes += line.path("message").has("vote") ? 1 : 0;
-        Pubkey sender = ranks.validators().get(line.path("sender").asInt()).identity();
-        assertTrue(!agent.received(sender, datagram, 0), line::toString);
+    for (JsonNode entry : entries) {
+      if (entry.has("message")) {
+        byte[] datagram = new byte[datagrams.getShort()];
+        datagrams.get(datagram);
+        votes += entry.path("message").has("vote") ? 1 : 0;
+        Pubkey sender = ranks.validators().get(entry.path("sender").asInt()).identity();
+        assertTrue(!agent.received(sender, datagram, 0), entry::toString);
       }
     }
     assertEquals(List.of(), refused);

@@ -15,7 +15,7 @@ final class AgentThreadTest {
   /// returns. The agent's thread checks for shutdown in the same loop that runs the vote timers, so
   /// this also shows that the timers keep running.
   @Test
-  void aQueueThatNeverEmptiesDoesNotStarveTheDutyCycle() throws InterruptedException {
+  void aQueueThatNeverEmptiesDoesNotStarveTimersOrShutdown() throws InterruptedException {
     var setup =
         VotorSetup.listener(
             Pubkey.ZERO,
@@ -23,14 +23,14 @@ final class AgentThreadTest {
             _ -> Optional.empty(),
             VotorSetup.NOTHING_KNOWN);
     var thread = AgentThread.start(setup, _ -> {}, new VotorListener() {});
-    var isBusy = new AtomicBoolean(true);
+    var keepResubmitting = new AtomicBoolean(true);
     var started = new CountDownLatch(1);
     thread.submit(
         new Consumer<>() {
           @Override
           public void accept(VotorAgent agent) {
             started.countDown();
-            if (isBusy.get()) {
+            if (keepResubmitting.get()) {
               thread.submit(this);
             }
           }
@@ -39,7 +39,7 @@ final class AgentThreadTest {
       started.await();
       assertTimeoutPreemptively(Duration.ofSeconds(20), thread::close);
     } finally {
-      isBusy.set(false);
+      keepResubmitting.set(false);
     }
   }
 }

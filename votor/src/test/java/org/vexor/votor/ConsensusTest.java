@@ -18,10 +18,10 @@ final class ConsensusTest {
   /// Asserts that no two nodes finalized different blocks in the same slot.
   private static void assertAgreed(SimulatedCluster cluster) {
     Map<Long, Hash> blocks = new HashMap<>();
-    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
-      finals.forEach(
-          (slot, last) -> {
-            Hash id = last.block().id();
+    for (Map<Long, Finality> finalizedBySlot : cluster.finalizedByRank) {
+      finalizedBySlot.forEach(
+          (slot, finality) -> {
+            Hash id = finality.block().id();
             assertEquals(id, blocks.computeIfAbsent(slot, _ -> id), "slot " + slot);
           });
     }
@@ -32,9 +32,11 @@ final class ConsensusTest {
     var cluster = new SimulatedCluster(validators, 1, 0, (_, _) -> true);
     cluster.run(3);
     assertAgreed(cluster);
-    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
+    for (Map<Long, Finality> finalizedBySlot : cluster.finalizedByRank) {
       for (long slot : LongStream.rangeClosed(1, 9).toArray()) {
-        assertTrue(finals.containsKey(slot), () -> "slot " + slot + " of " + finals.keySet());
+        assertTrue(
+            finalizedBySlot.containsKey(slot),
+            () -> "slot " + slot + " of " + finalizedBySlot.keySet());
       }
     }
     assertTrue(cluster.finalizedByRank.getFirst().values().stream().anyMatch(Finality::isFast));
@@ -45,8 +47,8 @@ final class ConsensusTest {
     var cluster = new SimulatedCluster(validators, 2, 0.3, (_, _) -> true);
     cluster.run(6);
     assertAgreed(cluster);
-    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
-      assertTrue(finals.size() >= 12, () -> "final: " + finals.keySet());
+    for (Map<Long, Finality> finalizedBySlot : cluster.finalizedByRank) {
+      assertTrue(finalizedBySlot.size() >= 12, () -> "final: " + finalizedBySlot.keySet());
     }
   }
 
@@ -55,7 +57,7 @@ final class ConsensusTest {
     var cluster = new SimulatedCluster(validators, 3, 0, (from, to) -> from != 1 && to != 1);
     cluster.run(6);
     assertAgreed(cluster);
-    assertTrue(cluster.skips.keySet().containsAll(java.util.Set.of(4L, 5L, 6L, 7L)));
+    assertTrue(cluster.skipCertificates.keySet().containsAll(java.util.Set.of(4L, 5L, 6L, 7L)));
     assertTrue(
         cluster.finalizedByRank.getFirst().containsKey(8L), "the next leader builds past them");
     assertEquals(Map.of(), cluster.finalizedByRank.get(1), "who hears nothing knows nothing");
@@ -67,13 +69,14 @@ final class ConsensusTest {
   @Test
   void equivocatingLeaderDoesNotForkCluster() {
     var cluster = new SimulatedCluster(new TestValidators(6), 5, 0, (_, _) -> true);
-    cluster.splitFrom = 3;
+    cluster.equivocateFromRank = 3;
     cluster.run(8);
     assertAgreed(cluster);
     assertTrue(cluster.votes.stream().anyMatch(vote -> vote.kind() == VoteKind.NOTARIZE_FALLBACK));
-    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
+    for (Map<Long, Finality> finalizedBySlot : cluster.finalizedByRank) {
       assertTrue(
-          finals.keySet().stream().anyMatch(slot -> slot > 8), () -> "final: " + finals.keySet());
+          finalizedBySlot.keySet().stream().anyMatch(slot -> slot > 8),
+          () -> "final: " + finalizedBySlot.keySet());
     }
   }
 
@@ -82,8 +85,8 @@ final class ConsensusTest {
     var cluster =
         new SimulatedCluster(validators, 4, 0, (from, to) -> from < 2 == to < 2 && from != 4);
     cluster.run(4);
-    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
-      assertEquals(Map.of(), finals, "two of five here, two there: neither is 60 %");
+    for (Map<Long, Finality> finalizedBySlot : cluster.finalizedByRank) {
+      assertEquals(Map.of(), finalizedBySlot, "two of five here, two there: neither is 60 %");
     }
   }
 }

@@ -28,14 +28,14 @@ final class SimulatedCluster {
   private final List<VotorAgent> agents = new ArrayList<>();
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final BiPredicate<Integer, Integer> isLinked;
-  private final double loss;
+  private final double lossProbability;
   final List<Map<Long, Finality>> finalizedByRank = new ArrayList<>();
   final List<Vote> votes = new ArrayList<>();
-  final Map<Long, Certificate> skips = new HashMap<>();
+  final Map<Long, Certificate> skipCertificates = new HashMap<>();
 
   /// Nodes of this rank and above receive different blocks for slots 4 to 7 than the other nodes,
   /// which simulates an equivocating leader.
-  int splitFrom = Integer.MAX_VALUE;
+  int equivocateFromRank = Integer.MAX_VALUE;
 
   private long nowNs;
   private long sequence;
@@ -51,13 +51,16 @@ final class SimulatedCluster {
 
   /// Creates a cluster with one voting agent per validator.
   ///
-  /// @param loss the probability that a datagram is lost
+  /// @param lossProbability the probability that a datagram is lost
   /// @param isLinked whether the node of the first rank can reach the node of the second
   SimulatedCluster(
-      TestValidators validators, long seed, double loss, BiPredicate<Integer, Integer> isLinked) {
+      TestValidators validators,
+      long seed,
+      double lossProbability,
+      BiPredicate<Integer, Integer> isLinked) {
     this.validators = validators;
     this.random = new Random(seed);
-    this.loss = loss;
+    this.lossProbability = lossProbability;
     this.isLinked = isLinked;
     int count = validators.ranks().validators().size();
     for (int rank = 0; rank < count; rank++) {
@@ -91,7 +94,7 @@ final class SimulatedCluster {
           @Override
           public void certified(Certificate certificate) {
             if (certificate.kind() == CertificateKind.SKIP) {
-              skips.put(certificate.slot(), certificate);
+              skipCertificates.put(certificate.slot(), certificate);
             }
           }
 
@@ -109,19 +112,19 @@ final class SimulatedCluster {
     return (int) (slot / 4 % finalizedByRank.size());
   }
 
-  private void produceWindow(long first, BlockRef parent) {
+  private void produceWindow(long firstSlot, BlockRef parent) {
     for (int rank = 0; rank < finalizedByRank.size(); rank++) {
       int to = rank;
-      int variant = first == 4 && rank >= splitFrom ? 1 : 0;
-      BlockRef last = parent;
-      for (long slot = first; slot <= (first | 3); slot++) {
+      int variant = firstSlot == 4 && rank >= equivocateFromRank ? 1 : 0;
+      BlockRef previous = parent;
+      for (long slot = firstSlot; slot <= (firstSlot | 3); slot++) {
         BlockRef block = TestValidators.block(slot, variant);
-        BlockRef blockParent = last;
-        if (isLinked.test(leader(first), to)) {
-          long atNs = nowNs + (slot - first + 1) * SLOT_NS - 50_000_000;
+        BlockRef blockParent = previous;
+        if (isLinked.test(leader(firstSlot), to)) {
+          long atNs = nowNs + (slot - firstSlot + 1) * SLOT_NS - 50_000_000;
           schedule(atNs + delayNs(), () -> agents.get(to).blockComplete(block, blockParent, nowNs));
         }
-        last = block;
+        previous = block;
       }
     }
   }
@@ -138,7 +141,7 @@ final class SimulatedCluster {
     Pubkey sender = validators.identity(from).publicKey();
     for (int rank = 0; rank < finalizedByRank.size(); rank++) {
       int to = rank;
-      if (to != from && isLinked.test(from, to) && random.nextDouble() >= loss) {
+      if (to != from && isLinked.test(from, to) && random.nextDouble() >= lossProbability) {
         schedule(
             nowNs + delayNs(),
             () -> {

@@ -20,9 +20,9 @@ public final class TestValidators {
   private final List<BlsSecretKey> keys = new ArrayList<>();
   private final RankMap ranks;
 
-  public TestValidators(int validators) {
+  public TestValidators(int count) {
     List<RankedValidator> ranked = new ArrayList<>();
-    for (int rank = 0; rank < validators; rank++) {
+    for (int rank = 0; rank < count; rank++) {
       byte[] seed = new byte[32];
       Arrays.fill(seed, (byte) (rank + 1));
       Keypair identity = Keypair.fromSeed(seed);

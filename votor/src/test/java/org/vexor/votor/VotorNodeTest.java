@@ -33,33 +33,34 @@ final class VotorNodeTest {
   @Test
   void nodesAgreeOverTheNetwork() throws InterruptedException {
     var validators = new TestValidators(4);
-    var done = new CountDownLatch(4);
+    var allFinalized = new CountDownLatch(4);
     Map<Integer, BlockRef> finalizedByRank = new ConcurrentHashMap<>();
     List<VotorNode> nodes = new ArrayList<>();
     PortLoops loops =
         PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try {
       for (int rank = 0; rank < 4; rank++) {
-        nodes.add(node(validators, rank, loops, finalizedByRank, done));
+        nodes.add(node(validators, rank, loops, finalizedByRank, allFinalized));
       }
       for (int rank = 0; rank < 4; rank++) {
         Map<Pubkey, InetSocketAddress> peers = new HashMap<>();
-        for (int other = 0; other < 4; other++) {
-          if (other != rank) {
+        for (int peerRank = 0; peerRank < 4; peerRank++) {
+          if (peerRank != rank) {
             peers.put(
-                validators.identity(other).publicKey(), nodes.get(other).server().localAddress());
+                validators.identity(peerRank).publicKey(),
+                nodes.get(peerRank).server().localAddress());
           }
         }
         nodes.get(rank).peers(peers);
       }
       BlockRef block = TestValidators.block(1, 0);
       nodes.forEach(node -> node.blockComplete(block, TestValidators.GENESIS));
-      assertTrue(done.await(30, TimeUnit.SECONDS), () -> "final on " + finalizedByRank);
+      assertTrue(allFinalized.await(30, TimeUnit.SECONDS), () -> "final on " + finalizedByRank);
       for (VotorNode node : nodes) {
         assertEquals(0, node.server().closed(VotorClose.BANNED));
         assertEquals(0, node.shed());
       }
-      finalizedByRank.values().forEach(last -> assertEquals(block, last));
+      finalizedByRank.values().forEach(finalizedBlock -> assertEquals(block, finalizedBlock));
     } finally {
       nodes.forEach(VotorNode::close);
       loops.close();
@@ -75,18 +76,19 @@ final class VotorNodeTest {
             TestValidators.SHRED_VERSION,
             _ -> Optional.empty(),
             VotorSetup.NOTHING_KNOWN);
-    try (var taken = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+    try (var occupyingSocket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         PortLoops loops =
             PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT))) {
-      var address = new InetSocketAddress(taken.getLocalAddress(), taken.getLocalPort());
-      Set<Thread> before = Thread.getAllStackTraces().keySet();
+      var address =
+          new InetSocketAddress(occupyingSocket.getLocalAddress(), occupyingSocket.getLocalPort());
+      Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
       assertThrows(
           IllegalStateException.class,
           () -> VotorNode.start(loops, address, identity, setup, new VotorListener() {}));
       assertEquals(
           List.of(),
           Thread.getAllStackTraces().keySet().stream()
-              .filter(thread -> !before.contains(thread) && thread.getName().equals("votor"))
+              .filter(thread -> !threadsBefore.contains(thread) && thread.getName().equals("votor"))
               .toList());
     }
   }
@@ -96,7 +98,7 @@ final class VotorNodeTest {
       int rank,
       PortLoops loops,
       Map<Integer, BlockRef> finalizedByRank,
-      CountDownLatch done) {
+      CountDownLatch allFinalized) {
     VotorSetup setup =
         VotorSetup.listener(
                 validators.identity(rank).publicKey(),
@@ -115,7 +117,7 @@ final class VotorNodeTest {
           @Override
           public void finalized(Finality finality) {
             if (finalizedByRank.put(rank, finality.block()) == null) {
-              done.countDown();
+              allFinalized.countDown();
             }
           }
         });

@@ -46,7 +46,8 @@ public final class Bootstrap {
       }
     }
     if (answers.isEmpty()) {
-      return new Outcome.Unanswered("no entrypoint answers over TCP: " + failures(outcomes));
+      return new Outcome.Unanswered(
+          "no entrypoint answers over TCP: " + describeFailures(outcomes));
     }
     List<Integer> versions =
         answers.values().stream()
@@ -58,7 +59,7 @@ public final class Bootstrap {
     IpAddress address = answers.values().iterator().next().address();
     if (versions.size() > 1) {
       return new Outcome.Failed(
-          "the entrypoints report different shred versions: " + byVersion(answers));
+          "the entrypoints report different shred versions: " + describeVersions(answers));
     }
     if (expectedVersion.isPresent()) {
       boolean matches = versions.isEmpty() || versions.getFirst() == expectedVersion.getAsInt();
@@ -92,13 +93,13 @@ public final class Bootstrap {
               .map(entrypoint -> threads.submit(() -> IpEchoClient.ask(entrypoint, timeoutMs)))
               .toList();
       for (int i = 0; i < future.size(); i++) {
-        outcomes.add(get(future.get(i), entrypoints.get(i)));
+        outcomes.add(awaitOutcome(future.get(i), entrypoints.get(i)));
       }
     }
     return outcomes;
   }
 
-  private static IpEchoClient.Outcome get(
+  private static IpEchoClient.Outcome awaitOutcome(
       Future<IpEchoClient.Outcome> future, Endpoint entrypoint) {
     try {
       return future.get();
@@ -110,7 +111,7 @@ public final class Bootstrap {
     }
   }
 
-  private static String failures(List<IpEchoClient.Outcome> outcomes) {
+  private static String describeFailures(List<IpEchoClient.Outcome> outcomes) {
     return outcomes.stream()
         .filter(IpEchoClient.Outcome.Failed.class::isInstance)
         .map(IpEchoClient.Outcome.Failed.class::cast)
@@ -118,7 +119,7 @@ public final class Bootstrap {
         .collect(Collectors.joining(", "));
   }
 
-  private static String byVersion(Map<Endpoint, EchoAnswer> answers) {
+  private static String describeVersions(Map<Endpoint, EchoAnswer> answers) {
     return answers.entrySet().stream()
         .map(entry -> entry.getKey() + " reports " + entry.getValue().shredVersion().orElse(0))
         .collect(Collectors.joining(", "));

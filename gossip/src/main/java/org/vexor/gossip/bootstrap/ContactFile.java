@@ -17,6 +17,7 @@ import org.vexor.solana.codec.WireWriter;
 public final class ContactFile {
   /// The serialized size of the smallest CRDS value.
   private static final int MIN_VALUE_BYTES = 115;
+
   private static final int MAXIMUM_VALUES = 1 << 17;
 
   private ContactFile() {}

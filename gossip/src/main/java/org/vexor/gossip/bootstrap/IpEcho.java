@@ -21,6 +21,7 @@ final class IpEcho {
 
   /// The number of port entries per protocol (TCP, UDP) in a request.
   static final int PORTS = 4;
+
   private static final int IPV4 = 0;
   private static final int IPV6 = 1;
 

@@ -26,7 +26,7 @@ public final class IpEchoServer implements AutoCloseable {
 
   private final ServerSocket server;
   private final int shredVersion;
-  private final Semaphore connections = new Semaphore(MAXIMUM_CONNECTIONS);
+  private final Semaphore connectionPermits = new Semaphore(MAXIMUM_CONNECTIONS);
   private final AtomicLong answered = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
 
@@ -56,11 +56,11 @@ public final class IpEchoServer implements AutoCloseable {
   private void accept() {
     while (!server.isClosed()) {
       try {
-        connections.acquire();
+        connectionPermits.acquire();
         Socket client = server.accept();
         Thread.ofVirtual().name("ip-echo-client").start(() -> serve(client));
       } catch (IOException e) {
-        connections.release();
+        connectionPermits.release();
         if (!server.isClosed()) {
           LOG.log(System.Logger.Level.WARNING, "IP echo: {0}", e.getMessage());
         }
@@ -92,7 +92,7 @@ public final class IpEchoServer implements AutoCloseable {
     } catch (IOException e) {
       refused.incrementAndGet(); // The client disconnected or timed out.
     } finally {
-      connections.release();
+      connectionPermits.release();
     }
   }
 

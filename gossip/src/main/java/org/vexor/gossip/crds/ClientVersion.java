@@ -36,6 +36,7 @@ public record ClientVersion(
     "FireBAM",
     "Raiku"
   };
+
   private static final int PRE_RELEASE_SHIFT = 14;
   private static final int MINOR_MASK = (1 << PRE_RELEASE_SHIFT) - 1;
   private static final String[] PRE_RELEASES = {"", "rc", "beta", "alpha"};

@@ -44,10 +44,10 @@ public record ContactInfo(
       long outsetUs,
       int shredVersion,
       ClientVersion version,
-      Map<SocketKey, Endpoint> served) {
+      Map<SocketKey, Endpoint> advertisedSockets) {
     var addresses = new ArrayList<IpAddress>();
     var sockets = new ArrayList<ContactSocket>();
-    served.entrySet().stream()
+    advertisedSockets.entrySet().stream()
         .sorted(
             Comparator.<Map.Entry<SocketKey, Endpoint>>comparingInt(
                     entry -> entry.getValue().port())

@@ -13,9 +13,9 @@ import org.vexor.solana.codec.WireWriter;
 /// Encodes and decodes [ContactInfo]. Unlike the other values it is not plain bincode: it uses
 /// varints, short vectors and delta-encoded ports (agave gossip/src/contact_info.rs).
 final class ContactInfoCodec {
-  private static final int IP_BYTES = 8; // a u32 family tag and an IPv4 address
-  private static final int SOCKET_BYTES = 3;
-  private static final int EXTENSION_BYTES = 2;
+  private static final int MIN_ADDRESS_BYTES = 8; // a u32 family tag and an IPv4 address
+  private static final int MIN_SOCKET_BYTES = 3;
+  private static final int MIN_EXTENSION_BYTES = 2;
   private static final int IPV4 = 0;
   private static final int IPV6 = 1;
 
@@ -23,7 +23,7 @@ final class ContactInfoCodec {
 
   /// Decodes the bytes after the type tag. The result is valid only if `in.ok()` is still true and
   /// `validationError` is not set.
-  static ContactInfo read(WireReader in, ValidationError fault) {
+  static ContactInfo read(WireReader in, ValidationError validationError) {
     Pubkey owner = Wire.pubkey(in);
     long wallclockMs = in.varintU64();
     long outsetUs = in.u64();
@@ -31,28 +31,28 @@ final class ContactInfoCodec {
     var version =
         new ClientVersion(
             in.varintU16(), in.varintU16(), in.varintU16(), in.u32(), in.u32(), in.varintU16());
-    int addressCount = in.shortVecLength(IP_BYTES, 256);
+    int addressCount = in.shortVecLength(MIN_ADDRESS_BYTES, 256);
     var addresses = new ArrayList<IpAddress>(addressCount);
     for (int i = 0; i < addressCount; i++) {
-      addresses.add(ip(in, fault));
+      addresses.add(readAddress(in, validationError));
     }
-    List<ContactSocket> sockets = sockets(in, fault);
+    List<ContactSocket> sockets = sockets(in, validationError);
     // No count or length can exceed 1232, the maximum packet size in bytes.
-    int extensionCount = in.shortVecLength(EXTENSION_BYTES, 1232);
+    int extensionCount = in.shortVecLength(MIN_EXTENSION_BYTES, 1232);
     var extensions = new ArrayList<Extension>(extensionCount);
     for (int i = 0; i < extensionCount; i++) {
       int type = in.u8();
       extensions.add(new Extension(type, Wire.octets(in, in.shortVecLength(1, 1232))));
     }
     if (in.ok()) {
-      validate(addresses, sockets, fault);
+      validate(addresses, sockets, validationError);
     }
     return new ContactInfo(
         owner, wallclockMs, outsetUs, shredVersion, version, addresses, sockets, extensions);
   }
 
-  private static List<ContactSocket> sockets(WireReader in, ValidationError fault) {
-    int count = in.shortVecLength(SOCKET_BYTES, 256);
+  private static List<ContactSocket> sockets(WireReader in, ValidationError validationError) {
+    int count = in.shortVecLength(MIN_SOCKET_BYTES, 256);
     var sockets = new ArrayList<ContactSocket>(count);
     int port = 0;
     for (int i = 0; i < count; i++) {
@@ -60,7 +60,7 @@ final class ContactInfoCodec {
       int index = in.u8();
       port += in.varintU16();
       if (port > 0xffff) {
-        fault.set(GossipRefusal.CONTACT_INFO);
+        validationError.set(GossipRefusal.CONTACT_INFO);
       }
       sockets.add(new ContactSocket(key, index, port));
     }
@@ -70,28 +70,28 @@ final class ContactInfoCodec {
   /// Requires distinct addresses, distinct socket keys and valid address indexes, and that every
   /// address is used by a socket.
   private static void validate(
-      List<IpAddress> addresses, List<ContactSocket> sockets, ValidationError fault) {
+      List<IpAddress> addresses, List<ContactSocket> sockets, ValidationError validationError) {
     var keys = new BitSet();
-    var used = new BitSet();
+    var usedAddresses = new BitSet();
     boolean consistent =
         addresses.size() == 1 || new HashSet<>(addresses).size() == addresses.size();
     for (ContactSocket socket : sockets) {
       consistent &= !keys.get(socket.key()) && socket.addressIndex() < addresses.size();
       keys.set(socket.key());
-      used.set(socket.addressIndex());
+      usedAddresses.set(socket.addressIndex());
     }
-    if (!consistent || used.cardinality() != addresses.size()) {
-      fault.set(GossipRefusal.CONTACT_INFO);
+    if (!consistent || usedAddresses.cardinality() != addresses.size()) {
+      validationError.set(GossipRefusal.CONTACT_INFO);
     }
   }
 
-  private static IpAddress ip(WireReader in, ValidationError fault) {
+  private static IpAddress readAddress(WireReader in, ValidationError validationError) {
     int family = in.u32();
     if (family == IPV4) {
       return new IpAddress(0, Endpoint.ipv4Low(Integer.reverseBytes(in.u32())), false);
     }
     if (family != IPV6) {
-      fault.set(GossipRefusal.CONTACT_INFO);
+      validationError.set(GossipRefusal.CONTACT_INFO);
     }
     long high = Long.reverseBytes(in.u64());
     return new IpAddress(high, Long.reverseBytes(in.u64()), true);

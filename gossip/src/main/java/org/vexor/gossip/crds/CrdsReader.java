@@ -22,13 +22,13 @@ import org.vexor.solana.transaction.TransactionView;
 /// the end and then get the reason from [#refusal]. The rules are those of `Sanitize` in agave
 /// gossip/src/crds_data.rs.
 public final class CrdsReader {
-  private static final int DATAGRAM_BYTES = 1232;
-  private static final int SLOTS_BYTES =
+  private static final int MAX_PACKET_BYTES = 1232;
+  private static final int MIN_SLOT_RANGE_BYTES =
       4 + 8 + 8 + 8; // tag, first slot, slot count, vector length
 
-  private final ValidationError fault = new ValidationError();
+  private final ValidationError validationError = new ValidationError();
   private final TransactionView transaction = new TransactionView();
-  private final DecodedValues decoded;
+  private final DecodedValues cache;
 
   /// Creates a reader that caches only the last value.
   public CrdsReader() {
@@ -36,30 +36,30 @@ public final class CrdsReader {
   }
 
   /// Creates a reader that returns the cached instance for recently decoded bytes.
-  public CrdsReader(DecodedValues decoded) {
-    this.decoded = decoded;
+  public CrdsReader(DecodedValues cache) {
+    this.cache = cache;
   }
 
   /// Decodes one value and copies its bytes. The result is valid only if `in.ok()` is still true.
   ///
   /// @param source the array that `in` wraps; its indexes must equal the reader's segment offsets
   public CrdsValue readValue(WireReader in, byte[] source) {
-    fault.clear();
+    validationError.clear();
     int start = (int) in.segmentOffset();
-    CrdsValue cached = in.ok() ? decoded.find(source, start, start + (int) in.remaining()) : null;
+    CrdsValue cached = in.ok() ? cache.find(source, start, start + (int) in.remaining()) : null;
     if (cached != null) {
       in.skip(cached.length());
       return cached;
     }
     in.skip(Signature.LENGTH);
     CrdsData data = read(in, source);
-    if (in.ok() && fault.reason() != GossipRefusal.NONE) {
+    if (in.ok() && validationError.reason() != GossipRefusal.NONE) {
       in.fail(WireFailure.REJECTED);
     }
     int end = in.ok() ? (int) in.segmentOffset() : start;
     CrdsValue value = CrdsValue.copyOf(source, start, end - start, data);
     if (in.ok()) {
-      decoded.add(value);
+      cache.add(value);
     }
     return value;
   }
@@ -67,8 +67,8 @@ public final class CrdsReader {
   /// Returns why `in` failed: this reader's validation error, or else the wire error. Clears the
   /// validation error, so that it is not reported for a later packet that contains no values.
   public GossipRefusal refusal(WireReader in) {
-    GossipRefusal invalid = fault.reason();
-    fault.clear();
+    GossipRefusal invalid = validationError.reason();
+    validationError.clear();
     return invalid != GossipRefusal.NONE ? invalid : toRefusal(in.failure());
   }
 
@@ -84,14 +84,14 @@ public final class CrdsReader {
   }
 
   private CrdsData read(WireReader in, byte[] source) {
-    Optional<CrdsKind> known = CrdsKind.ofTag(in.u32());
-    if (known.isEmpty()) {
-      return unknown(in);
+    Optional<CrdsKind> parsedKind = CrdsKind.ofTag(in.u32());
+    if (parsedKind.isEmpty()) {
+      return rejectUnknownKind(in);
     }
-    CrdsKind kind = known.get();
+    CrdsKind kind = parsedKind.get();
     CrdsData data =
         switch (kind) {
-          case CONTACT_INFO -> ContactInfoCodec.read(in, fault);
+          case CONTACT_INFO -> ContactInfoCodec.read(in, validationError);
           case VOTE -> vote(in, source);
           case LOWEST_SLOT -> lowestSlot(in);
           case EPOCH_SLOTS -> epochSlots(in);
@@ -116,9 +116,9 @@ public final class CrdsReader {
   }
 
   /// Fails the reader for an unknown type tag, and returns a placeholder that callers discard.
-  private CrdsData unknown(WireReader in) {
+  private CrdsData rejectUnknownKind(WireReader in) {
     if (in.ok()) {
-      fault.set(GossipRefusal.UNKNOWN_VALUE);
+      validationError.set(GossipRefusal.UNKNOWN_VALUE);
       in.fail(WireFailure.REJECTED);
     }
     return new CrdsData.Removed(CrdsKind.LEGACY_VERSION, Pubkey.ZERO, 0, Octets.EMPTY);
@@ -133,12 +133,12 @@ public final class CrdsReader {
       int limit = start + (int) in.remaining();
       if (transaction.parse(source, start, limit) == TransactionRefusal.NONE
           && transaction.version() == TransactionView.LEGACY
-          && isSane(transaction.sanitize())
+          && isAcceptable(transaction.sanitize())
           && VoteRule.isVote(transaction)) {
         bytes = Octets.of(source, start, transaction.length());
         in.skip(transaction.length());
       } else {
-        fault.set(GossipRefusal.TRANSACTION);
+        validationError.set(GossipRefusal.TRANSACTION);
         in.fail(WireFailure.REJECTED);
       }
     }
@@ -147,7 +147,7 @@ public final class CrdsReader {
 
   /// Returns whether gossip accepts a vote transaction with this sanitize result. Duplicate
   /// accounts are accepted: gossip relays such a vote, and only the runtime rejects it.
-  private static boolean isSane(TransactionRefusal refusal) {
+  private static boolean isAcceptable(TransactionRefusal refusal) {
     return refusal == TransactionRefusal.NONE || refusal == TransactionRefusal.DUPLICATE_ACCOUNT;
   }
 
@@ -160,7 +160,7 @@ public final class CrdsReader {
     long slots = in.u64();
     long stash = in.u64();
     if (root != 0 || slots != 0 || stash != 0) {
-      fault.set(GossipRefusal.OUT_OF_RANGE);
+      validationError.set(GossipRefusal.OUT_OF_RANGE);
       in.fail(WireFailure.REJECTED);
     }
     return new CrdsData.LowestSlot(owner, lowest, in.u64());
@@ -169,7 +169,7 @@ public final class CrdsReader {
   private CrdsData epochSlots(WireReader in) {
     int index = requireBelow(in.u8(), CrdsData.EpochSlots.COUNT);
     Pubkey owner = Wire.pubkey(in);
-    int count = in.vecLength(SLOTS_BYTES, DATAGRAM_BYTES);
+    int count = in.vecLength(MIN_SLOT_RANGE_BYTES, MAX_PACKET_BYTES);
     var slots = new ArrayList<CompressedSlots>(count);
     for (int i = 0; i < count && in.ok(); i++) {
       slots.add(compressedSlots(in));
@@ -183,16 +183,16 @@ public final class CrdsReader {
     long first = requireBelowLimit(in.u64());
     long count = in.u64();
     if (Long.compareUnsigned(count, CompressedSlots.MAXIMUM_SLOTS) >= 0) {
-      fault.set(GossipRefusal.OUT_OF_RANGE);
+      validationError.set(GossipRefusal.OUT_OF_RANGE);
       count = 0;
     }
     if (variant == 0) {
       return new CompressedSlots.Flate2(
-          first, (int) count, Wire.octets(in, in.vecLength(1, DATAGRAM_BYTES)));
+          first, (int) count, Wire.octets(in, in.vecLength(1, MAX_PACKET_BYTES)));
     }
     Bits bits = bits(in);
     if (variant != 1 || bits.bitLength() % 8 != 0) {
-      fault.set(GossipRefusal.OUT_OF_RANGE);
+      validationError.set(GossipRefusal.OUT_OF_RANGE);
     }
     return new CompressedSlots.Uncompressed(first, (int) count, bits);
   }
@@ -207,9 +207,9 @@ public final class CrdsReader {
     int chunkCount = in.u8();
     int chunkIndex = in.u8();
     if (chunkIndex >= chunkCount && in.ok()) {
-      fault.set(GossipRefusal.OUT_OF_RANGE);
+      validationError.set(GossipRefusal.OUT_OF_RANGE);
     }
-    Octets chunk = Wire.octets(in, in.vecLength(1, DATAGRAM_BYTES));
+    Octets chunk = Wire.octets(in, in.vecLength(1, MAX_PACKET_BYTES));
     return new CrdsData.DuplicateShred(
         index, owner, wallclockMs, slot, unused, unusedShredType, chunkCount, chunkIndex, chunk);
   }
@@ -222,7 +222,7 @@ public final class CrdsReader {
     for (int i = 0; i < count; i++) {
       SlotHash next = slotHash(in);
       if (next.slot() <= full.slot()) {
-        fault.set(GossipRefusal.OUT_OF_RANGE);
+        validationError.set(GossipRefusal.OUT_OF_RANGE);
       }
       incremental.add(next);
     }
@@ -241,7 +241,7 @@ public final class CrdsReader {
   private SlotOffsets offsets(WireReader in) {
     int variant = in.u32();
     if (variant == 0) {
-      int count = in.vecLength(1, DATAGRAM_BYTES);
+      int count = in.vecLength(1, MAX_PACKET_BYTES);
       List<Integer> lengths = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
         lengths.add(in.varintU16());
@@ -249,18 +249,18 @@ public final class CrdsReader {
       return new SlotOffsets.RunLengths(lengths);
     }
     if (variant != 1) {
-      fault.set(GossipRefusal.OUT_OF_RANGE);
+      validationError.set(GossipRefusal.OUT_OF_RANGE);
     }
     return new SlotOffsets.Raw(bits(in));
   }
 
   private Bits bits(WireReader in) {
     boolean present = in.option();
-    int count = present ? in.vecLength(1, DATAGRAM_BYTES) : 0;
+    int count = present ? in.vecLength(1, MAX_PACKET_BYTES) : 0;
     Octets octets = Wire.octets(in, count);
     long bitLength = in.u64();
     if (bitLength < 0 || bitLength > 8L * count) {
-      fault.set(GossipRefusal.OUT_OF_RANGE);
+      validationError.set(GossipRefusal.OUT_OF_RANGE);
     }
     return new Bits(present ? Optional.of(octets) : Optional.empty(), bitLength);
   }
@@ -271,14 +271,14 @@ public final class CrdsReader {
 
   private int requireBelow(int value, int bound) {
     if (value >= bound) {
-      fault.set(GossipRefusal.OUT_OF_RANGE);
+      validationError.set(GossipRefusal.OUT_OF_RANGE);
     }
     return value;
   }
 
   private long requireBelowLimit(long value) {
     if (Long.compareUnsigned(value, CrdsData.LIMIT) >= 0) {
-      fault.set(GossipRefusal.OUT_OF_RANGE);
+      validationError.set(GossipRefusal.OUT_OF_RANGE);
     }
     return value;
   }

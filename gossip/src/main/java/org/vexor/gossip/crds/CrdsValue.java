@@ -28,10 +28,10 @@ public final class CrdsValue {
   private final Hash hash;
   private final CrdsLabel label;
 
-  private CrdsValue(byte[] owned, CrdsData data) {
-    this.bytes = owned;
+  private CrdsValue(byte[] wireBytes, CrdsData data) {
+    this.bytes = wireBytes;
     this.data = data;
-    this.hash = Hash.of(sha256().digest(owned));
+    this.hash = Hash.of(sha256().digest(wireBytes));
     this.label = data.label();
   }
 

@@ -12,16 +12,16 @@ public final class DecodedValues {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private final @Nullable CrdsValue[] places;
+  private final @Nullable CrdsValue[] entries;
 
   /// Creates an empty cache.
   ///
   /// @param entries the number of cache entries, a power of two
-  public DecodedValues(int places) {
-    if (Integer.bitCount(places) != 1) {
-      throw new IllegalArgumentException("the capacity must be a power of two, got " + places);
+  public DecodedValues(int entries) {
+    if (Integer.bitCount(entries) != 1) {
+      throw new IllegalArgumentException("the capacity must be a power of two, got " + entries);
     }
-    this.places = new CrdsValue[places];
+    this.entries = new CrdsValue[entries];
   }
 
   /// Returns the cached value whose bytes start at `offset`, or null.
@@ -29,17 +29,17 @@ public final class DecodedValues {
     if (limit - offset < Signature.LENGTH) {
       return null;
     }
-    CrdsValue value = places[indexOf((long) LONG.get(source, offset))];
+    CrdsValue value = entries[indexOf((long) LONG.get(source, offset))];
     return value != null && value.matches(source, offset, limit) ? value : null;
   }
 
   void add(CrdsValue value) {
-    places[indexOf(value.signaturePrefix())] = value;
+    entries[indexOf(value.signaturePrefix())] = value;
   }
 
   /// Maps a signature prefix to a cache index by multiplicative (Fibonacci) hashing. A malicious
   /// signer can force collisions, but they only cause cache misses.
   private int indexOf(long signaturePrefix) {
-    return (int) ((signaturePrefix * 0x9e3779b97f4a7c15L) >>> 40) & (places.length - 1);
+    return (int) ((signaturePrefix * 0x9e3779b97f4a7c15L) >>> 40) & (entries.length - 1);
   }
 }

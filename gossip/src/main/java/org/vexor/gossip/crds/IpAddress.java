@@ -9,8 +9,8 @@ import org.vexor.packet.Endpoint;
 /// @param low the lower 64 bits, as in [Endpoint]
 /// @param ipv6 whether it is serialized as IPv6
 public record IpAddress(long high, long low, boolean ipv6) {
-  private static final long MULTICAST_V4 = 0xe;
-  private static final long MULTICAST_V6 = 0xff;
+  private static final long IPV4_MULTICAST_NIBBLE = 0xe;
+  private static final long IPV6_MULTICAST_BYTE = 0xff;
 
   /// Returns the address of `endpoint`.
   public static IpAddress of(Endpoint endpoint) {
@@ -25,8 +25,8 @@ public record IpAddress(long high, long low, boolean ipv6) {
   /// Returns whether the address is neither unspecified nor multicast.
   public boolean isUnicast() {
     if (Endpoint.isIpv4(high, low)) {
-      return (int) low != 0 && (low >>> 28 & 0xf) != MULTICAST_V4;
+      return (int) low != 0 && (low >>> 28 & 0xf) != IPV4_MULTICAST_NIBBLE;
     }
-    return (high != 0 || low != 0) && high >>> 56 != MULTICAST_V6;
+    return (high != 0 || low != 0) && high >>> 56 != IPV6_MULTICAST_BYTE;
   }
 }

@@ -24,11 +24,11 @@ final class RemovedReader {
     Pubkey owner = Wire.pubkey(in);
     long wallclockMs =
         switch (kind) {
-          case LEGACY_CONTACT_INFO -> legacyContactInfo(in);
-          case LEGACY_SNAPSHOT_HASHES, ACCOUNTS_HASHES -> hashes(in);
-          case LEGACY_VERSION -> version(in, 0);
-          case VERSION -> version(in, 4);
-          case NODE_INSTANCE -> nodeInstance(in);
+          case LEGACY_CONTACT_INFO -> skipLegacyContactInfo(in);
+          case LEGACY_SNAPSHOT_HASHES, ACCOUNTS_HASHES -> skipHashes(in);
+          case LEGACY_VERSION -> skipVersion(in, 0);
+          case VERSION -> skipVersion(in, 4);
+          case NODE_INSTANCE -> skipNodeInstance(in);
           default -> throw new IllegalArgumentException(kind + " is not a deprecated CRDS type");
         };
     int length = in.ok() ? (int) (in.segmentOffset() - start) : 0;
@@ -37,7 +37,7 @@ final class RemovedReader {
     return new CrdsData.Removed(kind, owner, wallclockMs, Octets.of(body));
   }
 
-  private static long legacyContactInfo(WireReader in) {
+  private static long skipLegacyContactInfo(WireReader in) {
     for (int i = 0; i < LEGACY_SOCKETS; i++) {
       in.skip(in.u32() == 0 ? IPV4_SOCKET_BYTES : IPV6_SOCKET_BYTES);
     }
@@ -46,12 +46,12 @@ final class RemovedReader {
     return wallclockMs;
   }
 
-  private static long hashes(WireReader in) {
+  private static long skipHashes(WireReader in) {
     in.skip((8L + Hash.LENGTH) * in.vecLength(8 + Hash.LENGTH, DATAGRAM_BYTES));
     return in.u64();
   }
 
-  private static long version(WireReader in, int featureSetBytes) {
+  private static long skipVersion(WireReader in, int featureSetBytes) {
     long wallclockMs = in.u64();
     in.skip(6); // major, minor, patch
     if (in.option()) {
@@ -61,7 +61,7 @@ final class RemovedReader {
     return wallclockMs;
   }
 
-  private static long nodeInstance(WireReader in) {
+  private static long skipNodeInstance(WireReader in) {
     long wallclockMs = in.u64();
     in.skip(16); // start time and token
     return wallclockMs;

@@ -17,21 +17,23 @@ final class VoteRule {
   /// Returns whether the first instruction calls the vote program, has an account, and starts with
   /// a little-endian u32 tag that is in [#VOTE_INSTRUCTIONS].
   static boolean isVote(TransactionView transaction) {
-    InstructionCursor first = new InstructionCursor().wrap(transaction);
-    if (!first.next() || first.accountCount() == 0 || first.dataLength() < Integer.BYTES) {
+    InstructionCursor firstInstruction = new InstructionCursor().wrap(transaction);
+    if (!firstInstruction.next()
+        || firstInstruction.accountCount() == 0
+        || firstInstruction.dataLength() < Integer.BYTES) {
       return false;
     }
     byte[] bytes = transaction.bytes();
-    int data = first.dataOffset();
-    int program = first.programIndex();
-    return program < transaction.accountCount()
-        && (bytes[first.accountsOffset()] & 0xff) < transaction.accountCount()
-        && WellKnownPrograms.VOTE.matches(bytes, transaction.accountOffset(program))
-        && bytes[data + 1] == 0
-        && bytes[data + 2] == 0
-        && bytes[data + 3] == 0
-        && bytes[data] >= 0
-        && bytes[data] < Integer.SIZE
-        && (VOTE_INSTRUCTIONS >>> bytes[data] & 1) == 1;
+    int dataOffset = firstInstruction.dataOffset();
+    int programIndex = firstInstruction.programIndex();
+    return programIndex < transaction.accountCount()
+        && (bytes[firstInstruction.accountsOffset()] & 0xff) < transaction.accountCount()
+        && WellKnownPrograms.VOTE.matches(bytes, transaction.accountOffset(programIndex))
+        && bytes[dataOffset + 1] == 0
+        && bytes[dataOffset + 2] == 0
+        && bytes[dataOffset + 3] == 0
+        && bytes[dataOffset] >= 0
+        && bytes[dataOffset] < Integer.SIZE
+        && (VOTE_INSTRUCTIONS >>> bytes[dataOffset] & 1) == 1;
   }
 }

@@ -12,13 +12,13 @@ public final class Wire {
   private Wire() {}
 
   public static Pubkey pubkey(WireReader in) {
-    long at = in.skip(Pubkey.LENGTH);
-    return in.ok() ? Pubkey.of(in.segment(), at) : Pubkey.ZERO;
+    long offset = in.skip(Pubkey.LENGTH);
+    return in.ok() ? Pubkey.of(in.segment(), offset) : Pubkey.ZERO;
   }
 
   public static Hash hash(WireReader in) {
-    long at = in.skip(Hash.LENGTH);
-    return in.ok() ? Hash.of(in.segment(), at) : Hash.ZERO;
+    long offset = in.skip(Hash.LENGTH);
+    return in.ok() ? Hash.of(in.segment(), offset) : Hash.ZERO;
   }
 
   public static Signature signature(WireReader in) {

@@ -20,6 +20,7 @@ public final class Bloom {
   /// Whether the wire format's optional storage is present. Kept so that a decoded filter is
   /// serialized to the same bytes.
   private final boolean hasWords;
+
   private final long bitLength;
   private long bitsSet;
 
@@ -61,14 +62,14 @@ public final class Bloom {
   /// Adds a 32-byte item.
   public void add(FixedBytes item) {
     for (long key : keys) {
-      set(position(item, key));
+      set(bitIndex(item, key));
     }
   }
 
   /// Adds an item of any length.
   public void add(byte[] item) {
     for (long key : keys) {
-      set(position(item, key));
+      set(bitIndex(item, key));
     }
   }
 
@@ -78,7 +79,7 @@ public final class Bloom {
       return false;
     }
     for (long key : keys) {
-      long bit = position(item, key);
+      long bit = bitIndex(item, key);
       if ((words[(int) (bit >>> 6)] >>> bit & 1) == 0) {
         return false;
       }
@@ -109,7 +110,7 @@ public final class Bloom {
     }
   }
 
-  private long position(FixedBytes item, long key) {
+  private long bitIndex(FixedBytes item, long key) {
     long hash = key;
     for (int i = 0; i < ITEM_BYTES; i++) {
       hash = (hash ^ (item.byteAt(i) & 0xff)) * FNV_PRIME;
@@ -117,7 +118,7 @@ public final class Bloom {
     return Long.remainderUnsigned(hash, bitLength);
   }
 
-  private long position(byte[] item, long key) {
+  private long bitIndex(byte[] item, long key) {
     long hash = key;
     for (byte octet : item) {
       hash = (hash ^ (octet & 0xff)) * FNV_PRIME;

@@ -20,6 +20,7 @@ public final class MessageReader {
 
   /// The u32 tags with which the six message types start.
   static final int PULL_REQUEST = 0;
+
   static final int PULL_RESPONSE = 1;
   static final int PUSH = 2;
   static final int PRUNE = 3;

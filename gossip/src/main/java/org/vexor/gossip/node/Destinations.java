@@ -10,14 +10,16 @@ import org.vexor.solana.cluster.AddressSpace;
 /// A cluster is public if one of the initial entrypoints has a public address. Without entrypoints,
 /// it is public if this node's gossip address is. Thread-safe.
 final class Destinations {
-  private final AddressSpace space;
+  private final AddressSpace allowedAddresses;
   private volatile List<Endpoint> entrypoints;
 
   Destinations(GossipOptions options) {
     entrypoints = options.entrypoints();
-    List<Endpoint> joinedAt = entrypoints.isEmpty() ? List.of(options.gossip()) : entrypoints;
-    space =
-        joinedAt.stream().anyMatch(at -> AddressSpace.GLOBAL.contains(at.high(), at.low()))
+    List<Endpoint> clusterAddresses =
+        entrypoints.isEmpty() ? List.of(options.gossip()) : entrypoints;
+    allowedAddresses =
+        clusterAddresses.stream()
+                .anyMatch(address -> AddressSpace.GLOBAL.contains(address.high(), address.low()))
             ? AddressSpace.GLOBAL
             : AddressSpace.ANY;
   }
@@ -33,7 +35,8 @@ final class Destinations {
 
   /// Returns whether the node may send to `destination`. An entrypoint is always allowed, since the
   /// operator chose it.
-  boolean allows(Endpoint to) {
-    return space.contains(to.high(), to.low()) || entrypoints.contains(to);
+  boolean allows(Endpoint destination) {
+    return allowedAddresses.contains(destination.high(), destination.low())
+        || entrypoints.contains(destination);
   }
 }

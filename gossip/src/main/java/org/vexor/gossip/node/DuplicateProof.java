@@ -18,6 +18,7 @@ import org.vexor.solana.transaction.Octets;
 public record DuplicateProof(Pubkey witness, long slot, Octets first, Octets second) {
   /// The offset of the slot number in a shred, after the signature and the variant byte.
   private static final int SLOT_OFFSET = 65;
+
   private static final int DATAGRAM_BYTES = 1232;
 
   /// The maximum chunk size: a packet minus 115 bytes of message overhead and 63 bytes of

@@ -18,29 +18,29 @@ public final class GossipCounters {
   private final AtomicLongArray refusals = new AtomicLongArray(GossipRefusal.values().length);
   private final AtomicLongArray outcomes = new AtomicLongArray(InsertOutcome.values().length);
 
-  private final TopSources rejected = new TopSources();
+  private final TopSources rejectedSources = new TopSources();
 
   GossipCounters() {}
 
   void recordRejectedSource(Endpoint source) {
-    rejected.add(SourceKey.of(source.high(), source.low()));
+    rejectedSources.add(SourceKey.of(source.high(), source.low()));
   }
 
   /// Returns up to `limit` source addresses with the most rejected packets, highest count first.
   /// The counts are lower bounds.
   public Map<String, Long> topRejectedSources(int limit) {
-    return TopSources.top(List.of(rejected), limit);
+    return TopSources.top(List.of(rejectedSources), limit);
   }
 
-  void add(GossipCount count, long number) {
-    add(counts, count.ordinal(), number);
+  void add(GossipCount count, long amount) {
+    add(counts, count.ordinal(), amount);
   }
 
   void count(GossipCount count) {
     add(count, 1);
   }
 
-  void refused(GossipRefusal reason) {
+  void recordDecodeFailure(GossipRefusal reason) {
     add(refusals, reason.ordinal(), 1);
     count(GossipCount.UNREADABLE);
   }
@@ -67,8 +67,8 @@ public final class GossipCounters {
         });
   }
 
-  private static void add(AtomicLongArray array, int index, long number) {
-    array.setRelease(index, array.getPlain(index) + number); // There is only one writer.
+  private static void add(AtomicLongArray array, int index, long amount) {
+    array.setRelease(index, array.getPlain(index) + amount); // There is only one writer.
   }
 
   /// Returns the value of a counter.
@@ -91,18 +91,19 @@ public final class GossipCounters {
   public Map<String, Long> all() {
     var all = new LinkedHashMap<String, Long>();
     for (GossipCount count : COUNTS) {
-      put(all, count.text(), get(count));
+      putIfNonZero(all, count.text(), get(count));
     }
     for (GossipRefusal reason : GossipRefusal.values()) {
-      put(all, "unreadable_" + reason.name().toLowerCase(java.util.Locale.ROOT), get(reason));
+      putIfNonZero(
+          all, "unreadable_" + reason.name().toLowerCase(java.util.Locale.ROOT), get(reason));
     }
     for (InsertOutcome outcome : InsertOutcome.values()) {
-      put(all, "value_" + outcome.name().toLowerCase(java.util.Locale.ROOT), get(outcome));
+      putIfNonZero(all, "value_" + outcome.name().toLowerCase(java.util.Locale.ROOT), get(outcome));
     }
     return all;
   }
 
-  private static void put(Map<String, Long> all, String name, long count) {
+  private static void putIfNonZero(Map<String, Long> all, String name, long count) {
     if (count != 0) {
       all.put(name, count);
     }

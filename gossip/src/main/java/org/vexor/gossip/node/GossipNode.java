@@ -50,9 +50,9 @@ public final class GossipNode implements AutoCloseable {
   private final PacketPort port;
   private final GossipCounters counters = new GossipCounters();
   private final CrdsTable table;
-  private final ReceivedCache received;
-  private final InboundHandler intake;
-  private final MessageHandler protocol;
+  private final ReceivedCache receivedCache;
+  private final InboundHandler inboundHandler;
+  private final MessageHandler messageHandler;
   private final Rounds rounds;
   private final PullBudget pullBudget = new PullBudget();
   private final GossipTimers timers;
@@ -60,7 +60,7 @@ public final class GossipNode implements AutoCloseable {
       new MpscAtomicArrayQueue<>(PUBLISH_QUEUE_CAPACITY);
   private final TableEventDispatcher dispatcher;
   private final Destinations destinations;
-  private volatile Stakes newStakes = Stakes.NONE;
+  private volatile Stakes latestStakes = Stakes.NONE;
   private volatile boolean isTower = true;
   private volatile Map<SocketKey, Endpoint> sockets;
   private volatile int peerCount;
@@ -75,7 +75,7 @@ public final class GossipNode implements AutoCloseable {
       PacketEngine engine,
       PortOptions portOptions,
       GossipSigner signer,
-      GossipOptions requested,
+      GossipOptions requestedOptions,
       VerifyQueue queue,
       LongSupplier clockMs,
       ChaCha random,
@@ -88,13 +88,14 @@ public final class GossipNode implements AutoCloseable {
     this.dispatcher = new TableEventDispatcher(listener);
     this.table =
         new CrdsTable(
-            TableOptions.of(identity, requested.shredVersion())
-                .withMaximumOwners(requested.maximumOwners()),
+            TableOptions.of(identity, requestedOptions.shredVersion())
+                .withMaximumOwners(requestedOptions.maximumOwners()),
             dispatcher);
-    this.received = new ReceivedCache(identity);
-    this.intake = new InboundHandler(identity, table, received, queue, counters, clockMs);
-    this.port = engine.open(portOptions, intake);
-    this.options = requested.withBoundPort(port.localEndpoint().port());
+    this.receivedCache = new ReceivedCache(identity);
+    this.inboundHandler =
+        new InboundHandler(identity, table, receivedCache, queue, counters, clockMs);
+    this.port = engine.open(portOptions, inboundHandler);
+    this.options = requestedOptions.withBoundPort(port.localEndpoint().port());
     this.sockets = options.sockets();
     this.destinations = new Destinations(options);
     var outbox = new Outbox(port, signer, counters, destinations);
@@ -107,16 +108,16 @@ public final class GossipNode implements AutoCloseable {
             new PeerVerifier(identity, table, pings, outbox),
             pings,
             new ActiveSet(identity, random),
-            received,
+            receivedCache,
             outbox,
             counters);
     this.rounds = new Rounds(shared, new PullFilters(table, random), random);
-    this.protocol =
+    this.messageHandler =
         new MessageHandler(
             shared, new PullServer(table, random), pullBudget, dispatcher::onRejected);
     long nowMs = clockMs.getAsLong();
     pullBudget.resize(0);
-    this.timers = new GossipTimers(nowMs, rounds::phase);
+    this.timers = new GossipTimers(nowMs, rounds::randomOffset);
     dispatcher.connect(rounds::pushQueue, counters);
     refreshContactInfo(nowMs);
   }
@@ -130,52 +131,52 @@ public final class GossipNode implements AutoCloseable {
     work += queue.drain(this::onVerified, MAX_VERIFIED_PER_CYCLE);
     work += publishQueue.drain(this::publishNow);
     work += runTimers(nowMs);
-    protocol.prune(nowMs);
+    messageHandler.prune(nowMs);
     port.flush();
     return work;
   }
 
   private void onVerified(Verified verified) {
     long nowMs = clockMs.getAsLong();
-    intake.onVerified(verified.checked().source(), verified.badCount());
-    protocol.onVerified(verified, nowMs);
+    inboundHandler.onVerified(verified.checked().source(), verified.badCount());
+    messageHandler.onVerified(verified, nowMs);
   }
 
   private int runTimers(long nowMs) {
-    int due = 0;
+    int firedCount = 0;
     if (timers.isRefreshDue(nowMs)) {
       refreshContactInfo(nowMs);
       rounds.refresh();
-      due++;
+      firedCount++;
     }
     if (timers.isPullDue(nowMs)) {
       // Sign a fresh contact info for each round: peers reject a pull request whose contact info is
       // stale, and withhold values newer than its wallclock.
-      rounds.pull(contactInfo(nowMs), destinations.entrypoints(), nowMs);
+      rounds.pull(signContactInfo(nowMs), destinations.entrypoints(), nowMs);
       peerCount = rounds.peerCount();
-      due++;
+      firedCount++;
     }
     if (timers.isPushDue(nowMs)) {
       pullBudget.resize(table.stakes().stakedCount());
       rounds.push(nowMs);
-      due++;
+      firedCount++;
     }
     if (timers.isPurgeDue(nowMs)) {
-      table.stakes(newStakes);
+      table.stakes(latestStakes);
       table.tower(isTower, nowMs);
       table.purge(nowMs);
-      contacts = snapshot();
-      due++;
+      contacts = snapshotContacts();
+      firedCount++;
     }
-    return due;
+    return firedCount;
   }
 
   /// Signs a fresh contact info and queues it for push.
   private void refreshContactInfo(long nowMs) {
-    table.insertOwn(contactInfo(nowMs), nowMs);
+    table.insertOwn(signContactInfo(nowMs), nowMs);
   }
 
-  private CrdsValue contactInfo(long nowMs) {
+  private CrdsValue signContactInfo(long nowMs) {
     return CrdsValue.sign(
         ContactInfo.of(
             signer.publicKey(),
@@ -202,8 +203,8 @@ public final class GossipNode implements AutoCloseable {
   ///
   /// @return false if the publish queue is full; the sockets are then advertised by the next
   ///   periodic refresh, within 8 s
-  public boolean sockets(Map<SocketKey, Endpoint> changed) {
-    sockets = Map.copyOf(changed);
+  public boolean sockets(Map<SocketKey, Endpoint> newSockets) {
+    sockets = Map.copyOf(newSockets);
     return publish(
         nowMs -> {
           refreshContactInfo(nowMs);
@@ -251,7 +252,7 @@ public final class GossipNode implements AutoCloseable {
 
   /// Replaces the stake distribution. Thread-safe.
   public void stakes(Stakes stakes) {
-    newStakes = stakes;
+    latestStakes = stakes;
   }
 
   /// Sets whether the cluster runs Tower BFT, which is the default. In epochs that run entirely on
@@ -271,7 +272,7 @@ public final class GossipNode implements AutoCloseable {
     return contacts;
   }
 
-  private List<KnownContact> snapshot() {
+  private List<KnownContact> snapshotContacts() {
     var list = new ArrayList<KnownContact>(table.contactCount());
     table.forEachContact(
         entry -> {

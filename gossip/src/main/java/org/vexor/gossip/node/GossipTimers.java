@@ -6,10 +6,10 @@ import java.util.function.LongUnaryOperator;
 /// rounds, pull rounds, the refresh of the node's own contact info, and the purge of expired
 /// values. Each `is...Due` method restarts its timer when it returns true.
 final class GossipTimers {
-  private static final long PUSH_MS = 100;
-  private static final long PULL_MS = 500;
-  static final long REFRESH_MS = 7_500;
-  private static final long PURGE_MS = 1_000;
+  private static final long PUSH_INTERVAL_MS = 100;
+  private static final long PULL_INTERVAL_MS = 500;
+  static final long REFRESH_INTERVAL_MS = 7_500;
+  private static final long PURGE_INTERVAL_MS = 1_000;
 
   private final Timer push;
   private final Timer pull;
@@ -20,11 +20,14 @@ final class GossipTimers {
   ///
   /// @param randomOffset returns a random offset within the given period, to stagger the first
   ///   expiries
-  GossipTimers(long nowMs, LongUnaryOperator phase) {
-    push = new Timer(PUSH_MS, nowMs + phase.applyAsLong(PUSH_MS));
-    pull = new Timer(PULL_MS, nowMs + phase.applyAsLong(PULL_MS));
-    refresh = new Timer(REFRESH_MS, nowMs + REFRESH_MS - phase.applyAsLong(PULL_MS));
-    purge = new Timer(PURGE_MS, nowMs + phase.applyAsLong(PURGE_MS));
+  GossipTimers(long nowMs, LongUnaryOperator randomOffset) {
+    push = new Timer(PUSH_INTERVAL_MS, nowMs + randomOffset.applyAsLong(PUSH_INTERVAL_MS));
+    pull = new Timer(PULL_INTERVAL_MS, nowMs + randomOffset.applyAsLong(PULL_INTERVAL_MS));
+    refresh =
+        new Timer(
+            REFRESH_INTERVAL_MS,
+            nowMs + REFRESH_INTERVAL_MS - randomOffset.applyAsLong(PULL_INTERVAL_MS));
+    purge = new Timer(PURGE_INTERVAL_MS, nowMs + randomOffset.applyAsLong(PURGE_INTERVAL_MS));
   }
 
   boolean isPushDue(long nowMs) {

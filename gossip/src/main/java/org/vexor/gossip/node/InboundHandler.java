@@ -37,7 +37,7 @@ final class InboundHandler implements DatagramHandler {
 
   /// The capacity of the cache of decoded values. It is twice the number of identities that Agave's
   /// table holds, so that a refresh of all contact infos causes few collisions.
-  private static final int DECODED_VALUES = 1 << 14;
+  private static final int DECODED_CACHE_CAPACITY = 1 << 14;
 
   /// Signature verifications per second, shared by all sources whose recent signatures were
   /// invalid.
@@ -45,34 +45,34 @@ final class InboundHandler implements DatagramHandler {
 
   /// The verification queue depth from which unstaked sources without a verification history are
   /// also limited by the shared budget for untrusted sources.
-  private static final int BACKLOG = 1024;
+  private static final int BACKLOG_THRESHOLD = 1024;
 
   private final Pubkey self;
   private final CrdsTable table;
-  private final ReceivedCache received;
+  private final ReceivedCache receivedCache;
   private final VerifyQueue queue;
   private final GossipCounters counters;
   private final LongSupplier clockMs;
-  private final VerificationBudget verification;
-  private final MessageReader reader = new MessageReader(new DecodedValues(DECODED_VALUES));
-  private final byte[] bytes = new byte[MessageReader.MAXIMUM_BYTES + 1];
+  private final VerificationBudget verificationBudget;
+  private final MessageReader reader = new MessageReader(new DecodedValues(DECODED_CACHE_CAPACITY));
+  private final byte[] packetBuffer = new byte[MessageReader.MAXIMUM_BYTES + 1];
   private final SenderBudgets<Endpoint> budgets =
       new SenderBudgets<>(TOKENS_PER_SECOND, BURST, MAXIMUM_SENDERS);
 
   InboundHandler(
       Pubkey self,
       CrdsTable table,
-      ReceivedCache received,
+      ReceivedCache receivedCache,
       VerifyQueue queue,
       GossipCounters counters,
       LongSupplier clockMs) {
     this.self = self;
     this.table = table;
-    this.received = received;
+    this.receivedCache = receivedCache;
     this.queue = queue;
     this.counters = counters;
     this.clockMs = clockMs;
-    verification =
+    verificationBudget =
         new VerificationBudget(
             UNTRUSTED_VERIFICATIONS_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(clockMs.getAsLong()));
   }
@@ -88,12 +88,12 @@ final class InboundHandler implements DatagramHandler {
       return;
     }
     budgets.charge(source, 1, nowMs);
-    int length = Math.min(datagram.length(), bytes.length);
+    int length = Math.min(datagram.length(), packetBuffer.length);
     MemorySegment.copy(
-        datagram.segment(), ValueLayout.JAVA_BYTE, datagram.offset(), bytes, 0, length);
-    switch (reader.read(bytes, 0, length)) {
+        datagram.segment(), ValueLayout.JAVA_BYTE, datagram.offset(), packetBuffer, 0, length);
+    switch (reader.read(packetBuffer, 0, length)) {
       case MessageReader.Reading.Refused refused -> {
-        counters.refused(refused.why());
+        counters.recordDecodeFailure(refused.why());
         counters.recordRejectedSource(source);
       }
       case MessageReader.Reading.Read read -> onMessage(read.message(), source, nowMs);
@@ -125,7 +125,7 @@ final class InboundHandler implements DatagramHandler {
     budgets.charge(source, newValues.size(), nowMs);
     boolean isStaked =
         table.ownerOfGossip(source).filter(owner -> table.stakes().lamports(owner) > 0).isPresent();
-    if (!admits(key(source), isStaked, Math.max(1, newValues.size()), nowMs)) {
+    if (!admits(sourceKey(source), isStaked, Math.max(1, newValues.size()), nowMs)) {
       counters.count(GossipCount.OVER_BUDGET);
       counters.recordRejectedSource(source);
       return;
@@ -157,7 +157,8 @@ final class InboundHandler implements DatagramHandler {
             .entry(value.label())
             .ifPresent(
                 entry ->
-                    received.record(value.data().owner(), push.from(), entry.countDuplicate()));
+                    receivedCache.record(
+                        value.data().owner(), push.from(), entry.countDuplicate()));
       }
     }
     return newValues(push.values());
@@ -168,16 +169,17 @@ final class InboundHandler implements DatagramHandler {
   /// score of 0 (no history) is admitted if it is staked or the queue is short. All others draw on
   /// a shared budget, and are charged in advance, because verification results arrive too late to
   /// stop a flood.
-  private boolean admits(long source, boolean isStaked, int checks, long nowMs) {
-    int score = verification.score(source);
-    if (score > 0 || (score == 0 && (isStaked || queue.waiting() < BACKLOG))) {
+  private boolean admits(long source, boolean isStaked, int signatureCount, long nowMs) {
+    int score = verificationBudget.score(source);
+    if (score > 0 || (score == 0 && (isStaked || queue.waiting() < BACKLOG_THRESHOLD))) {
       return true;
     }
     long nowNs = TimeUnit.MILLISECONDS.toNanos(nowMs);
     boolean isAdmitted =
-        verification.admits(source, nowNs) || (isStaked && verification.admitsPriority(nowNs));
+        verificationBudget.admits(source, nowNs)
+            || (isStaked && verificationBudget.admitsPriority(nowNs));
     if (isAdmitted) {
-      verification.wasted(source, checks);
+      verificationBudget.wasted(source, signatureCount);
     }
     return isAdmitted;
   }
@@ -185,17 +187,17 @@ final class InboundHandler implements DatagramHandler {
   /// Records the verifier's result for a message.
   void onVerified(Endpoint source, int badSignatures) {
     if (badSignatures == 0) {
-      verification.useful(key(source));
+      verificationBudget.useful(sourceKey(source));
     } else {
       counters.add(GossipCount.BAD_SIGNATURES, badSignatures);
       counters.recordRejectedSource(source);
-      verification.failed(key(source));
+      verificationBudget.failed(sourceKey(source));
     }
   }
 
   /// Returns the key under which the verification budget tracks `source`. It includes the port,
   /// because several nodes may share an IP address.
-  private static long key(Endpoint source) {
+  private static long sourceKey(Endpoint source) {
     return SourceKey.of(source.high(), source.low()) ^ (long) source.port() << 48;
   }
 

@@ -62,10 +62,10 @@ final class MessageHandler {
     this.signer = shared.signer();
     this.shredVersion = shared.options().shredVersion();
     this.table = shared.table();
-    this.peerVerifier = shared.contacts();
+    this.peerVerifier = shared.peerVerifier();
     this.pings = shared.pings();
     this.activeSet = shared.activeSet();
-    this.receivedCache = shared.received();
+    this.receivedCache = shared.receivedCache();
     this.pullServer = pullServer;
     this.pullBudget = pullBudget;
     this.outbox = shared.outbox();
@@ -209,9 +209,9 @@ final class MessageHandler {
     return table
         .contact(info.owner())
         .filter(
-            known ->
-                info.wallclockMs() - known.wallclockMs() <= GossipTimers.REFRESH_MS
-                    && known.at(info.wallclockMs()).equals(info))
+            stored ->
+                info.wallclockMs() - stored.wallclockMs() <= GossipTimers.REFRESH_INTERVAL_MS
+                    && stored.at(info.wallclockMs()).equals(info))
         .isEmpty();
   }
 }

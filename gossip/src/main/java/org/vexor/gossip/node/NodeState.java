@@ -12,9 +12,9 @@ record NodeState(
     GossipSigner signer,
     GossipOptions options,
     CrdsTable table,
-    PeerVerifier contacts,
+    PeerVerifier peerVerifier,
     PingCache pings,
     ActiveSet activeSet,
-    ReceivedCache received,
+    ReceivedCache receivedCache,
     Outbox outbox,
     GossipCounters counters) {}

@@ -81,7 +81,7 @@ final class Outbox {
     return packets;
   }
 
-  private void send(GossipMessage message, GossipCount count, Endpoint to) {
+  private void send(GossipMessage message, GossipCount sentCounter, Endpoint to) {
     if (!destinations.allows(to)) {
       counters.count(GossipCount.SEND_PRIVATE);
       return;
@@ -103,6 +103,6 @@ final class Outbox {
           "an outgoing gossip message exceeds the packet size: " + message);
     }
     port.commit(writer.length(), to.high(), to.low(), to.port());
-    counters.count(count);
+    counters.count(sentCounter);
   }
 }

@@ -71,11 +71,11 @@ final class PeerVerifier {
             entry -> {
               Optional<Hash> token = pings.ask(entry.getKey(), nowMs);
               Pending current = entry.getValue();
-              if (token.isEmpty() || current.retries() == 0) {
+              if (token.isEmpty() || current.retriesLeft() == 0) {
                 return token.isPresent();
               }
               outbox.ping(token.get(), entry.getKey().address());
-              entry.setValue(new Pending(current.value(), current.retries() - 1));
+              entry.setValue(new Pending(current.value(), current.retriesLeft() - 1));
               return false;
             });
   }
@@ -112,5 +112,5 @@ final class PeerVerifier {
         .filter(gossip -> pings.isVerified(new Peer(identity, gossip), nowMs));
   }
 
-  private record Pending(CrdsValue value, int retries) {}
+  private record Pending(CrdsValue value, int retriesLeft) {}
 }

@@ -25,16 +25,17 @@ import org.vexor.solana.random.WeightedIndex;
 /// The gossip node's periodic work: push rounds, pull rounds and rotation of the active set (the
 /// peers to which values are pushed).
 final class Rounds {
-  private static final int MAXIMUM_SENDS = 4096;
+  private static final int MAX_SENDS_PER_PUSH_ROUND = 4096;
 
   /// A value is not pushed if its wallclock differs from local time by more than this.
   private static final long PUSH_WINDOW_MS = 15_000;
-  private static final int GROWTH_DIVISOR = 10;
+
+  private static final int ROTATION_GROWTH_DIVISOR = 10;
 
   private final Pubkey self;
   private final GossipOptions options;
   private final CrdsTable table;
-  private final PeerVerifier contacts;
+  private final PeerVerifier peerVerifier;
   private final ActiveSet activeSet;
   private final PullFilters filters;
   private final Outbox outbox;
@@ -46,13 +47,14 @@ final class Rounds {
 
   /// The entrypoints that were sent this node's contact info in the current refresh period.
   private final Set<Endpoint> announcedTo = new HashSet<>();
+
   private boolean initialPushQueued;
 
   Rounds(NodeState shared, PullFilters filters, ChaCha random) {
     this.self = shared.signer().publicKey();
     this.options = shared.options();
     this.table = shared.table();
-    this.contacts = shared.contacts();
+    this.peerVerifier = shared.peerVerifier();
     this.activeSet = shared.activeSet();
     this.filters = filters;
     this.outbox = shared.outbox();
@@ -69,11 +71,12 @@ final class Rounds {
     pushQueue.addLast(entry);
   }
 
-  /// Pushes queued values to the active set, stopping after [#MAXIMUM_SENDS] value-peer pairs.
+  /// Pushes queued values to the active set, stopping after [#MAX_SENDS_PER_PUSH_ROUND] value-peer
+  /// pairs.
   void push(long nowMs) {
     Map<Pubkey, List<CrdsValue>> byPeer = new LinkedHashMap<>();
     int sends = 0;
-    while (!pushQueue.isEmpty() && sends < MAXIMUM_SENDS) {
+    while (!pushQueue.isEmpty() && sends < MAX_SENDS_PER_PUSH_ROUND) {
       CrdsValue value = pushQueue.removeFirst().value();
       boolean isCurrent =
           Math.abs(nowMs - value.data().wallclockMs()) <= PUSH_WINDOW_MS && table.isHere(value);
@@ -85,7 +88,8 @@ final class Rounds {
       }
     }
     byPeer.forEach(
-        (peer, values) -> contacts.address(peer, nowMs).ifPresent(to -> outbox.push(values, to)));
+        (peer, values) ->
+            peerVerifier.address(peer, nowMs).ifPresent(to -> outbox.push(values, to)));
   }
 
   /// Runs a pull round: sends each filter to a stake-weighted random peer. Without peers, all
@@ -94,21 +98,21 @@ final class Rounds {
   ///
   /// @param caller this node's signed contact info, which every pull request carries
   void pull(CrdsValue caller, List<Endpoint> entrypoints, long nowMs) {
-    contacts.retry(nowMs);
-    peers = contacts.verifiedPeers(nowMs);
+    peerVerifier.retry(nowMs);
+    peers = peerVerifier.verifiedPeers(nowMs);
     List<CrdsFilter> round = filters.round(caller.length());
     for (Endpoint entrypoint : entrypoints) {
       boolean isMissing = table.ownerOfGossip(entrypoint).isEmpty();
       if (peers.isEmpty()) {
-        round.forEach(filter -> request(filter, caller, entrypoint));
+        round.forEach(filter -> sendPullRequest(filter, caller, entrypoint));
       } else if (isMissing) {
-        request(round.getFirst(), caller, entrypoint);
+        sendPullRequest(round.getFirst(), caller, entrypoint);
       }
     }
     if (!peers.isEmpty()) {
       WeightedIndex weights = weights();
       for (CrdsFilter filter : round) {
-        request(filter, caller, peers.get(weights.sample(random)).address());
+        sendPullRequest(filter, caller, peers.get(weights.sample(random)).address());
       }
     }
     rotateOnGrowth();
@@ -127,7 +131,7 @@ final class Rounds {
       boolean isVerified =
           table
               .ownerOfGossip(entrypoint)
-              .flatMap(owner -> contacts.address(owner, nowMs))
+              .flatMap(owner -> peerVerifier.address(owner, nowMs))
               .filter(entrypoint::equals)
               .isPresent();
       if (isVerified && announcedTo.add(entrypoint)) {
@@ -146,8 +150,8 @@ final class Rounds {
     if (!activeSet.isFilled()) {
       rotate();
     }
-    while (peers.size() > peersAtRotation + peersAtRotation / GROWTH_DIVISOR) {
-      peersAtRotation += Math.max(1, peersAtRotation / GROWTH_DIVISOR);
+    while (peers.size() > peersAtRotation + peersAtRotation / ROTATION_GROWTH_DIVISOR) {
+      peersAtRotation += Math.max(1, peersAtRotation / ROTATION_GROWTH_DIVISOR);
       rotate();
     }
   }
@@ -165,7 +169,7 @@ final class Rounds {
     return WeightedIndex.of(weights);
   }
 
-  private void request(CrdsFilter filter, CrdsValue caller, Endpoint to) {
+  private void sendPullRequest(CrdsFilter filter, CrdsValue caller, Endpoint to) {
     boolean isSelf = to.equals(options.gossip());
     if (!isSelf) {
       outbox.pullRequest(new GossipMessage.PullRequest(filter, caller), to);
@@ -190,7 +194,7 @@ final class Rounds {
 
   /// Returns a random offset below `periodMs`, so that nodes started together do not run in
   /// lockstep.
-  long phase(long periodMs) {
+  long randomOffset(long periodMs) {
     return Uniform.single(random, periodMs);
   }
 }

@@ -24,9 +24,10 @@ public final class PingCache {
 
   /// The minimum interval between pings to an unverified peer, before jitter is added.
   private static final long RETRY_MS = 1_000;
+
   private static final long RETRY_JITTER_MS = 1_000;
 
-  private final Map<Peer, Long> verified;
+  private final Map<Peer, Long> pongTimesMs;
   private final Map<Peer, OutstandingPing> outstanding;
   private final ChaCha random;
 
@@ -35,26 +36,26 @@ public final class PingCache {
   /// @param capacity maximum number of verified peers, and separately of outstanding pings
   /// @param random generates tokens; must be unpredictable, or pongs can be forged for any address
   public PingCache(int capacity, ChaCha random) {
-    this.verified = BoundedMaps.fifo(capacity);
+    this.pongTimesMs = BoundedMaps.fifo(capacity);
     this.outstanding = BoundedMaps.fifo(capacity);
     this.random = random;
   }
 
   /// Returns whether the peer has answered within [#VALID_MS].
   public boolean isVerified(Peer peer, long nowMs) {
-    Long pongMs = verified.get(peer);
+    Long pongMs = pongTimesMs.get(peer);
     return pongMs != null && nowMs - pongMs <= VALID_MS;
   }
 
   /// Returns whether the peer has answered so recently that no new ping is due.
   public boolean isFresh(Peer peer, long nowMs) {
-    Long pongMs = verified.get(peer);
+    Long pongMs = pongTimesMs.get(peer);
     return pongMs != null && nowMs - pongMs <= RENEW_AFTER_MS;
   }
 
   /// Registers a new ping and returns its token, or empty if no ping is due.
   public Optional<Hash> ask(Peer peer, long nowMs) {
-    Long pongMs = verified.get(peer);
+    Long pongMs = pongTimesMs.get(peer);
     long ageMs = pongMs == null ? Long.MAX_VALUE : nowMs - pongMs;
     boolean valid = ageMs <= VALID_MS;
     if (ageMs <= RENEW_AFTER_MS) {
@@ -85,18 +86,18 @@ public final class PingCache {
   /// @return whether it matches an outstanding ping
   public boolean answered(Peer peer, Hash hash, long nowMs) {
     OutstandingPing last = outstanding.get(peer);
-    if (last == null || !last.expected().equals(hash)) {
+    if (last == null || !last.expectedPongHash().equals(hash)) {
       return false;
     }
     outstanding.remove(peer);
-    verified.remove(peer);
-    verified.put(peer, nowMs);
+    pongTimesMs.remove(peer);
+    pongTimesMs.put(peer, nowMs);
     return true;
   }
 
   /// Returns the number of cached pongs, including expired ones.
   public int verifiedCount() {
-    return verified.size();
+    return pongTimesMs.size();
   }
 
   /// Returns the number of outstanding pings.
@@ -104,5 +105,5 @@ public final class PingCache {
     return outstanding.size();
   }
 
-  private record OutstandingPing(Hash expected, long sentMs, long retryMs) {}
+  private record OutstandingPing(Hash expectedPongHash, long sentMs, long retryMs) {}
 }

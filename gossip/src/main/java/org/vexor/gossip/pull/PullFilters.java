@@ -37,37 +37,38 @@ public final class PullFilters {
   /// @param callerBytes the serialized size of the contact info sent with each filter
   public List<CrdsFilter> round(int callerBytes) {
     int bits = 8 * (MessageReader.MAXIMUM_BYTES - OVERHEAD_BYTES - callerBytes);
-    int items = CrdsFilter.maximumItems(bits);
+    int itemsPerFilter = CrdsFilter.maximumItems(bits);
     int itemCount = Math.max(MINIMUM_ITEMS, table.size() + table.droppedCount());
-    int maskBits = CrdsFilter.maskBits(itemCount, items);
-    int parts = 1 << maskBits;
+    int maskBits = CrdsFilter.maskBits(itemCount, itemsPerFilter);
+    int partitionCount = 1 << maskBits;
     int filterCount =
         Math.min(
             MAXIMUM_PARTS_PER_ROUND,
-            (parts + PARTS_PER_ROUND_DIVISOR - 1) / PARTS_PER_ROUND_DIVISOR);
-    var byPart = new CrdsFilter[parts];
+            (partitionCount + PARTS_PER_ROUND_DIVISOR - 1) / PARTS_PER_ROUND_DIVISOR);
+    var byPartition = new CrdsFilter[partitionCount];
     var filters = new ArrayList<CrdsFilter>(filterCount);
     while (filters.size() < filterCount) {
-      int part = (int) Uniform.single(random, parts);
-      if (byPart[part] == null) {
-        Bloom bloom = Bloom.random(items, CrdsFilter.FALSE_RATE, bits, random);
-        byPart[part] = CrdsFilter.of(bloom, part, maskBits);
-        filters.add(byPart[part]);
+      int partition = (int) Uniform.single(random, partitionCount);
+      if (byPartition[partition] == null) {
+        Bloom bloom = Bloom.random(itemsPerFilter, CrdsFilter.FALSE_RATE, bits, random);
+        byPartition[partition] = CrdsFilter.of(bloom, partition, maskBits);
+        filters.add(byPartition[partition]);
       }
     }
-    fill(filters, byPart, maskBits);
+    fill(filters, byPartition, maskBits);
     return filters;
   }
 
   /// Adds the hashes of stored and of recently dropped values to the filter of their partition.
-  private void fill(List<CrdsFilter> filters, CrdsFilter[] byPart, int maskBits) {
+  private void fill(List<CrdsFilter> filters, CrdsFilter[] byPartition, int maskBits) {
     for (CrdsFilter filter : filters) {
       table.forEachInPart(
           filter.mask(), maskBits, entry -> filter.bloom().add(entry.value().hash()));
     }
     table.forEachDropped(
         (prefix, hash) -> {
-          CrdsFilter filter = byPart[maskBits == 0 ? 0 : (int) (prefix >>> (Long.SIZE - maskBits))];
+          CrdsFilter filter =
+              byPartition[maskBits == 0 ? 0 : (int) (prefix >>> (Long.SIZE - maskBits))];
           if (filter != null) {
             filter.bloom().add(hash);
           }

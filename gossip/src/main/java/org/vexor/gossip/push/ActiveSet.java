@@ -21,9 +21,9 @@ public final class ActiveSet {
   /// Number of peers per entry.
   public static final int PEERS = FANOUT + 3;
 
-  private static final double FALSE_RATE = 0.1;
-  private static final int MAXIMUM_BITS = 32_768;
-  private static final int MINIMUM_ITEMS = 8192;
+  private static final double BLOOM_FALSE_POSITIVE_RATE = 0.1;
+  private static final int BLOOM_MAX_BITS = 32_768;
+  private static final int BLOOM_MIN_ITEMS = 8192;
 
   private final Pubkey self;
   private final ChaCha random;
@@ -59,14 +59,14 @@ public final class ActiveSet {
   }
 
   private void rotate(Map<Pubkey, Bloom> entry, List<Pubkey> peers) {
-    int items = Math.max(MINIMUM_ITEMS, peers.size());
+    int items = Math.max(BLOOM_MIN_ITEMS, peers.size());
     int wanted = entry.size() < PEERS ? PEERS : PEERS + 1;
     for (int i = shuffle.next(random);
         i != WeightedShuffle.EXHAUSTED && entry.size() < wanted;
         i = shuffle.next(random)) {
       Pubkey peer = peers.get(i);
       if (!entry.containsKey(peer)) {
-        Bloom pruned = Bloom.random(items, FALSE_RATE, MAXIMUM_BITS, random);
+        Bloom pruned = Bloom.random(items, BLOOM_FALSE_POSITIVE_RATE, BLOOM_MAX_BITS, random);
         pruned.add(peer); // never push a peer its own values
         entry.put(peer, pruned);
       }

@@ -20,8 +20,9 @@ public final class ReceivedCache {
 
   /// A delivery earns a point if the value had arrived fewer than this many times before.
   private static final int TIMELY_DUPLICATES = 2;
-  private static final int MINIMUM_UPSERTS = 20;
-  private static final int MINIMUM_PEERS = 2;
+
+  private static final int MIN_NEW_VALUES_BEFORE_PRUNE = 20;
+  private static final int MIN_KEPT_PEERS = 2;
   private static final double MIN_STAKE_FRACTION = 0.15;
 
   private final Pubkey self;
@@ -44,7 +45,7 @@ public final class ReceivedCache {
   /// of the origin's, whichever is smaller.
   public List<Pubkey> superfluous(Pubkey origin, Stakes stakes) {
     OriginScores scores = byOrigin.get(origin);
-    if (scores == null || scores.upserts < MINIMUM_UPSERTS) {
+    if (scores == null || scores.newValueCount < MIN_NEW_VALUES_BEFORE_PRUNE) {
       return List.of();
     }
     byOrigin.remove(origin);
@@ -58,7 +59,7 @@ public final class ReceivedCache {
     double stake = 0;
     for (int i = 0; i < peers.size(); i++) {
       Pubkey peer = peers.get(i).peer;
-      if (i >= MINIMUM_PEERS && stake >= minStake && !peer.equals(origin)) {
+      if (i >= MIN_KEPT_PEERS && stake >= minStake && !peer.equals(origin)) {
         superfluous.add(peer);
       }
       stake += stakes.lamports(peer);
@@ -69,23 +70,23 @@ public final class ReceivedCache {
   /// The scores for one origin. There are about a dozen peers, so a linear search is enough.
   private static final class OriginScores {
     private final List<PeerScore> peers = new ArrayList<>(INITIAL_PEER_CAPACITY);
-    private int upserts;
+    private int newValueCount;
 
     private void record(Pubkey peer, int duplicates) {
       if (duplicates == 0) {
-        upserts++;
+        newValueCount++;
       }
-      int timely = duplicates < TIMELY_DUPLICATES ? 1 : 0;
+      int points = duplicates < TIMELY_DUPLICATES ? 1 : 0;
       int hash = peer.hashCode();
       for (int i = 0; i < peers.size(); i++) {
-        PeerScore known = peers.get(i);
-        if (known.hash == hash && known.peer.equals(peer)) {
-          known.score += timely;
+        PeerScore existing = peers.get(i);
+        if (existing.hash == hash && existing.peer.equals(peer)) {
+          existing.score += points;
           return;
         }
       }
-      if (timely > 0 || peers.size() < MAXIMUM_PEERS) {
-        peers.add(new PeerScore(peer, timely));
+      if (points > 0 || peers.size() < MAXIMUM_PEERS) {
+        peers.add(new PeerScore(peer, points));
       }
     }
   }

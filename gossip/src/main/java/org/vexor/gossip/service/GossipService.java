@@ -28,8 +28,8 @@ import org.vexor.solana.random.ChaCha;
 /// call the thread-safe methods of [#node].
 public final class GossipService implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(GossipService.class.getName());
-  private static final int VERIFY_QUEUE = 8192;
-  private static final int VERIFIED_VALUES = 1 << 15;
+  private static final int VERIFY_QUEUE_CAPACITY = 8192;
+  private static final int VERIFIED_CACHE_CAPACITY = 1 << 15;
 
   /// Capacity of the cache of decompressed public keys, at about 3 kB each. It equals the maximum
   /// number of identities in the CRDS table: they refresh their contact infos in turn, so a smaller
@@ -78,7 +78,7 @@ public final class GossipService implements AutoCloseable {
     nextSaveMs = clockMs.getAsLong() + FIRST_SAVE_MS;
     this.engine = engine;
     this.contactFile = contactFile;
-    this.queue = new VerifyQueue(VERIFY_QUEUE);
+    this.queue = new VerifyQueue(VERIFY_QUEUE_CAPACITY);
     byte[] seed = new byte[ChaCha.SEED_LENGTH];
     random.nextBytes(seed);
     this.node =
@@ -95,7 +95,7 @@ public final class GossipService implements AutoCloseable {
         new VerifierAgent(
             queue,
             new Ed25519Verifier(CACHED_KEYS),
-            new VerifiedValues(VERIFIED_VALUES),
+            new VerifiedValues(VERIFIED_CACHE_CAPACITY),
             engine::wakeup);
     this.nodeThread = Thread.ofPlatform().name("gossip").unstarted(this::runNode);
     this.verifierThread =
@@ -150,7 +150,7 @@ public final class GossipService implements AutoCloseable {
       engine.close();
       throw e;
     }
-    service.load();
+    service.loadContacts();
     return service;
   }
 
@@ -160,7 +160,7 @@ public final class GossipService implements AutoCloseable {
     nodeThread.start();
   }
 
-  private void load() {
+  private void loadContacts() {
     if (contactFile.isEmpty() || !Files.exists(contactFile.get())) {
       return;
     }
@@ -190,7 +190,7 @@ public final class GossipService implements AutoCloseable {
     }
     long nowMs = clockMs.getAsLong();
     if (nowMs >= nextSaveMs) {
-      save();
+      saveContacts();
       savePeriodMs = Math.min(2 * savePeriodMs, MAX_SAVE_INTERVAL_MS);
       nextSaveMs = nowMs + savePeriodMs;
     }
@@ -229,14 +229,14 @@ public final class GossipService implements AutoCloseable {
   private void release() {
     stopped = true;
     try {
-      save();
+      saveContacts();
     } finally {
       node.close();
       engine.close();
     }
   }
 
-  private void save() {
+  private void saveContacts() {
     if (contactFile.isEmpty()) {
       return;
     }

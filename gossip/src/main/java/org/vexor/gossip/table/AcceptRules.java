@@ -11,6 +11,7 @@ final class AcceptRules {
   /// The maximum difference between local time and the wallclock of a value that arrives in a push
   /// message or pull request.
   private static final long PUSH_WINDOW_MS = 15_000;
+
   private static final long UNSTAKED_TIMEOUT_MS = 15_000;
   private static final long STAKED_TIMEOUT_MS = 48 * 3600 * 1000L;
 

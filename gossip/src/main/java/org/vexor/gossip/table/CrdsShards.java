@@ -6,12 +6,12 @@ import java.util.function.Consumer;
 
 /// Indexes entries by the high bits of their hash, so that a pull request scans only its partition.
 final class CrdsShards {
-  static final int BITS = 8;
+  static final int SHARD_BITS = 8;
 
   private final List<List<CrdsEntry>> shards = new ArrayList<>();
 
   CrdsShards() {
-    for (int i = 0; i < 1 << BITS; i++) {
+    for (int i = 0; i < 1 << SHARD_BITS; i++) {
       shards.add(new ArrayList<>());
     }
   }
@@ -34,10 +34,10 @@ final class CrdsShards {
 
   /// Visits the entries whose hash prefix matches the high `maskBits` bits of `mask`.
   void forEach(long mask, int maskBits, Consumer<CrdsEntry> action) {
-    int first = (int) (mask >>> (Long.SIZE - BITS));
+    int first = (int) (mask >>> (Long.SIZE - SHARD_BITS));
     int count = 1;
-    if (maskBits < BITS) {
-      count = 1 << (BITS - maskBits);
+    if (maskBits < SHARD_BITS) {
+      count = 1 << (SHARD_BITS - maskBits);
       first &= -count;
     }
     long lowBits = maskBits < Long.SIZE ? -1L >>> maskBits : 0;
@@ -51,6 +51,6 @@ final class CrdsShards {
   }
 
   private List<CrdsEntry> shardOf(CrdsEntry entry) {
-    return shards.get((int) (entry.hashPrefix() >>> (Long.SIZE - BITS)));
+    return shards.get((int) (entry.hashPrefix() >>> (Long.SIZE - SHARD_BITS)));
   }
 }

@@ -22,23 +22,24 @@ import org.vexor.solana.Pubkey;
 /// The CRDS table, gossip's replicated store. It holds the newest value of each label (type, owner
 /// and index), indexed by owner, address and hash prefix. Not thread-safe.
 public final class CrdsTable {
-  private static final long DROPPED_RETENTION_MS =
+  private static final long PURGED_RETENTION_MS =
       75_000; // as in Agave: five times the unstaked timeout
-  private static final long FAILED_RETENTION_MS = 20_000;
+  private static final long REJECTED_RETENTION_MS = 20_000;
 
   private final TableOptions options;
   private final AcceptRules rules;
   private final Map<CrdsLabel, CrdsEntry> entries = new HashMap<>();
-  private final Map<Pubkey, List<CrdsEntry>> owners = new LinkedHashMap<>();
+  private final Map<Pubkey, List<CrdsEntry>> entriesByOwner = new LinkedHashMap<>();
   private final AddressIndex byTvu = new AddressIndex(SocketKey.TVU);
   private final AddressIndex byGossip = new AddressIndex(SocketKey.GOSSIP);
   private final CrdsShards shards = new CrdsShards();
 
   /// Hashes of values that were removed, replaced, or already outdated when pushed.
-  private final DroppedHashes dropped;
+  private final DroppedHashes purgedHashes;
 
   /// Hashes of pulled values that were expired or outdated.
-  private final DroppedHashes failed;
+  private final DroppedHashes rejectedHashes;
+
   private final TableListener listener;
   private Stakes stakes = Stakes.NONE;
   private int contactCount;
@@ -47,8 +48,8 @@ public final class CrdsTable {
   public CrdsTable(TableOptions options, TableListener listener) {
     this.options = options;
     this.rules = new AcceptRules(options);
-    this.dropped = new DroppedHashes(options.maximumDropped(), DROPPED_RETENTION_MS);
-    this.failed = new DroppedHashes(options.maximumDropped(), FAILED_RETENTION_MS);
+    this.purgedHashes = new DroppedHashes(options.maximumDropped(), PURGED_RETENTION_MS);
+    this.rejectedHashes = new DroppedHashes(options.maximumDropped(), REJECTED_RETENTION_MS);
     this.listener = listener;
   }
 
@@ -96,17 +97,17 @@ public final class CrdsTable {
     if (!takes(value.data().kind())) {
       return InsertOutcome.KIND_REMOVED;
     }
-    InsertOutcome refusal =
+    InsertOutcome admission =
         rules.check(value, route, stakes, contactOrNull(value.data().owner()), nowMs);
-    if (refusal != InsertOutcome.INSERTED) {
-      if (route == Route.PULL_RESPONSE && refusal == InsertOutcome.EXPIRED) {
-        failed.add(value, nowMs);
+    if (admission != InsertOutcome.INSERTED) {
+      if (route == Route.PULL_RESPONSE && admission == InsertOutcome.EXPIRED) {
+        rejectedHashes.add(value, nowMs);
       }
-      return refusal;
+      return admission;
     }
     InsertOutcome outcome = upsert(value, rules.localMs(value, route, stakes, nowMs));
     if (outcome == InsertOutcome.OUTDATED) {
-      (route == Route.PUSH ? dropped : failed).add(value, nowMs);
+      (route == Route.PUSH ? purgedHashes : rejectedHashes).add(value, nowMs);
     }
     return outcome;
   }
@@ -129,10 +130,10 @@ public final class CrdsTable {
     var entry = new CrdsEntry(value, localMs);
     if (old != null) {
       unindex(old);
-      dropped.add(old.value(), localMs);
+      purgedHashes.add(old.value(), localMs);
     }
     entries.put(label, entry);
-    owners.computeIfAbsent(label.owner(), owner -> new ArrayList<>(1)).add(entry);
+    entriesByOwner.computeIfAbsent(label.owner(), owner -> new ArrayList<>(1)).add(entry);
     shards.add(entry);
     if (value.data() instanceof ContactInfo info) {
       byTvu.add(info);
@@ -148,9 +149,9 @@ public final class CrdsTable {
   /// then by the greater hash.
   private static boolean overrides(CrdsValue value, CrdsValue old) {
     if (value.data() instanceof ContactInfo incoming && old.data() instanceof ContactInfo stored) {
-      int age = incoming.compareAge(stored);
-      if (age != 0) {
-        return age > 0;
+      int order = incoming.compareAge(stored);
+      if (order != 0) {
+        return order > 0;
       }
     }
     int byTime = Long.compare(value.data().wallclockMs(), old.data().wallclockMs());
@@ -162,7 +163,7 @@ public final class CrdsTable {
   private void unindex(CrdsEntry entry) {
     shards.remove(entry);
     Pubkey owner = entry.value().data().owner();
-    List<CrdsEntry> ownerEntries = owners.get(owner);
+    List<CrdsEntry> ownerEntries = entriesByOwner.get(owner);
     if (ownerEntries != null) {
       ownerEntries.remove(entry);
     }
@@ -176,7 +177,7 @@ public final class CrdsTable {
   private void remove(CrdsEntry entry, long nowMs) {
     entries.remove(entry.value().label());
     unindex(entry);
-    dropped.add(entry.value(), nowMs);
+    purgedHashes.add(entry.value(), nowMs);
     listener.removed(entry.value());
   }
 
@@ -192,10 +193,10 @@ public final class CrdsTable {
   ///
   /// @return the number of values removed
   public int purge(long nowMs) {
-    dropped.expire(nowMs);
-    failed.expire(nowMs);
+    purgedHashes.expire(nowMs);
+    rejectedHashes.expire(nowMs);
     var old = new ArrayList<CrdsEntry>();
-    owners.forEach(
+    entriesByOwner.forEach(
         (owner, values) -> {
           long timeoutMs = rules.timeoutMs(owner, stakes);
           CrdsEntry contact = entries.get(contactLabel(owner));
@@ -204,7 +205,7 @@ public final class CrdsTable {
           }
         });
     old.forEach(entry -> remove(entry, nowMs));
-    owners.values().removeIf(List::isEmpty);
+    entriesByOwner.values().removeIf(List::isEmpty);
     return old.size();
   }
 
@@ -216,15 +217,15 @@ public final class CrdsTable {
   /// stake first and, among equal stakes, the newest first.
   private void trim() {
     int bound = options.maximumOwners();
-    if (owners.size() <= bound + bound / 10) {
+    if (entriesByOwner.size() <= bound + bound / 10) {
       return;
     }
-    var candidates = new ArrayList<>(owners.keySet()); // in insertion order
+    var candidates = new ArrayList<>(entriesByOwner.keySet()); // in insertion order
     Collections.reverse(candidates);
     candidates.remove(options.self());
     candidates.sort(Comparator.comparingLong(stakes::lamports));
-    for (Pubkey owner : candidates.subList(0, owners.size() - bound)) {
-      List<CrdsEntry> values = owners.remove(owner);
+    for (Pubkey owner : candidates.subList(0, entriesByOwner.size() - bound)) {
+      List<CrdsEntry> values = entriesByOwner.remove(owner);
       if (values != null) {
         List.copyOf(values).forEach(entry -> remove(entry, entry.localMs()));
       }
@@ -267,7 +268,7 @@ public final class CrdsTable {
 
   /// Visits all contact infos, in the order in which their owners were first seen.
   public void forEachContact(Consumer<CrdsEntry> action) {
-    for (Pubkey owner : owners.keySet()) {
+    for (Pubkey owner : entriesByOwner.keySet()) {
       CrdsEntry entry = entries.get(contactLabel(owner));
       if (entry != null) {
         action.accept(entry);
@@ -282,7 +283,7 @@ public final class CrdsTable {
 
   /// Returns the number of distinct owners.
   public int ownerCount() {
-    return owners.size();
+    return entriesByOwner.size();
   }
 
   /// Returns the number of values.
@@ -292,7 +293,7 @@ public final class CrdsTable {
 
   /// Returns the number of hashes that [#forEachDropped] visits.
   public int droppedCount() {
-    return dropped.size() + failed.size();
+    return purgedHashes.size() + rejectedHashes.size();
   }
 
   /// Visits the entries whose hash prefix matches the high `maskBits` bits of `mask`.
@@ -302,7 +303,7 @@ public final class CrdsTable {
 
   /// Visits the hashes of recently purged or rejected values, which should not be pulled again.
   public void forEachDropped(HashVisitor action) {
-    dropped.forEach(action);
-    failed.forEach(action);
+    purgedHashes.forEach(action);
+    rejectedHashes.forEach(action);
   }
 }

@@ -24,7 +24,7 @@ final class DroppedHashes {
   }
 
   void expire(long nowMs) {
-    while (!dropped.isEmpty() && dropped.getFirst().sinceMs() + retentionMs < nowMs) {
+    while (!dropped.isEmpty() && dropped.getFirst().droppedAtMs() + retentionMs < nowMs) {
       dropped.removeFirst();
     }
   }
@@ -34,8 +34,8 @@ final class DroppedHashes {
   }
 
   void forEach(HashVisitor action) {
-    dropped.forEach(each -> action.visit(each.prefix(), each.hash()));
+    dropped.forEach(entry -> action.visit(entry.prefix(), entry.hash()));
   }
 
-  private record Dropped(Hash hash, long prefix, long sinceMs) {}
+  private record Dropped(Hash hash, long prefix, long droppedAtMs) {}
 }

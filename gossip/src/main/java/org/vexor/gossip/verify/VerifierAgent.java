@@ -5,7 +5,7 @@ import org.vexor.solana.crypto.SignatureVerifier;
 /// Verifies the signatures of the messages in a [VerifyQueue]. Runs on one thread, which may be the
 /// node's.
 public final class VerifierAgent {
-  private static final int BATCH = 64;
+  private static final int MAX_BATCH_SIZE = 64;
 
   private final VerifyQueue queue;
   private final VerifyBatch batch;
@@ -25,7 +25,7 @@ public final class VerifierAgent {
   ///
   /// @return the number of messages verified
   public int doWork() {
-    int limit = Math.min(BATCH, queue.resultCapacity());
+    int limit = Math.min(MAX_BATCH_SIZE, queue.resultCapacity());
     while (batch.size() < limit) {
       Unverified next = queue.next();
       if (next == null) {
@@ -33,11 +33,11 @@ public final class VerifierAgent {
       }
       batch.add(next);
     }
-    int checked = batch.size();
-    if (checked > 0) {
+    int verifiedCount = batch.size();
+    if (verifiedCount > 0) {
       batch.finish(queue::finish);
       wakeup.run();
     }
-    return checked;
+    return verifiedCount;
   }
 }

@@ -41,8 +41,7 @@ final class VerifyBatch {
           case GossipMessage.PullRequest request -> signatureIndex(request.caller());
           case Ping ping -> signatureIndex(ping.signed());
           case Pong pong -> signatureIndex(pong.signed());
-          case GossipMessage.Prune prune ->
-              NONE; // verified singly in `finish`
+          case GossipMessage.Prune prune -> NONE; // verified singly in `finish`
           case GossipMessage.Push push -> NONE;
           case GossipMessage.PullResponse response -> NONE;
         };

@@ -45,17 +45,18 @@ final class BootstrapTest {
 
   @Test
   void rejectsConflictingShredVersions() throws IOException {
-    try (IpEchoServer one = IpEchoServer.start(Endpoint.loopback(0), 1);
-        IpEchoServer other = IpEchoServer.start(Endpoint.loopback(0), 2)) {
+    try (IpEchoServer firstServer = IpEchoServer.start(Endpoint.loopback(0), 1);
+        IpEchoServer secondServer = IpEchoServer.start(Endpoint.loopback(0), 2)) {
       var failed =
           assertInstanceOf(
               Bootstrap.Outcome.Failed.class,
-              learn(OptionalInt.empty(), one.localEndpoint(), other.localEndpoint()));
+              learn(
+                  OptionalInt.empty(), firstServer.localEndpoint(), secondServer.localEndpoint()));
       assertTrue(failed.why().contains("different shred versions"), failed.why());
       assertInstanceOf(
-          Bootstrap.Outcome.Failed.class, learn(OptionalInt.of(7), one.localEndpoint()));
+          Bootstrap.Outcome.Failed.class, learn(OptionalInt.of(7), firstServer.localEndpoint()));
       assertInstanceOf(
-          Bootstrap.Outcome.Learned.class, learn(OptionalInt.of(1), one.localEndpoint()));
+          Bootstrap.Outcome.Learned.class, learn(OptionalInt.of(1), firstServer.localEndpoint()));
     }
   }
 
@@ -86,11 +87,11 @@ final class BootstrapTest {
           .getOutputStream()
           .write("GET / HTTP/1.1\r\nHost: x\r\n".getBytes(StandardCharsets.US_ASCII));
       socket.setSoTimeout(TIMEOUT_MS);
-      assertEquals(0, answerBytes(socket), "closed without a word");
+      assertEquals(0, readResponseLength(socket), "closed without a word");
     }
   }
 
-  private static int answerBytes(Socket socket) throws IOException {
+  private static int readResponseLength(Socket socket) throws IOException {
     try {
       return socket.getInputStream().readAllBytes().length;
     } catch (java.net.SocketException e) {

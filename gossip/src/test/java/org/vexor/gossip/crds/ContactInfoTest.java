@@ -2,7 +2,6 @@ package org.vexor.gossip.crds;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,12 +31,12 @@ final class ContactInfoTest {
             .readTree(Fixtures.solanaBytes("sig/kat-gossip-repair.json"))
             .path("contact_info");
     byte[] bytes = HexFormat.of().parseHex(vector.path("hex").asText());
-    var fault = new ValidationError();
+    var validationError = new ValidationError();
     var in = new WireReader(bytes);
-    ContactInfo info = ContactInfoCodec.read(in, fault);
+    ContactInfo info = ContactInfoCodec.read(in, validationError);
     in.expectEnd();
     assertTrue(in.ok());
-    assertEquals(GossipRefusal.NONE, fault.reason());
+    assertEquals(GossipRefusal.NONE, validationError.reason());
     assertEquals(vector.path("pubkey").asText(), info.owner().toString());
     assertEquals(vector.path("wallclock_ms").asLong(), info.wallclockMs());
     assertEquals(vector.path("outset_us").asLong(), info.outsetUs());
@@ -76,17 +75,21 @@ final class ContactInfoTest {
 
   @Test
   void rejectsInconsistentAddressesAndSockets() {
-    assertEquals(GossipRefusal.NONE, fault(List.of(LOOPBACK), new ContactSocket(0, 0, 5)));
-    assertEquals(GossipRefusal.NONE, fault(List.of(LOOPBACK), new ContactSocket(200, 0, 5)));
-    assertEquals(GossipRefusal.CONTACT_INFO, fault(List.of(), new ContactSocket(0, 0, 5)));
-    assertEquals(GossipRefusal.CONTACT_INFO, fault(List.of(LOOPBACK)), "nobody uses it");
+    assertEquals(
+        GossipRefusal.NONE, validationError(List.of(LOOPBACK), new ContactSocket(0, 0, 5)));
+    assertEquals(
+        GossipRefusal.NONE, validationError(List.of(LOOPBACK), new ContactSocket(200, 0, 5)));
+    assertEquals(
+        GossipRefusal.CONTACT_INFO, validationError(List.of(), new ContactSocket(0, 0, 5)));
+    assertEquals(GossipRefusal.CONTACT_INFO, validationError(List.of(LOOPBACK)), "nobody uses it");
     assertEquals(
         GossipRefusal.CONTACT_INFO,
-        fault(List.of(LOOPBACK, LOOPBACK), new ContactSocket(0, 0, 5), new ContactSocket(1, 1, 5)),
+        validationError(
+            List.of(LOOPBACK, LOOPBACK), new ContactSocket(0, 0, 5), new ContactSocket(1, 1, 5)),
         "twice the same");
     assertEquals(
         GossipRefusal.CONTACT_INFO,
-        fault(List.of(LOOPBACK), new ContactSocket(3, 0, 5), new ContactSocket(3, 0, 6)),
+        validationError(List.of(LOOPBACK), new ContactSocket(3, 0, 5), new ContactSocket(3, 0, 6)),
         "two of one key");
   }
 
@@ -99,9 +102,9 @@ final class ContactInfoTest {
     // added to the first port, 5, it still gives a valid port.
     bytes[bytes.length - 3] = (byte) 0xff;
     bytes[bytes.length - 2] = (byte) 0x7f;
-    var fault = new ValidationError();
-    ContactInfoCodec.read(in, fault);
-    assertEquals(GossipRefusal.NONE, fault.reason());
+    var validationError = new ValidationError();
+    ContactInfoCodec.read(in, validationError);
+    assertEquals(GossipRefusal.NONE, validationError.reason());
     // After a first port of 60000, the same delta exceeds 65535.
     byte[] overflowing =
         bytes(
@@ -109,12 +112,12 @@ final class ContactInfoTest {
                 List.of(LOOPBACK),
                 new ContactSocket(0, 0, 60_000),
                 new ContactSocket(1, 0, 65_535)));
-    
+
     overflowing[overflowing.length - 3] = (byte) 0xff;
     overflowing[overflowing.length - 2] = (byte) 0x7f;
-    fault.clear();
-    ContactInfoCodec.read(in.wrap(overflowing), fault);
-    assertEquals(GossipRefusal.CONTACT_INFO, fault.reason());
+    validationError.clear();
+    ContactInfoCodec.read(in.wrap(overflowing), validationError);
+    assertEquals(GossipRefusal.CONTACT_INFO, validationError.reason());
   }
 
   @Test
@@ -130,9 +133,9 @@ final class ContactInfoTest {
   @Property(tries = 200)
   void roundTrips(@ForAll long seed) {
     ContactInfo info = RandomValues.contactInfo(Pubkey.ZERO, new Random(seed));
-    var fault = new ValidationError();
-    assertEquals(info, ContactInfoCodec.read(new WireReader(bytes(info)), fault));
-    assertEquals(GossipRefusal.NONE, fault.reason());
+    var validationError = new ValidationError();
+    assertEquals(info, ContactInfoCodec.read(new WireReader(bytes(info)), validationError));
+    assertEquals(GossipRefusal.NONE, validationError.reason());
   }
 
   private static ContactInfo withGossip(Endpoint gossip) {
@@ -146,12 +149,13 @@ final class ContactInfoTest {
   }
 
   /// Encodes and decodes a contact info, and returns the decoder's validation error.
-  private static GossipRefusal fault(List<IpAddress> addresses, ContactSocket... sockets) {
-    var fault = new ValidationError();
+  private static GossipRefusal validationError(
+      List<IpAddress> addresses, ContactSocket... sockets) {
+    var validationError = new ValidationError();
     var in = new WireReader(bytes(contact(addresses, sockets)));
-    ContactInfoCodec.read(in, fault);
+    ContactInfoCodec.read(in, validationError);
     assertTrue(in.ok());
-    return fault.reason();
+    return validationError.reason();
   }
 
   private static byte[] bytes(ContactInfo info) {

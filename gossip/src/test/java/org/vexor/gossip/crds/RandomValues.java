@@ -101,10 +101,10 @@ public final class RandomValues {
     return slotRanges;
   }
 
-  private static Bits bits(Random random, int unit) {
+  private static Bits bits(Random random, int bitLength) {
     return random.nextInt(4) == 0
         ? new Bits(Optional.empty(), 0)
-        : new Bits(Optional.of(octets(random, 50)), unit);
+        : new Bits(Optional.of(octets(random, 50)), bitLength);
   }
 
   private static Octets octets(Random random, int maxLength) {

@@ -20,13 +20,13 @@ import org.vexor.testkit.Fixtures;
 final class FilterVectorsTest {
   @Test
   void bitPositionsMatchAgave() throws IOException {
-    Bloom one = Bloom.of(128, 1);
-    one.add(new byte[] {1});
-    assertEquals(vector("bloom_128bits_key1_add01"), hex(one));
-    Bloom three = Bloom.of(128, 1, 2, 3);
-    three.add(new byte[] {1, 2});
-    three.add(new byte[] {3, 4});
-    assertEquals(vector("bloom_128bits_keys123_add0102_add0304"), hex(three));
+    Bloom oneKeyFilter = Bloom.of(128, 1);
+    oneKeyFilter.add(new byte[] {1});
+    assertEquals(vector("bloom_128bits_key1_add01"), hex(oneKeyFilter));
+    Bloom threeKeyFilter = Bloom.of(128, 1, 2, 3);
+    threeKeyFilter.add(new byte[] {1, 2});
+    threeKeyFilter.add(new byte[] {3, 4});
+    assertEquals(vector("bloom_128bits_keys123_add0102_add0304"), hex(threeKeyFilter));
   }
 
   @Test
@@ -59,13 +59,13 @@ final class FilterVectorsTest {
     ChaCha random = ChaCha.chaCha8();
     for (int i = 0; i < 100; i++) {
       long prefix = random.nextLong();
-      int covering = 0;
+      int coveringPartitions = 0;
       for (int part = 0; part < 64; part++) {
         CrdsFilter filter = CrdsFilter.of(Bloom.of(64, 1), part, 6);
         assertEquals(part, filter.part(6));
-        covering += filter.covers(prefix) ? 1 : 0;
+        coveringPartitions += filter.covers(prefix) ? 1 : 0;
       }
-      assertEquals(1, covering);
+      assertEquals(1, coveringPartitions);
     }
   }
 

@@ -41,7 +41,7 @@ final class CapturedGossipTest {
       assertArrayEquals(datagram, Datagrams.write(message));
       for (CrdsValue value : Datagrams.values(message)) {
         values.merge(value.data().kind(), 1, Integer::sum);
-        assertArrayEquals(signedBytes(value), recordBytes(value));
+        assertArrayEquals(signedBytes(value), reserializedBytes(value));
       }
     }
     assertEquals(194, datagrams.size());
@@ -122,7 +122,7 @@ final class CapturedGossipTest {
     assertEquals(kind, value.data().kind());
     assertFalse(kind.isRelayed());
     assertTrue(verifier.verify(value.signed()));
-    assertArrayEquals(signedBytes(value), recordBytes(value));
+    assertArrayEquals(signedBytes(value), reserializedBytes(value));
   }
 
   /// Checks the Bloom filter dimensions of a mainnet pull request against the sizing rule in
@@ -144,11 +144,11 @@ final class CapturedGossipTest {
   private static byte[] signedBytes(CrdsValue value) {
     var out = new WireWriter(new byte[MessageReader.MAXIMUM_BYTES]);
     value.write(out);
-    byte[] whole = out.toByteArray();
-    return java.util.Arrays.copyOfRange(whole, 64, whole.length);
+    byte[] wireBytes = out.toByteArray();
+    return java.util.Arrays.copyOfRange(wireBytes, 64, wireBytes.length);
   }
 
-  private static byte[] recordBytes(CrdsValue value) {
+  private static byte[] reserializedBytes(CrdsValue value) {
     var out = new WireWriter(new byte[MessageReader.MAXIMUM_BYTES]);
     CrdsWriter.write(value.data(), out);
     return out.toByteArray();

@@ -69,20 +69,20 @@ final class MessageCodecTest {
   @Test
   void acceptsPruneSignedWithOrWithoutPrefix() {
     List<Pubkey> origins = List.of(Pubkey.ZERO, SIGNER.publicKey());
-    PruneData plain = PruneData.sign(SIGNER, origins, Pubkey.ZERO, 1_700_000_000_000L);
+    PruneData unprefixedPrune = PruneData.sign(SIGNER, origins, Pubkey.ZERO, 1_700_000_000_000L);
     byte[] prefixed =
         PruneData.signedBytes(SIGNER.publicKey(), origins, Pubkey.ZERO, 1_700_000_000_000L, true);
     assertEquals(18, prefixed[0]);
     assertEquals((byte) 0xff, prefixed[8]);
-    var other =
+    var prefixedPrune =
         new PruneData(
             SIGNER.publicKey(), origins, SIGNER.sign(prefixed), Pubkey.ZERO, 1_700_000_000_000L);
-    assertTrue(plain.isSigned(verifier));
-    assertTrue(other.isSigned(verifier));
+    assertTrue(unprefixedPrune.isSigned(verifier));
+    assertTrue(prefixedPrune.isSigned(verifier));
     assertFalse(
-        new PruneData(SIGNER.publicKey(), origins, plain.signature(), Pubkey.ZERO, 1)
+        new PruneData(SIGNER.publicKey(), origins, unprefixedPrune.signature(), Pubkey.ZERO, 1)
             .isSigned(verifier));
-    roundTrip(new GossipMessage.Prune(plain));
+    roundTrip(new GossipMessage.Prune(unprefixedPrune));
   }
 
   @Test
@@ -95,13 +95,13 @@ final class MessageCodecTest {
     assertEquals(GossipRefusal.TRAILING_BYTES, refusal(longPing));
     // A push message (tag 2). Its value count is at offset 36, and its first value at offset 44: a
     // 64-byte signature and then the type tag. 18 values exceed the limit, and type 14 is unknown.
-    byte[] many = new byte[1232];
-    many[0] = 2;
-    many[36] = 18;
-    assertEquals(GossipRefusal.COUNT_BEYOND_BOUND, refusal(many));
-    many[36] = 1;
-    many[44 + 64] = 14;
-    assertEquals(GossipRefusal.UNKNOWN_VALUE, refusal(many));
+    byte[] pushPacket = new byte[1232];
+    pushPacket[0] = 2;
+    pushPacket[36] = 18;
+    assertEquals(GossipRefusal.COUNT_BEYOND_BOUND, refusal(pushPacket));
+    pushPacket[36] = 1;
+    pushPacket[44 + 64] = 14;
+    assertEquals(GossipRefusal.UNKNOWN_VALUE, refusal(pushPacket));
     byte[] prune =
         Datagrams.write(new GossipMessage.Prune(PruneData.sign(SIGNER, List.of(), Pubkey.ZERO, 1)));
     prune[4] ^= 1;

@@ -31,7 +31,7 @@ import org.vexor.packet.PacketPort;
 /// Tests one node against abusive peers on an in-memory network.
 final class AttackTest {
   /// The number of forged identities; 100,000 take a few seconds.
-  private static final int FORGED = Integer.getInteger("vexor.gossip.forged", 5_000);
+  private static final int FORGED_IDENTITY_COUNT = Integer.getInteger("vexor.gossip.forged", 5_000);
 
   private final NodeFixture fixture = new NodeFixture();
   private final GossipNode node = fixture.node;
@@ -43,20 +43,20 @@ final class AttackTest {
   private PacketPort open(Endpoint endpoint) {
     return fixture.open(
         endpoint,
-        (in, bytes) -> {
+        (receivingPort, bytes) -> {
           receivedBytes += bytes.length;
           GossipMessage message = Datagrams.read(bytes);
           received.add(message);
           if (answersPings && message instanceof Ping ping) {
-            for (int number : identities) {
-              fixture.send(in, Pong.answer(signer(number), ping));
+            for (int number : pongIdentities) {
+              fixture.send(receivingPort, Pong.answer(signer(number), ping));
             }
           }
         });
   }
 
   /// The numbers of the test identities that answer each ping while [#answersPings] is set.
-  private List<Integer> identities = List.of(2);
+  private List<Integer> pongIdentities = List.of(2);
 
   @AfterEach
   void close() {
@@ -65,12 +65,12 @@ final class AttackTest {
 
   @Test
   void anUnverifiedCallerGetsNothingButAPing() {
-    fixture.send(port, request(2));
+    fixture.send(port, pullRequest(2));
     fixture.runUntilIdle();
     assertEquals(1, received.size());
     assertTrue(received.getFirst() instanceof Ping);
     for (int i = 0; i < 100; i++) {
-      fixture.send(port, request(2));
+      fixture.send(port, pullRequest(2));
       fixture.runUntilIdle();
     }
     assertEquals(1, received.size(), "one ping a second at most");
@@ -81,13 +81,13 @@ final class AttackTest {
   @Test
   void pullResponsesStayWithinBudget() {
     answersPings = true;
-    fixture.send(port, request(2));
+    fixture.send(port, pullRequest(2));
     fixture.runUntilIdle();
     fixture.runUntilIdle();
     received.clear();
     long before = receivedBytes;
     for (int i = 0; i < 1000; i++) {
-      fixture.send(port, request(2));
+      fixture.send(port, pullRequest(2));
       fixture.runUntilIdle();
     }
     assertTrue(received.stream().anyMatch(GossipMessage.PullResponse.class::isInstance));
@@ -99,7 +99,8 @@ final class AttackTest {
   void unresponsiveAddressGetsOnlyThreePings() {
     Endpoint victim = address(77);
     long[] bytesToVictim = new long[1];
-    PacketPort victimPort = fixture.open(victim, (in, bytes) -> bytesToVictim[0] += bytes.length);
+    PacketPort victimPort =
+        fixture.open(victim, (receivingPort, bytes) -> bytesToVictim[0] += bytes.length);
     fixture.send(port, new GossipMessage.Push(key(2), List.of(signedContact(77, fixture.nowMs))));
     for (int i = 0; i < 1500; i++) {
       fixture.runUntilIdle();
@@ -112,7 +113,7 @@ final class AttackTest {
 
   @Test
   void unverifiedIdentitiesAreNotStored() {
-    for (int i = 100; i < 100 + FORGED; i++) {
+    for (int i = 100; i < 100 + FORGED_IDENTITY_COUNT; i++) {
       fixture.send(port, new GossipMessage.Push(key(i), List.of(signedContact(i, fixture.nowMs))));
       if (i % 200 == 0) {
         fixture.runUntilIdle();
@@ -121,7 +122,7 @@ final class AttackTest {
     }
     fixture.runUntilIdle();
     assertEquals(0, node.table().contactCount() - 1, "none of them answers at its address");
-    assertTrue(node.counters().get(GossipCount.CONTACTS_UNVERIFIED) > 0.9 * FORGED);
+    assertTrue(node.counters().get(GossipCount.CONTACTS_UNVERIFIED) > 0.9 * FORGED_IDENTITY_COUNT);
   }
 
   /// Floods the node with identities that share one address and answer pings.
@@ -129,7 +130,7 @@ final class AttackTest {
   void verifiedIdentitiesAreCappedByOwnerLimit() {
     answersPings = true;
     for (int i = 100; i < 2_100; i++) {
-      identities = List.of(i);
+      pongIdentities = List.of(i);
       CrdsValue contact =
           CrdsValue.sign(
               org.vexor.gossip.crds.ContactInfo.of(
@@ -166,7 +167,7 @@ final class AttackTest {
     assertTrue(node.counters().get(GossipCount.OVER_BUDGET) > 100);
     PacketPort honest = open(address(3));
     long before = node.counters().get(GossipCount.OVER_BUDGET);
-    fixture.send(honest, request(3));
+    fixture.send(honest, pullRequest(3));
     fixture.runUntilIdle();
     assertEquals(before, node.counters().get(GossipCount.OVER_BUDGET), "others are not touched");
   }
@@ -182,11 +183,12 @@ final class AttackTest {
       fixture.sendBytes(flooders.get(i % flooders.size()), bytes);
       fixture.runUntilIdle();
     }
-    long shed = node.counters().get(GossipCount.OVER_BUDGET);
-    assertTrue(shed > 600, shed + " shed");
-    fixture.send(open(address(3)), request(3));
+    long droppedCount = node.counters().get(GossipCount.OVER_BUDGET);
+    assertTrue(droppedCount > 600, droppedCount + " shed");
+    fixture.send(open(address(3)), pullRequest(3));
     fixture.runUntilIdle();
-    assertEquals(shed, node.counters().get(GossipCount.OVER_BUDGET), "a new peer is admitted");
+    assertEquals(
+        droppedCount, node.counters().get(GossipCount.OVER_BUDGET), "a new peer is admitted");
   }
 
   @Test
@@ -220,7 +222,7 @@ final class AttackTest {
     assertFalse(node.counters().all().containsKey("pings"));
   }
 
-  private GossipMessage request(int number) {
+  private GossipMessage pullRequest(int number) {
     CrdsFilter emptyFilter = new CrdsFilter(Bloom.of(64, 1), -1L >>> 6, 6);
     return new GossipMessage.PullRequest(
         CrdsFilter.of(emptyFilter.bloom(), ownPartition(), 6),

@@ -46,24 +46,24 @@ final class ClusterFaultTest {
     var stakes = new HashMap<Pubkey, Long>();
     stakes.put(key(99), 1L); // the others are unstaked and expire after 15 s
     cluster.stakes(Stakes.of(stakes));
-    Member lost = cluster.member(3);
-    lost.setPaused(true);
+    Member pausedMember = cluster.member(3);
+    pausedMember.setPaused(true);
     assertTrue(cluster.runUntil(() -> !cluster.member(5).knows(3), 40_000) > 10_000);
-    lost.setPaused(false);
+    pausedMember.setPaused(false);
     assertTrue(cluster.runUntil(() -> cluster.convergedCount() == NODES, 30_000) >= 0);
   }
 
   @Test
   void aNodeRestartedAtAnotherAddressIsFoundThere() {
     cluster.remove(cluster.member(3));
-    Endpoint moved = Endpoint.parse("10.7.7.7:9000");
-    cluster.add(3, moved, (START_MS + 20_000) * 1000);
+    Endpoint newAddress = Endpoint.parse("10.7.7.7:9000");
+    cluster.add(3, newAddress, (START_MS + 20_000) * 1000);
     assertTrue(
         cluster.runUntil(
                 () ->
                     cluster.members().stream()
                         .filter(member -> member.number != 3)
-                        .allMatch(member -> gossipOf(member, 3).equals(Optional.of(moved))),
+                        .allMatch(member -> gossipOf(member, 3).equals(Optional.of(newAddress))),
                 20_000)
             > 0);
     assertEquals(Optional.empty(), cluster.member(1).node.ownerOfTvu(address(3).withPort(8002)));
@@ -103,10 +103,11 @@ final class ClusterFaultTest {
 
   @Test
   void rejectsOtherShredVersion() {
-    Member alien = cluster.add(50, address(50), START_MS * 1000, SHRED_VERSION + 1);
+    Member otherClusterNode = cluster.add(50, address(50), START_MS * 1000, SHRED_VERSION + 1);
     cluster.run(15_000);
-    assertEquals(0, cluster.members().stream().filter(m -> m != alien && m.knows(50)).count());
-    assertFalse(alien.knows(1));
+    assertEquals(
+        0, cluster.members().stream().filter(m -> m != otherClusterNode && m.knows(50)).count());
+    assertFalse(otherClusterNode.knows(1));
     assertTrue(cluster.member(0).count(GossipCount.CALLERS_REFUSED) > 0);
   }
 
@@ -129,8 +130,8 @@ final class ClusterFaultTest {
   void ignoresInvalidDuplicateProofs() {
     byte[] shred = new byte[1203];
     shred[65] = 77;
-    var same = new DuplicateProof(key(2), 77, Octets.of(shred), Octets.of(shred));
-    cluster.member(2).node.publish(same, 0);
+    var identicalShredsProof = new DuplicateProof(key(2), 77, Octets.of(shred), Octets.of(shred));
+    cluster.member(2).node.publish(identicalShredsProof, 0);
     cluster
         .member(2)
         .node

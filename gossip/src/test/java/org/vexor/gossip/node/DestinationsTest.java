@@ -22,7 +22,7 @@ final class DestinationsTest {
   private static final Endpoint PUBLIC = Endpoint.parse("192.0.2.1:8001");
   private static final Endpoint PRIVATE = Endpoint.parse("10.0.0.1:8001");
 
-  private static Destinations joinedAt(Endpoint... entrypoints) {
+  private static Destinations withEntrypoints(Endpoint... entrypoints) {
     return new Destinations(
         GossipOptions.of(
             1, Map.of(SocketKey.GOSSIP, Endpoint.loopback(1)), 0, List.of(entrypoints)));
@@ -30,10 +30,10 @@ final class DestinationsTest {
 
   @Test
   void theEntrypointsDecideWhetherTheClusterIsPublic() {
-    assertTrue(joinedAt().allows(PRIVATE));
-    assertTrue(joinedAt(PRIVATE).allows(PRIVATE.withPort(1)));
-    assertTrue(joinedAt(PRIVATE, PUBLIC).allows(PRIVATE));
-    assertFalse(joinedAt(PRIVATE, PUBLIC).allows(PRIVATE.withPort(1)));
+    assertTrue(withEntrypoints().allows(PRIVATE));
+    assertTrue(withEntrypoints(PRIVATE).allows(PRIVATE.withPort(1)));
+    assertTrue(withEntrypoints(PRIVATE, PUBLIC).allows(PRIVATE));
+    assertFalse(withEntrypoints(PRIVATE, PUBLIC).allows(PRIVATE.withPort(1)));
   }
 
   @Test
@@ -45,7 +45,7 @@ final class DestinationsTest {
               engine.open(PortOptions.bind(PUBLIC.withPort(1)), (_, _) -> {}),
               GossipSigner.of(Keypair.generate()),
               counters,
-              joinedAt(PUBLIC));
+              withEntrypoints(PUBLIC));
       outbox.ping(Hash.ZERO, PRIVATE);
       outbox.ping(Hash.ZERO, PUBLIC.withPort(2));
       assertEquals(1, counters.get(GossipCount.SEND_PRIVATE));

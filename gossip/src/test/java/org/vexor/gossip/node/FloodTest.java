@@ -27,9 +27,9 @@ import org.vexor.solana.Pubkey;
 /// Floods a node with valid messages at ten times its verification capacity, while honest peers
 /// keep sending.
 final class FloodTest {
-  private static final int HONEST = 8;
+  private static final int HONEST_COUNT = 8;
   private static final int FIRST_HONEST = 10;
-  private static final int FLOODERS = 16;
+  private static final int FLOODER_COUNT = 16;
   private static final int FIRST_FLOODER = 40;
 
   private static final long STEP_MS = 100;
@@ -38,7 +38,7 @@ final class FloodTest {
   private static final int VERIFIED_PER_STEP = 64;
 
   private static final int FLOOD_PER_STEP = 10 * VERIFIED_PER_STEP;
-  private static final int SECONDS = 5;
+  private static final int FLOOD_SECONDS = 5;
 
   private final NodeFixture fixture = new NodeFixture();
   private final Map<Integer, PacketPort> ports = new HashMap<>();
@@ -53,13 +53,13 @@ final class FloodTest {
   @Test
   void stakedUpdatesSurviveFlood() {
     var stakes = new HashMap<Pubkey, Long>();
-    for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST; i++) {
+    for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST_COUNT; i++) {
       stakes.put(key(i), Stakes.LAMPORTS_PER_SOL);
     }
     fixture.node.stakes(Stakes.of(stakes));
     flood();
     long latestMs = honestPushTimesMs.getLast();
-    for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST; i++) {
+    for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST_COUNT; i++) {
       assertEquals(latestMs, fixture.node.contact(key(i)).orElseThrow().wallclockMs(), "node " + i);
     }
   }
@@ -69,34 +69,34 @@ final class FloodTest {
   @Test
   void unstakedPeersStayKnownDuringFlood() {
     flood();
-    for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST; i++) {
+    for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST_COUNT; i++) {
       assertTrue(fixture.node.contact(key(i)).isPresent(), "node " + i);
     }
   }
 
   private void flood() {
-    join(FIRST_HONEST, HONEST);
-    join(FIRST_FLOODER, FLOODERS);
-    assertEquals(1 + HONEST + FLOODERS, fixture.node.table().contactCount());
+    join(FIRST_HONEST, HONEST_COUNT);
+    join(FIRST_FLOODER, FLOODER_COUNT);
+    assertEquals(1 + HONEST_COUNT + FLOODER_COUNT, fixture.node.table().contactCount());
     long verifiedBefore = verifiedPushes();
-    int steps = (int) (SECONDS * 1000 / STEP_MS);
+    int steps = (int) (FLOOD_SECONDS * 1000 / STEP_MS);
     for (int step = 0; step < steps; step++) {
       fixture.nowMs += STEP_MS;
       for (int i = 0; i < FLOOD_PER_STEP; i++) {
-        floodFrom(FIRST_FLOODER + i % FLOODERS);
+        floodFrom(FIRST_FLOODER + i % FLOODER_COUNT);
       }
       if (step % 10 == 0) {
         honestPushTimesMs.add(fixture.nowMs);
-        for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST; i++) {
+        for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST_COUNT; i++) {
           push(i, signedContact(i, fixture.nowMs));
         }
       }
       while (fixture.peerEngine.doWork() + fixture.node.doWork() > 0) {}
       fixture.verifier.doWork();
-      assertTrue(fixture.queue.waiting() <= 2 * NodeFixture.QUEUE);
+      assertTrue(fixture.queue.waiting() <= 2 * NodeFixture.VERIFY_QUEUE_CAPACITY);
     }
     fixture.runUntilIdle();
-    long capacity = (long) steps * VERIFIED_PER_STEP + 2 * NodeFixture.QUEUE;
+    long capacity = (long) steps * VERIFIED_PER_STEP + 2 * NodeFixture.VERIFY_QUEUE_CAPACITY;
     assertTrue(
         verifiedPushes() - verifiedBefore <= capacity, "the flood is above what can be checked");
     assertCountersReconcile();
@@ -106,7 +106,7 @@ final class FloodTest {
   /// Pushes a validly signed new value from flooder `number`, cycling through the 255 indexes that
   /// an `EpochSlots` value can have.
   private void floodFrom(int number) {
-    int index = (int) (sequence++ / FLOODERS % CrdsData.EpochSlots.COUNT);
+    int index = (int) (sequence++ / FLOODER_COUNT % CrdsData.EpochSlots.COUNT);
     push(
         number,
         signed(
@@ -131,9 +131,9 @@ final class FloodTest {
         n ->
             fixture.open(
                 address(n),
-                (in, bytes) -> {
+                (receivingPort, bytes) -> {
                   if (Datagrams.read(bytes) instanceof Ping ping) {
-                    fixture.send(in, Pong.answer(signer(n), ping));
+                    fixture.send(receivingPort, Pong.answer(signer(n), ping));
                   }
                 }));
   }
@@ -162,17 +162,20 @@ final class FloodTest {
     }
     assertEquals(
         fixture.count(GossipCount.DATAGRAMS), accounted, fixture.node.counters().all()::toString);
-    long shed = fixture.count(GossipCount.VERIFIER_FULL) + fixture.count(GossipCount.NOTHING_NEW);
-    assertTrue(shed > 0.8 * SECONDS * 1000 / STEP_MS * FLOOD_PER_STEP, () -> "shed " + shed);
+    long droppedCount =
+        fixture.count(GossipCount.VERIFIER_FULL) + fixture.count(GossipCount.NOTHING_NEW);
+    assertTrue(
+        droppedCount > 0.8 * FLOOD_SECONDS * 1000 / STEP_MS * FLOOD_PER_STEP,
+        () -> "shed " + droppedCount);
     assertTrue(fixture.count(GossipCount.VERIFIER_FULL) > 0);
     assertEquals(0, fixture.count(GossipCount.BAD_SIGNATURES));
   }
 
   private void assertTableIsConsistent() {
     var table = fixture.node.table();
-    assertEquals(1 + HONEST + FLOODERS, table.ownerCount());
+    assertEquals(1 + HONEST_COUNT + FLOODER_COUNT, table.ownerCount());
     assertTrue(
-        table.size() <= 1 + HONEST + FLOODERS * (1 + CrdsData.EpochSlots.COUNT),
+        table.size() <= 1 + HONEST_COUNT + FLOODER_COUNT * (1 + CrdsData.EpochSlots.COUNT),
         "values of labels");
     int[] valuesInPartitions = new int[1];
     for (long part = 0; part < 64; part++) {

@@ -21,9 +21,10 @@ final class MovedNodeTest {
       cluster.add(0, NODES);
       assertTrue(cluster.runUntil(() -> cluster.convergedCount() == NODES, 60_000) >= 0);
       Endpoint newTvu = Endpoint.parse("192.0.2.7:9000");
-      GossipNode moving = cluster.member(5).node;
-      assertTrue(moving.sockets(Map.of(SocketKey.GOSSIP, moving.gossip(), SocketKey.TVU, newTvu)));
-      long tookMs =
+      GossipNode movedNode = cluster.member(5).node;
+      assertTrue(
+          movedNode.sockets(Map.of(SocketKey.GOSSIP, movedNode.gossip(), SocketKey.TVU, newTvu)));
+      long elapsedMs =
           cluster.runUntil(
               () ->
                   cluster.members().stream()
@@ -37,7 +38,7 @@ final class MovedNodeTest {
                                   .filter(newTvu::equals)
                                   .isPresent()),
               PROPAGATION_TIMEOUT_MS);
-      assertTrue(tookMs >= 0, "not within " + PROPAGATION_TIMEOUT_MS + " ms");
+      assertTrue(elapsedMs >= 0, "not within " + PROPAGATION_TIMEOUT_MS + " ms");
     }
   }
 }

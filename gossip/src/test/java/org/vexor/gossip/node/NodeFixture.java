@@ -29,19 +29,19 @@ import org.vexor.solana.random.ChaCha;
 final class NodeFixture implements AutoCloseable {
   static final Endpoint ADDRESS = address(1);
   static final int MAXIMUM_OWNERS = 500;
-  static final int QUEUE = 256;
+  static final int VERIFY_QUEUE_CAPACITY = 256;
 
-  private static final EngineOptions ENGINE =
+  private static final EngineOptions ENGINE_OPTIONS =
       EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(4096, 4096);
 
   long nowMs = START_MS;
   final MemoryNetwork network = new MemoryNetwork(1, () -> nowMs * 1_000_000);
-  final PacketEngine peerEngine = network.engine(ENGINE);
-  final VerifyQueue queue = new VerifyQueue(QUEUE);
+  final PacketEngine peerEngine = network.engine(ENGINE_OPTIONS);
+  final VerifyQueue queue = new VerifyQueue(VERIFY_QUEUE_CAPACITY);
   final VerifierAgent verifier =
       new VerifierAgent(queue, TestIdentities.verifier(), new VerifiedValues(1000), () -> {});
   final GossipNode node;
-  private final PacketEngine engine = network.engine(ENGINE);
+  private final PacketEngine engine = network.engine(ENGINE_OPTIONS);
   private long sentBytes;
 
   NodeFixture() {
@@ -68,9 +68,9 @@ final class NodeFixture implements AutoCloseable {
   PacketPort open(Endpoint endpoint, BiConsumer<PacketPort, byte[]> receiver) {
     return peerEngine.open(
         PortOptions.bind(endpoint),
-        (in, datagram) ->
+        (receivingPort, datagram) ->
             receiver.accept(
-                in,
+                receivingPort,
                 datagram
                     .segment()
                     .asSlice(datagram.offset(), datagram.length())

@@ -23,12 +23,12 @@ import org.vexor.solana.random.ChaCha;
 final class SimulatedCluster implements AutoCloseable {
   static final long STEP_MS = 20;
 
-  private static final EngineOptions ENGINE =
+  private static final EngineOptions ENGINE_OPTIONS =
       EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(128, 128);
 
   private final long seed;
   private final MemoryNetwork network;
-  private final VerifiedValues verified = new VerifiedValues(1 << 17);
+  private final VerifiedValues verifiedValues = new VerifiedValues(1 << 17);
   private final List<Member> members = new ArrayList<>();
   private long nowMs = TestIdentities.START_MS;
 
@@ -48,15 +48,15 @@ final class SimulatedCluster implements AutoCloseable {
     private boolean isPaused;
 
     private Member(
-        SimulatedCluster cluster, int number, Endpoint bind, long outsetUs, int version) {
+        SimulatedCluster cluster, int number, Endpoint bind, long outsetUs, int shredVersion) {
       this.number = number;
-      this.engine = cluster.network.engine(ENGINE);
+      this.engine = cluster.network.engine(ENGINE_OPTIONS);
       var queue = new VerifyQueue(1024);
       byte[] seed = new byte[ChaCha.SEED_LENGTH];
       java.nio.ByteBuffer.wrap(seed).putLong(cluster.seed).putInt(number).putLong(outsetUs);
       var options =
           GossipOptions.of(
-                  version,
+                  shredVersion,
                   Map.of(SocketKey.GOSSIP, bind, SocketKey.TVU, bind.withPort(8002)),
                   outsetUs,
                   number == 0 ? List.of() : List.of(TestIdentities.address(0)))
@@ -72,7 +72,7 @@ final class SimulatedCluster implements AutoCloseable {
               ChaCha.chaCha8().seed(seed, 0),
               new Recorder(events));
       this.verifier =
-          new VerifierAgent(queue, TestIdentities.verifier(), cluster.verified, () -> {});
+          new VerifierAgent(queue, TestIdentities.verifier(), cluster.verifiedValues, () -> {});
     }
 
     void setPaused(boolean paused) {

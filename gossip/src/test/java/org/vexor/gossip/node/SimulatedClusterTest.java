@@ -46,7 +46,7 @@ final class SimulatedClusterTest {
       cluster.impair(LOSSY);
       cluster.add(0, NODES);
       long convergenceMs = cluster.runUntil(() -> cluster.convergedCount() == NODES, 90_000);
-      cluster.member(7).node.publish(nowMs -> slot(7, nowMs));
+      cluster.member(7).node.publish(nowMs -> lowestSlotValue(7, nowMs));
       long propagationMs = cluster.runUntil(() -> reachedCount(cluster) >= 0.99 * NODES, 5_000);
       double before = redundancy(cluster, 10);
       redundancy(cluster, 30);
@@ -122,18 +122,18 @@ final class SimulatedClusterTest {
   /// Publishes `times` values from each of ten origins, and returns the mean deliveries per value
   /// and node.
   private static double redundancy(SimulatedCluster cluster, int times) {
-    long fresh = storedCount(cluster);
-    long repeated = cluster.sum(GossipCount.VALUES_DUPLICATE);
+    long stored = storedCount(cluster);
+    long duplicates = cluster.sum(GossipCount.VALUES_DUPLICATE);
     for (int i = 0; i < times; i++) {
       for (int owner = 1; owner <= 10; owner++) {
         int number = owner;
-        cluster.member(owner).node.publish(nowMs -> slot(number, nowMs));
+        cluster.member(owner).node.publish(nowMs -> lowestSlotValue(number, nowMs));
       }
       cluster.run(200);
     }
-    fresh = storedCount(cluster) - fresh;
-    repeated = cluster.sum(GossipCount.VALUES_DUPLICATE) - repeated;
-    return (double) (fresh + repeated) / fresh;
+    stored = storedCount(cluster) - stored;
+    duplicates = cluster.sum(GossipCount.VALUES_DUPLICATE) - duplicates;
+    return (double) (stored + duplicates) / stored;
   }
 
   private static long storedCount(SimulatedCluster cluster) {
@@ -144,7 +144,7 @@ final class SimulatedClusterTest {
     return cluster.members().stream().filter(member -> !member.events.isEmpty()).count();
   }
 
-  private static List<CrdsData> slot(int number, long nowMs) {
+  private static List<CrdsData> lowestSlotValue(int number, long nowMs) {
     return List.of(new CrdsData.LowestSlot(TestIdentities.key(number), nowMs, nowMs));
   }
 }

@@ -21,14 +21,14 @@ final class PingCacheTest {
   @Test
   void onlyMatchingPongVerifiesPeer() {
     Hash token = cache.ask(PEER, 0).orElseThrow();
-    Hash answer = Pong.hashOf(token);
-    assertFalse(cache.answered(new Peer(key(2), address(1)), answer, 1), "another identity");
-    assertFalse(cache.answered(new Peer(key(1), address(2)), answer, 1), "another address");
+    Hash pongHash = Pong.hashOf(token);
+    assertFalse(cache.answered(new Peer(key(2), address(1)), pongHash, 1), "another identity");
+    assertFalse(cache.answered(new Peer(key(1), address(2)), pongHash, 1), "another address");
     assertFalse(cache.answered(PEER, token, 1), "not the hash");
     assertFalse(cache.isVerified(PEER, 1));
-    assertTrue(cache.answered(PEER, answer, 1));
+    assertTrue(cache.answered(PEER, pongHash, 1));
     assertTrue(cache.isVerified(PEER, 1));
-    assertFalse(cache.answered(PEER, answer, 1), "once only");
+    assertFalse(cache.answered(PEER, pongHash, 1), "once only");
   }
 
   @Test

@@ -69,12 +69,13 @@ final class PullTest {
       server.insert(signedContact(i, START_MS), Route.PUSH, START_MS);
     }
     server.insert(signedContact(501, START_MS + 10_000), Route.PUSH, START_MS);
-    CrdsFilter everything = new CrdsFilter(Bloom.of(64, 1), -1, 0);
-    List<CrdsValue> few = pullServer.missing(everything, START_MS, 10_000);
-    int bytes = few.stream().mapToInt(CrdsValue::length).sum();
+    CrdsFilter matchAllFilter = new CrdsFilter(Bloom.of(64, 1), -1, 0);
+    List<CrdsValue> budgetLimitedValues = pullServer.missing(matchAllFilter, START_MS, 10_000);
+    int bytes = budgetLimitedValues.stream().mapToInt(CrdsValue::length).sum();
     assertTrue(bytes <= 10_000 && bytes > 9_500, bytes + " bytes");
-    assertEquals(500, pullServer.missing(everything, START_MS, 1 << 20).size(), "not the new one");
-    assertEquals(501, pullServer.missing(everything, START_MS + 10_000, 1 << 20).size());
-    assertEquals(0, pullServer.missing(everything, START_MS, 0).size());
+    assertEquals(
+        500, pullServer.missing(matchAllFilter, START_MS, 1 << 20).size(), "not the new one");
+    assertEquals(501, pullServer.missing(matchAllFilter, START_MS + 10_000, 1 << 20).size());
+    assertEquals(0, pullServer.missing(matchAllFilter, START_MS, 0).size());
   }
 }

@@ -57,18 +57,20 @@ final class ActiveSetTest {
   void stakedOriginsArePushedToStakedPeers() {
     long highStake = 1_000_000 * Stakes.LAMPORTS_PER_SOL;
     Stakes stakes = Stakes.of(Map.of(SELF, highStake, key(1), highStake, key(2), highStake));
-    int heavy = 0;
-    int light = 0;
+    int chosenForStakedOrigin = 0;
+    int chosenForUnstakedOrigin = 0;
     for (int seed = 0; seed < 20; seed++) {
       byte[] bytes = new byte[ChaCha.SEED_LENGTH];
       bytes[0] = (byte) seed;
       var staked = new ActiveSet(SELF, ChaCha.chaCha8().seed(bytes, 0));
       staked.rotate(PEERS, stakes);
-      heavy += staked.peersFor(key(1), stakes).contains(key(2)) ? 1 : 0;
-      light += staked.peersFor(key(99), stakes).contains(key(2)) ? 1 : 0;
+      chosenForStakedOrigin += staked.peersFor(key(1), stakes).contains(key(2)) ? 1 : 0;
+      chosenForUnstakedOrigin += staked.peersFor(key(99), stakes).contains(key(2)) ? 1 : 0;
     }
-    assertEquals(20, heavy, "its weight is four hundred times that of the others");
-    assertTrue(light < 15, "for an owner without stake all peers are alike: " + light);
+    assertEquals(20, chosenForStakedOrigin, "its weight is four hundred times that of the others");
+    assertTrue(
+        chosenForUnstakedOrigin < 15,
+        "for an owner without stake all peers are alike: " + chosenForUnstakedOrigin);
   }
 
   /// Returns all peers of the active set entry for `origin`. `peersFor` returns only the first

@@ -38,27 +38,27 @@ import org.vexor.solana.crypto.Keypair;
 /// directory given by `-Dvexor.peers=DIR` contains the program `gossip-peer`, built from
 /// peers/agave.
 final class AgaveGossipTest {
-  private static final Path PEER =
+  private static final Path PEER_EXECUTABLE =
       Path.of(System.getProperty("vexor.peers", "/nowhere"), "gossip-peer");
-  private static final int VERSION = 4242;
+  private static final int SHRED_VERSION = 4242;
   private static final Endpoint TVU = Endpoint.loopback(9004);
-  private static final EngineOptions ENGINE =
+  private static final EngineOptions ENGINE_OPTIONS =
       EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(512, 256);
 
-  private final List<AutoCloseable> open = new ArrayList<>();
+  private final List<AutoCloseable> resources = new ArrayList<>();
   private final List<String> peerOutput = new CopyOnWriteArrayList<>();
 
   @BeforeEach
   void requireThePeer() {
     assumeTrue(
-        Files.isExecutable(PEER),
+        Files.isExecutable(PEER_EXECUTABLE),
         "gossip-peer is not in the folder that -Dvexor.peers=DIR names; built from peers/agave");
   }
 
   @AfterEach
   void close() throws Exception {
-    for (AutoCloseable each : open) {
-      each.close();
+    for (AutoCloseable resource : resources) {
+      resource.close();
     }
   }
 
@@ -68,7 +68,7 @@ final class AgaveGossipTest {
     startPeer("--bind", entrypoint.toString());
     await(() -> peerOutput.stream().anyMatch(line -> line.contains("listening")));
     assertEquals(
-        VERSION,
+        SHRED_VERSION,
         switch (Bootstrap.learn(List.of(entrypoint), OptionalInt.empty(), 5_000)) {
           case Bootstrap.Outcome.Learned learned -> learned.shredVersion();
           case Bootstrap.Outcome.Unanswered unanswered -> throw new AssertionError(unanswered);
@@ -86,7 +86,7 @@ final class AgaveGossipTest {
   void agaveJoinsThroughVexorEntrypoint() throws IOException {
     GossipService service = service(List.of());
     Endpoint entrypoint = service.node().port().localEndpoint();
-    open.add(IpEchoServer.start(entrypoint, VERSION));
+    resources.add(IpEchoServer.start(entrypoint, SHRED_VERSION));
     startPeer(
         "--bind", freePort().toString(), "--entrypoint", entrypoint.toString(), "--until", "2");
     await(() -> service.node().contacts().size() == 1);
@@ -103,27 +103,27 @@ final class AgaveGossipTest {
   private GossipService service(List<Endpoint> entrypoints) {
     GossipService service =
         GossipService.start(
-            new ChannelEngine(ENGINE),
+            new ChannelEngine(ENGINE_OPTIONS),
             PortOptions.bind(Endpoint.loopback(0)),
             Keypair.generate(),
             GossipOptions.of(
-                VERSION,
+                SHRED_VERSION,
                 Map.of(SocketKey.GOSSIP, Endpoint.loopback(0), SocketKey.TVU, TVU),
                 TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
                 entrypoints),
             GossipListener.NONE,
             Optional.empty());
-    open.add(service);
+    resources.add(service);
     return service;
   }
 
   private void startPeer(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of(PEER.toString()));
-    command.addAll(List.of("--shred-version", String.valueOf(VERSION), "--seconds", "90"));
+    List<String> command = new ArrayList<>(List.of(PEER_EXECUTABLE.toString()));
+    command.addAll(List.of("--shred-version", String.valueOf(SHRED_VERSION), "--seconds", "90"));
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    open.add(process::destroyForcibly);
+    resources.add(process::destroyForcibly);
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     Thread.ofVirtual().start(() -> lines.lines().forEach(peerOutput::add));

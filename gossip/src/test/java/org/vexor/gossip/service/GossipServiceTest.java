@@ -28,7 +28,7 @@ import org.vexor.solana.crypto.Keypair;
 /// Runs nodes with real sockets and signatures. `-Dvexor.gossip.udp.nodes` sets their number.
 final class GossipServiceTest {
   private static final int NODES = Integer.getInteger("vexor.gossip.udp.nodes", 6);
-  private static final EngineOptions ENGINE =
+  private static final EngineOptions ENGINE_OPTIONS =
       EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(512, 256);
 
   private final List<GossipService> services = new ArrayList<>();
@@ -61,11 +61,11 @@ final class GossipServiceTest {
     start(0, freePort(), List.of(), Optional.empty());
     Endpoint entrypoint = services.getFirst().node().port().localEndpoint();
     start(1, freePort(), List.of(entrypoint), Optional.empty());
-    GossipService saved = start(2, freePort(), List.of(entrypoint), Optional.of(file));
-    await(() -> saved.node().contacts().size() == 2);
-    saved.close();
+    GossipService savingService = start(2, freePort(), List.of(entrypoint), Optional.of(file));
+    await(() -> savingService.node().contacts().size() == 2);
+    savingService.close();
     assertTrue(Files.exists(file));
-    services.remove(saved);
+    services.remove(savingService);
     services.removeFirst().close(); // stop the entrypoint
     GossipService restarted = start(2, freePort(), List.of(entrypoint), Optional.of(file));
     await(() -> restarted.node().contacts().size() == 1);
@@ -82,7 +82,7 @@ final class GossipServiceTest {
     seed[2] = 1;
     GossipService service =
         GossipService.start(
-            new ChannelEngine(ENGINE),
+            new ChannelEngine(ENGINE_OPTIONS),
             PortOptions.bind(bind),
             Keypair.fromSeed(seed),
             GossipOptions.of(
@@ -98,7 +98,7 @@ final class GossipServiceTest {
 
   /// Returns a loopback UDP endpoint that was free a moment ago.
   private static Endpoint freePort() {
-    try (var engine = new ChannelEngine(ENGINE)) {
+    try (var engine = new ChannelEngine(ENGINE_OPTIONS)) {
       return engine
           .open(PortOptions.bind(Endpoint.loopback(0)), (port, datagram) -> {})
           .localEndpoint();

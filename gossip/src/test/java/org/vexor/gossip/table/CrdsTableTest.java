@@ -208,20 +208,20 @@ final class CrdsTableTest {
   }
 
   @Test
-  void forgedNewcomersDisplaceEachOther() {
-    CrdsTable small = table(100);
-    small.stakes(Stakes.of(Map.of(key(50), 1L)));
-    small.insertOwn(signedContact(SELF, START_MS), START_MS);
+  void floodOfNewOwnersDoesNotEvictEstablishedOnes() {
+    CrdsTable smallTable = table(100);
+    smallTable.stakes(Stakes.of(Map.of(key(50), 1L)));
+    smallTable.insertOwn(signedContact(SELF, START_MS), START_MS);
     for (int i = 1; i <= 10_000; i++) {
-      small.insert(signedContact(i, START_MS), Route.PUSH, START_MS);
-      assertTrue(small.ownerCount() <= 110, "bounded");
+      smallTable.insert(signedContact(i, START_MS), Route.PUSH, START_MS);
+      assertTrue(smallTable.ownerCount() <= 110, "bounded");
     }
-    assertTrue(small.contact(key(50)).isPresent(), "has stake");
-    assertTrue(small.contact(key(SELF)).isPresent());
-    assertTrue(small.contact(key(1)).isPresent(), "was first");
-    assertEquals(small.size(), small.ownerCount());
-    assertEquals(small.size(), small.contactCount());
-    assertFalse(small.contact(key(9_000)).isPresent());
+    assertTrue(smallTable.contact(key(50)).isPresent(), "has stake");
+    assertTrue(smallTable.contact(key(SELF)).isPresent());
+    assertTrue(smallTable.contact(key(1)).isPresent(), "was first");
+    assertEquals(smallTable.size(), smallTable.ownerCount());
+    assertEquals(smallTable.size(), smallTable.contactCount());
+    assertFalse(smallTable.contact(key(9_000)).isPresent());
   }
 
   /// Checks that visiting all 2^`bits` hash partitions yields each table entry exactly once.
@@ -229,7 +229,7 @@ final class CrdsTableTest {
   void partitionsCoverEveryEntryOnce(
       @ForAll long seed, @ForAll @IntRange(min = 0, max = 12) int bits) {
     var random = new Random(seed);
-    CrdsTable any = table(50);
+    CrdsTable randomTable = table(50);
     for (int i = 0; i < 300; i++) {
       int number = 1 + random.nextInt(80);
       CrdsData data =
@@ -240,16 +240,16 @@ final class CrdsTableTest {
                   new CrdsData.SlotHash(1, RandomValues.hash(random)),
                   List.of(),
                   START_MS + random.nextInt(100));
-      any.insert(signed(number, data), Route.PUSH, START_MS);
+      randomTable.insert(signed(number, data), Route.PUSH, START_MS);
     }
-    any.purge(START_MS + random.nextInt(100_000_000));
-    long rest = bits == 0 ? -1 : -1L >>> bits;
+    randomTable.purge(START_MS + random.nextInt(100_000_000));
+    long lowBits = bits == 0 ? -1 : -1L >>> bits;
     var found = new HashSet<CrdsEntry>();
     for (long part = 0; part < 1L << bits; part++) {
-      long mask = bits == 0 ? -1 : part << (64 - bits) | rest;
-      any.forEachInPart(mask, bits, entry -> assertTrue(found.add(entry)));
+      long mask = bits == 0 ? -1 : part << (64 - bits) | lowBits;
+      randomTable.forEachInPart(mask, bits, entry -> assertTrue(found.add(entry)));
     }
-    assertEquals(new HashSet<>(any.entries()), found);
+    assertEquals(new HashSet<>(randomTable.entries()), found);
   }
 
   private InsertOutcome push(CrdsValue value) {

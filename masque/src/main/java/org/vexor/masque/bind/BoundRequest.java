@@ -30,7 +30,7 @@ public final class BoundRequest {
 
   /// The ID of the uncompressed context, which is the only context that the client uses. Context
   /// IDs that a client allocates must be even.
-  private static final long CONTEXT = 2;
+  private static final long UNCOMPRESSED_CONTEXT_ID = 2;
 
   private BoundRequest() {}
 
@@ -66,14 +66,14 @@ public final class BoundRequest {
 
   /// The public addresses in a response; empty unless it grants bound UDP.
   public static List<Endpoint> publicAddresses(ResponseHead head) {
-    var found = new ArrayList<Endpoint>();
+    var addresses = new ArrayList<Endpoint>();
     if (head.isSuccess() && CapsuleProtocol.isSet(head.fields().values(BIND))) {
       String joined = String.join(",", head.fields().values(PUBLIC_ADDRESS));
       for (FieldItem item : StructuredFields.list(joined).orElse(List.of())) {
-        address(item).ifPresent(found::add);
+        address(item).ifPresent(addresses::add);
       }
     }
-    return List.copyOf(found);
+    return List.copyOf(addresses);
   }
 
   private static Optional<Endpoint> address(FieldItem item) {
@@ -91,8 +91,8 @@ public final class BoundRequest {
   /// Registers the client's uncompressed context. Payloads in both directions then start with a
   /// [PeerHeader].
   public static void begin(UdpFlow flow) {
-    flow.useContext(CONTEXT);
-    send(flow, new BindCapsule.Assign(CONTEXT, Optional.empty()));
+    flow.useContext(UNCOMPRESSED_CONTEXT_ID);
+    send(flow, new BindCapsule.Assign(UNCOMPRESSED_CONTEXT_ID, Optional.empty()));
   }
 
   private static void send(UdpFlow flow, BindCapsule capsule) {
@@ -107,20 +107,20 @@ public final class BoundRequest {
   public static boolean received(UdpFlow flow, long type, ByteBuf value) {
     Optional<BindCapsule> capsule = BindCapsule.read(type, value);
     return switch (capsule.orElse(new BindCapsule.Ack(0))) {
-      case BindCapsule.Ack ack -> ack.context() == CONTEXT;
+      case BindCapsule.Ack ack -> ack.context() == UNCOMPRESSED_CONTEXT_ID;
       case BindCapsule.Close close -> {
-        if (close.context() == CONTEXT) {
+        if (close.context() == UNCOMPRESSED_CONTEXT_ID) {
           flow.abort(
               StreamError.CANCELLED, "the proxy rejected the uncompressed context of bound UDP");
         }
         yield close.context() != 0;
       }
       case BindCapsule.Assign assign -> {
-        boolean odd = (assign.context() & 1) != 0;
-        if (odd) {
+        boolean isProxyAllocated = (assign.context() & 1) != 0;
+        if (isProxyAllocated) {
           send(flow, new BindCapsule.Close(assign.context()));
         }
-        yield odd && assign.peer().isPresent();
+        yield isProxyAllocated && assign.peer().isPresent();
       }
     };
   }

@@ -77,10 +77,10 @@ public final class CapsuleParser implements AutoCloseable {
     }
   }
 
-  private long decodeVarint(int at, int length) {
+  private long decodeVarint(int offset, int length) {
     long bits = 0;
     for (int i = 0; i < length; i++) {
-      bits = bits << Byte.SIZE | (header[at + i] & 0xff);
+      bits = bits << Byte.SIZE | (header[offset + i] & 0xff);
     }
     return bits & (1L << (length * Byte.SIZE - 2)) - 1;
   }
@@ -88,13 +88,13 @@ public final class CapsuleParser implements AutoCloseable {
   private void beginCapsule(long newType, long lengthBytes) {
     type = newType;
     remainingBytes = lengthBytes;
-    boolean wanted = receiver.wants(newType, lengthBytes);
+    boolean isAccepted = receiver.wants(newType, lengthBytes);
     boolean tooLong = lengthBytes > maxValueBytes;
-    if (wanted && !tooLong) {
+    if (isAccepted && !tooLong) {
       state = State.VALUE;
     } else {
       state = State.SKIP;
-      receiver.skipped(newType, lengthBytes, wanted);
+      receiver.skipped(newType, lengthBytes, isAccepted);
     }
   }
 
@@ -110,18 +110,18 @@ public final class CapsuleParser implements AutoCloseable {
   private void readValue(ByteBuf in) {
     ByteBuf partial = value;
     if (partial == null && in.readableBytes() >= remainingBytes) {
-      ByteBuf whole = in.readSlice((int) remainingBytes);
+      ByteBuf completeValue = in.readSlice((int) remainingBytes);
       remainingBytes = 0;
-      deliver(whole);
+      deliver(completeValue);
       return;
     }
     if (partial == null) {
       partial = allocator.buffer((int) remainingBytes);
       value = partial;
     }
-    int taken = (int) Math.min(remainingBytes, in.readableBytes());
-    partial.writeBytes(in, taken);
-    remainingBytes -= taken;
+    int chunkBytes = (int) Math.min(remainingBytes, in.readableBytes());
+    partial.writeBytes(in, chunkBytes);
+    remainingBytes -= chunkBytes;
     if (remainingBytes == 0) {
       value = null;
       try {
@@ -132,9 +132,9 @@ public final class CapsuleParser implements AutoCloseable {
     }
   }
 
-  private void deliver(ByteBuf whole) {
+  private void deliver(ByteBuf completeValue) {
     state = State.HEADER;
-    if (!receiver.capsule(type, whole)) {
+    if (!receiver.capsule(type, completeValue)) {
       state = State.MALFORMED;
     }
   }

@@ -32,9 +32,9 @@ public record ClientOptions(
     int links,
     int queue,
     int initialQueue) {
-  private static final int LINKS = 8;
-  private static final int QUEUE = 256;
-  private static final int INITIAL_QUEUE = 64;
+  private static final int DEFAULT_MAX_CONNECTIONS = 8;
+  private static final int DEFAULT_QUEUE_SIZE = 256;
+  private static final int DEFAULT_INITIAL_QUEUE_SIZE = 64;
 
   /// The number of unidirectional streams that the proxy may open: the HTTP/3 control stream, two
   /// QPACK streams, and a margin for reserved (GREASE) streams.
@@ -70,53 +70,44 @@ public record ClientOptions(
             .withHystart(false),
         Http3Options.CLIENT,
         ClientTimes.DEFAULT,
-        LINKS,
-        QUEUE,
-        INITIAL_QUEUE);
+        DEFAULT_MAX_CONNECTIONS,
+        DEFAULT_QUEUE_SIZE,
+        DEFAULT_INITIAL_QUEUE_SIZE);
   }
 
-  public ClientOptions withTls(TlsOptions changed) {
+  public ClientOptions withTls(TlsOptions value) {
     return new ClientOptions(
-        template, changed, credentials, versions, quic, http3, times, links, queue, initialQueue);
+        template, value, credentials, versions, quic, http3, times, links, queue, initialQueue);
   }
 
-  public ClientOptions withCredentials(Credentials changed) {
+  public ClientOptions withCredentials(Credentials value) {
     return new ClientOptions(
-        template, tls, changed, versions, quic, http3, times, links, queue, initialQueue);
+        template, tls, value, versions, quic, http3, times, links, queue, initialQueue);
   }
 
-  public ClientOptions withVersions(HttpVersion... changed) {
+  public ClientOptions withVersions(HttpVersion... value) {
     return new ClientOptions(
-        template,
-        tls,
-        credentials,
-        List.of(changed),
-        quic,
-        http3,
-        times,
-        links,
-        queue,
-        initialQueue);
+        template, tls, credentials, List.of(value), quic, http3, times, links, queue, initialQueue);
   }
 
-  public ClientOptions withQuic(EndpointOptions changed) {
+  public ClientOptions withQuic(EndpointOptions value) {
     return new ClientOptions(
-        template, tls, credentials, versions, changed, http3, times, links, queue, initialQueue);
+        template, tls, credentials, versions, value, http3, times, links, queue, initialQueue);
   }
 
-  public ClientOptions withHttp3(Http3Options changed) {
+  public ClientOptions withHttp3(Http3Options value) {
     return new ClientOptions(
-        template, tls, credentials, versions, quic, changed, times, links, queue, initialQueue);
+        template, tls, credentials, versions, quic, value, times, links, queue, initialQueue);
   }
 
-  public ClientOptions withTimes(ClientTimes changed) {
+  public ClientOptions withTimes(ClientTimes value) {
     return new ClientOptions(
-        template, tls, credentials, versions, quic, http3, changed, links, queue, initialQueue);
+        template, tls, credentials, versions, quic, http3, value, links, queue, initialQueue);
   }
 
   /// Returns a copy with new values for `queue` and `initialQueue`, in that order.
-  public ClientOptions withQueues(int changed, int changedInitial) {
+  public ClientOptions withQueues(int value, int newInitialQueue) {
     return new ClientOptions(
-        template, tls, credentials, versions, quic, http3, times, links, changed, changedInitial);
+        template, tls, credentials, versions, quic, http3, times, links, value, newInitialQueue);
   }
 }

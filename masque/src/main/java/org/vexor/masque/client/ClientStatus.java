@@ -30,8 +30,8 @@ public record ClientStatus(
   /// Returns a summary such as `ready over HTTP/3` or `degraded over HTTP/2: reason`.
   @Override
   public String toString() {
-    String over = version.map(used -> " over " + used.label()).orElse("");
-    String word = phase.name().toLowerCase(Locale.ROOT);
-    return word + over + (reason.isEmpty() ? "" : ": " + reason);
+    String versionSuffix = version.map(used -> " over " + used.label()).orElse("");
+    String phaseName = phase.name().toLowerCase(Locale.ROOT);
+    return phaseName + versionSuffix + (reason.isEmpty() ? "" : ": " + reason);
   }
 }

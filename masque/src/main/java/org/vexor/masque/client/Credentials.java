@@ -9,7 +9,7 @@ public sealed interface Credentials {
   /// No credentials.
   record None() implements Credentials {
     @Override
-    public FieldLines fields(boolean tunnel) {
+    public FieldLines fields(boolean isExtendedConnect) {
       return FieldLines.EMPTY;
     }
   }
@@ -24,9 +24,9 @@ public sealed interface Credentials {
     }
 
     @Override
-    public FieldLines fields(boolean tunnel) {
+    public FieldLines fields(boolean isExtendedConnect) {
       byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-      return lines("Basic " + Base64.getEncoder().encodeToString(pair), tunnel);
+      return lines("Basic " + Base64.getEncoder().encodeToString(pair), isExtendedConnect);
     }
 
     @Override
@@ -45,8 +45,8 @@ public sealed interface Credentials {
     }
 
     @Override
-    public FieldLines fields(boolean tunnel) {
-      return lines("Bearer " + token, tunnel);
+    public FieldLines fields(boolean isExtendedConnect) {
+      return lines("Bearer " + token, isExtendedConnect);
     }
 
     @Override
@@ -61,11 +61,11 @@ public sealed interface Credentials {
   /// resource on the proxy and implementations differ in which field they read. Plain CONNECT gets
   /// only `Proxy-Authorization`.
   ///
-  /// @param tunnel true for Extended CONNECT, false for plain CONNECT
-  FieldLines fields(boolean tunnel);
+  /// @param isExtendedConnect true for Extended CONNECT, false for plain CONNECT
+  FieldLines fields(boolean isExtendedConnect);
 
-  private static FieldLines lines(String value, boolean tunnel) {
+  private static FieldLines lines(String value, boolean isExtendedConnect) {
     FieldLines lines = FieldLines.EMPTY.with("proxy-authorization", value);
-    return tunnel ? lines.with("authorization", value) : lines;
+    return isExtendedConnect ? lines.with("authorization", value) : lines;
   }
 }

@@ -21,36 +21,36 @@ final class LinkState {
   private static final long MIGRATION_DELAY_NS = Duration.ofSeconds(3).toNanos();
 
   final ProxyLink link;
-  int tunnels;
+  int tunnelCount;
   boolean isAtStreamLimit;
 
   /// Whether the proxy has stopped responding on this connection, which is therefore being
   /// replaced. The connection's streams stay open meanwhile.
   boolean isSuspect;
 
-  private final long sinceNs;
-  private final List<MovableRequest> movable = new ArrayList<>();
-  private long probedNs;
+  private final long createdNs;
+  private final List<MovableRequest> movableRequests = new ArrayList<>();
+  private long lastProbeNs;
   private int missedProbes;
 
   LinkState(ProxyLink link, long nowNs) {
     this.link = link;
-    this.sinceNs = nowNs;
-    this.probedNs = nowNs;
+    this.createdNs = nowNs;
+    this.lastProbeNs = nowNs;
   }
 
   /// Registers an accepted request that can migrate to another connection.
   void addMovable(MovableRequest request) {
-    movable.removeIf(each -> !each.isOpen());
-    movable.add(request);
+    movableRequests.removeIf(each -> !each.isOpen());
+    movableRequests.add(request);
   }
 
   /// Makes the movable requests abandon this connection, provided that `other` is older than
   /// [#MIGRATION_DELAY_NS].
-  void migrateTo(LinkState other, long nowNs, String why) {
-    if (nowNs - other.sinceNs > MIGRATION_DELAY_NS) {
-      movable.stream().filter(MovableRequest::isOpen).forEach(each -> each.move(why));
-      movable.clear();
+  void migrateTo(LinkState other, long nowNs, String reason) {
+    if (nowNs - other.createdNs > MIGRATION_DELAY_NS) {
+      movableRequests.stream().filter(MovableRequest::isOpen).forEach(each -> each.move(reason));
+      movableRequests.clear();
     }
   }
 
@@ -58,26 +58,27 @@ final class LinkState {
   /// Counting probes instead of elapsed time prevents a false timeout after this process was
   /// suspended.
   void probe(long nowNs) {
-    long quietNs = link.probe(nowNs);
-    missedProbes = quietNs < nowNs - probedNs ? 0 : missedProbes + 1;
-    probedNs = nowNs;
+    long idleNs = link.probe(nowNs);
+    missedProbes = idleNs < nowNs - lastProbeNs ? 0 : missedProbes + 1;
+    lastProbeNs = nowNs;
   }
 
   /// Returns whether the consecutive missed probes, sent once per `interval`, span more than
   /// `timeout`.
-  boolean isSilent(Duration interval, Duration timeout) {
+  boolean isUnresponsive(Duration interval, Duration timeout) {
     return missedProbes > timeout.dividedBy(interval);
   }
 
   /// Returns whether the connection has been unresponsive for longer than its transport's timeout.
   ///
   /// @param interval the interval between probes
-  boolean isLost(Duration interval) {
-    return isSilent(interval, link.version() == HttpVersion.HTTP_3 ? QUIC_TIMEOUT : TCP_TIMEOUT);
+  boolean hasTimedOut(Duration interval) {
+    return isUnresponsive(
+        interval, link.version() == HttpVersion.HTTP_3 ? QUIC_TIMEOUT : TCP_TIMEOUT);
   }
 
   /// Returns whether the connection carries no tunnels and no other streams.
   boolean isUnused() {
-    return tunnels == 0 && link.openStreams() == 0;
+    return tunnelCount == 0 && link.openStreams() == 0;
   }
 }

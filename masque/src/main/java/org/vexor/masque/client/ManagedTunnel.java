@@ -33,18 +33,18 @@ final class ManagedTunnel implements UdpTunnel {
   private final AtomicBoolean drainScheduled = new AtomicBoolean();
   private final Runnable drainTask = this::drain;
   private final FlowCounters flowCounters = new FlowCounters();
-  private final AtomicLong offered = new AtomicLong();
-  private final AtomicLong queueFull = new AtomicLong();
-  private final AtomicLong notOpen = new AtomicLong();
-  private final AtomicLong opened = new AtomicLong();
+  private final AtomicLong offeredCount = new AtomicLong();
+  private final AtomicLong queueFullDrops = new AtomicLong();
+  private final AtomicLong notOpenDrops = new AtomicLong();
+  private final AtomicLong openCount = new AtomicLong();
   private volatile @Nullable UdpFlow active;
   private volatile int maxPayloadBytes;
   private volatile TunnelState state = new TunnelState.Opening();
-  private Optional<TunnelState> stateBeforeSilence = Optional.empty();
+  private Optional<TunnelState> stateBeforeSuspect = Optional.empty();
   private volatile List<Endpoint> publicAddresses = List.of();
   private volatile boolean closed;
-  private volatile long capsulesBefore;
-  private volatile long receivedBefore;
+  private volatile long capsulesSentAtOpen;
+  private volatile long receivedAtOpen;
 
   ManagedTunnel(
       UdpTarget target,
@@ -66,13 +66,13 @@ final class ManagedTunnel implements UdpTunnel {
 
   @Override
   public boolean send(ByteBuf payload) {
-    offered.incrementAndGet();
+    offeredCount.incrementAndGet();
     UdpFlow flow = active;
     if (closed || (flow == null && queue.size() >= initialQueue)) {
-      return drop(payload, notOpen);
+      return drop(payload, notOpenDrops);
     }
     if (!queue.offer(payload)) {
-      return drop(payload, queueFull);
+      return drop(payload, queueFullDrops);
     }
     if (closed) {
       discard();
@@ -80,7 +80,7 @@ final class ManagedTunnel implements UdpTunnel {
       scheduleDrain(flow.stream().eventLoop());
     } else {
       // A flow may have become active between the check and the offer.
-      wake();
+      scheduleDrainIfActive();
     }
     return true;
   }
@@ -97,7 +97,7 @@ final class ManagedTunnel implements UdpTunnel {
     return false;
   }
 
-  private void wake() {
+  private void scheduleDrainIfActive() {
     UdpFlow flow = active;
     if (flow != null) {
       scheduleDrain(flow.stream().eventLoop());
@@ -121,7 +121,7 @@ final class ManagedTunnel implements UdpTunnel {
       scheduleDrain(flow.stream().eventLoop());
       return;
     }
-    int left = DRAIN_LIMIT;
+    int budget = DRAIN_LIMIT;
     ByteBuf next = queue.poll();
     while (next != null) {
       try {
@@ -132,10 +132,10 @@ final class ManagedTunnel implements UdpTunnel {
       } finally {
         next.release();
       }
-      next = --left > 0 ? queue.poll() : null;
+      next = --budget > 0 ? queue.poll() : null;
     }
     flow.flush();
-    if (left == 0) {
+    if (budget == 0) {
       scheduleDrain(flow.stream().eventLoop());
     }
   }
@@ -150,9 +150,9 @@ final class ManagedTunnel implements UdpTunnel {
 
   /// Activates an open flow. Call it on the flow's event loop, while no flow is active.
   void activate(UdpFlow flow, TunnelState.Open open) {
-    opened.incrementAndGet();
-    capsulesBefore = flowCounters.capsulesSent();
-    receivedBefore = flowCounters.received();
+    openCount.incrementAndGet();
+    capsulesSentAtOpen = flowCounters.capsulesSent();
+    receivedAtOpen = flowCounters.received();
     maxPayloadBytes = flow.maxPayloadBytes();
     active = flow;
     state(open);
@@ -190,13 +190,13 @@ final class ManagedTunnel implements UdpTunnel {
   }
 
   /// Returns the number of payloads sent as capsules since the tunnel last opened. Thread-safe.
-  long capsules() {
-    return flowCounters.capsulesSent() - capsulesBefore;
+  long capsulesSentSinceOpen() {
+    return flowCounters.capsulesSent() - capsulesSentAtOpen;
   }
 
   /// Whether any payload was received since the tunnel last opened. Thread-safe.
   boolean hasReceived() {
-    return flowCounters.received() > receivedBefore;
+    return flowCounters.received() > receivedAtOpen;
   }
 
   /// Returns the active flow, or empty while the tunnel is not open.
@@ -215,28 +215,28 @@ final class ManagedTunnel implements UdpTunnel {
   }
 
   /// Sets the state and notifies the listener, unless the tunnel is closed.
-  void state(TunnelState now) {
+  void state(TunnelState newState) {
     if (!closed) {
-      state = now;
-      listener.state(this, now);
+      state = newState;
+      listener.state(this, newState);
     }
   }
 
   /// Reports the tunnel as lost because the proxy is unresponsive; the flow stays active. Call it
   /// on the control event loop.
-  void suspect(String why) {
+  void suspect(String reason) {
     if (state instanceof TunnelState.Open open) {
-      stateBeforeSilence = Optional.of(open);
-      state(new TunnelState.Lost(why));
+      stateBeforeSuspect = Optional.of(open);
+      state(new TunnelState.Lost(reason));
     }
   }
 
   /// Reverts [#suspect] after the proxy has responded again. Call it on the control event loop.
   void recover() {
     if (active != null && state instanceof TunnelState.Lost) {
-      stateBeforeSilence.ifPresent(this::state);
+      stateBeforeSuspect.ifPresent(this::state);
     }
-    stateBeforeSilence = Optional.empty();
+    stateBeforeSuspect = Optional.empty();
   }
 
   boolean isClosed() {
@@ -249,7 +249,7 @@ final class ManagedTunnel implements UdpTunnel {
     if (active == null) {
       ByteBuf next = queue.poll();
       while (next != null) {
-        drop(next, notOpen);
+        drop(next, notOpenDrops);
         next = queue.poll();
       }
     }
@@ -268,15 +268,15 @@ final class ManagedTunnel implements UdpTunnel {
   @Override
   public TunnelCounters counters() {
     return new TunnelCounters(
-        offered.get(),
+        offeredCount.get(),
         flowCounters.sent(),
         flowCounters.capsulesSent(),
         flowCounters.received(),
         queue.size(),
-        queueFull.get(),
-        notOpen.get(),
+        queueFullDrops.get(),
+        notOpenDrops.get(),
         flowCounters.drops(),
-        opened.get());
+        openCount.get());
   }
 
   @Override

@@ -33,7 +33,7 @@ public final class MasqueClient implements AutoCloseable {
   private final ClientOptions options;
   private final Optional<QuicEndpoints> endpoints;
   private final Optional<TcpDialer> tcpDialer;
-  private final EventLoop control;
+  private final EventLoop controlLoop;
   private final StatusPublisher statusPublisher;
   private final ProxyConnections connections;
 
@@ -54,15 +54,15 @@ public final class MasqueClient implements AutoCloseable {
         each ->
             dialers.add(
                 new Http3Dialer(proxy, each::of, options.http3(), options.times().handshake())));
-    List<HttpVersion> overTcp =
+    List<HttpVersion> tcpVersions =
         options.versions().stream().filter(version -> version != HttpVersion.HTTP_3).toList();
     tcpDialer =
-        overTcp.isEmpty()
+        tcpVersions.isEmpty()
             ? Optional.empty()
             : tcp.map(
                 each ->
                     new TcpDialer(
-                        proxy, each, options.tls(), overTcp, options.times().handshake()));
+                        proxy, each, options.tls(), tcpVersions, options.times().handshake()));
     tcpDialer.ifPresent(dialers::add);
     if (dialers.isEmpty()) {
       throw new IllegalArgumentException(
@@ -70,14 +70,14 @@ public final class MasqueClient implements AutoCloseable {
               + options.versions()
               + ": HTTP/3 needs a UDP transport, the others a TCP transport");
     }
-    control =
+    controlLoop =
         udp.map(DatagramTransport::loops)
             .or(() -> tcp.map(TcpTransport::loops))
             .orElseThrow()
             .next();
     statusPublisher =
         new StatusPublisher(options.template().authority(), options.versions().getFirst());
-    connections = new ProxyConnections(control, options, dialers, statusPublisher);
+    connections = new ProxyConnections(controlLoop, options, dialers, statusPublisher);
   }
 
   /// Creates a client and starts connecting.
@@ -97,7 +97,7 @@ public final class MasqueClient implements AutoCloseable {
       Optional<TcpTransport> tcp,
       ProxyResolver resolver) {
     var client = new MasqueClient(options, udp, tcp, resolver);
-    client.control.execute(client.connections::start);
+    client.controlLoop.execute(client.connections::start);
     return client;
   }
 
@@ -105,7 +105,7 @@ public final class MasqueClient implements AutoCloseable {
   public UdpTunnel open(UdpTarget target, TunnelListener listener) {
     var tunnel =
         new ManagedTunnel(target, listener, connections, options.queue(), options.initialQueue());
-    control.execute(() -> connections.tunnels().add(tunnel));
+    controlLoop.execute(() -> connections.tunnels().add(tunnel));
     return tunnel;
   }
 
@@ -116,7 +116,7 @@ public final class MasqueClient implements AutoCloseable {
     var tunnel =
         new ManagedTunnel(
             ANY_TARGET, listener, connections, options.queue(), options.initialQueue());
-    control.execute(() -> connections.tunnels().add(tunnel));
+    controlLoop.execute(() -> connections.tunnels().add(tunnel));
     return tunnel;
   }
 
@@ -143,7 +143,7 @@ public final class MasqueClient implements AutoCloseable {
 
   /// Adds a listener that is called on the control event loop whenever [#status] changes.
   public void onStatus(Consumer<ClientStatus> listener) {
-    statusPublisher.listen(listener);
+    statusPublisher.addListener(listener);
   }
 
   public ClientOptions options() {
@@ -152,30 +152,30 @@ public final class MasqueClient implements AutoCloseable {
 
   /// The tunnels that are not closed.
   public List<UdpTunnel> tunnels() {
-    return onControl(() -> List.copyOf(connections.tunnels().all()));
+    return callOnControlLoop(() -> List.copyOf(connections.tunnels().all()));
   }
 
   /// The number of connections to the proxy.
   public int links() {
-    return onControl(connections::linkCount);
+    return callOnControlLoop(connections::linkCount);
   }
 
   /// Returns the maximum UDP payload size of a new tunnel, or 0 without a connection. The size
   /// grows during path MTU discovery.
   public int maxPayloadBytes() {
-    return onControl(connections::maxPayloadBytes);
+    return callOnControlLoop(connections::maxPayloadBytes);
   }
 
-  private <T> T onControl(Supplier<T> query) {
-    return control.inEventLoop()
+  private <T> T callOnControlLoop(Supplier<T> query) {
+    return controlLoop.inEventLoop()
         ? query.get()
-        : CompletableFuture.supplyAsync(query, control).join();
+        : CompletableFuture.supplyAsync(query, controlLoop).join();
   }
 
   /// Closes all tunnels and connections.
   @Override
   public void close() {
-    CompletableFuture.runAsync(connections::close, control).join();
+    CompletableFuture.runAsync(connections::close, controlLoop).join();
     endpoints.ifPresent(QuicEndpoints::close);
     tcpDialer.ifPresent(TcpDialer::close);
   }

@@ -10,6 +10,6 @@ public interface MovableRequest extends ResponseHandler {
 
   /// Abandons the stream, so that the request is sent again on a new connection.
   ///
-  /// @param why a human-readable reason
-  void move(String why);
+  /// @param reason a human-readable reason
+  void move(String reason);
 }

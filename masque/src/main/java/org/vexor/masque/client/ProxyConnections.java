@@ -29,28 +29,28 @@ final class ProxyConnections {
 
   /// The number of extra connection attempts that [#redial] makes in the first seconds of an
   /// outage. In a longer outage, only the regular retries with backoff continue.
-  private static final int REDIALS = 8;
+  private static final int MAX_REDIALS = 8;
 
-  private final EventLoop control;
+  private final EventLoop controlLoop;
   private final ClientOptions options;
   private final List<Dialer> dialers;
   private final StatusPublisher status;
   private final Backoff backoff;
   private final TunnelOpener tunnels;
   private final RequestDispatcher requests;
-  private final List<LinkState> links = new ArrayList<>();
-  private final Set<LinkState> retired = new LinkedHashSet<>();
+  private final List<LinkState> activeLinks = new ArrayList<>();
+  private final Set<LinkState> retiredLinks = new LinkedHashSet<>();
   private Optional<LinkRace> race = Optional.empty();
   private boolean isDialing;
-  private int failures;
+  private int consecutiveFailures;
   private boolean closed;
 
   /// Creates an instance that connects once [#start] is called.
   ///
   /// @param dialers the dialers, in order of preference
   ProxyConnections(
-      EventLoop control, ClientOptions options, List<Dialer> dialers, StatusPublisher status) {
-    this.control = control;
+      EventLoop controlLoop, ClientOptions options, List<Dialer> dialers, StatusPublisher status) {
+    this.controlLoop = controlLoop;
     this.options = options;
     this.dialers = dialers;
     this.status = status;
@@ -61,8 +61,8 @@ final class ProxyConnections {
     this.requests = new RequestDispatcher(this, status);
   }
 
-  EventLoop control() {
-    return control;
+  EventLoop controlLoop() {
+    return controlLoop;
   }
 
   TunnelOpener tunnels() {
@@ -78,7 +78,7 @@ final class ProxyConnections {
 
   private void schedulePeriodic(Duration interval, Runnable task) {
     var _ =
-        control.scheduleWithFixedDelay(
+        controlLoop.scheduleWithFixedDelay(
             () -> {
               if (!closed) {
                 task.run();
@@ -92,20 +92,20 @@ final class ProxyConnections {
   /// Races the dialers against each other, unless a connection exists or is being opened. Retries
   /// with backoff if all of them fail.
   private void race() {
-    if (closed || isDialing || !links.isEmpty()) {
+    if (closed || isDialing || !activeLinks.isEmpty()) {
       return;
     }
     isDialing = true;
     var next =
         new LinkRace(
-            control,
+            controlLoop,
             dialers,
             options.times().headStart(),
             new LinkRace.Outcome() {
               @Override
               public void won(ProxyLink link) {
                 isDialing = false;
-                failures = 0;
+                consecutiveFailures = 0;
                 onConnected(link);
               }
 
@@ -115,19 +115,19 @@ final class ProxyConnections {
               }
 
               @Override
-              public void failed(Dialer dialer, String why) {
-                status.dialFailed(dialer.name(), why);
+              public void failed(Dialer dialer, String reason) {
+                status.dialFailed(dialer.name(), reason);
               }
 
               @Override
-              public void lost(String why) {
+              public void lost(String reason) {
                 isDialing = false;
-                failures++;
-                status.unreachable(why);
+                consecutiveFailures++;
+                status.unreachable(reason);
                 var _ =
-                    control.schedule(
+                    controlLoop.schedule(
                         ProxyConnections.this::race,
-                        backoff.pause(failures).toNanos(),
+                        backoff.pause(consecutiveFailures).toNanos(),
                         TimeUnit.NANOSECONDS);
               }
             });
@@ -141,27 +141,27 @@ final class ProxyConnections {
       return;
     }
     var linkState = new LinkState(link, System.nanoTime());
-    var _ = link.closed().thenAcceptAsync(why -> onClosed(linkState, why), control);
-    use(linkState);
+    var _ = link.closed().thenAcceptAsync(reason -> onClosed(linkState, reason), controlLoop);
+    activate(linkState);
   }
 
-  private void use(LinkState linkState) {
-    links.add(linkState);
-    links.sort(Comparator.comparing(each -> each.link.version()));
-    retireWorse();
+  private void activate(LinkState linkState) {
+    activeLinks.add(linkState);
+    activeLinks.sort(Comparator.comparing(each -> each.link.version()));
+    retireLessPreferred();
     status.connected(linkState.link.version());
     tunnels.onConnected();
     requests.retryQueued();
   }
 
   /// Retires the connections whose HTTP version is less preferred than that of the best connection.
-  private void retireWorse() {
-    ProxyLink best = links.getFirst().link;
-    links.removeIf(
+  private void retireLessPreferred() {
+    ProxyLink best = activeLinks.getFirst().link;
+    activeLinks.removeIf(
         linkState -> {
           boolean worse = linkState.link.version().compareTo(best.version()) > 0;
           if (worse) {
-            retired.add(linkState);
+            retiredLinks.add(linkState);
           }
           return worse;
         });
@@ -171,9 +171,9 @@ final class ProxyConnections {
   /// Closes retired connections that are unused. A suspect connection is kept while there is no
   /// active one, because it may recover before a replacement is established.
   void closeUnused() {
-    retired.removeIf(
+    retiredLinks.removeIf(
         linkState -> {
-          boolean unused = linkState.isUnused() && !(linkState.isSuspect && links.isEmpty());
+          boolean unused = linkState.isUnused() && !(linkState.isSuspect && activeLinks.isEmpty());
           if (unused) {
             linkState.link.close("no longer used");
           }
@@ -183,27 +183,27 @@ final class ProxyConnections {
 
   /// Called when a connection closes or receives GOAWAY. After GOAWAY, the tunnels that are already
   /// open on the connection keep working.
-  private void onClosed(LinkState linkState, String why) {
-    boolean wasActive = links.remove(linkState);
-    retired.remove(linkState);
+  private void onClosed(LinkState linkState, String reason) {
+    boolean wasActive = activeLinks.remove(linkState);
+    retiredLinks.remove(linkState);
     if (wasActive) {
-      reconnect(why);
+      reconnect(reason);
     }
   }
 
-  private void reconnect(String why) {
-    if (!closed && links.isEmpty()) {
-      status.unreachable(why);
+  private void reconnect(String reason) {
+    if (!closed && activeLinks.isEmpty()) {
+      status.unreachable(reason);
       cancelRace();
       race();
-      redial(REDIALS);
+      redial(MAX_REDIALS);
     }
   }
 
   private void cancelRace() {
     race.ifPresent(LinkRace::cancel);
     isDialing = false;
-    failures = 0;
+    consecutiveFailures = 0;
   }
 
   /// Retires an unresponsive connection as suspect, and opens a replacement if no active connection
@@ -211,13 +211,13 @@ final class ProxyConnections {
   /// migrate, and wait for the old connection to recover.
   private void suspect(LinkState linkState) {
     linkState.isSuspect = true;
-    boolean _ = links.remove(linkState);
-    boolean _ = retired.add(linkState);
-    tunnels.suspect(linkState, silenceReason());
-    reconnect(silenceReason());
+    boolean _ = activeLinks.remove(linkState);
+    boolean _ = retiredLinks.add(linkState);
+    tunnels.suspect(linkState, unresponsiveReason());
+    reconnect(unresponsiveReason());
   }
 
-  private String silenceReason() {
+  private String unresponsiveReason() {
     return "no response from the proxy for " + options.times().deadAfter().toMillis() + " ms";
   }
 
@@ -225,21 +225,21 @@ final class ProxyConnections {
   private void recover(LinkState linkState) {
     linkState.isSuspect = false;
     tunnels.recover(linkState);
-    if (links.isEmpty()) {
+    if (activeLinks.isEmpty()) {
       cancelRace();
-      boolean _ = retired.remove(linkState);
-      use(linkState);
+      boolean _ = retiredLinks.remove(linkState);
+      activate(linkState);
     }
   }
 
   /// Starts up to `remainingAttempts` extra connection attempts at short intervals, until a
   /// connection exists. This speeds up reconnecting to a proxy that is restarting: the first QUIC
   /// Initial packet is lost, and QUIC retransmits it only after one second and again after three.
-  private void redial(int times) {
+  private void redial(int remainingAttempts) {
     var _ =
-        control.schedule(
+        controlLoop.schedule(
             () -> {
-              if (closed || !links.isEmpty() || times == 0) {
+              if (closed || !activeLinks.isEmpty() || remainingAttempts == 0) {
                 return;
               }
               var _ =
@@ -252,8 +252,8 @@ final class ProxyConnections {
                               onRedialed(link);
                             }
                           },
-                          control);
-              redial(times - 1);
+                          controlLoop);
+              redial(remainingAttempts - 1);
             },
             REDIAL_INTERVAL.toNanos(),
             TimeUnit.NANOSECONDS);
@@ -261,7 +261,8 @@ final class ProxyConnections {
 
   private void onRedialed(ProxyLink link) {
     boolean worse =
-        !links.isEmpty() && links.getFirst().link.version().compareTo(link.version()) <= 0;
+        !activeLinks.isEmpty()
+            && activeLinks.getFirst().link.version().compareTo(link.version()) <= 0;
     if (worse) {
       link.close("another connection was established first");
       return;
@@ -275,15 +276,15 @@ final class ProxyConnections {
     Duration interval = options.times().probeInterval();
     for (LinkState linkState : all()) {
       linkState.probe(nowNs);
-      boolean silent = linkState.isSilent(interval, options.times().deadAfter());
-      if (linkState.isLost(interval)) {
+      boolean isUnresponsive = linkState.isUnresponsive(interval, options.times().deadAfter());
+      if (linkState.hasTimedOut(interval)) {
         linkState.link.close("the connection to the proxy timed out");
-      } else if (silent && links.contains(linkState)) {
+      } else if (isUnresponsive && activeLinks.contains(linkState)) {
         suspect(linkState);
-      } else if (!silent && linkState.isSuspect) {
+      } else if (!isUnresponsive && linkState.isSuspect) {
         recover(linkState);
-      } else if (linkState.isSuspect && !links.isEmpty()) {
-        linkState.migrateTo(links.getFirst(), nowNs, silenceReason());
+      } else if (linkState.isSuspect && !activeLinks.isEmpty()) {
+        linkState.migrateTo(activeLinks.getFirst(), nowNs, unresponsiveReason());
       }
       // Try the connection again, because no event reports a raised stream limit.
       linkState.isAtStreamLimit = false;
@@ -294,22 +295,22 @@ final class ProxyConnections {
   }
 
   private List<LinkState> all() {
-    var all = new ArrayList<>(links);
-    all.addAll(retired);
+    var all = new ArrayList<>(activeLinks);
+    all.addAll(retiredLinks);
     return all;
   }
 
   /// Updates the client's status with whether the proxy appears to ignore DATAGRAM capsules.
   private void checkCapsules() {
-    if (!links.isEmpty()) {
+    if (!activeLinks.isEmpty()) {
       status.setCapsulesIgnored(tunnels.areCapsulesIgnored(System.nanoTime()));
     }
   }
 
   private void tryPreferredVersion() {
     boolean worse =
-        !links.isEmpty()
-            && links.getFirst().link.version().compareTo(options.versions().getFirst()) > 0;
+        !activeLinks.isEmpty()
+            && activeLinks.getFirst().link.version().compareTo(options.versions().getFirst()) > 0;
     if (worse && !isDialing) {
       dial(dialers.getFirst());
     }
@@ -330,33 +331,36 @@ final class ProxyConnections {
                     race();
                   }
                 },
-                control);
+                controlLoop);
   }
 
   /// Returns an active connection that has not reached its stream limit. If all have reached it,
   /// returns empty and starts opening another connection, up to the configured maximum.
   Optional<LinkState> availableLink() {
-    Optional<LinkState> found =
-        links.stream().filter(linkState -> !linkState.isAtStreamLimit).findFirst();
-    if (found.isEmpty() && !links.isEmpty() && links.size() < options.links() && !isDialing) {
-      boolean best = links.getFirst().link.version() == options.versions().getFirst();
+    Optional<LinkState> available =
+        activeLinks.stream().filter(linkState -> !linkState.isAtStreamLimit).findFirst();
+    if (available.isEmpty()
+        && !activeLinks.isEmpty()
+        && activeLinks.size() < options.links()
+        && !isDialing) {
+      boolean best = activeLinks.getFirst().link.version() == options.versions().getFirst();
       dial(best ? dialers.getFirst() : dialers.getLast());
     }
-    return found;
+    return available;
   }
 
   boolean isActive(LinkState linkState) {
-    return links.contains(linkState);
+    return activeLinks.contains(linkState);
   }
 
   /// Sends a request other than that of a [ManagedTunnel]. Thread-safe.
   void request(RequestHead head, ResponseHandler handler) {
-    control.execute(() -> requests.send(head, handler));
+    controlLoop.execute(() -> requests.send(head, handler));
   }
 
   /// Called when the user closes a tunnel. Thread-safe.
   void closed(ManagedTunnel tunnel) {
-    control.execute(() -> tunnels.remove(tunnel));
+    controlLoop.execute(() -> tunnels.remove(tunnel));
   }
 
   void close() {
@@ -364,8 +368,8 @@ final class ProxyConnections {
     race.ifPresent(LinkRace::cancel);
     tunnels.close();
     List<LinkState> all = all();
-    links.clear();
-    retired.clear();
+    activeLinks.clear();
+    retiredLinks.clear();
     all.forEach(linkState -> linkState.link.close("the client was closed"));
     status.closed();
     requests.retryQueued();
@@ -377,11 +381,11 @@ final class ProxyConnections {
 
   /// The maximum UDP payload of a new tunnel; 0 without a connection.
   int maxPayloadBytes() {
-    return links.isEmpty() ? 0 : links.getFirst().link.maxPayloadBytes();
+    return activeLinks.isEmpty() ? 0 : activeLinks.getFirst().link.maxPayloadBytes();
   }
 
   /// The number of active connections.
   int linkCount() {
-    return links.size();
+    return activeLinks.size();
   }
 }

@@ -27,7 +27,7 @@ final class RequestDispatcher {
 
   private final ProxyConnections connections;
   private final StatusPublisher statusPublisher;
-  private final Queue<Pending> waiting = new ArrayDeque<>();
+  private final Queue<PendingRequest> waiting = new ArrayDeque<>();
 
   RequestDispatcher(ProxyConnections connections, StatusPublisher statusPublisher) {
     this.connections = connections;
@@ -35,24 +35,24 @@ final class RequestDispatcher {
   }
 
   void send(RequestHead head, ResponseHandler handler) {
-    new Pending(head, handler).send();
+    new PendingRequest(head, handler).send();
   }
 
   /// Retries the queued requests.
   void retryQueued() {
     var all = new ArrayList<>(waiting);
     waiting.clear();
-    all.forEach(Pending::send);
+    all.forEach(PendingRequest::send);
   }
 
-  private final class Pending implements ResponseHandler {
+  private final class PendingRequest implements ResponseHandler {
     private final RequestHead head;
     private final ResponseHandler handler;
-    private final long sinceNs = System.nanoTime();
+    private final long createdNs = System.nanoTime();
     private Optional<LinkState> linkState = Optional.empty();
     private int attempts;
 
-    private Pending(RequestHead head, ResponseHandler handler) {
+    private PendingRequest(RequestHead head, ResponseHandler handler) {
       this.head = head;
       this.handler = handler;
     }
@@ -64,7 +64,7 @@ final class RequestDispatcher {
         return;
       }
       boolean isConnected = connections.linkCount() > 0;
-      long waitedNs = System.nanoTime() - sinceNs;
+      long waitedNs = System.nanoTime() - createdNs;
       if (waitedNs < (isConnected ? STREAM_WAIT_NS : CONNECTION_WAIT_NS)
           && !connections.isClosed()) {
         waiting.add(this);
@@ -84,7 +84,9 @@ final class RequestDispatcher {
     @Override
     public StreamListener response(RequestStream stream, ResponseHead response) {
       if (handler instanceof MovableRequest movable) {
-        connections.control().execute(() -> linkState.ifPresent(link -> link.addMovable(movable)));
+        connections
+            .controlLoop()
+            .execute(() -> linkState.ifPresent(link -> link.addMovable(movable)));
       }
       return handler.response(stream, response);
     }
@@ -92,16 +94,16 @@ final class RequestDispatcher {
     @Override
     public void failed(RequestFailure failure) {
       switch (failure.kind()) {
-        case NO_STREAM, CONNECTION -> connections.control().execute(() -> retry(failure));
+        case NO_STREAM, CONNECTION -> connections.controlLoop().execute(() -> retry(failure));
         case STREAM, MALFORMED, UNSUPPORTED -> handler.failed(failure);
       }
     }
 
     private void retry(RequestFailure failure) {
-      boolean full = failure.kind() == RequestFailure.Kind.NO_STREAM;
-      linkState.ifPresent(link -> link.isAtStreamLimit |= full);
+      boolean isAtStreamLimit = failure.kind() == RequestFailure.Kind.NO_STREAM;
+      linkState.ifPresent(link -> link.isAtStreamLimit |= isAtStreamLimit);
       attempts++;
-      if (full || attempts < MAX_ATTEMPTS) {
+      if (isAtStreamLimit || attempts < MAX_ATTEMPTS) {
         send();
       } else {
         handler.failed(failure);

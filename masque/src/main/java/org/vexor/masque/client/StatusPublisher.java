@@ -36,15 +36,15 @@ final class StatusPublisher {
     return status;
   }
 
-  void listen(Consumer<ClientStatus> listener) {
+  void addListener(Consumer<ClientStatus> listener) {
     listeners.add(listener);
   }
 
   /// Records why a dialer failed, to explain a fallback to a less preferred HTTP version.
-  void dialFailed(String dialerName, String why) {
-    dialFailures.put(dialerName, why);
+  void dialFailed(String dialerName, String cause) {
+    dialFailures.put(dialerName, cause);
     if (status.phase() == Phase.DEGRADED && status.reason().isEmpty()) {
-      change(Phase.DEGRADED, status.version(), dialerName + ": " + why);
+      change(Phase.DEGRADED, status.version(), dialerName + ": " + cause);
     }
   }
 
@@ -53,11 +53,11 @@ final class StatusPublisher {
       dialFailures.clear();
       change(Phase.READY, Optional.of(version), "");
     } else {
-      String why =
+      String cause =
           Optional.ofNullable(dialFailures.get(preferredVersion.label()))
               .map(reason -> preferredVersion.label() + ": " + reason)
               .orElse(preferredVersion.label() + ": no response yet");
-      change(Phase.DEGRADED, Optional.of(version), why);
+      change(Phase.DEGRADED, Optional.of(version), cause);
     }
   }
 
@@ -71,8 +71,8 @@ final class StatusPublisher {
     }
   }
 
-  void unreachable(String why) {
-    change(Phase.UNREACHABLE, Optional.empty(), why);
+  void unreachable(String cause) {
+    change(Phase.UNREACHABLE, Optional.empty(), cause);
   }
 
   void closed() {
@@ -81,14 +81,15 @@ final class StatusPublisher {
 
   private void change(Phase phase, Optional<HttpVersion> version, String reason) {
     ClientStatus before = status;
-    boolean same = before.phase() == phase && before.version().equals(version);
-    if (same && before.reason().equals(reason)) {
+    boolean isSamePhaseAndVersion = before.phase() == phase && before.version().equals(version);
+    if (isSamePhaseAndVersion && before.reason().equals(reason)) {
       return;
     }
     ClientStatus now =
-        new ClientStatus(phase, version, reason, same ? before.since() : Instant.now());
+        new ClientStatus(
+            phase, version, reason, isSamePhaseAndVersion ? before.since() : Instant.now());
     status = now;
-    if (!same && phase != Phase.CLOSED) {
+    if (!isSamePhaseAndVersion && phase != Phase.CLOSED) {
       LOG.log(System.Logger.Level.INFO, () -> "proxy " + proxy + ": " + now);
     }
     listeners.forEach(listener -> listener.accept(now));

@@ -23,7 +23,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   private final ManagedTunnel tunnel;
   private final Outcome outcome;
   private Optional<UdpFlow> currentFlow = Optional.empty();
-  private List<Endpoint> addresses = List.of();
+  private List<Endpoint> publicAddresses = List.of();
   private boolean wasActivated;
 
   /// Receives the attempt's result, on the stream's event loop.
@@ -50,8 +50,8 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
   @Override
   public StreamListener response(RequestStream stream, ResponseHead head) {
     var flow = new UdpFlow(stream, this, tunnel.flowCounters());
-    addresses = BoundRequest.publicAddresses(head);
-    boolean lacksPublicAddress = tunnel.isBound() && addresses.isEmpty();
+    publicAddresses = BoundRequest.publicAddresses(head);
+    boolean lacksPublicAddress = tunnel.isBound() && publicAddresses.isEmpty();
     if (!head.isSuccess() || head.capsuleObstacle().isPresent() || lacksPublicAddress) {
       outcome.refused(head);
       flow.abort(StreamError.CANCELLED, "refused");
@@ -92,7 +92,7 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
     }
     wasActivated = true;
     if (tunnel.isBound()) {
-      tunnel.publicAddresses(addresses);
+      tunnel.publicAddresses(publicAddresses);
       BoundRequest.begin(flow);
     }
     tunnel.activate(

@@ -27,13 +27,13 @@ final class TunnelEntry {
   void moveTo(LinkState next) {
     detach();
     link = Optional.of(next);
-    next.tunnels++;
+    next.tunnelCount++;
   }
 
   void detach() {
     link.ifPresent(
         current -> {
-          current.tunnels--;
+          current.tunnelCount--;
           // The tunnel's stream is released, so the connection can take another.
           current.isAtStreamLimit = false;
         });

@@ -22,10 +22,10 @@ import org.vexor.quic.cache.Backoff;
 /// connections. Confined to the client's control event loop.
 final class TunnelOpener {
   /// The proxy is assumed to ignore capsules if a tunnel has sent at least this many, and has
-  /// received nothing within [#SILENCE_NS] of opening.
+  /// received nothing within [#CAPSULE_RESPONSE_TIMEOUT_NS] of opening.
   private static final int MIN_UNANSWERED_CAPSULES = 3;
 
-  private static final long SILENCE_NS = 5_000_000_000L;
+  private static final long CAPSULE_RESPONSE_TIMEOUT_NS = 5_000_000_000L;
 
   private final ProxyConnections connections;
   private final ClientOptions options;
@@ -89,8 +89,8 @@ final class TunnelOpener {
     waiting.clear();
     all.forEach(this::open);
     for (TunnelEntry entry : List.copyOf(entries.values())) {
-      boolean elsewhere = entry.link.filter(connections::isActive).isEmpty();
-      if (elsewhere && !entry.opening && !waiting.contains(entry)) {
+      boolean needsConnection = entry.link.filter(connections::isActive).isEmpty();
+      if (needsConnection && !entry.opening && !waiting.contains(entry)) {
         open(entry);
       }
     }
@@ -101,13 +101,13 @@ final class TunnelOpener {
     waiting.stream().findFirst().ifPresent(this::open);
   }
 
-  private void retryLater(TunnelEntry entry, Backoff pause) {
+  private void retryLater(TunnelEntry entry, Backoff backoff) {
     entry.failures++;
     var _ =
         connections
-            .control()
+            .controlLoop()
             .schedule(
-                () -> open(entry), pause.pause(entry.failures).toNanos(), TimeUnit.NANOSECONDS);
+                () -> open(entry), backoff.pause(entry.failures).toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /// Detaches a tunnel from its connection, which may free a stream for a queued tunnel.
@@ -118,8 +118,8 @@ final class TunnelOpener {
   }
 
   /// Reports the tunnels of an unresponsive connection as lost.
-  void suspect(LinkState linkState, String why) {
-    entriesOn(linkState).forEach(entry -> entry.tunnel.suspect(why));
+  void suspect(LinkState linkState, String reason) {
+    entriesOn(linkState).forEach(entry -> entry.tunnel.suspect(reason));
   }
 
   /// Reports the tunnels of a connection that responds again as open.
@@ -151,13 +151,13 @@ final class TunnelOpener {
       this.linkState = linkState;
     }
 
-    private void onControl(Runnable task) {
-      connections.control().execute(task);
+    private void runOnControlLoop(Runnable task) {
+      connections.controlLoop().execute(task);
     }
 
     @Override
     public void opened() {
-      onControl(
+      runOnControlLoop(
           () -> {
             entry.opening = false;
             entry.openedNs = System.nanoTime();
@@ -172,7 +172,7 @@ final class TunnelOpener {
 
     @Override
     public void refused(ResponseHead head) {
-      onControl(
+      runOnControlLoop(
           () -> {
             entry.opening = false;
             detach(entry);
@@ -185,7 +185,7 @@ final class TunnelOpener {
 
     @Override
     public void failed(RequestFailure failure) {
-      onControl(
+      runOnControlLoop(
           () -> {
             entry.opening = false;
             if (failure.kind() == RequestFailure.Kind.NO_STREAM) {
@@ -201,10 +201,10 @@ final class TunnelOpener {
 
     @Override
     public void lost(FlowEnd end) {
-      onControl(
+      runOnControlLoop(
           () -> {
-            long openNs = System.nanoTime() - entry.openedNs;
-            if (openNs > options.times().longestPause().toNanos()) {
+            long lifetimeNs = System.nanoTime() - entry.openedNs;
+            if (lifetimeNs > options.times().longestPause().toNanos()) {
               entry.failures = 0;
             }
             entry.opening = false;
@@ -215,16 +215,16 @@ final class TunnelOpener {
 
     /// Reports the tunnel as lost and opens it again.
     ///
-    /// @param connection whether the whole connection failed. In that case the tunnel does
+    /// @param isConnectionFailure whether the whole connection failed. In that case the tunnel does
     ///   not back off, because reconnecting has its own backoff.
-    private void reopen(String why, boolean connection) {
+    private void reopen(String reason, boolean isConnectionFailure) {
       if (!isRegistered(entry)) {
         return;
       }
       if (entry.tunnel.active().isEmpty()) {
-        entry.tunnel.state(new TunnelState.Lost(why));
+        entry.tunnel.state(new TunnelState.Lost(reason));
       }
-      if (connection && !connections.isActive(linkState)) {
+      if (isConnectionFailure && !connections.isActive(linkState)) {
         open(entry);
       } else {
         retryLater(entry, lossBackoff);
@@ -239,17 +239,17 @@ final class TunnelOpener {
     boolean isIgnored = false;
     for (TunnelEntry entry : entries.values()) {
       ManagedTunnel tunnel = entry.tunnel;
-      boolean capsules =
+      boolean usesCapsules =
           tunnel.state() instanceof TunnelState.Open open
               && open.version() == HttpVersion.HTTP_3
               && !open.datagrams();
-      if (capsules && tunnel.hasReceived()) {
+      if (usesCapsules && tunnel.hasReceived()) {
         return false;
       }
       isIgnored |=
-          capsules
-              && tunnel.capsules() >= MIN_UNANSWERED_CAPSULES
-              && nowNs - entry.openedNs >= SILENCE_NS;
+          usesCapsules
+              && tunnel.capsulesSentSinceOpen() >= MIN_UNANSWERED_CAPSULES
+              && nowNs - entry.openedNs >= CAPSULE_RESPONSE_TIMEOUT_NS;
     }
     return isIgnored;
   }

@@ -24,18 +24,18 @@ public final class DatagramRegistry implements AutoCloseable {
   private final EarlyLimits limits;
   private final LongSupplier clockNs;
   private final LongObjectMap<DatagramReceiver> open = new LongObjectHashMap<>();
-  private final long[] finished = new long[MAX_FINISHED];
+  private final long[] finishedIds = new long[MAX_FINISHED];
   private int finishedCount;
-  private int finishedNext;
-  private final Deque<EarlyDatagram> early = new ArrayDeque<>();
+  private int nextFinishedIndex;
+  private final Deque<EarlyDatagram> earlyDatagrams = new ArrayDeque<>();
   private int earlyBytes;
-  private final List<DatagramReceiver> touched = new ArrayList<>();
+  private final List<DatagramReceiver> batchReceivers = new ArrayList<>();
   private final AtomicLongArray counts = new AtomicLongArray(DatagramFate.values().length);
 
   private record EarlyDatagram(long quarterId, ByteBuf payload, long expiresNs) {}
 
   /// The receiver of a request that does not accept datagrams.
-  private record Refusal(Runnable abort) implements DatagramReceiver {
+  private record AbortingReceiver(Runnable abort) implements DatagramReceiver {
     @Override
     public void datagram(ByteBuf httpDatagram) {
       abort.run();
@@ -54,25 +54,28 @@ public final class DatagramRegistry implements AutoCloseable {
   /// Registers a request's receiver, and delivers the datagrams buffered for it.
   public void open(long quarterId, DatagramReceiver receiver) {
     open.put(quarterId, receiver);
-    if (!early.isEmpty()) {
+    if (!earlyDatagrams.isEmpty()) {
       deliverBuffered(quarterId, receiver);
     }
   }
 
   private void deliverBuffered(long quarterId, DatagramReceiver receiver) {
     var buffered = new ArrayList<ByteBuf>();
-    Iterator<EarlyDatagram> each = early.iterator();
-    while (each.hasNext()) {
-      EarlyDatagram next = each.next();
+    Iterator<EarlyDatagram> iterator = earlyDatagrams.iterator();
+    while (iterator.hasNext()) {
+      EarlyDatagram next = iterator.next();
       if (next.quarterId() == quarterId) {
-        each.remove();
+        iterator.remove();
         earlyBytes -= next.payload().readableBytes();
         buffered.add(next.payload());
       }
     }
     for (ByteBuf payload : buffered) {
       try {
-        count(receiver instanceof Refusal ? DatagramFate.NOT_ALLOWED : DatagramFate.DELIVERED);
+        count(
+            receiver instanceof AbortingReceiver
+                ? DatagramFate.NOT_ALLOWED
+                : DatagramFate.DELIVERED);
         receiver.datagram(payload);
       } finally {
         payload.release();
@@ -88,15 +91,16 @@ public final class DatagramRegistry implements AutoCloseable {
   /// @param abort aborts the request's stream; it is run if a datagram for the request arrives or
   ///   is already buffered (RFC 9297 §2)
   public void refuse(long quarterId, Runnable abort) {
-    open(quarterId, new Refusal(abort));
+    open(quarterId, new AbortingReceiver(abort));
   }
 
   /// Unregisters a request; later datagrams for it are dropped.
   public void finish(long quarterId) {
     if (open.remove(quarterId) != null) {
-      finished[finishedNext] = quarterId;
-      finishedNext = (finishedNext + 1) % MAX_FINISHED;
-      finishedCount = Math.max(finishedCount, finishedNext == 0 ? MAX_FINISHED : finishedNext);
+      finishedIds[nextFinishedIndex] = quarterId;
+      nextFinishedIndex = (nextFinishedIndex + 1) % MAX_FINISHED;
+      finishedCount =
+          Math.max(finishedCount, nextFinishedIndex == 0 ? MAX_FINISHED : nextFinishedIndex);
     }
   }
 
@@ -112,12 +116,12 @@ public final class DatagramRegistry implements AutoCloseable {
     if (receiver == null) {
       return count(isFinished(quarterId) ? DatagramFate.FINISHED : hold(quarterId, datagram));
     }
-    if (receiver instanceof Refusal refusal) {
+    if (receiver instanceof AbortingReceiver refusal) {
       refusal.abort().run();
       return count(DatagramFate.NOT_ALLOWED);
     }
     count(DatagramFate.DELIVERED);
-    touch(receiver);
+    addBatchReceiver(receiver);
     receiver.datagram(datagram);
     return DatagramFate.DELIVERED;
   }
@@ -125,27 +129,27 @@ public final class DatagramRegistry implements AutoCloseable {
   /// Adds a receiver to those that [#readComplete] notifies. Only the last entry is checked for a
   /// duplicate, because consecutive datagrams usually have the same receiver.
   @SuppressWarnings("ReferenceEquality") // compares identity
-  private void touch(DatagramReceiver receiver) {
-    if (touched.isEmpty() || touched.getLast() != receiver) {
-      touched.add(receiver);
+  private void addBatchReceiver(DatagramReceiver receiver) {
+    if (batchReceivers.isEmpty() || batchReceivers.getLast() != receiver) {
+      batchReceivers.add(receiver);
     }
   }
 
   /// Ends a batch of datagrams: notifies the receivers that got any, and drops expired datagrams
   /// from the buffer.
   public void readComplete() {
-    for (int i = 0; i < touched.size(); i++) {
-      touched.get(i).datagramsRead();
+    for (int i = 0; i < batchReceivers.size(); i++) {
+      batchReceivers.get(i).datagramsRead();
     }
-    touched.clear();
-    if (!early.isEmpty()) {
+    batchReceivers.clear();
+    if (!earlyDatagrams.isEmpty()) {
       expire(clockNs.getAsLong());
     }
   }
 
   private boolean isFinished(long quarterId) {
     for (int i = 0; i < finishedCount; i++) {
-      if (finished[i] == quarterId) {
+      if (finishedIds[i] == quarterId) {
         return true;
       }
     }
@@ -156,31 +160,32 @@ public final class DatagramRegistry implements AutoCloseable {
     long nowNs = clockNs.getAsLong();
     expire(nowNs);
     int length = payload.readableBytes();
-    if (early.size() >= limits.datagrams() || earlyBytes + length > limits.bytes()) {
+    if (earlyDatagrams.size() >= limits.datagrams() || earlyBytes + length > limits.bytes()) {
       return DatagramFate.EARLY_FULL;
     }
     earlyBytes += length;
-    early.add(new EarlyDatagram(quarterId, payload.copy(), nowNs + limits.age().toNanos()));
+    earlyDatagrams.add(
+        new EarlyDatagram(quarterId, payload.copy(), nowNs + limits.age().toNanos()));
     return DatagramFate.HELD;
   }
 
   private void expire(long nowNs) {
-    EarlyDatagram oldest = early.peek();
+    EarlyDatagram oldest = earlyDatagrams.peek();
     while (oldest != null && nowNs - oldest.expiresNs() >= 0) {
-      drop(early.remove());
-      oldest = early.peek();
+      drop(earlyDatagrams.remove());
+      oldest = earlyDatagrams.peek();
     }
   }
 
-  private void drop(EarlyDatagram late) {
-    earlyBytes -= late.payload().readableBytes();
-    late.payload().release();
+  private void drop(EarlyDatagram datagram) {
+    earlyBytes -= datagram.payload().readableBytes();
+    datagram.payload().release();
     count(DatagramFate.EARLY_EXPIRED);
   }
 
   /// The number of buffered datagrams.
   public int held() {
-    return early.size();
+    return earlyDatagrams.size();
   }
 
   private DatagramFate count(DatagramFate fate) {
@@ -197,10 +202,10 @@ public final class DatagramRegistry implements AutoCloseable {
   /// Drops the buffered datagrams.
   @Override
   public void close() {
-    while (!early.isEmpty()) {
-      drop(early.remove());
+    while (!earlyDatagrams.isEmpty()) {
+      drop(earlyDatagrams.remove());
     }
     open.clear();
-    touched.clear();
+    batchReceivers.clear();
   }
 }

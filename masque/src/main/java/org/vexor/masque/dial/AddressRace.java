@@ -24,8 +24,8 @@ public final class AddressRace<A, T> {
   private final Function<A, CompletionStage<T>> attempt;
   private final Consumer<T> closeSurplus;
   private final CompletableFuture<T> result = new CompletableFuture<>();
-  private int started;
-  private int pending;
+  private int startedCount;
+  private int pendingCount;
 
   private AddressRace(
       List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> closeSurplus) {
@@ -51,16 +51,18 @@ public final class AddressRace<A, T> {
     if (addresses.isEmpty()) {
       return addresses;
     }
-    boolean first = isIpv4.test(addresses.getFirst());
-    List<A> same = addresses.stream().filter(each -> isIpv4.test(each) == first).toList();
-    List<A> other = addresses.stream().filter(each -> isIpv4.test(each) != first).toList();
+    boolean isFirstIpv4 = isIpv4.test(addresses.getFirst());
+    List<A> firstFamily =
+        addresses.stream().filter(each -> isIpv4.test(each) == isFirstIpv4).toList();
+    List<A> otherFamily =
+        addresses.stream().filter(each -> isIpv4.test(each) != isFirstIpv4).toList();
     var interleaved = new ArrayList<A>();
-    for (int i = 0; i < Math.max(same.size(), other.size()); i++) {
-      if (i < same.size()) {
-        interleaved.add(same.get(i));
+    for (int i = 0; i < Math.max(firstFamily.size(), otherFamily.size()); i++) {
+      if (i < firstFamily.size()) {
+        interleaved.add(firstFamily.get(i));
       }
-      if (i < other.size()) {
-        interleaved.add(other.get(i));
+      if (i < otherFamily.size()) {
+        interleaved.add(otherFamily.get(i));
       }
     }
     return interleaved;
@@ -74,9 +76,9 @@ public final class AddressRace<A, T> {
       if (address == null || result.isDone()) {
         return;
       }
-      pending++;
-      started++;
-      sequence = started;
+      pendingCount++;
+      startedCount++;
+      sequence = startedCount;
     }
     var _ = attempt.apply(address).whenComplete(this::onAttemptComplete);
     CompletableFuture.delayedExecutor(ATTEMPT_DELAY_MS, TimeUnit.MILLISECONDS)
@@ -87,7 +89,7 @@ public final class AddressRace<A, T> {
   private void nextAfter(int sequence) {
     boolean due;
     synchronized (this) {
-      due = started == sequence;
+      due = startedCount == sequence;
     }
     if (due) {
       next();
@@ -101,12 +103,12 @@ public final class AddressRace<A, T> {
       }
       return;
     }
-    boolean last;
+    boolean allFailed;
     synchronized (this) {
-      pending--;
-      last = pending == 0 && remaining.isEmpty();
+      pendingCount--;
+      allFailed = pendingCount == 0 && remaining.isEmpty();
     }
-    if (last) {
+    if (allFailed) {
       boolean wrapped = failure instanceof CompletionException && failure.getCause() != null;
       boolean _ = result.completeExceptionally(wrapped ? failure.getCause() : failure);
     } else {

@@ -109,7 +109,7 @@ public record ProxyStatus(
     receivedStatus.ifPresent(
         status -> parameters.put(RECEIVED_STATUS, new BareItem.IntegerItem(status)));
     rcode.ifPresent(code -> parameters.put(RCODE, string(code)));
-    details.ifPresent(words -> parameters.put(DETAILS, string(words)));
+    details.ifPresent(explanation -> parameters.put(DETAILS, string(explanation)));
     return new FieldItem(string(proxy), parameters).toString();
   }
 

@@ -13,7 +13,7 @@ public final class StructuredFields {
   private static final int MAX_INTEGER_DIGITS = 15;
   private static final int MAX_DECIMAL_DIGITS = 12;
   private static final int MAX_FRACTION_DIGITS = 3;
-  private static final String TOKEN_EXTRAS = "!#$%&'*+-.^_`|~";
+  private static final String TOKEN_SYMBOLS = "!#$%&'*+-.^_`|~";
 
   private final String text;
   private int position;
@@ -59,12 +59,12 @@ public final class StructuredFields {
     var items = new ArrayList<FieldItem>();
     while (!isAtEnd()) {
       items.add(item());
-      skipBlanks();
+      skipSpacesAndTabs();
       if (isAtEnd()) {
         return items;
       }
       expect(',');
-      skipBlanks();
+      skipSpacesAndTabs();
       if (isAtEnd()) {
         throw new Malformed();
       }
@@ -113,19 +113,19 @@ public final class StructuredFields {
     if (peek() == '-') {
       position++;
     }
-    int whole = digits();
+    int integerDigits = digits();
     if (isAtEnd() || peek() != '.') {
-      if (whole == 0 || whole > MAX_INTEGER_DIGITS) {
+      if (integerDigits == 0 || integerDigits > MAX_INTEGER_DIGITS) {
         throw new Malformed();
       }
       return new BareItem.IntegerItem(Long.parseLong(text.substring(begin, position)));
     }
     position++;
-    int fraction = digits();
-    if (whole == 0
-        || whole > MAX_DECIMAL_DIGITS
-        || fraction == 0
-        || fraction > MAX_FRACTION_DIGITS) {
+    int fractionDigits = digits();
+    if (integerDigits == 0
+        || integerDigits > MAX_DECIMAL_DIGITS
+        || fractionDigits == 0
+        || fractionDigits > MAX_FRACTION_DIGITS) {
       throw new Malformed();
     }
     return new BareItem.DecimalItem(new BigDecimal(text.substring(begin, position)));
@@ -143,12 +143,12 @@ public final class StructuredFields {
     var value = new StringBuilder();
     position++;
     while (true) {
-      char next = take();
+      char next = nextChar();
       if (next == '"') {
         return new BareItem.StringItem(value.toString());
       }
       if (next == '\\') {
-        next = take();
+        next = nextChar();
         if (next != '"' && next != '\\') {
           throw new Malformed();
         }
@@ -183,7 +183,7 @@ public final class StructuredFields {
 
   private BareItem bool() throws Malformed {
     position++;
-    return switch (take()) {
+    return switch (nextChar()) {
       case '1' -> new BareItem.BooleanItem(true);
       case '0' -> new BareItem.BooleanItem(false);
       default -> throw new Malformed();
@@ -192,7 +192,7 @@ public final class StructuredFields {
 
   private String key() throws Malformed {
     int begin = position;
-    char first = take();
+    char first = nextChar();
     if (first != '*' && !isLowerCase(first)) {
       throw new Malformed();
     }
@@ -202,13 +202,13 @@ public final class StructuredFields {
     return text.substring(begin, position);
   }
 
-  private void expect(char wanted) throws Malformed {
-    if (take() != wanted) {
+  private void expect(char expected) throws Malformed {
+    if (nextChar() != expected) {
       throw new Malformed();
     }
   }
 
-  private char take() throws Malformed {
+  private char nextChar() throws Malformed {
     char next = peek();
     position++;
     return next;
@@ -231,7 +231,7 @@ public final class StructuredFields {
     }
   }
 
-  private void skipBlanks() {
+  private void skipSpacesAndTabs() {
     while (!isAtEnd() && (text.charAt(position) == ' ' || text.charAt(position) == '\t')) {
       position++;
     }
@@ -250,7 +250,7 @@ public final class StructuredFields {
   }
 
   private static boolean isTokenCharacter(int c) {
-    return isLetter(c) || isDigit(c) || c == ':' || c == '/' || TOKEN_EXTRAS.indexOf(c) >= 0;
+    return isLetter(c) || isDigit(c) || c == ':' || c == '/' || TOKEN_SYMBOLS.indexOf(c) >= 0;
   }
 
   private static boolean isKeyCharacter(int c) {

@@ -28,7 +28,7 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
 
   /// Bytes that followed the request in the same read. They are held until the proxy responds, and
   /// no more are read meanwhile.
-  private final Deque<ByteBuf> early = new ArrayDeque<>();
+  private final Deque<ByteBuf> earlyData = new ArrayDeque<>();
 
   FrontConnection(SocksServices services) {
     this.services = services;
@@ -48,14 +48,14 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
   @Override
   public final void handlerRemoved(ChannelHandlerContext context) {
     cancelTimeout();
-    early.forEach(ByteBuf::release);
-    early.clear();
+    earlyData.forEach(ByteBuf::release);
+    earlyData.clear();
   }
 
   @Override
   public final void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof ByteBuf bytes) {
-      early.add(bytes);
+      earlyData.add(bytes);
     } else {
       message(context, message);
     }
@@ -91,8 +91,8 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     }
     var _ = context.writeAndFlush(success);
     relay.begin();
-    while (!early.isEmpty()) {
-      context.fireChannelRead(early.remove());
+    while (!earlyData.isEmpty()) {
+      context.fireChannelRead(earlyData.remove());
     }
     // Removing the decoder forwards the bytes that it has buffered.
     for (String codec : new String[] {DECODER, ENCODER}) {

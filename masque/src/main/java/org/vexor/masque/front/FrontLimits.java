@@ -28,7 +28,7 @@ public record FrontLimits(int tunnels, int connections, Duration idle) {
     return new FrontLimits(maxTunnels, connections, idle);
   }
 
-  public FrontLimits withIdle(Duration after) {
-    return new FrontLimits(tunnels, connections, after);
+  public FrontLimits withIdle(Duration idleTimeout) {
+    return new FrontLimits(tunnels, connections, idleTimeout);
   }
 }

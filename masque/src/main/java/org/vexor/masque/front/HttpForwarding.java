@@ -34,12 +34,12 @@ final class HttpForwarding implements RequestHandler {
 
   private final Channel channel;
   private final SocksServices services;
-  private final Future<?> headTimeout;
+  private final Future<?> requestHeadTimeout;
 
   private HttpForwarding(Channel channel, SocksServices services) {
     this.channel = channel;
     this.services = services;
-    headTimeout =
+    requestHeadTimeout =
         channel
             .eventLoop()
             .schedule(
@@ -57,7 +57,7 @@ final class HttpForwarding implements RequestHandler {
 
   @Override
   public StreamListener request(ServerStream stream, RequestHead head) {
-    boolean _ = headTimeout.cancel(false);
+    boolean _ = requestHeadTimeout.cancel(false);
     String authorization = head.fields().single("proxy-authorization").orElse("");
     if (!HttpRequests.authenticate(services, authorization)) {
       return reject(
@@ -70,16 +70,16 @@ final class HttpForwarding implements RequestHandler {
       services.counters().malformed.increment();
       return reject(stream, HttpResponseStatus.BAD_REQUEST, FieldLines.EMPTY);
     }
-    var page = new PageStream(stream, head, "vexor", "", _ -> {});
-    var tunnel = new Tunnel(page);
-    page.setReading(false);
-    StreamListener upload = page.begin(tunnel);
+    var pageStream = new PageStream(stream, head, "vexor", "", _ -> {});
+    var tunnel = new Tunnel(pageStream);
+    pageStream.setReading(false);
+    StreamListener requestListener = pageStream.begin(tunnel);
     var connect =
         new SocksConnect(
             channel, target, services.listener(), tunnel::onGranted, tunnel::onRefused);
     // Deferred, because the stream gets its listener only when this method returns.
     channel.eventLoop().execute(() -> services.client().connectTcp(target, connect));
-    return upload;
+    return requestListener;
   }
 
   private static StreamListener reject(
@@ -91,52 +91,52 @@ final class HttpForwarding implements RequestHandler {
   /// The tunnel to the origin server. Until the proxy accepts it, reading from the client is
   /// paused, and request bytes that were already read are buffered here.
   private final class Tunnel implements StreamListener {
-    private final PageStream page;
-    private final Queue<ByteBuf> early = new ArrayDeque<>();
+    private final PageStream pageStream;
+    private final Queue<ByteBuf> earlyData = new ArrayDeque<>();
     private StreamListener relay = Unheard.STREAM;
     private @Nullable RequestStream origin;
     private boolean isClosed;
 
-    private Tunnel(PageStream page) {
-      this.page = page;
+    private Tunnel(PageStream pageStream) {
+      this.pageStream = pageStream;
     }
 
     /// Starts relaying after the proxy has accepted the tunnel. Called on the event loop of
     /// `originStream`.
-    private StreamListener onGranted(RequestStream granted) {
-      var streamRelay = new StreamRelay(page, granted, (_, _, _, _) -> {});
-      SocksConnect.runOn(channel.eventLoop(), () -> attach(granted, streamRelay.near()));
+    private StreamListener onGranted(RequestStream originStream) {
+      var streamRelay = new StreamRelay(pageStream, originStream, (_, _, _, _) -> {});
+      SocksConnect.runOn(channel.eventLoop(), () -> attach(originStream, streamRelay.near()));
       return streamRelay.far();
     }
 
-    private void attach(RequestStream granted, StreamListener near) {
+    private void attach(RequestStream originStream, StreamListener clientSide) {
       if (isClosed) {
-        near.closed();
+        clientSide.closed();
         return;
       }
-      origin = granted;
-      relay = near;
-      while (!early.isEmpty()) {
-        ByteBuf bytes = early.remove();
-        near.data(bytes);
+      origin = originStream;
+      relay = clientSide;
+      while (!earlyData.isEmpty()) {
+        ByteBuf bytes = earlyData.remove();
+        clientSide.data(bytes);
         bytes.release();
       }
-      page.setReading(true);
-      near.dataRead();
+      pageStream.setReading(true);
+      clientSide.dataRead();
     }
 
     private void onRefused(Socks5CommandStatus failure) {
       services.counters().requestsFailed.increment();
       if (!isClosed) {
         discard();
-        var _ = reject(page, HttpRequests.status(failure), FieldLines.EMPTY);
+        var _ = reject(pageStream, HttpRequests.status(failure), FieldLines.EMPTY);
       }
     }
 
     private void discard() {
       isClosed = true;
-      early.forEach(ByteBuf::release);
-      early.clear();
+      earlyData.forEach(ByteBuf::release);
+      earlyData.clear();
     }
 
     @Override
@@ -144,7 +144,7 @@ final class HttpForwarding implements RequestHandler {
       if (origin != null) {
         relay.data(bytes);
       } else if (!isClosed) {
-        early.add(bytes.retainedSlice());
+        earlyData.add(bytes.retainedSlice());
       }
     }
 

@@ -16,15 +16,15 @@ final class HttpRequests {
   /// Returns whether a `Proxy-Authorization` value has the required credentials, which is always
   /// true if none are required. Each failure is counted.
   static boolean authenticate(SocksServices services, String authorization) {
-    boolean isAdmitted =
+    boolean isAuthenticated =
         services.login().isEmpty()
             || parseBasic(authorization)
                 .filter(given -> services.login().get().matches(given.user(), given.password()))
                 .isPresent();
-    if (!isAdmitted) {
+    if (!isAuthenticated) {
       services.counters().authenticationFailures.increment();
     }
-    return isAdmitted;
+    return isAuthenticated;
   }
 
   private static Optional<SocksLogin> parseBasic(String field) {

@@ -11,7 +11,7 @@ import org.vexor.masque.uri.UdpTarget;
 /// Sends the datagrams that arrive through a tunnel back to the local application that uses the
 /// tunnel. Runs on the MASQUE client's event loop.
 class LocalReplies implements TunnelListener {
-  private final Channel port;
+  private final Channel channel;
   private final InetSocketAddress sender;
   private final UdpTarget target;
   private final FrontCounters counters;
@@ -19,15 +19,15 @@ class LocalReplies implements TunnelListener {
 
   /// Creates the listener for one tunnel.
   ///
-  /// @param port the local UDP channel from which replies are sent
+  /// @param channel the local UDP channel from which replies are sent
   /// @param sender the address of the local application, to which replies are sent
   LocalReplies(
-      Channel port,
+      Channel channel,
       InetSocketAddress sender,
       UdpTarget target,
       FrontCounters counters,
       FrontListener listener) {
-    this.port = port;
+    this.channel = channel;
     this.sender = sender;
     this.target = target;
     this.counters = counters;
@@ -36,12 +36,12 @@ class LocalReplies implements TunnelListener {
 
   @Override
   public void payload(UdpTunnel tunnel, ByteBuf payload) {
-    LocalPort.send(port, LocalPort.copy(port, payload), sender, counters);
+    LocalPort.send(channel, LocalPort.copy(channel, payload), sender, counters);
   }
 
   @Override
   public void payloadsRead(UdpTunnel tunnel) {
-    var _ = port.flush();
+    var _ = channel.flush();
   }
 
   @Override

@@ -17,8 +17,8 @@ final class OriginalTarget {
 
   private static final int SOL_IP = 0;
   private static final int SOL_IPV6 = 41;
-  private static final int INET_BYTES = 16;
-  private static final int INET6_BYTES = 28;
+  private static final int SOCKADDR_IN_BYTES = 16;
+  private static final int SOCKADDR_IN6_BYTES = 28;
 
   private OriginalTarget() {}
 
@@ -32,7 +32,7 @@ final class OriginalTarget {
     }
     boolean ipv4 = local.getAddress().getAddress().length == 4;
     try {
-      ByteBuffer name =
+      ByteBuffer sockaddr =
           accepted
               .config()
               .getOption(
@@ -40,8 +40,8 @@ final class OriginalTarget {
                       "SO_ORIGINAL_DST",
                       ipv4 ? SOL_IP : SOL_IPV6,
                       SO_ORIGINAL_DST,
-                      ipv4 ? INET_BYTES : INET6_BYTES));
-      return Optional.ofNullable(name)
+                      ipv4 ? SOCKADDR_IN_BYTES : SOCKADDR_IN6_BYTES));
+      return Optional.ofNullable(sockaddr)
           .map(bytes -> read(bytes, ipv4))
           .filter(target -> !target.equals(local));
     } catch (ChannelException _) {
@@ -51,11 +51,12 @@ final class OriginalTarget {
 
   /// Decodes a `sockaddr_in` or `sockaddr_in6`. The port is at offset 2 in both. The address is at
   /// offset 4 in the former and at offset 8 in the latter.
-  private static InetSocketAddress read(ByteBuffer name, boolean ipv4) {
+  private static InetSocketAddress read(ByteBuffer sockaddr, boolean ipv4) {
     byte[] address = new byte[ipv4 ? 4 : 16];
-    name.get(ipv4 ? 4 : 8, address);
+    sockaddr.get(ipv4 ? 4 : 8, address);
     try {
-      return new InetSocketAddress(InetAddress.getByAddress(address), name.getShort(2) & 0xffff);
+      return new InetSocketAddress(
+          InetAddress.getByAddress(address), sockaddr.getShort(2) & 0xffff);
     } catch (UnknownHostException e) {
       throw new AssertionError("invalid IP address length", e);
     }

@@ -24,23 +24,23 @@ import org.vexor.masque.uri.UdpTarget;
 /// target's port in that field.
 final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket> {
   private final SocksServices services;
-  private final InetAddress client;
+  private final InetAddress clientAddress;
   private @Nullable TunnelTable<Flow> tunnels;
 
   private record Flow(InetSocketAddress sender, UdpTarget target) {}
 
-  private SocksAssociation(SocksServices services, InetAddress client) {
+  private SocksAssociation(SocksServices services, InetAddress clientAddress) {
     this.services = services;
-    this.client = client;
+    this.clientAddress = clientAddress;
   }
 
   /// Binds the association's UDP port.
   ///
   /// @param control the client's TCP connection
-  /// @param outcome called on the UDP port's event loop with the bound address, or with empty if
+  /// @param callback called on the UDP port's event loop with the bound address, or with empty if
   ///   binding failed
   static void open(
-      SocksServices services, Channel control, Consumer<Optional<InetSocketAddress>> outcome) {
+      SocksServices services, Channel control, Consumer<Optional<InetSocketAddress>> callback) {
     var peer = (InetSocketAddress) control.remoteAddress();
     var local = (InetSocketAddress) control.localAddress();
     var association = new SocksAssociation(services, peer.getAddress());
@@ -49,9 +49,9 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
             (ChannelFuture bound) -> {
               if (bound.isSuccess()) {
                 closeWith(control, bound.channel());
-                outcome.accept(Optional.of((InetSocketAddress) bound.channel().localAddress()));
+                callback.accept(Optional.of((InetSocketAddress) bound.channel().localAddress()));
               } else {
-                outcome.accept(Optional.empty());
+                callback.accept(Optional.empty());
               }
             });
   }
@@ -81,7 +81,7 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
   @Override
   protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
     InetSocketAddress sender = packet.sender();
-    if (!sender.getAddress().equals(client)) {
+    if (!sender.getAddress().equals(clientAddress)) {
       services.counters().unexpectedSenders.increment();
       return;
     }
@@ -123,12 +123,12 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
     @Override
     public void payload(UdpTunnel tunnel, ByteBuf payload) {
       int length = payload.readableBytes();
-      ByteBuf whole =
+      ByteBuf datagram =
           port.alloc()
               .directBuffer(header.length + length)
               .writeBytes(header)
               .writeBytes(payload, payload.readerIndex(), length);
-      LocalPort.send(port, whole, flow.sender(), services.counters());
+      LocalPort.send(port, datagram, flow.sender(), services.counters());
     }
 
     @Override

@@ -117,12 +117,12 @@ final class SocksConnect implements ResponseHandler {
 
   @Override
   public void failed(RequestFailure failure) {
-    boolean connection = failure.kind() == RequestFailure.Kind.CONNECTION;
+    boolean isConnectionFailure = failure.kind() == RequestFailure.Kind.CONNECTION;
     runOn(
         channel.eventLoop(),
         () ->
             onRefused.accept(
-                connection
+                isConnectionFailure
                     ? Socks5CommandStatus.NETWORK_UNREACHABLE
                     : Socks5CommandStatus.FAILURE));
   }

@@ -52,22 +52,22 @@ final class SocksConnection extends FrontConnection {
       return;
     }
     switch (message) {
-      case Socks5InitialRequest initial -> greet(context, initial);
+      case Socks5InitialRequest initial -> negotiateMethod(context, initial);
       case Socks5PasswordAuthRequest login -> authenticate(context, login);
       case Socks5CommandRequest command -> command(context, command);
       default -> close(context);
     }
   }
 
-  private void greet(ChannelHandlerContext context, Socks5InitialRequest initial) {
-    Socks5AuthMethod wanted =
+  private void negotiateMethod(ChannelHandlerContext context, Socks5InitialRequest initial) {
+    Socks5AuthMethod requiredMethod =
         services.login().isPresent() ? Socks5AuthMethod.PASSWORD : Socks5AuthMethod.NO_AUTH;
-    if (!initial.authMethods().contains(wanted)) {
+    if (!initial.authMethods().contains(requiredMethod)) {
       services.counters().authenticationFailures.increment();
       respondAndClose(context, new DefaultSocks5InitialResponse(Socks5AuthMethod.UNACCEPTED));
       return;
     }
-    var _ = context.writeAndFlush(new DefaultSocks5InitialResponse(wanted));
+    var _ = context.writeAndFlush(new DefaultSocks5InitialResponse(requiredMethod));
     context
         .pipeline()
         .replace(
@@ -104,7 +104,7 @@ final class SocksConnection extends FrontConnection {
       SocksAssociation.open(
           services,
           context.channel(),
-          address -> context.executor().execute(() -> associated(context, address)));
+          address -> context.executor().execute(() -> onAssociated(context, address)));
     } else {
       respondAndClose(context, response(Socks5CommandStatus.COMMAND_UNSUPPORTED));
     }
@@ -114,22 +114,22 @@ final class SocksConnection extends FrontConnection {
     return new DefaultSocks5CommandResponse(status, Socks5AddressType.IPv4, "0.0.0.0", 0);
   }
 
-  private void associated(ChannelHandlerContext context, Optional<InetSocketAddress> address) {
+  private void onAssociated(ChannelHandlerContext context, Optional<InetSocketAddress> address) {
     if (address.isEmpty()) {
       services.counters().requestsFailed.increment();
       respondAndClose(context, response(Socks5CommandStatus.FAILURE));
       return;
     }
-    InetSocketAddress port = address.get();
+    InetSocketAddress udpAddress = address.get();
     var _ =
         context.writeAndFlush(
             new DefaultSocks5CommandResponse(
                 Socks5CommandStatus.SUCCESS,
-                port.getAddress() instanceof Inet4Address
+                udpAddress.getAddress() instanceof Inet4Address
                     ? Socks5AddressType.IPv4
                     : Socks5AddressType.IPv6,
-                port.getAddress().getHostAddress(),
-                port.getPort()));
+                udpAddress.getAddress().getHostAddress(),
+                udpAddress.getPort()));
     // Resume reading, to detect when the client closes the connection and ends the association.
     context.channel().config().setAutoRead(true);
   }

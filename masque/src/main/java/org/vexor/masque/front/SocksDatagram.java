@@ -12,7 +12,7 @@ import org.vexor.masque.uri.UdpTarget;
 final class SocksDatagram {
   private static final int FIXED_BYTES = 4;
   private static final int IPV4 = 1;
-  private static final int NAME = 3;
+  private static final int DOMAIN_NAME = 3;
   private static final int IPV6 = 4;
   private static final int IPV4_BYTES = 4;
   private static final int IPV6_BYTES = 16;
@@ -35,7 +35,7 @@ final class SocksDatagram {
         switch (addressType) {
           case IPV4 -> IPV4_BYTES;
           case IPV6 -> IPV6_BYTES;
-          case NAME -> datagram.readUnsignedByte();
+          case DOMAIN_NAME -> datagram.readUnsignedByte();
           default -> -1;
         };
     if (!isUnfragmented || length < 1 || datagram.readableBytes() < length + PORT_BYTES) {
@@ -47,7 +47,7 @@ final class SocksDatagram {
     if (port == 0) {
       return Optional.empty();
     }
-    return addressType == NAME
+    return addressType == DOMAIN_NAME
         ? hostNameTarget(address, port)
         : Optional.of(addressTarget(address, port));
   }
@@ -77,16 +77,16 @@ final class SocksDatagram {
             .map(InetAddress::getAddress)
             .orElseGet(() -> from.host().getBytes(StandardCharsets.ISO_8859_1));
     boolean isHostName = from.address().isEmpty();
-    int addressType = isHostName ? NAME : address.length == IPV4_BYTES ? IPV4 : IPV6;
+    int addressType = isHostName ? DOMAIN_NAME : address.length == IPV4_BYTES ? IPV4 : IPV6;
     byte[] header = new byte[FIXED_BYTES + (isHostName ? 1 : 0) + address.length + PORT_BYTES];
     header[FIXED_BYTES - 1] = (byte) addressType;
-    int at = FIXED_BYTES;
+    int offset = FIXED_BYTES;
     if (isHostName) {
-      header[at++] = (byte) address.length;
+      header[offset++] = (byte) address.length;
     }
-    System.arraycopy(address, 0, header, at, address.length);
-    header[at + address.length] = (byte) (from.port() >> 8);
-    header[at + address.length + 1] = (byte) from.port();
+    System.arraycopy(address, 0, header, offset, address.length);
+    header[offset + address.length] = (byte) (from.port() >> 8);
+    header[offset + address.length + 1] = (byte) from.port();
     return header;
   }
 }

@@ -9,12 +9,12 @@ public record SocksLogin(String user, String password) {
   /// Returns whether the given user name and password are correct. Both are compared in constant
   /// time.
   boolean matches(String givenUser, String givenPassword) {
-    boolean rightUser = equal(user, givenUser);
-    boolean rightPassword = equal(password, givenPassword);
-    return rightUser && rightPassword;
+    boolean userMatches = constantTimeEquals(user, givenUser);
+    boolean passwordMatches = constantTimeEquals(password, givenPassword);
+    return userMatches && passwordMatches;
   }
 
-  private static boolean equal(String expected, String given) {
+  private static boolean constantTimeEquals(String expected, String given) {
     return MessageDigest.isEqual(
         expected.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
   }

@@ -30,9 +30,9 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
 
   /// Bytes that were read before the proxy's response. Although auto-read is disabled, Netty's
   /// epoll transport reads pending bytes when the application shuts down its output.
-  private final Deque<ByteBuf> early = new ArrayDeque<>();
+  private final Deque<ByteBuf> earlyData = new ArrayDeque<>();
 
-  private boolean inputDone;
+  private boolean isInputShutdown;
   private boolean relaying;
 
   /// Creates the handler for an intercepted connection.
@@ -57,13 +57,13 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     if (relaying) {
       context.fireChannelRead(message);
     } else {
-      early.add((ByteBuf) message);
+      earlyData.add((ByteBuf) message);
     }
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    inputDone |= event instanceof ChannelInputShutdownEvent;
+    isInputShutdown |= event instanceof ChannelInputShutdownEvent;
     if (relaying) {
       context.fireUserEventTriggered(event);
     }
@@ -80,8 +80,8 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
-    early.forEach(ByteBuf::release);
-    early.clear();
+    earlyData.forEach(ByteBuf::release);
+    earlyData.clear();
   }
 
   private void begin(TcpRelay relay) {
@@ -91,11 +91,11 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     if (context == null) {
       return; // already closed
     }
-    while (!early.isEmpty()) {
-      context.fireChannelRead(early.remove());
+    while (!earlyData.isEmpty()) {
+      context.fireChannelRead(earlyData.remove());
     }
     context.fireChannelReadComplete();
-    if (inputDone) {
+    if (isInputShutdown) {
       context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
     }
   }
@@ -108,7 +108,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void onConnection(Runnable task) {
+  private void runOnConnectionLoop(Runnable task) {
     try {
       connection.eventLoop().execute(task);
     } catch (RejectedExecutionException _) {
@@ -124,14 +124,14 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
         var relay =
             new TcpRelay(stream, connection, StreamError.CANCELLED, (how, lost, out, in) -> {});
         listener.state(target, new TunnelState.Open(stream.version(), false, head.proxyStatus()));
-        onConnection(() -> begin(relay));
+        runOnConnectionLoop(() -> begin(relay));
         return relay;
       }
       stream.abort(StreamError.CANCELLED);
       if (!head.isSuccess()) {
         listener.state(target, new TunnelState.Refused(head.status(), head.proxyStatus()));
       }
-      onConnection(TransparentConnection.this::refuse);
+      runOnConnectionLoop(TransparentConnection.this::refuse);
       return Unheard.STREAM;
     }
 
@@ -140,7 +140,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
       if (failure.kind() != RequestFailure.Kind.CONNECTION) {
         listener.state(target, new TunnelState.Lost(failure.toString()));
       }
-      onConnection(TransparentConnection.this::refuse);
+      runOnConnectionLoop(TransparentConnection.this::refuse);
     }
   }
 }

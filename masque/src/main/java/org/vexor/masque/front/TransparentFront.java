@@ -34,14 +34,14 @@ import org.vexor.packet.Endpoint;
 /// event loop.
 public final class TransparentFront implements AutoCloseable {
   private static final long SHUTDOWN_TIMEOUT_MS = 50;
-  private static final Endpoint IPV4 = Endpoint.parse("127.0.0.1:0");
-  private static final Endpoint IPV6 = Endpoint.parse("[::1]:0");
+  private static final Endpoint IPV4_LOOPBACK = Endpoint.parse("127.0.0.1:0");
+  private static final Endpoint IPV6_LOOPBACK = Endpoint.parse("[::1]:0");
 
   private final FrontCounters counters = new FrontCounters();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final EventLoopGroup loops;
-  private final List<Channel> servers = new ArrayList<>();
-  private final List<TransparentUdp> datagrams = new ArrayList<>();
+  private final List<Channel> tcpListeners = new ArrayList<>();
+  private final List<TransparentUdp> udpListeners = new ArrayList<>();
   private final MasqueClient client;
   private final FrontLimits limits;
   private final FrontListener listener;
@@ -71,13 +71,13 @@ public final class TransparentFront implements AutoCloseable {
     }
     var front = new TransparentFront(client, limits, listener);
     try {
-      front.listen(IPV4);
+      front.listen(IPV4_LOOPBACK);
     } catch (KernelException | IllegalStateException e) {
       front.close();
       throw new IllegalStateException(e.getMessage(), e);
     }
     try {
-      front.listen(IPV6);
+      front.listen(IPV6_LOOPBACK);
     } catch (KernelException | IllegalStateException _) {
       // A host without IPv6 has no IPv6 traffic to capture.
     }
@@ -94,7 +94,7 @@ public final class TransparentFront implements AutoCloseable {
   }
 
   private void listen(Endpoint address) {
-    datagrams.add(new TransparentUdp(address, loops.next(), client, limits, counters, listener));
+    udpListeners.add(new TransparentUdp(address, loops.next(), client, limits, counters, listener));
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -110,19 +110,19 @@ public final class TransparentFront implements AutoCloseable {
       throw new IllegalStateException(
           "cannot bind " + address + ": " + bound.cause().getMessage(), bound.cause());
     }
-    servers.add(bound.channel());
+    tcpListeners.add(bound.channel());
   }
 
   /// The addresses to which the kernel must divert TCP, one per IP version.
   public List<Endpoint> tcp() {
-    return servers.stream()
+    return tcpListeners.stream()
         .map(each -> Endpoint.of((InetSocketAddress) each.localAddress()))
         .toList();
   }
 
   /// The addresses to which the kernel must divert UDP, one per IP version.
   public List<Endpoint> udp() {
-    return datagrams.stream().map(TransparentUdp::address).toList();
+    return udpListeners.stream().map(TransparentUdp::address).toList();
   }
 
   public FrontCounters counters() {
@@ -131,8 +131,8 @@ public final class TransparentFront implements AutoCloseable {
 
   @Override
   public void close() {
-    servers.forEach(each -> each.close().awaitUninterruptibly());
-    datagrams.forEach(TransparentUdp::close);
+    tcpListeners.forEach(each -> each.close().awaitUninterruptibly());
+    udpListeners.forEach(TransparentUdp::close);
     var _ = connections.close().awaitUninterruptibly();
     var _ =
         loops
@@ -152,10 +152,10 @@ public final class TransparentFront implements AutoCloseable {
       counters.connectionsOpened.increment();
       channel.closeFuture().addListener(_ -> counters.connectionsClosed.increment());
       connections.add(channel);
-      UdpTarget to = UdpTarget.of(target.get().getAddress(), target.get().getPort());
-      var connect = new TransparentConnection(channel, to, counters, listener);
-      channel.pipeline().addLast(connect);
-      client.connectTcp(to.toString(), connect.responseHandler());
+      UdpTarget destination = UdpTarget.of(target.get().getAddress(), target.get().getPort());
+      var handler = new TransparentConnection(channel, destination, counters, listener);
+      channel.pipeline().addLast(handler);
+      client.connectTcp(destination.toString(), handler.responseHandler());
     }
   }
 }

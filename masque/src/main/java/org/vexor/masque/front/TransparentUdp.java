@@ -37,7 +37,7 @@ final class TransparentUdp implements AutoCloseable {
   /// The maximum size of a datagram.
   private static final int MAX_DATAGRAM_BYTES = 1 << 16;
 
-  private static final int BATCH = 16;
+  private static final int BATCH_SIZE = 16;
 
   private final UdpSocket socket;
   private final Endpoint localAddress;
@@ -47,10 +47,10 @@ final class TransparentUdp implements AutoCloseable {
   private final FrontListener listener;
   private final TunnelTable<Flow> tunnels;
   private final Arena arena = Arena.ofShared();
-  private final ReceiveBatch batch = new ReceiveBatch(arena, BATCH, MAX_DATAGRAM_BYTES);
+  private final ReceiveBatch batch = new ReceiveBatch(arena, BATCH_SIZE, MAX_DATAGRAM_BYTES);
   private final EventFd wakeup = new EventFd();
-  private final Thread reader;
-  private final Optional<RawReplies> replies;
+  private final Thread pollThread;
+  private final Optional<RawReplies> rawReplies;
   private volatile boolean closed;
 
   private record Flow(InetSocketAddress sender, InetSocketAddress target) {}
@@ -83,15 +83,16 @@ final class TransparentUdp implements AutoCloseable {
     this.counters = counters;
     this.listener = listener;
     tunnels = new TunnelTable<>(loop, limits, counters);
-    replies = RawReplies.open(socket.family(), counters, listener);
-    reader = Thread.ofPlatform().daemon().name("transparent-" + localAddress).start(this::read);
+    rawReplies = RawReplies.open(socket.family(), counters, listener);
+    pollThread =
+        Thread.ofPlatform().daemon().name("transparent-" + localAddress).start(this::pollLoop);
   }
 
   Endpoint address() {
     return localAddress;
   }
 
-  private void read() {
+  private void pollLoop() {
     try (var ready = new PollSet(2)) {
       int _ = ready.add(socket.descriptor(), PollSet.POLLIN);
       int _ = ready.add(wakeup.file(), PollSet.POLLIN);
@@ -136,10 +137,12 @@ final class TransparentUdp implements AutoCloseable {
 
   private UdpTunnel open(Flow flow) {
     UdpTarget target = UdpTarget.of(flow.target().getAddress(), flow.target().getPort());
-    if (replies.isPresent()) {
+    if (rawReplies.isPresent()) {
       return client.open(
           target,
-          replies.get().listener(target, Endpoint.of(flow.target()), Endpoint.of(flow.sender())));
+          rawReplies
+              .get()
+              .listener(target, Endpoint.of(flow.target()), Endpoint.of(flow.sender())));
     }
     Channel replySocket =
         new Bootstrap()
@@ -160,31 +163,31 @@ final class TransparentUdp implements AutoCloseable {
     closed = true;
     wakeup.signal();
     try {
-      reader.join();
+      pollThread.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     var _ = loop.submit(tunnels::close).awaitUninterruptibly();
     socket.close();
-    replies.ifPresent(RawReplies::close);
+    rawReplies.ifPresent(RawReplies::close);
     wakeup.close();
     arena.close();
   }
 
   /// Sends a tunnel's replies through a dedicated socket, which it closes when the tunnel closes.
   private final class SocketReplies extends LocalReplies {
-    private final Channel port;
+    private final Channel replySocket;
 
-    private SocketReplies(Channel port, InetSocketAddress sender, UdpTarget target) {
-      super(port, sender, target, counters, listener);
-      this.port = port;
+    private SocketReplies(Channel replySocket, InetSocketAddress sender, UdpTarget target) {
+      super(replySocket, sender, target, counters, listener);
+      this.replySocket = replySocket;
     }
 
     @Override
     public void state(UdpTunnel tunnel, TunnelState state) {
       super.state(tunnel, state);
       if (state instanceof TunnelState.Closed) {
-        var _ = port.close();
+        var _ = replySocket.close();
       }
     }
   }

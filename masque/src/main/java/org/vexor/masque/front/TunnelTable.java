@@ -40,21 +40,21 @@ final class TunnelTable<K> {
   /// The tunnels, from least to most recently used.
   private final SequencedMap<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  private final Future<?> sweeps;
+  private final Future<?> idleSweepTask;
 
   private static final class Entry {
     private final UdpTunnel tunnel;
 
     /// When the tunnel was last observed in the `Opening` state, which approximates when it opened.
-    private long openingNs;
+    private long lastOpeningNs;
 
-    private long usedNs;
+    private long lastUsedNs;
     private long sent;
     private long received;
 
     private Entry(UdpTunnel tunnel, long nowNs) {
       this.tunnel = tunnel;
-      openingNs = nowNs;
+      lastOpeningNs = nowNs;
     }
 
     /// Returns whether the tunnel must not be evicted. That is the case if it:
@@ -65,12 +65,12 @@ final class TunnelTable<K> {
     /// - has sent several datagrams, and was used within the grace period.
     private boolean isInUse(long nowNs) {
       if (tunnel.state() instanceof TunnelState.Opening) {
-        openingNs = nowNs;
+        lastOpeningNs = nowNs;
         return true;
       }
       return (pollReceived(nowNs) && received > sent)
-          || (received == 0 && nowNs - openingNs < GRACE_NS)
-          || (sent > 1 && nowNs - usedNs < GRACE_NS);
+          || (received == 0 && nowNs - lastOpeningNs < GRACE_NS)
+          || (sent > 1 && nowNs - lastUsedNs < GRACE_NS);
     }
 
     /// Returns whether datagrams have arrived since the last call, and if so updates the time of
@@ -79,7 +79,7 @@ final class TunnelTable<K> {
       long before = received;
       received = tunnel.counters().received();
       if (received != before) {
-        usedNs = nowNs;
+        lastUsedNs = nowNs;
       }
       return received != before;
     }
@@ -89,7 +89,8 @@ final class TunnelTable<K> {
     this.limits = limits;
     this.counters = counters;
     long periodNs = Math.max(1, limits.idle().toNanos() / SWEEPS_PER_IDLE_TIMEOUT);
-    sweeps = loop.scheduleWithFixedDelay(this::closeIdle, periodNs, periodNs, TimeUnit.NANOSECONDS);
+    idleSweepTask =
+        loop.scheduleWithFixedDelay(this::closeIdle, periodNs, periodNs, TimeUnit.NANOSECONDS);
   }
 
   /// Sends a payload through the flow's tunnel, which is opened if necessary.
@@ -108,7 +109,7 @@ final class TunnelTable<K> {
       entries.put(flow, entry);
       counters.tunnelsOpened.increment();
     }
-    entry.usedNs = nowNs;
+    entry.lastUsedNs = nowNs;
     entry.sent++;
     (entry.tunnel.send(payload) ? counters.payloadsOut : counters.droppedOut).increment();
   }
@@ -130,7 +131,7 @@ final class TunnelTable<K> {
 
   private void evict(Entry victim, long nowNs) {
     counters.tunnelsEvicted.increment();
-    if (victim.received == 0 && nowNs - victim.usedNs < RESPONSE_TIMEOUT_NS) {
+    if (victim.received == 0 && nowNs - victim.lastUsedNs < RESPONSE_TIMEOUT_NS) {
       counters.tunnelsEvictedEarly.increment();
     }
     close(victim);
@@ -143,7 +144,7 @@ final class TunnelTable<K> {
         .removeIf(
             entry -> {
               boolean isIdle =
-                  !entry.pollReceived(nowNs) && nowNs - entry.usedNs > limits.idle().toNanos();
+                  !entry.pollReceived(nowNs) && nowNs - entry.lastUsedNs > limits.idle().toNanos();
               if (isIdle) {
                 close(entry);
               }
@@ -158,7 +159,7 @@ final class TunnelTable<K> {
 
   /// Closes all tunnels.
   void close() {
-    sweeps.cancel(false);
+    idleSweepTask.cancel(false);
     entries.values().forEach(this::close);
     entries.clear();
   }

@@ -34,17 +34,17 @@ public record RequestHead(
   ///
   /// @param extra further fields, such as credentials
   public static RequestHead connectUdp(String authority, String path, FieldLines extra) {
-    return capsules(CONNECT_UDP, authority, path, extra);
+    return extendedConnect(CONNECT_UDP, authority, path, extra);
   }
 
   /// A CONNECT-IP request.
   ///
   /// @param extra further fields, such as credentials
   public static RequestHead connectIp(String authority, String path, FieldLines extra) {
-    return capsules(CONNECT_IP, authority, path, extra);
+    return extendedConnect(CONNECT_IP, authority, path, extra);
   }
 
-  private static RequestHead capsules(
+  private static RequestHead extendedConnect(
       String protocol, String authority, String path, FieldLines extra) {
     return new RequestHead(
         CONNECT,

@@ -35,7 +35,7 @@ public final class ResponseExpectation {
                     TimeUnit.SECONDS));
   }
 
-  private void end() {
+  private void markDone() {
     isDone = true;
     timeout.ifPresent(timer -> timer.cancel(false));
   }
@@ -48,7 +48,7 @@ public final class ResponseExpectation {
     if (isDone || head.filter(ResponseHead::isInterim).isPresent()) {
       return Optional.empty();
     }
-    end();
+    markDone();
     if (head.isEmpty()) {
       stream.abort(StreamError.MESSAGE);
       handler.failed(
@@ -61,12 +61,12 @@ public final class ResponseExpectation {
   /// Fails the request and aborts its stream, unless the handler has already been called.
   ///
   /// @param code the peer's HTTP error code, or 0
-  /// @param how a human-readable cause
-  public void ended(RequestStream stream, RequestFailure.Kind kind, long code, String how) {
+  /// @param reason a human-readable cause
+  public void ended(RequestStream stream, RequestFailure.Kind kind, long code, String reason) {
     if (!isDone) {
-      end();
+      markDone();
       stream.abort(StreamError.CANCELLED);
-      handler.failed(new RequestFailure(kind, code, "no response: " + how));
+      handler.failed(new RequestFailure(kind, code, "no response: " + reason));
     }
   }
 }

@@ -15,7 +15,7 @@ public record ResponseHead(int status, FieldLines fields) {
   private static final int FIRST_REDIRECT = 300;
 
   /// Statuses that the Capsule Protocol forbids (RFC 9297 §3.2).
-  private static final Set<Integer> WITHOUT_CAPSULES = Set.of(204, 205, 206);
+  private static final Set<Integer> FORBIDDEN_WITH_CAPSULES = Set.of(204, 205, 206);
 
   private static final Set<String> CONTENT_FIELDS =
       Set.of("content-length", "content-type", "transfer-encoding");
@@ -38,7 +38,7 @@ public record ResponseHead(int status, FieldLines fields) {
   /// Returns the reason why this response is not allowed to start the Capsule Protocol (RFC 9297
   /// §3.2), or empty if it is allowed.
   public Optional<String> capsuleObstacle() {
-    if (WITHOUT_CAPSULES.contains(status)) {
+    if (FORBIDDEN_WITH_CAPSULES.contains(status)) {
       return Optional.of("status " + status + " is not allowed with the Capsule Protocol");
     }
     return CONTENT_FIELDS.stream()

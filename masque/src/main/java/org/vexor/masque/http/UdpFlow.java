@@ -23,10 +23,10 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   private final RequestStream stream;
   private final UdpFlowHandler handler;
   private final FlowCounters counters;
-  private final CapsuleParser capsules;
+  private final CapsuleParser capsuleParser;
 
   /// The context ID of [#send(ByteBuf)] and [UdpFlowHandler#payload(ByteBuf)].
-  private long context = DatagramHeader.UDP_PAYLOAD;
+  private long defaultContextId = DatagramHeader.UDP_PAYLOAD;
 
   private boolean awaitsWritable;
   private boolean readCompletePending;
@@ -52,9 +52,9 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     this.handler = handler;
     this.counters = counters;
     stream.setRoom(WRITE_BUFFER_BYTES);
-    this.capsules =
+    this.capsuleParser =
         new CapsuleParser(
-            stream.allocator(), new Capsules(), Varint.MAX_BYTES + MAX_UDP_PAYLOAD_BYTES);
+            stream.allocator(), new CapsuleHandler(), Varint.MAX_BYTES + MAX_UDP_PAYLOAD_BYTES);
   }
 
   /// Starts receiving datagrams. Datagrams that arrived earlier and were buffered are delivered
@@ -65,14 +65,14 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   /// Sets the default context ID for sending and receiving, which is initially 0 (RFC 9298 §4).
   public void useContext(long id) {
-    context = id;
+    defaultContextId = id;
   }
 
   /// Sends a payload in the default context.
   ///
   /// @param payload the payload, whose readable bytes are consumed; the caller must release it
   public Sent send(ByteBuf payload) {
-    return send(context, payload);
+    return send(defaultContextId, payload);
   }
 
   /// Sends a payload in context `id`.
@@ -124,7 +124,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   /// The current maximum payload size, which follows the path MTU.
   public int maxPayloadBytes() {
-    return maxPayloadBytes(Varint.length(context));
+    return maxPayloadBytes(Varint.length(defaultContextId));
   }
 
   private int maxPayloadBytes(int contextBytes) {
@@ -166,25 +166,25 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     }
   }
 
-  private void malformed(StreamError error, String text) {
+  private void abortAsMalformed(StreamError error, String text) {
     if (!isClosed) {
       stream.abort(error);
       end(new FlowEnd(FlowEnd.Kind.MALFORMED, 0, text));
     }
   }
 
-  private void end(FlowEnd how) {
+  private void end(FlowEnd flowEnd) {
     if (!isClosed) {
       isClosed = true;
-      capsules.close();
-      handler.ended(how);
+      capsuleParser.close();
+      handler.ended(flowEnd);
     }
   }
 
   @Override
   public void data(ByteBuf bytes) {
-    if (!isClosed && !capsules.parse(bytes)) {
-      malformed(StreamError.MESSAGE, "a malformed capsule");
+    if (!isClosed && !capsuleParser.parse(bytes)) {
+      abortAsMalformed(StreamError.MESSAGE, "a malformed capsule");
     }
   }
 
@@ -214,8 +214,8 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     if (id == Varint.INCOMPLETE) {
       counters.dropped(FlowDrop.RECEIVE_MALFORMED);
     } else if (id == DatagramHeader.UDP_PAYLOAD && length > MAX_UDP_PAYLOAD_BYTES) {
-      malformed(StreamError.MESSAGE, "a UDP payload of more than 65527 bytes");
-    } else if (id == context) {
+      abortAsMalformed(StreamError.MESSAGE, "a UDP payload of more than 65527 bytes");
+    } else if (id == defaultContextId) {
       counters.received(length);
       readCompletePending = true;
       handler.payload(httpDatagram);
@@ -233,11 +233,11 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
       return;
     }
     dataRead();
-    if (capsules.finish()) {
+    if (capsuleParser.finish()) {
       stream.finish();
       end(new FlowEnd(FlowEnd.Kind.FINISHED, 0, ""));
     } else {
-      malformed(StreamError.MESSAGE, "the stream ended within a capsule");
+      abortAsMalformed(StreamError.MESSAGE, "the stream ended within a capsule");
     }
   }
 
@@ -269,7 +269,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     end(new FlowEnd(FlowEnd.Kind.CONNECTION_LOST, 0, ""));
   }
 
-  private final class Capsules implements CapsuleReceiver {
+  private final class CapsuleHandler implements CapsuleReceiver {
     @Override
     public boolean wants(long type, long lengthBytes) {
       return type == CapsuleType.DATAGRAM || handler.wantsCapsule(type);
@@ -289,7 +289,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     public void skipped(long type, long lengthBytes, boolean tooLong) {
       // A payload above the UDP maximum must abort the stream (RFC 9298 §5).
       if (tooLong) {
-        malformed(StreamError.MESSAGE, "a DATAGRAM capsule of " + lengthBytes + " bytes");
+        abortAsMalformed(StreamError.MESSAGE, "a DATAGRAM capsule of " + lengthBytes + " bytes");
       }
     }
   }

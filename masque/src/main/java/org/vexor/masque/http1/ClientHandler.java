@@ -17,7 +17,7 @@ import org.vexor.masque.http.StreamListener;
 
 /// The client side of an HTTP/1.1 connection: sends one request and awaits its response.
 final class ClientHandler extends TunnelHandler {
-  private static final int FIRST_FINAL = 200;
+  private static final int FIRST_FINAL_STATUS = 200;
   private static final int SWITCHING_PROTOCOLS = 101;
 
   private final HttpClientCodec codec;
@@ -50,38 +50,38 @@ final class ClientHandler extends TunnelHandler {
     try {
       if (message instanceof HttpResponse httpResponse) {
         int status = httpResponse.status().code();
-        boolean interim = status < FIRST_FINAL && status != SWITCHING_PROTOCOLS;
+        boolean interim = status < FIRST_FINAL_STATUS && status != SWITCHING_PROTOCOLS;
         response = interim ? Optional.empty() : Optional.of(httpResponse);
         if (response.isPresent() && !httpResponse.decoderResult().isSuccess()) {
           malformed("malformed HTTP response");
-        } else if (response.isPresent() && !isTunnel(httpResponse)) {
+        } else if (response.isPresent() && !establishesTunnel(httpResponse)) {
           // A refusal is reported at once, without waiting for its body.
-          onResponse(Heads.response(httpResponse, head));
+          finalResponse(Heads.response(httpResponse, head));
         }
       } else if (message instanceof LastHttpContent && response.isPresent()) {
-        onResponse(Heads.response(response.get(), head));
+        finalResponse(Heads.response(response.get(), head));
       }
     } finally {
       ReferenceCountUtil.release(message);
     }
   }
 
-  private boolean isTunnel(HttpResponse httpResponse) {
+  private boolean establishesTunnel(HttpResponse httpResponse) {
     int status = httpResponse.status().code();
     return head.protocol().isPresent()
         ? status == SWITCHING_PROTOCOLS
-        : status >= FIRST_FINAL && status < 300;
+        : status >= FIRST_FINAL_STATUS && status < 300;
   }
 
   /// Passes the final response to the handler, and switches to tunnel mode if it is a success. An
   /// empty argument means that the response to an Upgrade request was invalid.
-  private void onResponse(Optional<ResponseHead> onResponse) {
-    if (onResponse.isEmpty()) {
+  private void finalResponse(Optional<ResponseHead> finalResponse) {
+    if (finalResponse.isEmpty()) {
       malformed("the response to the Upgrade request does not switch protocols");
       return;
     }
-    boolean tunnel = onResponse.get().isSuccess();
-    if (tunnel) {
+    boolean isTunnelEstablished = finalResponse.get().isSuccess();
+    if (isTunnelEstablished) {
       // Remove the codec before the listener can write tunnel data. Bytes that followed the
       // response are then passed to onEarlyData.
       stream.channel().pipeline().remove(codec);
@@ -89,7 +89,7 @@ final class ClientHandler extends TunnelHandler {
         stream.becomeTcpTunnel();
       }
     }
-    Optional<StreamListener> listener = expectation.received(stream, onResponse);
+    Optional<StreamListener> listener = expectation.received(stream, finalResponse);
     listener.ifPresent(stream::listener);
     try {
       listener.ifPresent(each -> each.data(earlyBytes));
@@ -97,7 +97,7 @@ final class ClientHandler extends TunnelHandler {
       earlyBytes.release();
       earlyBytes = Unpooled.EMPTY_BUFFER;
     }
-    if (!tunnel) {
+    if (!isTunnelEstablished) {
       var _ = stream.channel().close();
     }
   }
@@ -107,8 +107,8 @@ final class ClientHandler extends TunnelHandler {
     earlyBytes = earlyBytes.isReadable() ? Unpooled.wrappedBuffer(earlyBytes, bytes) : bytes;
   }
 
-  private void malformed(String what) {
-    expectation.ended(stream, RequestFailure.Kind.MALFORMED, 0, what);
+  private void malformed(String reason) {
+    expectation.ended(stream, RequestFailure.Kind.MALFORMED, 0, reason);
   }
 
   @Override

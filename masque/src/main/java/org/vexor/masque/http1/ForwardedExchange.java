@@ -32,7 +32,7 @@ final class ForwardedExchange {
   private final HttpVersion version;
   private boolean requestRead;
   private boolean responded;
-  private Optional<ChannelFuture> end = Optional.empty();
+  private Optional<ChannelFuture> finalWriteFuture = Optional.empty();
 
   ForwardedExchange(Http1Stream stream, HttpVersion version) {
     this.stream = stream;
@@ -94,7 +94,7 @@ final class ForwardedExchange {
 
   /// Ends the response, and then the connection.
   void close() {
-    if (end.isEmpty()) {
+    if (finalWriteFuture.isEmpty()) {
       closeAfter(
           stream
               .channel()
@@ -106,10 +106,10 @@ final class ForwardedExchange {
   /// Closes the connection once `finalWrite` has completed and the request has been read
   /// completely. If the request is still incomplete after [#LINGER_SECONDS], the connection is
   /// closed anyway.
-  void closeAfter(ChannelFuture sent) {
-    end = Optional.of(sent);
+  void closeAfter(ChannelFuture finalWrite) {
+    finalWriteFuture = Optional.of(finalWrite);
     if (requestRead) {
-      sent.addListener(ChannelFutureListener.CLOSE);
+      finalWrite.addListener(ChannelFutureListener.CLOSE);
     } else {
       Channel channel = stream.channel();
       stream.setReading(true);
@@ -127,6 +127,6 @@ final class ForwardedExchange {
 
   private void onRequestRead() {
     requestRead = true;
-    end.ifPresent(sent -> sent.addListener(ChannelFutureListener.CLOSE));
+    finalWriteFuture.ifPresent(finalWrite -> finalWrite.addListener(ChannelFutureListener.CLOSE));
   }
 }

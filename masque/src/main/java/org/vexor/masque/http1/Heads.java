@@ -73,9 +73,10 @@ final class Heads {
     boolean connect = request.method().equals(HttpMethod.CONNECT);
     // Many clients send proxy requests as HTTP/1.0. Only HTTP/1.1 requires a Host field (RFC 9112
     // §3.2).
-    Optional<PageUrl> page = PageUrl.parse(request.uri());
+    Optional<PageUrl> absoluteUrl = PageUrl.parse(request.uri());
     boolean isHttp10 =
-        (connect || page.isPresent()) && request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        (connect || absoluteUrl.isPresent())
+            && request.protocolVersion().equals(HttpVersion.HTTP_1_0);
     boolean isHttp11 = request.protocolVersion().equals(HttpVersion.HTTP_1_1) && host.isPresent();
     if (!(isHttp10 || isHttp11) || !request.decoderResult().isSuccess()) {
       return Optional.empty();
@@ -96,14 +97,14 @@ final class Heads {
             ? protocol(fields)
             : Optional.empty();
     boolean tunnel = protocol.filter(RequestHead::isTunnelProtocol).isPresent();
-    if (page.isPresent() && (isHttp10 || !tunnel)) {
+    if (absoluteUrl.isPresent() && (isHttp10 || !tunnel)) {
       return Optional.of(
           new RequestHead(
               request.method().name(),
               Optional.empty(),
               "http",
-              page.get().authority(),
-              page.get().path(),
+              absoluteUrl.get().authority(),
+              absoluteUrl.get().path(),
               fields));
     }
     return host.map(
@@ -137,8 +138,8 @@ final class Heads {
     return path < 0 ? "/" : uri.substring(path);
   }
 
-  private static boolean containsToken(FieldLines fields, String name, String word) {
-    return elements(fields, name).anyMatch(word::equalsIgnoreCase);
+  private static boolean containsToken(FieldLines fields, String name, String token) {
+    return elements(fields, name).anyMatch(token::equalsIgnoreCase);
   }
 
   /// The elements of a comma-separated field, over all its lines.
@@ -146,7 +147,7 @@ final class Heads {
     return fields.values(name).stream()
         .flatMap(value -> Arrays.stream(value.split(",", -1)))
         .map(String::strip)
-        .filter(word -> !word.isEmpty());
+        .filter(token -> !token.isEmpty());
   }
 
   /// Converts a response. A successful response to an Upgrade request becomes a 101.

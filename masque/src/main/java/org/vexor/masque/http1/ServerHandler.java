@@ -28,7 +28,7 @@ final class ServerHandler extends TunnelHandler {
   /// The converted request; empty until the request arrives, or if it is malformed.
   private Optional<RequestHead> head = Optional.empty();
 
-  private boolean complete;
+  private boolean isRequestComplete;
 
   ServerHandler(HttpServerCodec codec, Channel channel, RequestHandler requests) {
     var stream = new ResponseStream(channel, codec);
@@ -40,9 +40,9 @@ final class ServerHandler extends TunnelHandler {
   @Override
   void message(Object message) {
     try {
-      if (stream.forwarded.isPresent()) {
-        stream.forwarded.get().received(message);
-      } else if (complete) {
+      if (stream.forwardedExchange.isPresent()) {
+        stream.forwardedExchange.get().received(message);
+      } else if (isRequestComplete) {
         // A client must not send anything between a tunnel request and its response.
         var _ = stream.channel().close();
       } else if (message instanceof HttpRequest httpRequest) {
@@ -55,8 +55,8 @@ final class ServerHandler extends TunnelHandler {
           message instanceof LastHttpContent
               || (message instanceof HttpRequest httpRequest
                   && httpRequest.decoderResult().isFailure());
-      if (last && stream.forwarded.isEmpty() && request.isPresent() && !complete) {
-        complete = true;
+      if (last && stream.forwardedExchange.isEmpty() && request.isPresent() && !isRequestComplete) {
+        isRequestComplete = true;
         dispatch(request.get());
       }
     } finally {
@@ -66,7 +66,7 @@ final class ServerHandler extends TunnelHandler {
 
   private void startForwarding(HttpRequest httpRequest, RequestHead parsed) {
     var exchange = new ForwardedExchange(stream, httpRequest.protocolVersion());
-    stream.forwarded = Optional.of(exchange);
+    stream.forwardedExchange = Optional.of(exchange);
     stream.listener(requests.request(stream, parsed));
   }
 
@@ -74,16 +74,16 @@ final class ServerHandler extends TunnelHandler {
   /// aborted.
   @Override
   void finished(StreamListener listener) {
-    stream.forwarded.ifPresentOrElse(ForwardedExchange::finished, listener::finished);
+    stream.forwardedExchange.ifPresentOrElse(ForwardedExchange::finished, listener::finished);
   }
 
   private void dispatch(HttpRequest httpRequest) {
     HttpHeaders headers = httpRequest.headers();
-    boolean content =
+    boolean hasBody =
         headers.contains("transfer-encoding")
             || headers.getAll("content-length").stream().anyMatch(length -> !length.equals("0"));
     boolean tunnel = head.filter(each -> each.method().equals(RequestHead.CONNECT)).isPresent();
-    if (head.isEmpty() || (tunnel && content)) {
+    if (head.isEmpty() || (tunnel && hasBody)) {
       stream.respond(
           new ResponseHead(Http1Connection.rejection(httpRequest).code(), FieldLines.EMPTY), true);
       return;
@@ -93,7 +93,7 @@ final class ServerHandler extends TunnelHandler {
     // tunnel data.
     stream.setReading(false);
     stream.listener(requests.request(stream, head.get()));
-    stream.begin();
+    stream.resumeReadingIfReady();
   }
 
   /// Closes the connection, because sending data before the response is a protocol violation.
@@ -112,7 +112,7 @@ final class ServerHandler extends TunnelHandler {
   private static final class ResponseStream extends Http1Stream implements ServerStream {
     private final HttpServerCodec codec;
     private Optional<String> protocol = Optional.empty();
-    private Optional<ForwardedExchange> forwarded = Optional.empty();
+    private Optional<ForwardedExchange> forwardedExchange = Optional.empty();
     private boolean responded;
     private boolean granted;
 
@@ -127,8 +127,8 @@ final class ServerHandler extends TunnelHandler {
         throw new IllegalStateException("the response was already sent");
       }
       responded = true;
-      if (forwarded.isPresent() && !last) {
-        forwarded.get().respond(head);
+      if (forwardedExchange.isPresent() && !last) {
+        forwardedExchange.get().respond(head);
         return;
       }
       HttpResponse response = Heads.of(head, protocol);
@@ -145,9 +145,9 @@ final class ServerHandler extends TunnelHandler {
         if (protocol.isEmpty()) {
           becomeTcpTunnel();
         }
-        begin();
+        resumeReadingIfReady();
       } else {
-        forwarded.ifPresentOrElse(
+        forwardedExchange.ifPresentOrElse(
             exchange -> exchange.closeAfter(written),
             () -> written.addListener(ChannelFutureListener.CLOSE));
       }
@@ -155,16 +155,16 @@ final class ServerHandler extends TunnelHandler {
 
     @Override
     public void interim(ResponseHead head) {
-      forwarded.ifPresent(exchange -> exchange.interim(head));
+      forwardedExchange.ifPresent(exchange -> exchange.interim(head));
     }
 
     @Override
     void closeWhenSent() {
-      forwarded.ifPresentOrElse(ForwardedExchange::close, super::closeWhenSent);
+      forwardedExchange.ifPresentOrElse(ForwardedExchange::close, super::closeWhenSent);
     }
 
     /// Resumes reading once the tunnel is granted and has a listener.
-    private void begin() {
+    private void resumeReadingIfReady() {
       if (granted && listener().isPresent()) {
         setReading(true);
       }

@@ -14,7 +14,7 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(TunnelHandler.class.getName());
 
   private final Http1Stream stream;
-  private boolean ended;
+  private boolean isInputClosed;
 
   TunnelHandler(Http1Stream stream) {
     this.stream = stream;
@@ -67,11 +67,11 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
             : event instanceof ChannelInputShutdownEvent
                 && context.pipeline().get(SslHandler.class) == null
                 && stream.listener().isPresent();
-    if (isEnd && !ended) {
-      ended = true;
+    if (isEnd && !isInputClosed) {
+      isInputClosed = true;
       stream.onInputClosed();
       stream.listener().ifPresentOrElse(this::finished, this::onClosedWithoutListener);
-    } else if (event instanceof ChannelInputShutdownEvent && !ended) {
+    } else if (event instanceof ChannelInputShutdownEvent && !isInputClosed) {
       var _ = context.close();
     }
     context.fireUserEventTriggered(event);

@@ -63,10 +63,10 @@ public final class Http2Connection {
 
   /// Sets up a client on a channel that negotiated `h2`.
   public static Http2Connection client(Channel channel, Http2Options options) {
-    Http2Settings local = settings(options).pushEnabled(false);
-    return add(
+    Http2Settings localSettings = settings(options).pushEnabled(false);
+    return installHandlers(
         channel,
-        Http2FrameCodecBuilder.forClient().initialSettings(local),
+        Http2FrameCodecBuilder.forClient().initialSettings(localSettings),
         NO_PUSHED_STREAMS,
         options);
   }
@@ -74,7 +74,7 @@ public final class Http2Connection {
   /// Sets up a server on a channel that negotiated `h2`.
   public static Http2Connection server(
       Channel channel, Http2Options options, RequestHandler requests) {
-    Http2Settings local =
+    Http2Settings localSettings =
         settings(options)
             .connectProtocolEnabled(options.extendedConnect())
             .maxConcurrentStreams(options.streams());
@@ -86,19 +86,19 @@ public final class Http2Connection {
             stream.pipeline().addLast(StreamHandler.server(connection, stream, requests));
           }
         };
-    connection.add(
+    connection.installHandlers(
         Http2FrameCodecBuilder.forServer()
-            .initialSettings(local)
+            .initialSettings(localSettings)
             .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS),
         streams,
         options);
     return connection;
   }
 
-  private static Http2Connection add(
+  private static Http2Connection installHandlers(
       Channel channel, Http2FrameCodecBuilder codec, ChannelHandler streams, Http2Options options) {
     var connection = new Http2Connection(channel);
-    connection.add(codec, streams, options);
+    connection.installHandlers(codec, streams, options);
     return connection;
   }
 
@@ -108,13 +108,14 @@ public final class Http2Connection {
         .maxHeaderListSize(options.maxHeaderBytes());
   }
 
-  private void add(Http2FrameCodecBuilder codec, ChannelHandler streams, Http2Options options) {
+  private void installHandlers(
+      Http2FrameCodecBuilder codec, ChannelHandler streams, Http2Options options) {
     channel
         .pipeline()
         .addLast(codec.build(), new Http2MultiplexHandler(streams), new ConnectionFrameHandler());
-    int more = options.connectionWindowBytes() - INITIAL_CONNECTION_WINDOW_BYTES;
-    if (more > 0) {
-      var _ = channel.write(new DefaultHttp2WindowUpdateFrame(more));
+    int windowIncrement = options.connectionWindowBytes() - INITIAL_CONNECTION_WINDOW_BYTES;
+    if (windowIncrement > 0) {
+      var _ = channel.write(new DefaultHttp2WindowUpdateFrame(windowIncrement));
     }
     channel.flush();
   }
@@ -151,7 +152,7 @@ public final class Http2Connection {
   }
 
   private void open(RequestHead head, ResponseHandler handler) {
-    var opening =
+    var initializer =
         new ChannelInitializer<Http2StreamChannel>() {
           @Override
           protected void initChannel(Http2StreamChannel stream) {
@@ -161,7 +162,7 @@ public final class Http2Connection {
           }
         };
     new Http2StreamChannelBootstrap(channel)
-        .handler(opening)
+        .handler(initializer)
         .open()
         .addListener(
             (Future<Http2StreamChannel> future) -> {
@@ -210,8 +211,8 @@ public final class Http2Connection {
 
   /// The bytes that are queued for the socket. Thread-safe.
   public long waitingBytes() {
-    ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
-    return waiting == null ? 0 : waiting.totalPendingWriteBytes();
+    ChannelOutboundBuffer outboundBuffer = channel.unsafe().outboundBuffer();
+    return outboundBuffer == null ? 0 : outboundBuffer.totalPendingWriteBytes();
   }
 
   /// The underlying channel.

@@ -24,7 +24,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
   private final Http2Connection connection;
   private final Http2Stream stream;
-  private boolean ended;
+  private boolean isInputClosed;
 
   private StreamHandler(Http2Connection connection, Http2StreamChannel channel) {
     this.connection = connection;
@@ -40,7 +40,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
       }
 
       @Override
-      void onClosedWithoutListener(long code, String how) {
+      void onClosedWithoutListener(long code, String reason) {
         // No request was received, so there is no listener to notify.
       }
     };
@@ -81,8 +81,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
       }
 
       @Override
-      void onClosedWithoutListener(long code, String how) {
-        expectation.ended(stream(), RequestFailure.Kind.STREAM, code, how);
+      void onClosedWithoutListener(long code, String reason) {
+        expectation.ended(stream(), RequestFailure.Kind.STREAM, code, reason);
       }
     };
   }
@@ -97,8 +97,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   /// Called if the stream ends before it has a listener.
   ///
   /// @param code the peer's HTTP/2 error code, or 0
-  /// @param how a human-readable cause
-  abstract void onClosedWithoutListener(long code, String how);
+  /// @param reason a human-readable cause
+  abstract void onClosedWithoutListener(long code, String reason);
 
   /// Called if the peer's GOAWAY indicates that this request will not be processed.
   void onGoAway() {}
@@ -138,8 +138,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void onInputClosed() {
-    if (!ended) {
-      ended = true;
+    if (!isInputClosed) {
+      isInputClosed = true;
       stream
           .listener()
           .ifPresentOrElse(
@@ -149,8 +149,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void aborted(long code) {
-    if (!ended) {
-      ended = true;
+    if (!isInputClosed) {
+      isInputClosed = true;
       stream
           .listener()
           .ifPresentOrElse(

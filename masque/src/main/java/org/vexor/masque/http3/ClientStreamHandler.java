@@ -50,7 +50,7 @@ final class ClientStreamHandler extends StreamHandler {
   }
 
   @Override
-  void onClosedWithoutListener(long code, String how) {
-    expectation.ended(stream(), RequestFailure.Kind.STREAM, code, how);
+  void onClosedWithoutListener(long code, String reason) {
+    expectation.ended(stream(), RequestFailure.Kind.STREAM, code, reason);
   }
 }

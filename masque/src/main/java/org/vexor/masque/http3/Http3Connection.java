@@ -47,13 +47,13 @@ public final class Http3Connection {
   /// A reserved HTTP/3 frame type (RFC 9114 §7.2.8), which [#ping] sends because Netty cannot send
   /// a QUIC PING. The peer ignores the frame, but must acknowledge its packet. This is the second
   /// reserved type, 0x40, because Netty refuses to write lower ones.
-  private static final long RESERVED_FRAME = 0x1f + 0x21;
+  private static final long RESERVED_FRAME_TYPE = 0x1f + 0x21;
 
   private static final int RESERVED_FRAME_BYTES = 3;
 
   /// A reserved stream type (RFC 9114 §6.2.3), encoded as a two-byte varint. The peer must discard
   /// streams of this type, so they can carry MTU probes.
-  private static final byte[] RESERVED_STREAM = {0x40, 0x21};
+  private static final byte[] RESERVED_STREAM_TYPE = {0x40, 0x21};
 
   private final QuicConnection quic;
   private final Http3Options options;
@@ -62,7 +62,7 @@ public final class Http3Connection {
   private final CompletableFuture<Long> goAway = new CompletableFuture<>();
   private final LongObjectMap<Http3Stream> streams = new LongObjectHashMap<>();
   private final StreamReaper reaper;
-  private volatile boolean datagramsAgreed;
+  private volatile boolean datagramsNegotiated;
 
   /// On a server, the ID that follows the highest request stream ID seen so far. GOAWAY carries it.
   private long nextRequestId;
@@ -116,7 +116,7 @@ public final class Http3Connection {
               .pipeline()
               .addLast(
                   new Http3ServerConnectionHandler(
-                      connection.requestStreams(handler),
+                      connection.requestStreamInitializer(handler),
                       new ControlStreamHandler(connection),
                       null,
                       connection.localSettings(),
@@ -141,7 +141,7 @@ public final class Http3Connection {
             .enableH3Datagram(options.datagrams()));
   }
 
-  private ChannelHandler requestStreams(RequestHandler handler) {
+  private ChannelHandler requestStreamInitializer(RequestHandler handler) {
     return new ChannelInitializer<QuicStreamChannel>() {
       @Override
       protected void initChannel(QuicStreamChannel channel) {
@@ -187,7 +187,7 @@ public final class Http3Connection {
   }
 
   private void open(RequestHead head, ResponseHandler handler) {
-    var opening =
+    var initializer =
         new ChannelInitializer<QuicStreamChannel>() {
           @Override
           protected void initChannel(QuicStreamChannel channel) {
@@ -198,7 +198,7 @@ public final class Http3Connection {
                 .addLast(new ClientStreamHandler(Http3Connection.this, stream, head, handler));
           }
         };
-    Http3.newRequestStream(quic.channel(), opening)
+    Http3.newRequestStream(quic.channel(), initializer)
         .addListener(
             (Future<QuicStreamChannel> future) -> {
               if (!future.isSuccess()) {
@@ -212,7 +212,7 @@ public final class Http3Connection {
   }
 
   void settingsReceived(PeerSettings peer) {
-    datagramsAgreed = options.datagrams() && peer.datagrams();
+    datagramsNegotiated = options.datagrams() && peer.datagrams();
     settings.complete(peer);
   }
 
@@ -266,7 +266,7 @@ public final class Http3Connection {
               if (quic.hasRoom(control, RESERVED_FRAME_BYTES)) {
                 var _ =
                     control.writeAndFlush(
-                        new DefaultHttp3UnknownFrame(RESERVED_FRAME, Unpooled.EMPTY_BUFFER));
+                        new DefaultHttp3UnknownFrame(RESERVED_FRAME_TYPE, Unpooled.EMPTY_BUFFER));
               } else {
                 // The control stream has no flow control credit, as when the peer has stopped
                 // reading. Open and reset a stream instead, which needs no credit for data.
@@ -282,14 +282,14 @@ public final class Http3Connection {
         settings.thenAccept(
             _ -> {
               quic.watchSilence(times, this::ping);
-              quic.watchPath(RESERVED_STREAM);
+              quic.watchPath(RESERVED_STREAM_TYPE);
             });
   }
 
   /// Whether QUIC DATAGRAM frames are enabled in both sides' SETTINGS and the peer's transport
   /// parameters.
   public boolean hasDatagrams() {
-    return datagramsAgreed && quic.maxDatagramBytes() > 0;
+    return datagramsNegotiated && quic.maxDatagramBytes() > 0;
   }
 
   /// The underlying QUIC connection.

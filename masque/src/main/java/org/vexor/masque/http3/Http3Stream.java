@@ -133,10 +133,10 @@ final class Http3Stream implements ServerStream {
           .eventLoop()
           .execute(
               () -> {
-                ChannelHandlerContext first = channel.pipeline().firstContext();
-                if (first != null) {
+                ChannelHandlerContext firstContext = channel.pipeline().firstContext();
+                if (firstContext != null) {
                   ByteBuf last = channel.alloc().directBuffer(EMPTY_DATA_BYTES).writeShort(0);
-                  var _ = first.writeAndFlush(new DefaultQuicStreamFrame(last, true));
+                  var _ = firstContext.writeAndFlush(new DefaultQuicStreamFrame(last, true));
                 }
                 reapIfClosed();
               });

@@ -22,7 +22,7 @@ final class ServerStreamHandler extends StreamHandler {
   }
 
   @Override
-  void onClosedWithoutListener(long code, String how) {
+  void onClosedWithoutListener(long code, String reason) {
     // No request was received, so there is no listener to notify.
   }
 }

@@ -15,7 +15,7 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
 
   private final Http3Connection connection;
   private final Http3Stream stream;
-  private boolean ended;
+  private boolean isInputClosed;
 
   StreamHandler(Http3Connection connection, Http3Stream stream) {
     this.connection = connection;
@@ -32,8 +32,8 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
   /// Called if the stream ends before it has a listener.
   ///
   /// @param code the peer's HTTP/3 error code, or 0
-  /// @param how a human-readable cause
-  abstract void onClosedWithoutListener(long code, String how);
+  /// @param reason a human-readable cause
+  abstract void onClosedWithoutListener(long code, String reason);
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
@@ -74,8 +74,8 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
   }
 
   private void onInputClosed() {
-    if (!ended) {
-      ended = true;
+    if (!isInputClosed) {
+      isInputClosed = true;
       stream.onInputClosed();
       stream
           .listener()
@@ -96,8 +96,8 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause instanceof QuicStreamResetException reset) {
-      if (!ended) {
-        ended = true;
+      if (!isInputClosed) {
+        isInputClosed = true;
         stream.onInputClosed();
         long code = reset.applicationProtocolCode();
         stream

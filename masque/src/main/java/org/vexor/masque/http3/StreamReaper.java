@@ -15,7 +15,7 @@ final class StreamReaper {
   private static final int CHECKS_PER_STREAM = 3;
 
   private final QuicConnection quic;
-  private final Queue<QuicStreamChannel> waiting = new ArrayDeque<>();
+  private final Queue<QuicStreamChannel> pendingStreams = new ArrayDeque<>();
 
   StreamReaper(QuicConnection quic) {
     this.quic = quic;
@@ -23,16 +23,18 @@ final class StreamReaper {
 
   /// Closes the channel of a stream that has finished in both directions, or queues it if quiche
   /// still holds the stream's state.
-  void add(QuicStreamChannel done) {
-    if (!quic.closeForgotten(done)) {
-      waiting.add(done);
+  void add(QuicStreamChannel finishedStream) {
+    if (!quic.closeForgotten(finishedStream)) {
+      pendingStreams.add(finishedStream);
     }
   }
 
   /// Tries again to close a few of the queued streams. Called whenever a new stream opens.
   void reap() {
-    for (int left = Math.min(CHECKS_PER_STREAM, waiting.size()); left > 0; left--) {
-      add(waiting.remove());
+    for (int remainingChecks = Math.min(CHECKS_PER_STREAM, pendingStreams.size());
+        remainingChecks > 0;
+        remainingChecks--) {
+      add(pendingStreams.remove());
     }
   }
 }

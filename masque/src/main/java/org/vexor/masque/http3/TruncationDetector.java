@@ -10,8 +10,8 @@ import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 /// ends inside a frame, as RFC 9114 §7.1 requires. Netty accepts such a truncated frame, so a
 /// partial transfer would look complete.
 final class TruncationDetector extends ChannelInboundHandlerAdapter {
-  private static final int PREFIX_SHIFT = 6;
-  private static final int FIRST_BITS = 0x3f;
+  private static final int VARINT_LENGTH_SHIFT = 6;
+  private static final int VARINT_FIRST_BYTE_MASK = 0x3f;
 
   private final Http3Connection connection;
 
@@ -21,7 +21,7 @@ final class TruncationDetector extends ChannelInboundHandlerAdapter {
 
   private boolean typeRead;
   private long varint;
-  private long payloadLeft;
+  private long payloadBytesLeft;
 
   TruncationDetector(Http3Connection connection) {
     this.connection = connection;
@@ -36,36 +36,36 @@ final class TruncationDetector extends ChannelInboundHandlerAdapter {
   }
 
   private void scan(ByteBuf bytes) {
-    int at = bytes.readerIndex();
+    int index = bytes.readerIndex();
     int end = bytes.writerIndex();
-    while (at < end) {
-      if (payloadLeft > 0) {
-        int skipped = (int) Math.min(payloadLeft, end - at);
-        payloadLeft -= skipped;
-        at += skipped;
+    while (index < end) {
+      if (payloadBytesLeft > 0) {
+        int skipped = (int) Math.min(payloadBytesLeft, end - index);
+        payloadBytesLeft -= skipped;
+        index += skipped;
       } else {
-        readVarintByte(bytes.getByte(at));
-        at++;
+        readVarintByte(bytes.getByte(index));
+        index++;
       }
     }
   }
 
   private void readVarintByte(byte next) {
     if (varintBytesLeft == 0) {
-      varintBytesLeft = 1 << (Byte.toUnsignedInt(next) >>> PREFIX_SHIFT);
-      varint = next & FIRST_BITS;
+      varintBytesLeft = 1 << (Byte.toUnsignedInt(next) >>> VARINT_LENGTH_SHIFT);
+      varint = next & VARINT_FIRST_BYTE_MASK;
     } else {
       varint = varint << Byte.SIZE | Byte.toUnsignedInt(next);
     }
     varintBytesLeft--;
     if (varintBytesLeft == 0) {
-      payloadLeft = typeRead ? varint : 0;
+      payloadBytesLeft = typeRead ? varint : 0;
       typeRead = !typeRead;
     }
   }
 
   private boolean isBetweenFrames() {
-    return payloadLeft == 0 && varintBytesLeft == 0 && !typeRead;
+    return payloadBytesLeft == 0 && varintBytesLeft == 0 && !typeRead;
   }
 
   @Override

@@ -70,17 +70,17 @@ public sealed interface IpCapsule {
     /// Creates an advertisement from ranges in any order. It sorts them as RFC 9484 requires, and
     /// merges overlapping ranges of the same protocol.
     public static RouteAdvertisement of(List<IpRange> ranges) {
-      var joined = new ArrayList<IpRange>();
+      var merged = new ArrayList<IpRange>();
       for (IpRange next : ranges.stream().sorted().toList()) {
-        IpRange last = joined.isEmpty() ? next : joined.removeLast();
+        IpRange last = merged.isEmpty() ? next : merged.removeLast();
         if (last.protocol() == next.protocol() && last.overlaps(next)) {
-          joined.add(last.union(next));
+          merged.add(last.union(next));
         } else {
-          joined.add(last);
-          joined.add(next);
+          merged.add(last);
+          merged.add(next);
         }
       }
-      return new RouteAdvertisement(joined);
+      return new RouteAdvertisement(merged);
     }
 
     @Override
@@ -104,11 +104,12 @@ public sealed interface IpCapsule {
           return false;
         }
       }
-      List<IpRange> all = ranges.stream().filter(each -> each.protocol() == 0).toList();
-      return all.isEmpty()
+      List<IpRange> anyProtocolRanges =
+          ranges.stream().filter(each -> each.protocol() == 0).toList();
+      return anyProtocolRanges.isEmpty()
           || ranges.stream()
               .filter(each -> each.protocol() != 0)
-              .noneMatch(each -> all.stream().anyMatch(each::overlaps));
+              .noneMatch(each -> anyProtocolRanges.stream().anyMatch(each::overlaps));
     }
   }
 
@@ -124,9 +125,9 @@ public sealed interface IpCapsule {
     try {
       writeValue(value);
       int length = value.readableBytes();
-      ByteBuf whole = allocator.buffer(CapsuleWriter.headerBytes(type(), length) + length);
-      CapsuleWriter.write(whole, type(), value);
-      return whole;
+      ByteBuf encoded = allocator.buffer(CapsuleWriter.headerBytes(type(), length) + length);
+      CapsuleWriter.write(encoded, type(), value);
+      return encoded;
     } finally {
       boolean _ = value.release();
     }

@@ -16,7 +16,7 @@ import org.vexor.masque.http.UdpFlow;
 public final class IpFlow implements StreamListener {
   private final UdpFlow packets;
   private final IpFlowHandler handler;
-  private final CapsuleParser capsules;
+  private final CapsuleParser controlParser;
 
   /// Creates a flow. The caller must make it the stream's listener.
   ///
@@ -24,7 +24,9 @@ public final class IpFlow implements StreamListener {
   public IpFlow(RequestStream stream, IpFlowHandler handler, FlowCounters counters) {
     this.handler = handler;
     packets = new UdpFlow(stream, handler, counters);
-    capsules = new CapsuleParser(stream.allocator(), new Capsules(), IpCapsule.MAX_VALUE_BYTES);
+    controlParser =
+        new CapsuleParser(
+            stream.allocator(), new ControlCapsuleHandler(), IpCapsule.MAX_VALUE_BYTES);
   }
 
   /// The underlying flow, which sends packets and closes the tunnel.
@@ -44,7 +46,7 @@ public final class IpFlow implements StreamListener {
   public void data(ByteBuf bytes) {
     // The bytes are parsed twice: first for control capsules, whose addresses and routes apply to
     // the packets, and then for DATAGRAM capsules.
-    if (packets.isOpen() && !capsules.parse(bytes.duplicate())) {
+    if (packets.isOpen() && !controlParser.parse(bytes.duplicate())) {
       packets.abort(StreamError.MESSAGE, "a malformed address or route capsule");
     }
     packets.data(bytes);
@@ -77,11 +79,11 @@ public final class IpFlow implements StreamListener {
 
   @Override
   public void closed() {
-    capsules.close();
+    controlParser.close();
     packets.closed();
   }
 
-  private final class Capsules implements CapsuleReceiver {
+  private final class ControlCapsuleHandler implements CapsuleReceiver {
     @Override
     public boolean wants(long type, long lengthBytes) {
       return IpCapsule.isKnown(type);
@@ -89,9 +91,9 @@ public final class IpFlow implements StreamListener {
 
     @Override
     public boolean capsule(long type, ByteBuf value) {
-      Optional<IpCapsule> read = IpCapsule.read(type, value);
-      read.ifPresent(handler::capsule);
-      return read.isPresent();
+      Optional<IpCapsule> parsed = IpCapsule.read(type, value);
+      parsed.ifPresent(handler::capsule);
+      return parsed.isPresent();
     }
 
     @Override

@@ -16,8 +16,8 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
   private static final int ADDRESS_BITS = 128;
 
   public IpRange {
-    boolean oneFamily = Endpoint.isIpv4(startHigh, startLow) == Endpoint.isIpv4(endHigh, endLow);
-    if (!oneFamily || compare(startHigh, startLow, endHigh, endLow) > 0) {
+    boolean isSameFamily = Endpoint.isIpv4(startHigh, startLow) == Endpoint.isIpv4(endHigh, endLow);
+    if (!isSameFamily || compare(startHigh, startLow, endHigh, endLow) > 0) {
       throw new IllegalArgumentException("the start of the IP range is after its end");
     }
     if (protocol < 0 || protocol > 0xff) {
@@ -82,14 +82,14 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     if (!overlaps(other)) {
       return Optional.empty();
     }
-    boolean later = compare(startHigh, startLow, other.startHigh, other.startLow) >= 0;
-    boolean earlier = compare(endHigh, endLow, other.endHigh, other.endLow) <= 0;
+    boolean startsLater = compare(startHigh, startLow, other.startHigh, other.startLow) >= 0;
+    boolean endsEarlier = compare(endHigh, endLow, other.endHigh, other.endLow) <= 0;
     return Optional.of(
         new IpRange(
-            later ? startHigh : other.startHigh,
-            later ? startLow : other.startLow,
-            earlier ? endHigh : other.endHigh,
-            earlier ? endLow : other.endLow,
+            startsLater ? startHigh : other.startHigh,
+            startsLater ? startLow : other.startLow,
+            endsEarlier ? endHigh : other.endHigh,
+            endsEarlier ? endLow : other.endLow,
             protocol));
   }
 
@@ -109,28 +109,28 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     if (!contains(high, low) || Endpoint.isIpv4(high, low) != isIpv4()) {
       return List.of(this);
     }
-    var left = new ArrayList<IpRange>();
+    var remainder = new ArrayList<IpRange>();
     if (compare(startHigh, startLow, high, low) < 0) {
-      left.add(new IpRange(startHigh, startLow, high - (low == 0 ? 1 : 0), low - 1, protocol));
+      remainder.add(new IpRange(startHigh, startLow, high - (low == 0 ? 1 : 0), low - 1, protocol));
     }
     if (compare(high, low, endHigh, endLow) < 0) {
-      left.add(new IpRange(high + (low == -1 ? 1 : 0), low + 1, endHigh, endLow, protocol));
+      remainder.add(new IpRange(high + (low == -1 ? 1 : 0), low + 1, endHigh, endLow, protocol));
     }
-    return List.copyOf(left);
+    return List.copyOf(remainder);
   }
 
   /// The smallest set of CIDR blocks that covers exactly this range.
   public List<Network> networks() {
-    var found = new ArrayList<Network>();
+    var blocks = new ArrayList<Network>();
     long high = startHigh;
     long low = startLow;
     while (true) {
       int bits = shortestPrefix(high, low);
       var network = new Network(high, low, bits);
-      found.add(network);
+      blocks.add(network);
       IpRange covered = of(network, 0);
       if (covered.endHigh == endHigh && covered.endLow == endLow) {
-        return List.copyOf(found);
+        return List.copyOf(blocks);
       }
       low = covered.endLow + 1;
       high = covered.endHigh + (low == 0 ? 1 : 0);
@@ -139,9 +139,9 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
 
   /// The shortest prefix length of a block that starts at this address and stays within the range.
   private int shortestPrefix(long high, long low) {
-    int zeros =
+    int trailingZeros =
         low == 0 ? Long.SIZE + Long.numberOfTrailingZeros(high) : Long.numberOfTrailingZeros(low);
-    int bits = Math.max(isIpv4() ? ADDRESS_BITS - Integer.SIZE : 0, ADDRESS_BITS - zeros);
+    int bits = Math.max(isIpv4() ? ADDRESS_BITS - Integer.SIZE : 0, ADDRESS_BITS - trailingZeros);
     while (bits < ADDRESS_BITS) {
       IpRange covered = of(new Network(high, low, bits), 0);
       if (compare(covered.endHigh, covered.endLow, endHigh, endLow) <= 0) {

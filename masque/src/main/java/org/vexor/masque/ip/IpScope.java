@@ -49,11 +49,11 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
     if (text.equals(ANY)) {
       return 0;
     }
-    boolean number =
+    boolean isNumeric =
         !text.isEmpty()
             && text.length() <= MAX_DIGITS
             && text.chars().allMatch(c -> c >= '0' && c <= '9');
-    int value = number ? Integer.parseInt(text) : -1;
+    int value = isNumeric ? Integer.parseInt(text) : -1;
     // Protocol number 0 denotes an IPv6 extension header, so it is not a valid scope.
     return value > 0 && value <= 0xff ? value : -1;
   }
@@ -79,14 +79,14 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
   ///
   /// @param hosts the resolved addresses of `host`, if there is one
   public List<IpRange> of(List<IpRange> routes, List<Network> hosts) {
-    List<Network> wanted = host.isPresent() ? hosts : network.map(List::of).orElse(List.of());
-    boolean everywhere = host.isEmpty() && network.isEmpty();
+    List<Network> targets = host.isPresent() ? hosts : network.map(List::of).orElse(List.of());
+    boolean isUnrestricted = host.isEmpty() && network.isEmpty();
     return routes.stream()
         .flatMap(
             route ->
-                everywhere
+                isUnrestricted
                     ? Stream.of(route)
-                    : wanted.stream().flatMap(each -> route.within(IpRange.of(each, 0)).stream()))
+                    : targets.stream().flatMap(each -> route.within(IpRange.of(each, 0)).stream()))
         .filter(route -> protocol == 0 || route.protocol() == 0 || route.protocol() == protocol)
         .map(route -> protocol == 0 ? route : route.withProtocol(protocol))
         .distinct()

@@ -16,8 +16,8 @@ public final class Ipv6Room {
 
   private final UdpFlow packets;
   private final Duration discoveryTime;
-  private final Runnable changed;
-  private boolean fits = true;
+  private final Runnable onChange;
+  private boolean isSufficient = true;
   private boolean checkScheduled;
 
   /// Creates a tracker that initially presumes the MTU to be sufficient.
@@ -25,11 +25,11 @@ public final class Ipv6Room {
   /// @param packets the flow that carries the tunnel's packets
   /// @param discoveryTime the delay between a path change and the check, which allows path MTU
   ///   discovery to complete
-  /// @param changed called when the result of [#isThere] changes
-  public Ipv6Room(UdpFlow packets, Duration discoveryTime, Runnable changed) {
+  /// @param onChange called when the result of [#isThere] changes
+  public Ipv6Room(UdpFlow packets, Duration discoveryTime, Runnable onChange) {
     this.packets = packets;
     this.discoveryTime = discoveryTime;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
   /// Schedules a check; call it when the tunnel opens or its path changes.
@@ -45,15 +45,15 @@ public final class Ipv6Room {
 
   private void check() {
     checkScheduled = false;
-    boolean now = packets.maxPayloadBytes() >= LEAST_BYTES;
-    if (packets.isOpen() && now != fits) {
-      fits = now;
-      changed.run();
+    boolean isSufficientNow = packets.maxPayloadBytes() >= LEAST_BYTES;
+    if (packets.isOpen() && isSufficientNow != isSufficient) {
+      isSufficient = isSufficientNow;
+      onChange.run();
     }
   }
 
   /// Returns whether the MTU was sufficient for IPv6 at the last check, or true before the first.
   public boolean isThere() {
-    return fits;
+    return isSufficient;
   }
 }

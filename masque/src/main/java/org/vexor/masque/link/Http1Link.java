@@ -20,19 +20,19 @@ final class Http1Link implements ProxyLink {
   /// a busy host.
   static final int MAX_CONCURRENT_DIALS = 32;
 
-  private final Supplier<CompletionStage<Channel>> dials;
-  private final AtomicReference<@Nullable Channel> unused;
-  private final Turns turns;
+  private final Supplier<CompletionStage<Channel>> connector;
+  private final AtomicReference<@Nullable Channel> spareChannel;
+  private final Turns dialLimiter;
   private final CompletableFuture<String> closed = new CompletableFuture<>();
 
   /// Creates a link.
   ///
-  /// @param first an established connection, which is used for the first request
-  /// @param dials opens another connection on each call
-  Http1Link(Channel first, Supplier<CompletionStage<Channel>> dials) {
-    this.dials = dials;
-    this.unused = new AtomicReference<>(first);
-    this.turns = new Turns(MAX_CONCURRENT_DIALS, first.eventLoop());
+  /// @param initialChannel an established connection, which is used for the first request
+  /// @param connector opens another connection on each call
+  Http1Link(Channel initialChannel, Supplier<CompletionStage<Channel>> connector) {
+    this.connector = connector;
+    this.spareChannel = new AtomicReference<>(initialChannel);
+    this.dialLimiter = new Turns(MAX_CONCURRENT_DIALS, initialChannel.eventLoop());
   }
 
   @Override
@@ -42,27 +42,27 @@ final class Http1Link implements ProxyLink {
 
   @Override
   public void request(RequestHead head, ResponseHandler handler) {
-    Channel first = unused.getAndSet(null);
-    if (first != null && first.isActive()) {
-      send(first, head, handler);
+    Channel initialChannel = spareChannel.getAndSet(null);
+    if (initialChannel != null && initialChannel.isActive()) {
+      send(initialChannel, head, handler);
       return;
     }
-    turns.take(() -> dial(head, handler));
+    dialLimiter.take(() -> dial(head, handler));
   }
 
   private void dial(RequestHead head, ResponseHandler handler) {
     var _ =
-        dials
+        connector
             .get()
             .whenComplete(
                 (channel, failure) -> {
-                  turns.end();
+                  dialLimiter.end();
                   if (failure == null) {
                     send(channel, head, handler);
                   } else {
-                    String why = DialException.reason(failure);
-                    closed.complete(why);
-                    handler.failed(new RequestFailure(RequestFailure.Kind.CONNECTION, 0, why));
+                    String reason = DialException.reason(failure);
+                    closed.complete(reason);
+                    handler.failed(new RequestFailure(RequestFailure.Kind.CONNECTION, 0, reason));
                   }
                 });
   }
@@ -84,11 +84,11 @@ final class Http1Link implements ProxyLink {
   }
 
   @Override
-  public void close(String why) {
-    closed.complete(why);
-    Channel first = unused.getAndSet(null);
-    if (first != null) {
-      var _ = first.close();
+  public void close(String reason) {
+    closed.complete(reason);
+    Channel initialChannel = spareChannel.getAndSet(null);
+    if (initialChannel != null) {
+      var _ = initialChannel.close();
     }
   }
 

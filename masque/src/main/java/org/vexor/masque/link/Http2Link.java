@@ -10,7 +10,7 @@ final class Http2Link extends MultiplexedLink {
   private final Http2Connection connection;
 
   private volatile long waitingBytes;
-  private volatile long progressNs = System.nanoTime();
+  private volatile long lastProgressNs = System.nanoTime();
 
   Http2Link(Http2Connection connection) {
     super(connection.goAway(), connection::close);
@@ -38,12 +38,12 @@ final class Http2Link extends MultiplexedLink {
     connection.ping();
     // On a slow link, a PING can be queued behind an upload for a long time. A change in the size
     // of the send queue therefore also counts as a sign of liveness.
-    long waiting = connection.waitingBytes();
-    if (waiting != waitingBytes) {
-      waitingBytes = waiting;
-      progressNs = nowNs;
+    long queuedBytes = connection.waitingBytes();
+    if (queuedBytes != waitingBytes) {
+      waitingBytes = queuedBytes;
+      lastProgressNs = nowNs;
     }
-    return Math.max(0, nowNs - Math.max(connection.lastReceivedNs(), progressNs));
+    return Math.max(0, nowNs - Math.max(connection.lastReceivedNs(), lastProgressNs));
   }
 
   @Override

@@ -12,16 +12,16 @@ final class Http3Link extends MultiplexedLink {
   /// The timing of QUIC's own liveness monitoring. It detects a killed proxy quickly through ICMP
   /// port unreachable, if the packet backend reports that. A proxy that is merely unresponsive is
   /// detected sooner through [#probe].
-  private static final SilenceTimes SILENCE = SilenceTimes.lostAfter(Duration.ofSeconds(30));
+  private static final SilenceTimes LIVENESS_TIMES = SilenceTimes.lostAfter(Duration.ofSeconds(30));
 
   /// The size of a datagram's header on a new connection: a one-byte quarter stream ID and a
   /// one-byte context ID.
-  private static final int HEADER_BYTES = 2;
+  private static final int DATAGRAM_HEADER_BYTES = 2;
 
   private final Http3Connection connection;
 
   private volatile long packetsReceived;
-  private volatile long receivedNs = System.nanoTime();
+  private volatile long lastReceivedNs = System.nanoTime();
 
   Http3Link(Http3Connection connection) {
     super(connection.goAway(), connection::close);
@@ -31,7 +31,7 @@ final class Http3Link extends MultiplexedLink {
   /// Starts liveness monitoring, arranges for [#closed] to complete when the connection closes, and
   /// returns this link.
   Http3Link watch() {
-    var _ = connection.quic().execute(() -> connection.watchSilence(SILENCE));
+    var _ = connection.quic().execute(() -> connection.watchSilence(LIVENESS_TIMES));
     var _ = connection.quic().closed().thenAccept(reason -> onClosed(reason.toString()));
     return this;
   }
@@ -53,14 +53,14 @@ final class Http3Link extends MultiplexedLink {
             .quic()
             .statistics()
             .thenAccept(
-                now -> {
-                  if (now.packetsReceived() != packetsReceived) {
-                    packetsReceived = now.packetsReceived();
-                    receivedNs = System.nanoTime();
+                statistics -> {
+                  if (statistics.packetsReceived() != packetsReceived) {
+                    packetsReceived = statistics.packetsReceived();
+                    lastReceivedNs = System.nanoTime();
                   }
                 });
     connection.ping();
-    return Math.max(0, nowNs - receivedNs);
+    return Math.max(0, nowNs - lastReceivedNs);
   }
 
   @Override
@@ -71,7 +71,7 @@ final class Http3Link extends MultiplexedLink {
   @Override
   public int maxPayloadBytes() {
     return connection.hasDatagrams()
-        ? Math.max(0, connection.quic().maxDatagramBytes() - HEADER_BYTES)
+        ? Math.max(0, connection.quic().maxDatagramBytes() - DATAGRAM_HEADER_BYTES)
         : super.maxPayloadBytes();
   }
 

@@ -19,42 +19,42 @@ final class HttpConnectHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private final ConnectHandshake handshake;
   private final Duration timeout;
   private final ChannelHandler next;
-  private final CompletableFuture<?> dial;
+  private final CompletableFuture<?> dialResult;
 
   /// Creates a handler that sends CONNECT once the channel is active.
   ///
   /// @param next the handler that replaces this one. Its protocol must be one in which the client
   ///   sends first, such as TLS, because bytes that follow the response are discarded.
-  /// @param dial completed exceptionally if the tunnel cannot be established
+  /// @param dialResult completed exceptionally if the tunnel cannot be established
   HttpConnectHandler(
       HttpProxy proxy,
       Target target,
       Duration timeout,
       ChannelHandler next,
-      CompletableFuture<?> dial) {
+      CompletableFuture<?> dialResult) {
     this.proxy = proxy;
     this.handshake = new ConnectHandshake(proxy, target);
     this.timeout = timeout;
     this.next = next;
-    this.dial = dial;
+    this.dialResult = dialResult;
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
     var _ = context.writeAndFlush(Unpooled.wrappedBuffer(handshake.request()));
-    Runnable expire =
+    Runnable onTimeout =
         () -> {
           if (!context.isRemoved()) {
             fail(context, proxy.failure("CONNECT timed out"));
           }
         };
-    var _ = context.executor().schedule(expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = context.executor().schedule(onTimeout, timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
     try {
-      while (bytes.isReadable() && !dial.isDone()) {
+      while (bytes.isReadable() && !dialResult.isDone()) {
         if (handshake.accept(bytes.readByte())) {
           context.pipeline().remove(this).addLast(next);
           return;
@@ -76,7 +76,7 @@ final class HttpConnectHandler extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void fail(ChannelHandlerContext context, IOException failure) {
-    dial.completeExceptionally(
+    dialResult.completeExceptionally(
         new DialException(DialException.Stage.CONNECTION, String.valueOf(failure.getMessage())));
     var _ = context.close();
   }

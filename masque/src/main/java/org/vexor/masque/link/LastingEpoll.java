@@ -23,8 +23,8 @@ public final class LastingEpoll implements IoHandler {
 
   /// Returns a factory to use in place of [EpollIoHandler#newFactory()].
   public static IoHandlerFactory newFactory() {
-    IoHandlerFactory netty = EpollIoHandler.newFactory();
-    return executor -> new LastingEpoll(netty.newHandler(executor));
+    IoHandlerFactory delegate = EpollIoHandler.newFactory();
+    return executor -> new LastingEpoll(delegate.newHandler(executor));
   }
 
   @Override
@@ -66,16 +66,16 @@ public final class LastingEpoll implements IoHandler {
   /// lack of interest ops. Confined to the event loop, except for [#cancel].
   private final class RenewableRegistration implements IoRegistration {
     private final IoHandle handle;
-    private volatile IoRegistration netty;
+    private volatile IoRegistration delegate;
 
     /// Whether the descriptor is in the epoll set.
-    private boolean added;
+    private boolean isInEpollSet;
 
     private volatile boolean cancelled;
 
-    private RenewableRegistration(IoHandle handle, IoRegistration netty) {
+    private RenewableRegistration(IoHandle handle, IoRegistration delegate) {
       this.handle = handle;
-      this.netty = netty;
+      this.delegate = delegate;
     }
 
     @Override
@@ -84,20 +84,20 @@ public final class LastingEpoll implements IoHandler {
         return -1;
       }
       if (!ops.equals(EpollIoOps.NONE)) {
-        if (!netty.isValid()) {
-          netty = renewed();
+        if (!delegate.isValid()) {
+          delegate = registerAgain();
         }
-        added = true;
-        return netty.submit(ops);
+        isInEpollSet = true;
+        return delegate.submit(ops);
       }
-      if (added) {
-        added = false;
-        boolean _ = netty.cancel();
+      if (isInEpollSet) {
+        isInEpollSet = false;
+        boolean _ = delegate.cancel();
       }
       return 0;
     }
 
-    private IoRegistration renewed() {
+    private IoRegistration registerAgain() {
       try {
         return epoll.register(handle);
       } catch (Exception e) {
@@ -108,7 +108,7 @@ public final class LastingEpoll implements IoHandler {
     @Override
     @SuppressWarnings("TypeParameterUnusedInFormals")
     public <T> T attachment() {
-      return netty.attachment();
+      return delegate.attachment();
     }
 
     @Override
@@ -118,9 +118,9 @@ public final class LastingEpoll implements IoHandler {
 
     @Override
     public boolean cancel() {
-      boolean first = !cancelled;
+      boolean isFirstCancel = !cancelled;
       cancelled = true;
-      return netty.cancel() || first;
+      return delegate.cancel() || isFirstCancel;
     }
   }
 }

@@ -16,7 +16,7 @@ public final class LinkRace {
   private final Outcome outcome;
   private final List<String> failures = new ArrayList<>();
   private Optional<ProxyLink> winner = Optional.empty();
-  private int started;
+  private int startedCount;
   private boolean cancelled;
 
   /// Receives the results, on the executor's thread.
@@ -29,10 +29,10 @@ public final class LinkRace {
     void better(ProxyLink link);
 
     /// Called when all dialers have failed.
-    void lost(String why);
+    void lost(String reason);
 
     /// Called for each dialer that fails.
-    default void failed(Dialer dialer, String why) {}
+    default void failed(Dialer dialer, String reason) {}
   }
 
   /// Creates a race that begins with [#start].
@@ -58,10 +58,10 @@ public final class LinkRace {
   }
 
   private void startNext() {
-    if (cancelled || winner.isPresent() || started == dialers.size()) {
+    if (cancelled || winner.isPresent() || startedCount == dialers.size()) {
       return;
     }
-    Dialer dialer = dialers.get(started++);
+    Dialer dialer = dialers.get(startedCount++);
     // Time spent on local setup does not count towards the head start, because it does not indicate
     // a network problem.
     var _ = dialer.prepare().whenCompleteAsync((_, _) -> dial(dialer), executor);
@@ -71,24 +71,24 @@ public final class LinkRace {
     if (cancelled) {
       return;
     }
-    int sequence = started;
+    int sequence = startedCount;
     var _ =
         dialer
             .dial()
             .whenCompleteAsync(
                 (link, failure) -> {
                   if (failure == null) {
-                    arrived(link);
+                    onEstablished(link);
                   } else {
                     failed(dialer, DialException.reason(failure));
                   }
                 },
                 executor);
-    if (started < dialers.size()) {
+    if (startedCount < dialers.size()) {
       var _ =
           executor.schedule(
               () -> {
-                if (started == sequence) {
+                if (startedCount == sequence) {
                   startNext();
                 }
               },
@@ -97,7 +97,7 @@ public final class LinkRace {
     }
   }
 
-  private void arrived(ProxyLink link) {
+  private void onEstablished(ProxyLink link) {
     if (cancelled) {
       link.close("cancelled");
     } else if (winner.isEmpty()) {
@@ -111,15 +111,15 @@ public final class LinkRace {
     }
   }
 
-  private void failed(Dialer dialer, String why) {
-    failures.add(dialer.name() + ": " + why);
+  private void failed(Dialer dialer, String reason) {
+    failures.add(dialer.name() + ": " + reason);
     if (cancelled) {
       return;
     }
-    outcome.failed(dialer, why);
+    outcome.failed(dialer, reason);
     if (failures.size() == dialers.size() && winner.isEmpty()) {
       outcome.lost(String.join("; ", failures));
-    } else if (failures.size() == started) {
+    } else if (failures.size() == startedCount) {
       startNext();
     }
   }

@@ -25,8 +25,8 @@ abstract class MultiplexedLink implements ProxyLink {
   }
 
   @Override
-  public final void close(String why) {
-    onClosed(why);
+  public final void close(String reason) {
+    onClosed(reason);
     closeConnection.run();
   }
 }

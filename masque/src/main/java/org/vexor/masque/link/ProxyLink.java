@@ -35,5 +35,5 @@ public interface ProxyLink {
   }
 
   /// Closes the link and its streams.
-  void close(String why);
+  void close(String reason);
 }

@@ -51,8 +51,8 @@ public final class QuicEndpoints implements AutoCloseable {
   }
 
   private QuicClient bind(InetAddress address) {
-    InetSocketAddress any = Endpoint.of(address, 0).anyLocal().toSocketAddress();
-    return QuicClient.bind(transport, any, 1, tls, options);
+    InetSocketAddress wildcard = Endpoint.of(address, 0).anyLocal().toSocketAddress();
+    return QuicClient.bind(transport, wildcard, 1, tls, options);
   }
 
   /// Closes the bound endpoints.

@@ -39,7 +39,7 @@ import org.vexor.quic.tls.TlsOptions;
 public final class TcpDialer implements Dialer, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(TcpDialer.class.getName());
 
-  private static final long CLOSE_SECONDS = 2;
+  private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
   private final Destination destination;
   private final TcpTransport transport;
@@ -50,7 +50,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   /// All open channels, including those that lost a race.
   private final ChannelGroup channels;
 
-  private Optional<TcpTlsContext> preferred = Optional.empty();
+  private Optional<TcpTlsContext> defaultContext = Optional.empty();
 
   /// Creates a dialer.
   ///
@@ -73,15 +73,15 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   /// Returns the TLS context that offers all enabled versions. It is created lazily, because
   /// creating the JDK's first TLS context is slow and is unnecessary while HTTP/3 works.
-  private synchronized TcpTlsContext preferred() {
-    TcpTlsContext created = preferred.orElseGet(() -> context(versions));
-    preferred = Optional.of(created);
+  private synchronized TcpTlsContext defaultContext() {
+    TcpTlsContext created = defaultContext.orElseGet(() -> context(versions));
+    defaultContext = Optional.of(created);
     return created;
   }
 
-  private TcpTlsContext context(List<HttpVersion> wanted) {
+  private TcpTlsContext context(List<HttpVersion> offeredVersions) {
     return TcpTlsContext.client(
-        tls.withApplicationProtocols(wanted.stream().map(HttpVersion::alpn).toList()));
+        tls.withApplicationProtocols(offeredVersions.stream().map(HttpVersion::alpn).toList()));
   }
 
   @Override
@@ -91,14 +91,14 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   @Override
   public CompletionStage<ProxyLink> dial() {
-    return connect(this::preferred, this::link, TcpDialer::closeSurplus)
+    return connect(this::defaultContext, this::link, TcpDialer::closeSurplus)
         .thenCompose(Function.identity());
   }
 
   /// Closes all channels. Call it before shutting down the event loops, and not on one of them.
   @Override
   public void close() {
-    boolean _ = channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+    boolean _ = channels.close().awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /// Opens a connection for HTTP/1.1.
@@ -119,20 +119,23 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   ///
   /// @param context supplies the TLS context; it is called outside the event loops, because
   ///   creating the first context is slow
-  /// @param ready called on the event loop after the handshake, to set up the pipeline before the
-  ///   proxy's first bytes are read
-  /// @param surplus closes the result of an attempt that succeeded after another address had won
+  /// @param onHandshake called on the event loop after the handshake, to set up the pipeline before
+  ///   the proxy's first bytes are read
+  /// @param closeUnused closes the result of an attempt that succeeded after another address had
+  ///   won
   private <T> CompletionStage<T> connect(
-      Supplier<TcpTlsContext> context, Function<Channel, T> ready, Consumer<T> surplus) {
+      Supplier<TcpTlsContext> context, Function<Channel, T> onHandshake, Consumer<T> closeUnused) {
     return CompletableFuture.supplyAsync(this::route, Thread::startVirtualThread)
         .thenCompose(
-            via -> {
-              Destination next =
-                  via.map(
+            httpProxy -> {
+              Destination firstHop =
+                  httpProxy
+                      .map(
                           proxy ->
                               new Destination(proxy.host(), proxy.port(), destination.resolver()))
                       .orElse(destination);
-              return next.resolve()
+              return firstHop
+                  .resolve()
                   .thenComposeAsync(
                       addresses -> {
                         TcpTlsContext tlsContext = context.get();
@@ -141,10 +144,10 @@ public final class TcpDialer implements Dialer, AutoCloseable {
                             address ->
                                 connect(
                                     tlsContext,
-                                    ready,
-                                    new InetSocketAddress(address, next.port()),
-                                    via),
-                            surplus);
+                                    onHandshake,
+                                    new InetSocketAddress(address, firstHop.port()),
+                                    httpProxy),
+                            closeUnused);
                       },
                       Thread::startVirtualThread);
             });
@@ -164,11 +167,11 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   private <T> CompletionStage<T> connect(
       TcpTlsContext context,
-      Function<Channel, T> ready,
+      Function<Channel, T> onHandshake,
       InetSocketAddress address,
-      Optional<HttpProxy> via) {
+      Optional<HttpProxy> httpProxy) {
     var result = new CompletableFuture<T>();
-    var handshake = new Handshake<>(context, ready, result);
+    var handshake = new TlsInitializer<>(context, onHandshake, result);
     ChannelFuture connecting =
         new Bootstrap()
             .group(transport.loops())
@@ -176,7 +179,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
             .option(ChannelOption.TCP_NODELAY, true)
             .handler(
-                via.<ChannelHandler>map(
+                httpProxy
+                    .<ChannelHandler>map(
                         proxy ->
                             new HttpConnectHandler(proxy, target(), timeout, handshake, result))
                     .orElse(handshake))
@@ -188,22 +192,22 @@ public final class TcpDialer implements Dialer, AutoCloseable {
             result.completeExceptionally(
                 new DialException(
                     DialException.Stage.CONNECTION,
-                    via.map(proxy -> "HTTP proxy " + proxy + ": ").orElse("")
+                    httpProxy.map(proxy -> "HTTP proxy " + proxy + ": ").orElse("")
                         + DialException.reason(done.cause())));
           }
         });
     return result;
   }
 
-  private final class Handshake<T> extends ChannelInitializer<Channel> {
+  private final class TlsInitializer<T> extends ChannelInitializer<Channel> {
     private final TcpTlsContext context;
-    private final Function<Channel, T> ready;
+    private final Function<Channel, T> onHandshake;
     private final CompletableFuture<T> result;
 
-    private Handshake(
-        TcpTlsContext context, Function<Channel, T> ready, CompletableFuture<T> result) {
+    private TlsInitializer(
+        TcpTlsContext context, Function<Channel, T> onHandshake, CompletableFuture<T> result) {
       this.context = context;
-      this.ready = ready;
+      this.onHandshake = onHandshake;
       this.result = result;
     }
 
@@ -212,7 +216,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
       SslHandler handler = context.connect(channel.alloc(), destination.host(), destination.port());
       handler.setHandshakeTimeoutMillis(timeout.toMillis());
-      channel.pipeline().addLast(handler, new TlsFailures());
+      channel.pipeline().addLast(handler, new TlsErrorHandler());
       handler.handshakeFuture().addListener((Future<Channel> done) -> finished(handler, done));
     }
 
@@ -226,14 +230,14 @@ public final class TcpDialer implements Dialer, AutoCloseable {
                 DialException.Stage.HANDSHAKE, "the proxy's key does not match the pinned key"));
         var _ = done.getNow().close();
       } else {
-        result.complete(ready.apply(done.getNow()));
+        result.complete(onHandshake.apply(done.getNow()));
       }
     }
   }
 
   /// Closes the channel on a TLS error. The error need not be propagated, because the dial fails
   /// through the handshake future or through the closed channel.
-  private static final class TlsFailures extends ChannelInboundHandlerAdapter {
+  private static final class TlsErrorHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       LOG.log(System.Logger.Level.DEBUG, () -> "TLS to " + context.channel(), cause);
@@ -243,8 +247,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   /// Creates the link for the HTTP version that ALPN selected. Called on the channel's event loop.
   private CompletionStage<ProxyLink> link(Channel channel) {
-    String chosen = channel.pipeline().get(SslHandler.class).applicationProtocol();
-    if (HttpVersion.HTTP_2.alpn().equals(chosen)) {
+    String selectedProtocol = channel.pipeline().get(SslHandler.class).applicationProtocol();
+    if (HttpVersion.HTTP_2.alpn().equals(selectedProtocol)) {
       return http2(channel);
     }
     if (versions.contains(HttpVersion.HTTP_1_1)) {
@@ -289,13 +293,13 @@ public final class TcpDialer implements Dialer, AutoCloseable {
                     result.complete(new Http2Link(connection).watch());
                   } else {
                     connection.close();
-                    withoutExtendedConnect(result);
+                    fallBackToHttp1(result);
                   }
                 });
     return result;
   }
 
-  private void withoutExtendedConnect(CompletableFuture<ProxyLink> result) {
+  private void fallBackToHttp1(CompletableFuture<ProxyLink> result) {
     if (!versions.contains(HttpVersion.HTTP_1_1)) {
       result.completeExceptionally(
           new DialException(

@@ -27,16 +27,19 @@ public final class OriginHead {
   /// `Connection` lists it, because the origin server would otherwise parse the body as another
   /// request.
   public static FieldLines endToEnd(FieldLines fields) {
-    var named = new HashSet<String>();
+    var connectionOptions = new HashSet<String>();
     for (String line : fields.values("connection")) {
       Arrays.stream(line.split(",", -1))
           .map(name -> name.strip().toLowerCase(Locale.ROOT))
           .filter(name -> !name.equals(CONTENT_LENGTH))
-          .forEach(named::add);
+          .forEach(connectionOptions::add);
     }
     return FieldLines.of(
         fields.lines().stream()
-            .filter(line -> !HOP_BY_HOP.contains(line.getKey()) && !named.contains(line.getKey()))
+            .filter(
+                line ->
+                    !HOP_BY_HOP.contains(line.getKey())
+                        && !connectionOptions.contains(line.getKey()))
             .filter(line -> !line.getKey().startsWith("proxy-"))
             .toList());
   }
@@ -59,11 +62,13 @@ public final class OriginHead {
             : fields;
     for (Map.Entry<String, String> line : joined.lines()) {
       text.append("\r\n");
-      boolean capital = true;
+      boolean capitalizeNext = true;
       for (char c : line.getKey().toCharArray()) {
         text.append(
-            capital ? Character.toUpperCase(c) : c); // some old servers require capitalized names
-        capital = c == '-';
+            capitalizeNext
+                ? Character.toUpperCase(c)
+                : c); // some old servers require capitalized names
+        capitalizeNext = c == '-';
       }
       text.append(": ").append(line.getValue());
     }
@@ -85,12 +90,12 @@ public final class OriginHead {
     if (codings.size() > 1 || !codings.stream().allMatch("chunked"::equalsIgnoreCase)) {
       return Optional.of("only the chunked transfer coding is supported");
     }
-    boolean clean =
+    boolean hasValidCharacters =
         isToken(head.method())
             && head.path().chars().allMatch(c -> c > ' ' && c != 0x7f && c <= 0xff)
             && head.fields().lines().stream()
                 .allMatch(line -> isToken(line.getKey()) && isValue(line.getValue()));
-    return clean ? Optional.empty() : Optional.of("invalid characters in the request");
+    return hasValidCharacters ? Optional.empty() : Optional.of("invalid characters in the request");
   }
 
   private static boolean isLength(String text) {

@@ -20,12 +20,12 @@ final class OriginRequest {
   private final StreamListener origin;
 
   /// The remaining bytes of a body with a `Content-Length`.
-  private long remaining;
+  private long remainingBytes;
 
-  private Body body = Body.UNKNOWN;
+  private Framing bodyFraming = Framing.UNKNOWN;
   private boolean done;
 
-  private enum Body {
+  private enum Framing {
     /// The framing is not known yet: HTTP/2 and HTTP/3 need not announce a body.
     UNKNOWN,
     FIXED_LENGTH,
@@ -48,20 +48,20 @@ final class OriginRequest {
   void begin() {
     Optional<String> length = head.fields().single("content-length");
     if (length.isPresent()) {
-      remaining = Long.parseLong(length.get());
-      begin(Body.FIXED_LENGTH, "", "");
+      remainingBytes = Long.parseLong(length.get());
+      begin(Framing.FIXED_LENGTH, "", "");
     } else if (head.fields().contains("transfer-encoding") || head.fields().contains("expect")) {
       beginChunks();
     }
   }
 
   private void beginChunks() {
-    begin(Body.CHUNKED, "transfer-encoding", "chunked");
+    begin(Framing.CHUNKED, "transfer-encoding", "chunked");
   }
 
   /// Sends the request head, with the additional field `name: value` unless `name` is empty.
-  private void begin(Body framing, String name, String value) {
-    body = framing;
+  private void begin(Framing framing, String name, String value) {
+    bodyFraming = framing;
     FieldLines fields = OriginHead.withVia(OriginHead.endToEnd(head.fields()), via);
     write(
         OriginHead.text(
@@ -78,34 +78,34 @@ final class OriginRequest {
     if (length == 0) {
       return true;
     }
-    if (body == Body.UNKNOWN) {
+    if (bodyFraming == Framing.UNKNOWN) {
       beginChunks();
     }
-    if (body == Body.CHUNKED) {
+    if (bodyFraming == Framing.CHUNKED) {
       write(Integer.toHexString(length) + "\r\n");
       origin.data(bytes);
       write("\r\n");
       return true;
     }
-    remaining -= length;
-    if (remaining >= 0) {
+    remainingBytes -= length;
+    if (remainingBytes >= 0) {
       origin.data(bytes);
     }
-    return remaining >= 0;
+    return remainingBytes >= 0;
   }
 
   /// Ends the body. Idempotent.
   ///
   /// @return false if the body is shorter than its declared length
   boolean finish() {
-    if (!done && body == Body.UNKNOWN) {
+    if (!done && bodyFraming == Framing.UNKNOWN) {
       boolean needsContentLength = METHODS_WITH_BODY.contains(head.method());
-      begin(Body.FIXED_LENGTH, needsContentLength ? "content-length" : "", "0");
-    } else if (!done && body == Body.CHUNKED) {
+      begin(Framing.FIXED_LENGTH, needsContentLength ? "content-length" : "", "0");
+    } else if (!done && bodyFraming == Framing.CHUNKED) {
       write("0\r\n\r\n");
     }
     done = true;
-    return remaining == 0;
+    return remainingBytes == 0;
   }
 
   private void write(String text) {

@@ -15,7 +15,7 @@ import org.vexor.masque.http.ResponseHead;
 
 /// Decodes an origin server's HTTP/1.1 response. Not thread-safe.
 final class OriginResponse implements AutoCloseable {
-  private static final int FIRST_FINAL = 200;
+  private static final int FIRST_FINAL_STATUS = 200;
   private static final int SWITCHING_PROTOCOLS = 101;
 
   /// The maximum size of the status line and of the header section. It is large, to allow many
@@ -27,7 +27,7 @@ final class OriginResponse implements AutoCloseable {
   private final Reader reader;
   private final EmbeddedChannel decoder;
   private boolean interim;
-  private boolean isDone;
+  private boolean ended;
 
   /// Receives the parts of the response.
   interface Reader {
@@ -68,7 +68,7 @@ final class OriginResponse implements AutoCloseable {
 
   /// Decodes bytes, and releases them.
   void read(ByteBuf bytes) {
-    if (isDone) {
+    if (ended) {
       bytes.release();
       return;
     }
@@ -78,12 +78,12 @@ final class OriginResponse implements AutoCloseable {
 
   /// Signals that the origin server has closed its sending direction.
   void end() {
-    if (!isDone) {
+    if (!ended) {
       boolean _ = decoder.finish();
       drain();
     }
-    if (!isDone) {
-      isDone(false);
+    if (!ended) {
+      ended(false);
     }
   }
 
@@ -92,7 +92,7 @@ final class OriginResponse implements AutoCloseable {
     while (next != null) {
       try {
         // After a 101 the decoder emits raw bytes, which are ignored.
-        if (!isDone && next instanceof HttpObject part) {
+        if (!ended && next instanceof HttpObject part) {
           handle(part);
         }
       } finally {
@@ -104,29 +104,29 @@ final class OriginResponse implements AutoCloseable {
 
   private void handle(HttpObject next) {
     if (next.decoderResult().isFailure()) {
-      isDone(false);
+      ended(false);
       return;
     }
     if (next instanceof HttpResponse response) {
       head(response);
     }
-    if (!isDone && next instanceof HttpContent content && !interim) {
+    if (!ended && next instanceof HttpContent content && !interim) {
       if (content.content().isReadable()) {
         reader.body(content.content().retain());
       }
       if (next instanceof LastHttpContent) {
-        isDone(true);
+        ended(true);
       }
     }
   }
 
   private void head(HttpResponse response) {
     int status = response.status().code();
-    interim = status < FIRST_FINAL;
+    interim = status < FIRST_FINAL_STATUS;
     var head =
         new ResponseHead(status, OriginHead.endToEnd(FieldLines.of(response.headers().entries())));
     if (status == SWITCHING_PROTOCOLS) {
-      isDone(false); // invalid, because no upgrade was requested
+      ended(false); // invalid, because no upgrade was requested
     } else if (interim) {
       reader.interim(head);
     } else {
@@ -135,8 +135,8 @@ final class OriginResponse implements AutoCloseable {
   }
 
   /// Stops decoding, and reports the response as complete or as malformed.
-  private void isDone(boolean isComplete) {
-    isDone = true;
+  private void ended(boolean isComplete) {
+    ended = true;
     if (isComplete) {
       reader.complete();
     } else {
@@ -147,7 +147,7 @@ final class OriginResponse implements AutoCloseable {
   /// Releases buffered data.
   @Override
   public void close() {
-    isDone = true;
+    ended = true;
     boolean _ = decoder.finishAndReleaseAll();
   }
 }

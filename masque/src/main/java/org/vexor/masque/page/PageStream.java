@@ -24,12 +24,12 @@ import org.vexor.masque.http.Unheard;
 public final class PageStream implements ServerStream {
   private final ServerStream client;
   private final RequestHead head;
-  private final String proxy;
+  private final String proxyName;
   private final String via;
-  private final IntConsumer status;
+  private final IntConsumer onStatus;
   private final OriginResponse response;
   private StreamListener tunnel = Unheard.STREAM;
-  private boolean uploaded;
+  private boolean isRequestComplete;
   private boolean responded;
   private boolean isDone;
 
@@ -37,16 +37,16 @@ public final class PageStream implements ServerStream {
   ///
   /// @param client the client's request stream
   /// @param head a request that has passed the checks of [OriginHead#obstacle]
-  /// @param proxy the proxy's name in `Proxy-Status`
+  /// @param proxyName the proxy's name in `Proxy-Status`
   /// @param via the proxy's entry in the `Via` field; empty for none
-  /// @param status receives the response's status code
+  /// @param onStatus receives the response's status code
   public PageStream(
-      ServerStream client, RequestHead head, String proxy, String via, IntConsumer status) {
+      ServerStream client, RequestHead head, String proxyName, String via, IntConsumer onStatus) {
     this.client = client;
     this.head = head;
-    this.proxy = proxy;
+    this.proxyName = proxyName;
     this.via = via;
-    this.status = status;
+    this.onStatus = onStatus;
     this.response = new OriginResponse(head.method().equals("HEAD"), new ResponseForwarder());
   }
 
@@ -58,7 +58,7 @@ public final class PageStream implements ServerStream {
     tunnel = newTunnel;
     var request = new OriginRequest(head, via, newTunnel);
     request.begin();
-    return new Upload(request);
+    return new RequestForwarder(request);
   }
 
   @Override
@@ -86,7 +86,7 @@ public final class PageStream implements ServerStream {
   @Override
   public void abort(StreamError error) {
     if (!isDone && error == StreamError.CONNECT) {
-      broken("the connection to the origin server failed");
+      onOriginFailure("the connection to the origin server failed");
     } else if (!isDone) {
       isDone = true;
       client.abort(error);
@@ -98,19 +98,19 @@ public final class PageStream implements ServerStream {
     // Ignored: the client's stream ends when the response is complete or fails.
   }
 
-  private void broken(String why) {
+  private void onOriginFailure(String reason) {
     isDone = true;
     if (responded) {
       client.abort(StreamError.CONNECT);
     } else {
-      refuse(ProxyError.CONNECTION_TERMINATED, why);
+      refuse(ProxyError.CONNECTION_TERMINATED, reason);
     }
   }
 
-  private void refuse(ProxyError error, String why) {
+  private void refuse(ProxyError error, String reason) {
     responded = true;
-    status.accept(error.status());
-    ProxyStatus received = ProxyStatus.failure(proxy, error, why);
+    onStatus.accept(error.status());
+    ProxyStatus received = ProxyStatus.failure(proxyName, error, reason);
     client.respond(
         new ResponseHead(
             error.status(),
@@ -139,7 +139,7 @@ public final class PageStream implements ServerStream {
     @Override
     public void head(ResponseHead received) {
       responded = true;
-      status.accept(received.status());
+      onStatus.accept(received.status());
       client.respond(
           new ResponseHead(received.status(), OriginHead.withVia(received.fields(), via)), false);
     }
@@ -154,23 +154,23 @@ public final class PageStream implements ServerStream {
       isDone = true;
       endTunnel();
       client.finish();
-      if (!uploaded) {
+      if (!isRequestComplete) {
         client.stopReceiving(StreamError.NONE);
       }
     }
 
     @Override
     public void malformed() {
-      PageStream.this.broken("the origin server's response is malformed or truncated");
+      PageStream.this.onOriginFailure("the origin server's response is malformed or truncated");
       endTunnel();
     }
   }
 
   /// Passes the request body and the events of the client's stream on to the tunnel.
-  private final class Upload implements StreamListener {
+  private final class RequestForwarder implements StreamListener {
     private final OriginRequest request;
 
-    private Upload(OriginRequest request) {
+    private RequestForwarder(OriginRequest request) {
       this.request = request;
     }
 
@@ -191,8 +191,8 @@ public final class PageStream implements ServerStream {
       if (isDone) {
         return;
       }
-      uploaded = request.finish();
-      if (uploaded) {
+      isRequestComplete = request.finish();
+      if (isRequestComplete) {
         tunnel.dataRead();
       } else {
         malformed();

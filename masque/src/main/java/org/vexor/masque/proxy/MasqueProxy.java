@@ -64,33 +64,33 @@ public final class MasqueProxy implements AutoCloseable {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   /// The shutdown timeout of the event loops, and the polling interval of [#drain].
-  private static final long QUIET_MS = 100;
+  private static final long SHUTDOWN_WAIT_MS = 100;
 
   private static final int PORT_ATTEMPTS = 8;
   private static final System.Logger LOG = System.getLogger(MasqueProxy.class.getName());
 
   private final ProxyOptions options;
-  private final Gatekeeper gate;
+  private final Gatekeeper gatekeeper;
   private final OwnAddresses ownAddresses = OwnAddresses.ofHost();
   private final EventLoopGroup tcpLoops;
   private final TargetSockets sockets;
   private final FrontDesk dispatcher;
   private final Optional<IpDesk> ip;
-  private final Optional<BindDesk> bound;
+  private final Optional<BindDesk> boundUdp;
   private final Set<Http3Connection> connections = ConcurrentHashMap.newKeySet();
   private final Optional<QuicServer> quic;
-  private final Optional<StreamFront> streams;
+  private final Optional<StreamFront> tcpListener;
 
   private MasqueProxy(
       ProxyOptions options,
       ProxySettings settings,
       HostResolver resolver,
       AccessLog log,
-      Optional<IpService> packets,
-      Optional<BindService> ports,
+      Optional<IpService> ipService,
+      Optional<BindService> bindService,
       Optional<Upstream> upstream) {
     this.options = options;
-    gate = new Gatekeeper(options.name(), settings);
+    gatekeeper = new Gatekeeper(options.name(), settings);
     tcpLoops =
         new MultiThreadIoEventLoopGroup(
             options.cores(),
@@ -101,14 +101,14 @@ public final class MasqueProxy implements AutoCloseable {
             options.cores(), new DefaultThreadFactory("proxy-packets", true), options.packets());
     dispatcher =
         new FrontDesk(
-            gate,
+            gatekeeper,
             new TargetFinder(resolver, this::isListenAddress),
             sockets,
             new TcpDialer(tcpLoops),
             log,
             upstream);
-    ip = packets.map(service -> new IpDesk(gate, service, resolver));
-    bound = ports.map(service -> new BindDesk(gate, sockets, service));
+    ip = ipService.map(service -> new IpDesk(gatekeeper, service, resolver));
+    boundUdp = bindService.map(service -> new BindDesk(gatekeeper, sockets, service));
     try {
       quic = options.http3() ? Optional.of(bindQuic(settings.limits())) : Optional.empty();
     } catch (IllegalStateException e) {
@@ -116,7 +116,7 @@ public final class MasqueProxy implements AutoCloseable {
       throw e;
     }
     try {
-      streams = options.tcp() ? Optional.of(bindTcp(settings.limits())) : Optional.empty();
+      tcpListener = options.tcp() ? Optional.of(bindTcp(settings.limits())) : Optional.empty();
     } catch (IllegalStateException e) {
       quic.ifPresent(QuicServer::close);
       shutDownLoops();
@@ -136,7 +136,7 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Starts a proxy with optional CONNECT-IP.
   ///
-  /// @param packets the CONNECT-IP configuration, whose port is closed with the proxy
+  /// @param ipService the CONNECT-IP configuration, whose port is closed with the proxy
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
@@ -144,14 +144,14 @@ public final class MasqueProxy implements AutoCloseable {
       ProxySettings settings,
       HostResolver resolver,
       AccessLog log,
-      Optional<IpService> packets) {
-    return start(options, settings, resolver, log, packets, Optional.empty());
+      Optional<IpService> ipService) {
+    return start(options, settings, resolver, log, ipService, Optional.empty());
   }
 
   /// Starts a proxy with optional CONNECT-IP and bound UDP.
   ///
-  /// @param packets the CONNECT-IP configuration, whose port is closed with the proxy
-  /// @param ports the bound UDP configuration
+  /// @param ipService the CONNECT-IP configuration, whose port is closed with the proxy
+  /// @param bindService the bound UDP configuration
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
@@ -159,15 +159,15 @@ public final class MasqueProxy implements AutoCloseable {
       ProxySettings settings,
       HostResolver resolver,
       AccessLog log,
-      Optional<IpService> packets,
-      Optional<BindService> ports) {
-    return start(options, settings, resolver, log, packets, ports, Optional.empty());
+      Optional<IpService> ipService,
+      Optional<BindService> bindService) {
+    return start(options, settings, resolver, log, ipService, bindService, Optional.empty());
   }
 
   /// Starts a proxy with optional CONNECT-IP, bound UDP and an upstream proxy.
   ///
-  /// @param packets the CONNECT-IP configuration, whose port is closed with the proxy
-  /// @param ports the bound UDP configuration
+  /// @param ipService the CONNECT-IP configuration, whose port is closed with the proxy
+  /// @param bindService the bound UDP configuration
   /// @param upstream another proxy through which UDP and TCP tunnels reach their targets
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
@@ -176,21 +176,21 @@ public final class MasqueProxy implements AutoCloseable {
       ProxySettings settings,
       HostResolver resolver,
       AccessLog log,
-      Optional<IpService> packets,
-      Optional<BindService> ports,
+      Optional<IpService> ipService,
+      Optional<BindService> bindService,
       Optional<Upstream> upstream) {
     // UDP and TCP share one port number. The ephemeral port that UDP gets may be in use for TCP, in
     // which case another attempt is made.
-    boolean anyPort = options.listen().getPort() == 0;
-    for (int attempt = 1; anyPort && attempt < PORT_ATTEMPTS; attempt++) {
+    boolean isEphemeralPort = options.listen().getPort() == 0;
+    for (int attempt = 1; isEphemeralPort && attempt < PORT_ATTEMPTS; attempt++) {
       try {
-        return new MasqueProxy(options, settings, resolver, log, packets, ports, upstream);
+        return new MasqueProxy(options, settings, resolver, log, ipService, bindService, upstream);
       } catch (IllegalStateException e) {
         LOG.log(
             System.Logger.Level.DEBUG, "cannot find a port that is free for both UDP and TCP", e);
       }
     }
-    return new MasqueProxy(options, settings, resolver, log, packets, ports, upstream);
+    return new MasqueProxy(options, settings, resolver, log, ipService, bindService, upstream);
   }
 
   private QuicServer bindQuic(ProxyLimits limits) {
@@ -228,7 +228,7 @@ public final class MasqueProxy implements AutoCloseable {
 
   private RequestHandler onAccepted(Http3Connection connection) {
     connections.add(connection);
-    connection.watchSilence(SilenceTimes.lostAfter(gate.settings().limits().silenceTime()));
+    connection.watchSilence(SilenceTimes.lostAfter(gatekeeper.settings().limits().silenceTime()));
     var _ = connection.quic().closed().thenRun(() -> connections.remove(connection));
     return requests(new Client(connection.quic()::remoteAddress, connection.quic()::peer));
   }
@@ -236,13 +236,13 @@ public final class MasqueProxy implements AutoCloseable {
   /// The request handler of a connection.
   private RequestHandler requests(Client client) {
     return dispatcher.requests(
-        client, Stream.<TunnelService>concat(ip.stream(), bound.stream()).toList());
+        client, Stream.<TunnelService>concat(ip.stream(), boundUdp.stream()).toList());
   }
 
   private boolean isListenAddress(Endpoint target) {
-    Endpoint own = Endpoint.of(localAddress());
-    return own.port() == target.port()
-        && (own.isAnyLocal() ? isLocalAddress(target) : own.equals(target));
+    Endpoint listenAddress = Endpoint.of(localAddress());
+    return listenAddress.port() == target.port()
+        && (listenAddress.isAnyLocal() ? isLocalAddress(target) : listenAddress.equals(target));
   }
 
   private boolean isLocalAddress(Endpoint target) {
@@ -252,26 +252,26 @@ public final class MasqueProxy implements AutoCloseable {
   /// The listening address.
   public InetSocketAddress localAddress() {
     return quic.map(QuicServer::localAddress)
-        .or(() -> streams.map(StreamFront::address))
+        .or(() -> tcpListener.map(StreamFront::address))
         .orElse(options.listen());
   }
 
   public ProxySettings settings() {
-    return gate.settings();
+    return gatekeeper.settings();
   }
 
   /// Applies new settings. Open tunnels continue unless their credentials are revoked, their tunnel
   /// type is disabled or their destination is now denied.
-  public void settings(ProxySettings changed) {
-    gate.settings(changed);
+  public void settings(ProxySettings newSettings) {
+    gatekeeper.settings(newSettings);
   }
 
   /// Applies new settings, like [#settings(ProxySettings)].
   ///
   /// @return for each client whose credentials were revoked, the number of its tunnels that were
   ///   closed
-  public Map<String, Integer> change(ProxySettings changed) {
-    return gate.change(changed);
+  public Map<String, Integer> change(ProxySettings newSettings) {
+    return gatekeeper.change(newSettings);
   }
 
   public ProxyCounters counters() {
@@ -290,7 +290,7 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Returns the admission control, which also counts the open and pending tunnels.
   public Gatekeeper gate() {
-    return gate;
+    return gatekeeper;
   }
 
   /// The HTTP/3 endpoint, for its counters; empty when there is none.
@@ -300,7 +300,7 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// The TCP listener, for its counters; empty if it is disabled.
   public Optional<StreamFront> streams() {
-    return streams;
+    return tcpListener;
   }
 
   /// The CONNECT-IP service; empty if it is disabled.
@@ -317,29 +317,29 @@ public final class MasqueProxy implements AutoCloseable {
   ///
   /// @return whether all closed before the timeout
   public boolean drain(Duration timeout) throws InterruptedException {
-    gate.drain();
+    gatekeeper.drain();
     connections.forEach(Http3Connection::refuseFurtherRequests);
-    streams.ifPresent(StreamFront::refuseFurtherRequests);
-    long untilNs = System.nanoTime() + timeout.toNanos();
-    while (gate.ledger().tunnels() > 0 && System.nanoTime() < untilNs) {
-      TimeUnit.MILLISECONDS.sleep(Math.min(QUIET_MS, timeout.toMillis()));
+    tcpListener.ifPresent(StreamFront::refuseFurtherRequests);
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
+    while (gatekeeper.ledger().tunnels() > 0 && System.nanoTime() < deadlineNs) {
+      TimeUnit.MILLISECONDS.sleep(Math.min(SHUTDOWN_WAIT_MS, timeout.toMillis()));
     }
-    return gate.ledger().tunnels() == 0;
+    return gatekeeper.ledger().tunnels() == 0;
   }
 
   /// Closes all connections, tunnels and ports, and waits for completion.
   @Override
   public void close() {
     connections.forEach(Http3Connection::close);
-    streams.ifPresent(StreamFront::close);
+    tcpListener.ifPresent(StreamFront::close);
     quic.ifPresent(QuicServer::close);
     ip.ifPresent(IpDesk::close);
     shutDownLoops();
   }
 
   private void shutDownLoops() {
-    var _ = sockets.loops().shutdownGracefully(0, QUIET_MS, TimeUnit.MILLISECONDS);
-    var _ = tcpLoops.shutdownGracefully(0, QUIET_MS, TimeUnit.MILLISECONDS);
+    var _ = sockets.loops().shutdownGracefully(0, SHUTDOWN_WAIT_MS, TimeUnit.MILLISECONDS);
+    var _ = tcpLoops.shutdownGracefully(0, SHUTDOWN_WAIT_MS, TimeUnit.MILLISECONDS);
     sockets.loops().terminationFuture().awaitUninterruptibly();
     tcpLoops.terminationFuture().awaitUninterruptibly();
   }

@@ -43,7 +43,7 @@ public record ProxyOptions(
   /// The packet engine's sizes. Each packet buffer (frame) holds any QUIC packet on Ethernet. Few
   /// buffers are needed, because QUIC releases each one immediately and bursts wait in the socket
   /// buffers.
-  private static final EngineOptions ENGINE = new EngineOptions(2_048, 2_048, 1_024);
+  private static final EngineOptions ENGINE_OPTIONS = new EngineOptions(2_048, 2_048, 1_024);
 
   /// The QUIC idle timeout. Tunnels end with their connection, and RFC 9298 §3.1 requires them to
   /// survive two idle minutes.
@@ -52,7 +52,7 @@ public record ProxyOptions(
   /// The length of the QUIC datagram queue in each direction, which is enough for a few event loop
   /// iterations. Under overload, a longer queue would delay every datagram instead of dropping
   /// some.
-  private static final int DATAGRAM_QUEUE = 512;
+  private static final int DATAGRAM_QUEUE_LENGTH = 512;
 
   /// The number of unidirectional streams that a client may open: the HTTP/3 control stream, two
   /// QPACK streams, and a margin for reserved (GREASE) streams.
@@ -94,7 +94,7 @@ public record ProxyOptions(
   /// @param wanted the requested backend; with [Wanted#AUTO], each core gets the best backend that
   ///   is still available
   public static Selection packets(Endpoint listen, Wanted wanted) {
-    return Selection.automatic(listen).withWanted(wanted).withEngine(ENGINE);
+    return Selection.automatic(listen).withWanted(wanted).withEngine(ENGINE_OPTIONS);
   }
 
   /// Returns the default QUIC options for connections from clients.
@@ -103,7 +103,7 @@ public record ProxyOptions(
         .withIdleTimeout(IDLE_TIMEOUT)
         .withPathMtu(PACKET_BYTES, true)
         .withStreams(streamsPerConnection, UNIDIRECTIONAL_STREAMS)
-        .withDatagramQueue(DATAGRAM_QUEUE)
+        .withDatagramQueue(DATAGRAM_QUEUE_LENGTH)
         .withWindows(EndpointOptions.UNBOUNDED_BYTES, STREAM_WINDOW_BYTES)
         .withHystart(false);
   }

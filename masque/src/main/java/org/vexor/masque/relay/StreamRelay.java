@@ -45,15 +45,15 @@ public final class StreamRelay {
     private Optional<Side> other = Optional.empty();
 
     /// Whether reading from the other stream is paused until this stream is writable again.
-    private boolean isFull;
+    private boolean isBackPressured;
 
     /// Whether this stream's peer has stopped reading.
     private boolean stopped;
 
     private boolean finished;
     private String abortReason = "";
-    private long written;
-    private long read;
+    private long bytesWritten;
+    private long bytesRead;
 
     private Side(RequestStream stream, boolean isNear) {
       this.isNear = isNear;
@@ -64,7 +64,7 @@ public final class StreamRelay {
       return other.orElseThrow();
     }
 
-    private void run(Runnable task) {
+    private void runOnEventLoop(Runnable task) {
       if (stream.eventLoop().inEventLoop()) {
         task.run();
         return;
@@ -78,52 +78,52 @@ public final class StreamRelay {
 
     @Override
     public void data(ByteBuf bytes) {
-      read += bytes.readableBytes();
+      bytesRead += bytes.readableBytes();
       ByteBuf retained = bytes.retainedSlice();
-      other().run(() -> other().write(retained));
+      other().runOnEventLoop(() -> other().write(retained));
     }
 
     private void write(ByteBuf bytes) {
       if (stopped || !stream.isOpen()) {
         bytes.release();
       } else {
-        written += bytes.readableBytes();
+        bytesWritten += bytes.readableBytes();
         stream.write(bytes);
       }
     }
 
     @Override
     public void dataRead() {
-      other().run(other()::flush);
+      other().runOnEventLoop(other()::flush);
     }
 
     private void flush() {
       stream.flush();
-      if (!stream.isWritable() && stream.isOpen() && !stopped && !isFull) {
-        isFull = true;
-        other().run(() -> other().stream.setReading(false));
+      if (!stream.isWritable() && stream.isOpen() && !stopped && !isBackPressured) {
+        isBackPressured = true;
+        other().runOnEventLoop(() -> other().stream.setReading(false));
       }
     }
 
     @Override
     public void writable() {
-      if (isFull) {
-        isFull = false;
-        other().run(() -> other().stream.setReading(true));
+      if (isBackPressured) {
+        isBackPressured = false;
+        other().runOnEventLoop(() -> other().stream.setReading(true));
       }
     }
 
     @Override
     public void finished() {
       finished = true;
-      other().run(other().stream::finish);
+      other().runOnEventLoop(other().stream::finish);
     }
 
     @Override
     public void aborted(long code) {
       abortReason = "ABORTED 0x" + Long.toHexString(code);
       stream.abort(StreamError.CANCELLED);
-      other().run(() -> other().stream.abort(StreamError.CONNECT));
+      other().runOnEventLoop(() -> other().stream.abort(StreamError.CONNECT));
     }
 
     @Override
@@ -135,10 +135,11 @@ public final class StreamRelay {
     @Override
     public void closed() {
       if (!finished) {
-        other().run(() -> other().stream.abort(StreamError.CONNECT));
+        other().runOnEventLoop(() -> other().stream.abort(StreamError.CONNECT));
       }
       if (isNear) {
-        outcome.over(abortReason.isEmpty() ? "finished" : abortReason, false, read, written);
+        outcome.over(
+            abortReason.isEmpty() ? "finished" : abortReason, false, bytesRead, bytesWritten);
       }
     }
   }

@@ -20,34 +20,35 @@ import org.vexor.masque.http.StreamListener;
 public final class TcpRelay implements StreamListener {
   private final RequestStream stream;
   private final Channel connection;
-  private final StreamError lost;
+  private final StreamError connectionError;
   private final Outcome outcome;
-  private boolean streamDone;
-  private boolean connectionDone;
+  private boolean isStreamInputClosed;
+  private boolean isConnectionInputClosed;
   private boolean stopped;
   private boolean awaitsWritable;
   private boolean isClosed;
-  private long toConnection;
-  private long toStream;
+  private long bytesToConnection;
+  private long bytesToStream;
 
   /// Notified once when the tunnel ends, on the stream's event loop.
   public interface Outcome {
     /// Called when the tunnel has ended and its connection is closing.
     ///
-    /// @param how a human-readable reason; `finished` if both directions closed cleanly
-    /// @param byConnection whether the TCP connection failed
-    void over(String how, boolean byConnection, long toConnectionBytes, long toStreamBytes);
+    /// @param reason a human-readable reason; `finished` if both directions closed cleanly
+    /// @param connectionFailed whether the TCP connection failed
+    void over(String reason, boolean connectionFailed, long toConnectionBytes, long toStreamBytes);
   }
 
   /// Creates a relay. The caller must make it the stream's listener, and call [#begin].
   ///
   /// @param connection the TCP connection, with auto-read disabled and half-closure allowed; it is
   ///   closed with the tunnel
-  /// @param lost the error with which the stream is aborted if the connection fails
-  public TcpRelay(RequestStream stream, Channel connection, StreamError lost, Outcome outcome) {
+  /// @param connectionError the error with which the stream is aborted if the connection fails
+  public TcpRelay(
+      RequestStream stream, Channel connection, StreamError connectionError, Outcome outcome) {
     this.stream = stream;
     this.connection = connection;
-    this.lost = lost;
+    this.connectionError = connectionError;
     this.outcome = outcome;
   }
 
@@ -56,7 +57,7 @@ public final class TcpRelay implements StreamListener {
     connection.pipeline().addLast(new ConnectionSide());
   }
 
-  private void onStream(Runnable task) {
+  private void runOnStreamLoop(Runnable task) {
     if (stream.eventLoop().inEventLoop()) {
       task.run();
       return;
@@ -72,7 +73,7 @@ public final class TcpRelay implements StreamListener {
   @Override
   public void data(ByteBuf bytes) {
     if (!isClosed) {
-      toConnection += bytes.readableBytes();
+      bytesToConnection += bytes.readableBytes();
       // A write failure is not propagated: a peer that stopped reading may have sent a response
       // that must still be read.
       var _ = connection.write(bytes.retainedSlice());
@@ -99,11 +100,11 @@ public final class TcpRelay implements StreamListener {
 
   @Override
   public void finished() {
-    if (isClosed || streamDone) {
+    if (isClosed || isStreamInputClosed) {
       return;
     }
-    streamDone = true;
-    if (connectionDone || stopped) {
+    isStreamInputClosed = true;
+    if (isConnectionInputClosed || stopped) {
       finish("finished");
     } else {
       // Flush first, because shutdownOutput discards pending writes.
@@ -118,13 +119,13 @@ public final class TcpRelay implements StreamListener {
   }
 
   /// Closes the connection after its pending writes.
-  private void finish(String how) {
+  private void finish(String reason) {
     // An event loop that is shutting down closes its channels itself.
     if (!connection.eventLoop().isShuttingDown()) {
       var _ =
           connection.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
-    end(how, false);
+    end(reason, false);
   }
 
   @Override
@@ -140,7 +141,7 @@ public final class TcpRelay implements StreamListener {
   @Override
   public void stopped() {
     stopped = true;
-    if (streamDone && !isClosed) {
+    if (isStreamInputClosed && !isClosed) {
       finish("stopped");
     }
   }
@@ -150,7 +151,7 @@ public final class TcpRelay implements StreamListener {
     if (isClosed) {
       return;
     }
-    if (streamDone) {
+    if (isStreamInputClosed) {
       // The stream's data is complete, so close cleanly. If the TCP peer keeps sending, it gets a
       // reset.
       finish("closed");
@@ -160,7 +161,7 @@ public final class TcpRelay implements StreamListener {
   }
 
   /// Resets the connection, so that its peer sees the failure.
-  private void reset(String how) {
+  private void reset(String reason) {
     // Reset on the connection's event loop, so that the channel cannot close concurrently. Setting
     // an option on a closed channel throws.
     if (connection.eventLoop().inEventLoop()) {
@@ -168,7 +169,7 @@ public final class TcpRelay implements StreamListener {
     } else if (!connection.eventLoop().isShuttingDown()) {
       connection.eventLoop().execute(this::resetConnection);
     }
-    end(how, false);
+    end(reason, false);
   }
 
   private void resetConnection() {
@@ -178,22 +179,22 @@ public final class TcpRelay implements StreamListener {
     }
   }
 
-  private void end(String how, boolean byConnection) {
+  private void end(String reason, boolean connectionFailed) {
     isClosed = true;
-    outcome.over(how, byConnection, toConnection, toStream);
+    outcome.over(reason, connectionFailed, bytesToConnection, bytesToStream);
   }
 
   private void received(ByteBuf bytes) {
     if (isClosed || stopped) {
       bytes.release();
     } else {
-      toStream += bytes.readableBytes();
+      bytesToStream += bytes.readableBytes();
       stream.write(bytes);
     }
   }
 
   private void batchRead() {
-    if (isClosed || connectionDone) {
+    if (isClosed || isConnectionInputClosed) {
       return;
     }
     stream.flush();
@@ -205,26 +206,26 @@ public final class TcpRelay implements StreamListener {
   }
 
   private void connectionFinished() {
-    if (!isClosed && !connectionDone) {
-      connectionDone = true;
+    if (!isClosed && !isConnectionInputClosed) {
+      isConnectionInputClosed = true;
       stream.finish();
-      if (streamDone) {
+      if (isStreamInputClosed) {
         finish("finished");
       }
     }
   }
 
-  private void connectionLost(String how) {
+  private void connectionLost(String reason) {
     if (isClosed) {
       return;
     }
-    if (connectionDone) {
+    if (isConnectionInputClosed) {
       // Do not abort: the data from the connection is complete, and must still be delivered.
-      stream.stopReceiving(lost);
+      stream.stopReceiving(connectionError);
     } else {
-      stream.abort(lost);
+      stream.abort(connectionError);
     }
-    end(how, true);
+    end(reason, true);
   }
 
   /// Hands the connection's events over to the stream's event loop. Runs on the connection's event
@@ -242,18 +243,18 @@ public final class TcpRelay implements StreamListener {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       var bytes = (ByteBuf) message;
-      onStream(() -> received(bytes));
+      runOnStreamLoop(() -> received(bytes));
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-      onStream(TcpRelay.this::batchRead);
+      runOnStreamLoop(TcpRelay.this::batchRead);
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
       if (context.channel().isWritable()) {
-        onStream(
+        runOnStreamLoop(
             () -> {
               if (!isClosed) {
                 stream.setReading(true);
@@ -265,19 +266,19 @@ public final class TcpRelay implements StreamListener {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
-        onStream(TcpRelay.this::connectionFinished);
+        runOnStreamLoop(TcpRelay.this::connectionFinished);
       }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      onStream(() -> connectionLost("connection: " + cause.getMessage()));
+      runOnStreamLoop(() -> connectionLost("connection: " + cause.getMessage()));
       var _ = context.close();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      onStream(() -> connectionLost("connection closed"));
+      runOnStreamLoop(() -> connectionLost("connection closed"));
     }
   }
 }

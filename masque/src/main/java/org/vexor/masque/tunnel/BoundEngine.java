@@ -31,12 +31,12 @@ import org.vexor.packet.frame.FrameDatagram;
 public final class BoundEngine implements PacketEngine {
 
   private static final System.Logger LOG = System.getLogger(BoundEngine.class.getName());
-  private static final long FIRST_WARNING_NS = TimeUnit.SECONDS.toNanos(5);
+  private static final long FIRST_WARNING_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(60);
 
   /// The status with which a full or draining proxy refuses a request. After any other refusal,
   /// [#open] fails at once instead of waiting for a retry.
-  private static final int BUSY = 503;
+  private static final int SERVICE_UNAVAILABLE = 503;
 
   private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -46,7 +46,7 @@ public final class BoundEngine implements PacketEngine {
   private final ReceiveQueue queue;
 
   /// A view of the receive queue's memory, for parsing peer headers without copying.
-  private final ByteBuf window;
+  private final ByteBuf queueView;
 
   private final PeerHeader header = new PeerHeader();
   private final TrafficCounters counters = new TrafficCounters();
@@ -57,15 +57,18 @@ public final class BoundEngine implements PacketEngine {
 
   /// Creates an engine with no open ports.
   ///
-  /// @param bounds only its receive queue capacity applies to this engine
+  /// @param tunnelOptions only its receive queue capacity applies to this engine
   /// @param bindTimeout how long [#open] waits for the proxy to allocate a port
   public BoundEngine(
-      MasqueClient client, EngineOptions options, TunnelOptions bounds, Duration bindTimeout) {
+      MasqueClient client,
+      EngineOptions options,
+      TunnelOptions tunnelOptions,
+      Duration bindTimeout) {
     this.client = client;
     this.options = options;
     this.bindTimeout = bindTimeout;
-    this.queue = new ReceiveQueue(options, bounds.arrivalBytes(), counters, this::onPayload);
-    this.window = Unpooled.wrappedBuffer(queue.memory().asByteBuffer());
+    this.queue = new ReceiveQueue(options, tunnelOptions.arrivalBytes(), counters, this::onPayload);
+    this.queueView = Unpooled.wrappedBuffer(queue.memory().asByteBuffer());
   }
 
   @Override
@@ -95,32 +98,34 @@ public final class BoundEngine implements PacketEngine {
 
   private void awaitPort(UdpTunnel tunnel) {
     long startNs = System.nanoTime();
-    long warnedNs = startNs - WARNING_INTERVAL_NS + FIRST_WARNING_NS;
+    long lastWarningNs = startNs - WARNING_INTERVAL_NS + FIRST_WARNING_DELAY_NS;
     while (tunnel.publicAddresses().isEmpty()) {
 
       long nowNs = System.nanoTime();
       boolean isRefused =
-          tunnel.state() instanceof TunnelState.Refused refused && refused.status() != BUSY;
+          tunnel.state() instanceof TunnelState.Refused refused
+              && refused.status() != SERVICE_UNAVAILABLE;
       if (isRefused
           || nowNs - startNs > bindTimeout.toNanos()
           || Thread.currentThread().isInterrupted()) {
-        String failure = failure(tunnel, nowNs - startNs);
+        String failureMessage = failureMessage(tunnel, nowNs - startNs);
         tunnel.close();
         throw new PortException(
-            failure,
+            failureMessage,
             isRefused
                 ? "start the proxy with --bound-udp, and check its log"
                 : "check that the proxy is running and reachable");
       }
-      if (nowNs - warnedNs >= WARNING_INTERVAL_NS) {
-        warnedNs = nowNs;
-        LOG.log(System.Logger.Level.WARNING, failure(tunnel, nowNs - startNs) + "; retrying");
+      if (nowNs - lastWarningNs >= WARNING_INTERVAL_NS) {
+        lastWarningNs = nowNs;
+        LOG.log(
+            System.Logger.Level.WARNING, failureMessage(tunnel, nowNs - startNs) + "; retrying");
       }
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }
   }
 
-  private String failure(UdpTunnel tunnel, long waitedNs) {
+  private String failureMessage(UdpTunnel tunnel, long waitedNs) {
     return "the proxy "
         + client.options().template().authority()
         + " did not allocate a bound UDP port: "
@@ -150,9 +155,9 @@ public final class BoundEngine implements PacketEngine {
     int end = offset + length;
     for (BoundPort port : ports) {
       if (port.id() == tunnelId) {
-        if (header.read(window.setIndex(offset, end))) {
-          int at = window.readerIndex();
-          deliver(port, at, end - at);
+        if (header.read(queueView.setIndex(offset, end))) {
+          int payloadOffset = queueView.readerIndex();
+          deliver(port, payloadOffset, end - payloadOffset);
         }
         return true;
       }
@@ -160,8 +165,8 @@ public final class BoundEngine implements PacketEngine {
     return false;
   }
 
-  private void deliver(BoundPort port, int at, int bytes) {
-    FrameDatagram datagram = queue.lend(at, bytes, port.counters(), System.nanoTime());
+  private void deliver(BoundPort port, int payloadOffset, int bytes) {
+    FrameDatagram datagram = queue.lend(payloadOffset, bytes, port.counters(), System.nanoTime());
     if (datagram != null) {
       try {
         datagram.source(header.high(), header.low(), header.port());

@@ -24,7 +24,7 @@ final class BoundPort extends RingPort {
   private final DatagramHandler handler;
 
   /// A reusable view of the send ring, from which Netty copies each datagram.
-  private final ByteBuffer outbound;
+  private final ByteBuffer sendRingView;
 
   private volatile Endpoint lastEndpoint;
 
@@ -44,7 +44,7 @@ final class BoundPort extends RingPort {
     this.id = id;
     this.tunnel = tunnel;
     this.handler = handler;
-    this.outbound = ring().segment().asByteBuffer();
+    this.sendRingView = ring().segment().asByteBuffer();
     this.lastEndpoint = tunnel.publicAddresses().getFirst();
   }
 
@@ -56,9 +56,9 @@ final class BoundPort extends RingPort {
   /// address.
   @Override
   public Endpoint localEndpoint() {
-    List<Endpoint> now = tunnel.publicAddresses();
-    if (!now.isEmpty()) {
-      lastEndpoint = now.getFirst();
+    List<Endpoint> addresses = tunnel.publicAddresses();
+    if (!addresses.isEmpty()) {
+      lastEndpoint = addresses.getFirst();
     }
     return lastEndpoint;
   }
@@ -101,9 +101,9 @@ final class BoundPort extends RingPort {
     int offset = Math.toIntExact(ring.offset(slot));
     ByteBuf packet = ByteBufAllocator.DEFAULT.directBuffer(totalBytes);
     PeerHeader.write(packet, high, low, ring.port(slot));
-    outbound.limit(offset + length).position(offset);
-    packet.writeBytes(outbound);
-    outbound.clear();
+    sendRingView.limit(offset + length).position(offset);
+    packet.writeBytes(sendRingView);
+    sendRingView.clear();
     if (!tunnel.send(packet)) {
       counters().dropped(DropReason.SEND_REFUSED, 1);
       return false;

@@ -19,7 +19,7 @@ final class PortTunnel implements TunnelListener {
   private final int port;
   private final ReceiveQueue queue;
   private final UdpTunnel tunnel;
-  private long usedNs;
+  private long lastUsedNs;
   private volatile boolean refused;
 
   PortTunnel(
@@ -35,7 +35,7 @@ final class PortTunnel implements TunnelListener {
     this.low = destination.low();
     this.port = destination.port();
     this.queue = queue;
-    this.usedNs = nowNs;
+    this.lastUsedNs = nowNs;
     this.tunnel = client.open(UdpTarget.of(destination.address(), destination.port()), this);
   }
 
@@ -85,12 +85,12 @@ final class PortTunnel implements TunnelListener {
     return port;
   }
 
-  void used(long nowNs) {
-    usedNs = nowNs;
+  void markUsed(long nowNs) {
+    lastUsedNs = nowNs;
   }
 
   boolean isIdle(long nowNs, long idleNs) {
-    return nowNs - usedNs > idleNs;
+    return nowNs - lastUsedNs > idleNs;
   }
 
   /// Returns whether the proxy has refused the tunnel since the last call.

@@ -67,28 +67,28 @@ final class ReceiveQueue {
   /// Copies a payload into the ring, or counts a drop if that is full. Thread-safe.
   void offer(long tunnelId, ByteBuf payload) {
     int length = payload.readableBytes();
-    int at = ring.claim(ID_BYTES + length);
-    if (at == ByteRing.FULL) {
+    int offset = ring.claim(ID_BYTES + length);
+    if (offset == ByteRing.FULL) {
       overflows.incrementAndGet();
       return;
     }
-    memory.set(ValueLayout.JAVA_LONG, at, tunnelId);
+    memory.set(ValueLayout.JAVA_LONG, offset, tunnelId);
     MemorySegment bytes =
         payload.hasArray()
             ? MemorySegment.ofArray(payload.array())
                 .asSlice(payload.arrayOffset() + payload.readerIndex(), length)
             : MemorySegment.ofBuffer(payload.internalNioBuffer(payload.readerIndex(), length));
-    MemorySegment.copy(bytes, 0, memory, at + ID_BYTES, length);
-    ring.commit(at, ID_BYTES + length);
+    MemorySegment.copy(bytes, 0, memory, offset + ID_BYTES, length);
+    ring.commit(offset, ID_BYTES + length);
   }
 
   /// Passes a batch of payloads to the handler, and returns their number. If the handler throws,
   /// the exception propagates after the payload has been removed from the ring.
   int drain() {
     ledger.reclaim();
-    long uncounted = overflows.get() - drops.dropped(DropReason.RECEIVE_BUFFER_FULL);
-    if (uncounted > 0) {
-      drops.dropped(DropReason.RECEIVE_BUFFER_FULL, uncounted);
+    long newOverflows = overflows.get() - drops.dropped(DropReason.RECEIVE_BUFFER_FULL);
+    if (newOverflows > 0) {
+      drops.dropped(DropReason.RECEIVE_BUFFER_FULL, newOverflows);
     }
     return ring.read(reader, MAX_BATCH);
   }

@@ -30,58 +30,62 @@ import org.vexor.packet.frame.FrameDatagram;
 /// [org.vexor.masque.client.TunnelCounters].
 public final class TunnelEngine implements PacketEngine {
 
-  private static final int FIRST_EPHEMERAL = 49_152;
+  private static final int FIRST_EPHEMERAL_PORT = 49_152;
   private static final int EPHEMERAL_PORTS = 16_384;
   private static final long MAINTENANCE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final MasqueClient client;
   private final EngineOptions options;
-  private final TunnelOptions bounds;
+  private final TunnelOptions tunnelOptions;
   private final ReceiveQueue queue;
 
   private final TrafficCounters counters = new TrafficCounters();
 
   private final List<TunnelPort> ports = new CopyOnWriteArrayList<>();
-  private final Set<Integer> numbers = new HashSet<>();
+  private final Set<Integer> usedPortNumbers = new HashSet<>();
   private final Long2ObjectHashMap<PortTunnel> tunnels = new Long2ObjectHashMap<>();
   private int nextEphemeral;
-  private long nextTunnel;
+  private long nextTunnelId;
   private long nowNs = System.nanoTime();
-  private long maintainedNs = nowNs;
+  private long lastMaintenanceNs = nowNs;
   private volatile boolean closed;
 
-  public TunnelEngine(MasqueClient client, EngineOptions options, TunnelOptions bounds) {
+  public TunnelEngine(MasqueClient client, EngineOptions options, TunnelOptions tunnelOptions) {
     this.client = client;
     this.options = options;
-    this.bounds = bounds;
-    this.queue = new ReceiveQueue(options, bounds.arrivalBytes(), counters, this::onPayload);
+    this.tunnelOptions = tunnelOptions;
+    this.queue = new ReceiveQueue(options, tunnelOptions.arrivalBytes(), counters, this::onPayload);
   }
 
   @Override
   public PacketPort open(PortOptions portOptions, DatagramHandler handler) {
-    Endpoint wanted = portOptions.bind();
+    Endpoint bindAddress = portOptions.bind();
     if (closed) {
-      throw new PortException("port " + wanted + " not opened: the engine is closed");
+      throw new PortException("port " + bindAddress + " not opened: the engine is closed");
     }
-    int number = wanted.port() == 0 ? freeNumber() : wanted.port();
-    if (!numbers.add(number)) {
+    int portNumber = bindAddress.port() == 0 ? freePortNumber() : bindAddress.port();
+    if (!usedPortNumbers.add(portNumber)) {
       throw new PortException(
-          "port " + wanted + " not opened: the port number is in use on this tunnel engine",
+          "port " + bindAddress + " not opened: the port number is in use on this tunnel engine",
           "choose another port, or 0");
     }
     var port =
         new TunnelPort(
-            this, options, wanted.withPort(number), handler, new TrafficCounters(counters));
+            this,
+            options,
+            bindAddress.withPort(portNumber),
+            handler,
+            new TrafficCounters(counters));
     ports.add(port);
     return port;
   }
 
-  private int freeNumber() {
+  private int freePortNumber() {
     for (int i = 0; i < EPHEMERAL_PORTS; i++) {
-      int number = FIRST_EPHEMERAL + (nextEphemeral + i) % EPHEMERAL_PORTS;
-      if (!numbers.contains(number)) {
+      int portNumber = FIRST_EPHEMERAL_PORT + (nextEphemeral + i) % EPHEMERAL_PORTS;
+      if (!usedPortNumbers.contains(portNumber)) {
         nextEphemeral = (nextEphemeral + i + 1) % EPHEMERAL_PORTS;
-        return number;
+        return portNumber;
       }
     }
     throw new PortException("port not opened: all port numbers of this tunnel engine are in use");
@@ -90,12 +94,13 @@ public final class TunnelEngine implements PacketEngine {
   /// Opens a tunnel from `port` to a destination, given as the upper and lower 64 bits of its
   /// address and its port number. Returns null if the tunnel limit is reached or the port number is
   /// 0.
-  @Nullable PortTunnel openTunnel(TunnelPort port, long high, long low, int number) {
-    if (tunnels.size() >= bounds.tunnels() || number == 0) {
+  @Nullable PortTunnel openTunnel(TunnelPort port, long high, long low, int portNumber) {
+    if (tunnels.size() >= tunnelOptions.tunnels() || portNumber == 0) {
       return null;
     }
     var tunnel =
-        new PortTunnel(nextTunnel++, port, new Endpoint(high, low, number), client, queue, nowNs);
+        new PortTunnel(
+            nextTunnelId++, port, new Endpoint(high, low, portNumber), client, queue, nowNs);
     tunnels.put(tunnel.id(), tunnel);
     port.tunnels().put(tunnel);
     return tunnel;
@@ -114,8 +119,8 @@ public final class TunnelEngine implements PacketEngine {
     for (TunnelPort port : ports) {
       work += port.flush();
     }
-    if (nowNs - maintainedNs > MAINTENANCE_INTERVAL_NS) {
-      maintainedNs = nowNs;
+    if (nowNs - lastMaintenanceNs > MAINTENANCE_INTERVAL_NS) {
+      lastMaintenanceNs = nowNs;
       maintain();
     }
     return work;
@@ -129,7 +134,7 @@ public final class TunnelEngine implements PacketEngine {
     FrameDatagram datagram = queue.lend(offset, length, from.owner().counters(), nowNs);
     if (datagram != null) {
       try {
-        from.used(nowNs);
+        from.markUsed(nowNs);
         from.owner().received(from, datagram);
       } finally {
         queue.endLoan();
@@ -140,17 +145,17 @@ public final class TunnelEngine implements PacketEngine {
 
   /// Closes idle tunnels and reports refused ones.
   private void maintain() {
-    long idleNs = bounds.idle().toNanos();
+    long idleNs = tunnelOptions.idle().toNanos();
     for (PortTunnel each : new ArrayList<>(tunnels.values())) {
       if (each.isIdle(nowNs, idleNs)) {
-        retire(each);
+        closeTunnel(each);
       } else if (each.takeRefused()) {
         each.owner().refused(each);
       }
     }
   }
 
-  private void retire(PortTunnel tunnel) {
+  private void closeTunnel(PortTunnel tunnel) {
     tunnels.remove(tunnel.id());
     tunnel.owner().tunnels().remove(tunnel);
     tunnel.tunnel().close();
@@ -200,10 +205,10 @@ public final class TunnelEngine implements PacketEngine {
   /// Called by a port when it has closed. Frees its port number and closes its tunnels.
   void closed(TunnelPort port) {
     ports.remove(port);
-    numbers.remove(port.localEndpoint().port());
+    usedPortNumbers.remove(port.localEndpoint().port());
     for (PortTunnel each : new ArrayList<>(tunnels.values())) {
       if (each.owner().equals(port)) {
-        retire(each);
+        closeTunnel(each);
       }
     }
   }

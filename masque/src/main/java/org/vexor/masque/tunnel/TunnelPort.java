@@ -23,9 +23,9 @@ final class TunnelPort extends RingPort {
   private final TunnelTable tunnels = new TunnelTable();
 
   /// A reusable view of the send ring, from which Netty copies each datagram.
-  private final ByteBuffer outbound;
+  private final ByteBuffer sendRingView;
 
-  private Optional<Endpoint> peer = Optional.empty();
+  private Optional<Endpoint> connectedPeer = Optional.empty();
 
   TunnelPort(
       TunnelEngine engine,
@@ -37,7 +37,7 @@ final class TunnelPort extends RingPort {
     this.engine = engine;
     this.local = local;
     this.handler = handler;
-    this.outbound = ring().segment().asByteBuffer();
+    this.sendRingView = ring().segment().asByteBuffer();
   }
 
   @Override
@@ -55,15 +55,17 @@ final class TunnelPort extends RingPort {
     int sent = 0;
     while (ring.size() > 0) {
       int slot = ring.slot(0);
-      PortTunnel to = tunnel(ring.high(slot), ring.low(slot), ring.port(slot));
-      if (to != null && to.tunnel().maxPayloadBytes() > 0 && !to.tunnel().isWritable()) {
+      PortTunnel portTunnel = tunnel(ring.high(slot), ring.low(slot), ring.port(slot));
+      if (portTunnel != null
+          && portTunnel.tunnel().maxPayloadBytes() > 0
+          && !portTunnel.tunnel().isWritable()) {
         // The tunnel is open but its queue is full, so the remaining datagrams wait for the next
         // flush.
         return sent;
       }
-      if (to != null && send(to, slot)) {
+      if (portTunnel != null && send(portTunnel, slot)) {
         sent++;
-      } else if (to == null) {
+      } else if (portTunnel == null) {
         counters().dropped(DropReason.SEND_REFUSED, 1);
       }
       ring.pop(1);
@@ -72,25 +74,25 @@ final class TunnelPort extends RingPort {
   }
 
   private @Nullable PortTunnel tunnel(long high, long low, int port) {
-    PortTunnel known = tunnels.get(high, low, port);
-    return known != null ? known : engine.openTunnel(this, high, low, port);
+    PortTunnel existing = tunnels.get(high, low, port);
+    return existing != null ? existing : engine.openTunnel(this, high, low, port);
   }
 
   /// Passes a datagram to the tunnel, or counts a drop and returns false.
-  private boolean send(PortTunnel to, int slot) {
+  private boolean send(PortTunnel portTunnel, int slot) {
     int length = ring().length(slot);
-    int maxBytes = to.tunnel().maxPayloadBytes();
+    int maxBytes = portTunnel.tunnel().maxPayloadBytes();
     if (maxBytes > 0 && length > maxBytes) {
       counters().dropped(DropReason.SEND_TOO_LARGE, 1);
       return false;
     }
     int offset = Math.toIntExact(ring().offset(slot));
     ByteBuf payload = ByteBufAllocator.DEFAULT.directBuffer(length);
-    outbound.limit(offset + length).position(offset);
-    payload.writeBytes(outbound);
-    outbound.clear();
-    to.used(engine.nowNs());
-    if (!to.tunnel().send(payload)) {
+    sendRingView.limit(offset + length).position(offset);
+    payload.writeBytes(sendRingView);
+    sendRingView.clear();
+    portTunnel.markUsed(engine.nowNs());
+    if (!portTunnel.tunnel().send(payload)) {
       counters().dropped(DropReason.SEND_REFUSED, 1);
       return false;
     }
@@ -101,8 +103,9 @@ final class TunnelPort extends RingPort {
   /// Sets the datagram's source and delivers it, unless the port is connected to another peer.
   void received(PortTunnel from, FrameDatagram datagram) {
     boolean isOtherPeer =
-        peer.isPresent()
-            && !from.hasDestination(peer.get().high(), peer.get().low(), peer.get().port());
+        connectedPeer.isPresent()
+            && !from.hasDestination(
+                connectedPeer.get().high(), connectedPeer.get().low(), connectedPeer.get().port());
     if (!isOtherPeer) {
       counters().received(datagram.length());
       datagram.source(from.high(), from.low(), from.port());
@@ -112,21 +115,22 @@ final class TunnelPort extends RingPort {
 
   /// Notifies the handler if the proxy refused the tunnel to the connected peer.
   void refused(PortTunnel tunnel) {
-    if (peer.isPresent()
-        && tunnel.hasDestination(peer.get().high(), peer.get().low(), peer.get().port())) {
+    if (connectedPeer.isPresent()
+        && tunnel.hasDestination(
+            connectedPeer.get().high(), connectedPeer.get().low(), connectedPeer.get().port())) {
       handler.onPeerRefused(this);
     }
   }
 
   @Override
   public boolean connect(Endpoint other) {
-    peer = Optional.of(other);
+    connectedPeer = Optional.of(other);
     return true;
   }
 
   @Override
   public void disconnect() {
-    peer = Optional.empty();
+    connectedPeer = Optional.empty();
   }
 
   @Override

@@ -12,11 +12,11 @@ final class TunnelTable {
   private int count;
 
   @Nullable PortTunnel get(long high, long low, int port) {
-    int at = start(high, low, port, slots.length);
-    PortTunnel found = slots[at];
+    int index = hashIndex(high, low, port, slots.length);
+    PortTunnel found = slots[index];
     while (found != null && !found.hasDestination(high, low, port)) {
-      at = (at + 1) & (slots.length - 1);
-      found = slots[at];
+      index = (index + 1) & (slots.length - 1);
+      found = slots[index];
     }
     return found;
   }
@@ -36,25 +36,25 @@ final class TunnelTable {
   }
 
   @SuppressWarnings("ReferenceEquality") // identity is intended
-  private void rebuild(int size, @Nullable PortTunnel without) {
+  private void rebuild(int size, @Nullable PortTunnel excluded) {
     PortTunnel[] next = new PortTunnel[size];
     for (PortTunnel each : slots) {
-      if (each != null && each != without) {
+      if (each != null && each != excluded) {
         insert(next, each);
       }
     }
     slots = next;
   }
 
-  private static void insert(@Nullable PortTunnel[] into, PortTunnel tunnel) {
-    int at = start(tunnel.high(), tunnel.low(), tunnel.port(), into.length);
-    while (into[at] != null) {
-      at = (at + 1) & (into.length - 1);
+  private static void insert(@Nullable PortTunnel[] table, PortTunnel tunnel) {
+    int index = hashIndex(tunnel.high(), tunnel.low(), tunnel.port(), table.length);
+    while (table[index] != null) {
+      index = (index + 1) & (table.length - 1);
     }
-    into[at] = tunnel;
+    table[index] = tunnel;
   }
 
-  private static int start(long high, long low, int port, int slots) {
+  private static int hashIndex(long high, long low, int port, int slots) {
     long mixed = (high * 31 + low) * 0x9e37_79b9_7f4a_7c15L + port * 0xff51_afd7_ed55_8ccdL;
     return (int) (mixed >>> 40) & (slots - 1);
   }

@@ -7,9 +7,9 @@ import java.util.Optional;
 
 /// Percent-encoding (RFC 3986 §2.1) of everything except unreserved characters.
 final class PercentCoding {
-  private static final char[] DIGITS = "0123456789ABCDEF".toCharArray();
+  private static final char[] HEX_DIGITS = "0123456789ABCDEF".toCharArray();
   private static final int ESCAPE_LENGTH = 3;
-  private static final int HEX = 16;
+  private static final int HEX_RADIX = 16;
 
   private PercentCoding() {}
 
@@ -36,7 +36,7 @@ final class PercentCoding {
       if (isUnreserved(c)) {
         encoded.append(c);
       } else {
-        encoded.append('%').append(DIGITS[c >> 4]).append(DIGITS[c & 0xf]);
+        encoded.append('%').append(HEX_DIGITS[c >> 4]).append(HEX_DIGITS[c & 0xf]);
       }
     }
     return encoded.toString();
@@ -51,8 +51,8 @@ final class PercentCoding {
       if (isPlain(c)) {
         bytes.put((byte) c);
       } else if (c == '%' && i + ESCAPE_LENGTH <= encoded.length()) {
-        int high = Character.digit(encoded.charAt(i + 1), HEX);
-        int low = Character.digit(encoded.charAt(i + 2), HEX);
+        int high = Character.digit(encoded.charAt(i + 1), HEX_RADIX);
+        int low = Character.digit(encoded.charAt(i + 2), HEX_RADIX);
         if (high < 0 || low < 0) {
           return Optional.empty();
         }

@@ -12,45 +12,49 @@ final class TemplateParser {
   /// @throws IllegalArgumentException if an expression is malformed or unsupported
   static List<TemplatePart> parse(String text, int from) {
     var parts = new ArrayList<TemplatePart>();
-    int at = from;
-    while (at < text.length()) {
-      int open = text.indexOf('{', at);
-      int end = open < 0 ? text.length() : open;
-      if (end > at) {
-        String literal = text.substring(at, end);
+    int position = from;
+    while (position < text.length()) {
+      int openBrace = text.indexOf('{', position);
+      int end = openBrace < 0 ? text.length() : openBrace;
+      if (end > position) {
+        String literal = text.substring(position, end);
         if (literal.indexOf('}') >= 0) {
           throw UriTemplate.invalid(text, "unmatched }");
         }
         parts.add(new TemplatePart.Literal(literal));
       }
-      if (open < 0) {
+      if (openBrace < 0) {
         break;
       }
-      int close = text.indexOf('}', open);
-      if (close < 0) {
+      int closeBrace = text.indexOf('}', openBrace);
+      if (closeBrace < 0) {
         throw UriTemplate.invalid(text, "unmatched {");
       }
-      TemplatePart next = expression(text, text.substring(open + 1, close));
-      boolean follows = !parts.isEmpty() && !(parts.getLast() instanceof TemplatePart.Literal);
-      if (follows && next instanceof TemplatePart.Simple) {
+      TemplatePart next = expression(text, text.substring(openBrace + 1, closeBrace));
+      boolean followsExpression =
+          !parts.isEmpty() && !(parts.getLast() instanceof TemplatePart.Literal);
+      if (followsExpression && next instanceof TemplatePart.Simple) {
         throw UriTemplate.invalid(text, "two expressions without a separator");
       }
       parts.add(next);
-      at = close + 1;
+      position = closeBrace + 1;
     }
     return List.copyOf(parts);
   }
 
-  private static TemplatePart expression(String text, String inside) {
-    boolean query = inside.startsWith("?") || inside.startsWith("&");
-    List<String> names = List.of((query ? inside.substring(1) : inside).split(",", -1));
+  private static TemplatePart expression(String text, String content) {
+    boolean query = content.startsWith("?") || content.startsWith("&");
+    List<String> names = List.of((query ? content.substring(1) : content).split(",", -1));
     for (String name : names) {
       if (!isName(name)) {
         throw UriTemplate.invalid(
-            text, "expression {" + inside + "}: only {name}, {?name,name} and {&name} are allowed");
+            text,
+            "expression {" + content + "}: only {name}, {?name,name} and {&name} are allowed");
       }
     }
-    return query ? new TemplatePart.Query(inside.charAt(0), names) : new TemplatePart.Simple(names);
+    return query
+        ? new TemplatePart.Query(content.charAt(0), names)
+        : new TemplatePart.Simple(names);
   }
 
   private static boolean isName(String name) {

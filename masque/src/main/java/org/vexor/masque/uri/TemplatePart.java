@@ -92,8 +92,8 @@ sealed interface TemplatePart {
       int next = at;
       for (int i = 0; i < variables.size(); i++) {
         int equals = path.indexOf('=', next);
-        boolean begins = next < path.length() && path.charAt(next) == (i == 0 ? first : '&');
-        if (!begins || equals < 0 || !variables.contains(path.substring(next + 1, equals))) {
+        boolean hasSeparator = next < path.length() && path.charAt(next) == (i == 0 ? first : '&');
+        if (!hasSeparator || equals < 0 || !variables.contains(path.substring(next + 1, equals))) {
           return next;
         }
         int end = endOfValue(path, equals + 1);

@@ -71,8 +71,8 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
       throw new IllegalArgumentException(
           "target '" + hostAndPort + "': write an IPv6 address in brackets, as [::1]:53");
     }
-    String plain = bracketed ? host.substring(1, host.length() - 1) : host;
-    return switch (parse(plain, hostAndPort.substring(colon + 1))) {
+    String bareHost = bracketed ? host.substring(1, host.length() - 1) : host;
+    return switch (parse(bareHost, hostAndPort.substring(colon + 1))) {
       case Parsed.Valid valid -> valid.target();
       case Parsed.Invalid invalid ->
           throw new IllegalArgumentException("target '" + hostAndPort + "': " + invalid.reason());
@@ -103,8 +103,8 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   private static Parsed ipv6(String host, int port) {
     for (int i = 0; i < host.length(); i++) {
       char c = host.charAt(i);
-      boolean known = c == ':' || c == '.' || Character.digit(c, 16) >= 0;
-      if (!known || c > '~') {
+      boolean isAllowedCharacter = c == ':' || c == '.' || Character.digit(c, 16) >= 0;
+      if (!isAllowedCharacter || c > '~') {
         return new Parsed.Invalid("target host is not an IPv6 address without a zone");
       }
     }
@@ -140,8 +140,8 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   }
 
   private static int octet(String text) {
-    boolean padded = text.length() > 1 && text.charAt(0) == '0';
-    if (text.isEmpty() || text.length() > MAX_OCTET_DIGITS || padded) {
+    boolean hasLeadingZero = text.length() > 1 && text.charAt(0) == '0';
+    if (text.isEmpty() || text.length() > MAX_OCTET_DIGITS || hasLeadingZero) {
       return -1;
     }
     int value = 0;

@@ -29,7 +29,7 @@ public final class UriTemplate {
 
   private static final int HTTPS_PORT = 443;
   private static final String SCHEME = "https";
-  private static final String START = SCHEME + "://";
+  private static final String HTTPS_PREFIX = SCHEME + "://";
 
   /// Matches the authority. It accepts underscores, which RFC 3986 §3.2.2 allows and which occur in
   /// the host names of containers.
@@ -72,7 +72,7 @@ public final class UriTemplate {
       return parse(url);
     }
     String base = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
-    if (isHttps(base) && base.indexOf('/', START.length()) >= 0) {
+    if (isHttps(base) && base.indexOf('/', HTTPS_PREFIX.length()) >= 0) {
       throw invalid(url, "the path lacks {target_host} and {target_port}");
     }
     return parse(base + DEFAULT_UDP_PATH);
@@ -99,16 +99,16 @@ public final class UriTemplate {
       }
     }
     if (!isHttps(text)) {
-      throw invalid(text, "it does not begin with " + START);
+      throw invalid(text, "it does not begin with " + HTTPS_PREFIX);
     }
-    int path = text.indexOf('/', START.length());
+    int path = text.indexOf('/', HTTPS_PREFIX.length());
     if (path < 0) {
       throw invalid(text, "it has no path");
     }
     if (text.indexOf('#') >= 0) {
       throw invalid(text, "it has a fragment");
     }
-    String authority = text.substring(START.length(), path);
+    String authority = text.substring(HTTPS_PREFIX.length(), path);
     List<TemplatePart> parts = TemplateParser.parse(text, path);
     var variables = new TreeSet<String>();
     parts.forEach(part -> variables.addAll(part.variables()));
@@ -123,7 +123,7 @@ public final class UriTemplate {
     int port = number == null || number.isEmpty() ? HTTPS_PORT : Integer.parseInt(number);
     String host =
         matcher.group("address") == null ? matcher.group("name") : matcher.group("address");
-    if (port < 1 || port > 0xffff || (matcher.group("address") != null && !isAddress(host))) {
+    if (port < 1 || port > 0xffff || (matcher.group("address") != null && !isIpv6Address(host))) {
       throw invalid(text, "'" + authority + "' is not HOST or HOST:PORT");
     }
     return new UriTemplate(requiredVariables, text, host, port, authority, parts);
@@ -131,10 +131,10 @@ public final class UriTemplate {
 
   /// Returns whether the text starts with `https://`, in any case (RFC 3986 §3.1).
   private static boolean isHttps(String text) {
-    return text.regionMatches(true, 0, START, 0, START.length());
+    return text.regionMatches(true, 0, HTTPS_PREFIX, 0, HTTPS_PREFIX.length());
   }
 
-  private static boolean isAddress(String host) {
+  private static boolean isIpv6Address(String host) {
     return NetUtil.isValidIpV6Address(host);
   }
 
@@ -144,12 +144,12 @@ public final class UriTemplate {
   }
 
   /// Creates the exception for an invalid template, with any password masked.
-  static IllegalArgumentException invalid(String text, String why) {
+  static IllegalArgumentException invalid(String text, String reason) {
     return new IllegalArgumentException(
         "'"
             + redact(text)
             + "' is not a valid proxy URI template: "
-            + why
+            + reason
             + "; use https://HOST:PORT or https://HOST:PORT/PATH/{target_host}/{target_port}/");
   }
 

@@ -34,7 +34,7 @@ final class BindCapsuleTest {
     "0204c0000201d431, 2, 192.0.2.1:54321",
     "404006fe8000000000000000000000000000010035, 64, [fe80::1]:53",
   })
-  void anAssignmentNamesItsPeerOrNone(String value, long context, String peer) {
+  void decodesAnAssignmentWithOrWithoutAPeer(String value, long context, String peer) {
     var expected = new BindCapsule.Assign(context, Optional.ofNullable(peer).map(Endpoint::parse));
     assertEquals(
         Optional.of(expected),
@@ -52,13 +52,13 @@ final class BindCapsuleTest {
 
   @Test
   void theResponseListsThePublicAddresses() {
-    List<Endpoint> both =
+    List<Endpoint> addresses =
         List.of(Endpoint.parse("192.0.2.45:54321"), Endpoint.parse("[2001:db8::1]:54321"));
-    ResponseHead head = BoundRequest.granted(both);
+    ResponseHead head = BoundRequest.granted(addresses);
     assertEquals(
         "\"192.0.2.45:54321\", \"[2001:db8:0:0:0:0:0:1]:54321\"",
         head.fields().single("proxy-public-address").orElseThrow());
-    assertEquals(both, BoundRequest.publicAddresses(head));
+    assertEquals(addresses, BoundRequest.publicAddresses(head));
     assertEquals(List.of(), BoundRequest.publicAddresses(ResponseHead.tunnel(FieldLines.EMPTY)));
   }
 

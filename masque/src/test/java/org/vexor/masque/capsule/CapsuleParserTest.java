@@ -17,12 +17,12 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 final class CapsuleParserTest {
-  private static final long WANTED = CapsuleType.DATAGRAM;
-  private static final int LIMIT = 4_096;
+  private static final long ACCEPTED_TYPE = CapsuleType.DATAGRAM;
+  private static final int MAX_VALUE_BYTES = 4_096;
 
-  private final List<String> found = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
   private boolean wellFormed = true;
-  private final CapsuleParser parser = parser(LIMIT);
+  private final CapsuleParser parser = parser(MAX_VALUE_BYTES);
 
   private CapsuleParser parser(int limit) {
     return new CapsuleParser(
@@ -30,18 +30,18 @@ final class CapsuleParserTest {
         new CapsuleReceiver() {
           @Override
           public boolean wants(long type, long lengthBytes) {
-            return type == WANTED;
+            return type == ACCEPTED_TYPE;
           }
 
           @Override
           public boolean capsule(long type, ByteBuf value) {
-            found.add(type + ":" + ByteBufUtil.hexDump(value));
+            events.add(type + ":" + ByteBufUtil.hexDump(value));
             return wellFormed;
           }
 
           @Override
           public void skipped(long type, long lengthBytes, boolean tooLong) {
-            found.add(type + " skipped " + lengthBytes + (tooLong ? " too long" : ""));
+            events.add(type + " skipped " + lengthBytes + (tooLong ? " too long" : ""));
           }
         },
         limit);
@@ -58,39 +58,40 @@ final class CapsuleParserTest {
   }
 
   @Test
-  void findsCapsulesCutAtEveryByte() {
+  void parsesAStreamSplitAtAnyByte() {
     ByteBuf stream =
         Unpooled.wrappedBuffer(
-            capsule(WANTED, new byte[] {1, 2, 3}),
+            capsule(ACCEPTED_TYPE, new byte[] {1, 2, 3}),
             capsule(CapsuleType.reserved(1), new byte[100]),
-            capsule(WANTED, new byte[0]),
-            capsule(WANTED, new byte[] {4}));
+            capsule(ACCEPTED_TYPE, new byte[0]),
+            capsule(ACCEPTED_TYPE, new byte[] {4}));
     for (int cut = 0; cut <= stream.readableBytes(); cut++) {
-      found.clear();
-      try (CapsuleParser fresh = parser(LIMIT)) {
-        assertTrue(fresh.parse(stream.slice(0, cut)));
-        assertTrue(fresh.parse(stream.slice(cut, stream.readableBytes() - cut)));
-        assertTrue(fresh.finish());
+      events.clear();
+      try (CapsuleParser newParser = parser(MAX_VALUE_BYTES)) {
+        assertTrue(newParser.parse(stream.slice(0, cut)));
+        assertTrue(newParser.parse(stream.slice(cut, stream.readableBytes() - cut)));
+        assertTrue(newParser.finish());
       }
-      assertEquals(List.of("0:010203", "64 skipped 100", "0:", "0:04"), found, "cut at " + cut);
+      assertEquals(List.of("0:010203", "64 skipped 100", "0:", "0:04"), events, "cut at " + cut);
     }
   }
 
   @Test
   void readsByteByByte() {
     ByteBuf stream =
-        Unpooled.wrappedBuffer(capsule(0x1234, new byte[5]), capsule(WANTED, new byte[] {9, 8}));
+        Unpooled.wrappedBuffer(
+            capsule(0x1234, new byte[5]), capsule(ACCEPTED_TYPE, new byte[] {9, 8}));
     while (stream.isReadable()) {
       assertTrue(parser.parse(stream.readSlice(1)));
     }
-    assertEquals(List.of("4660 skipped 5", "0:0908"), found);
+    assertEquals(List.of("4660 skipped 5", "0:0908"), events);
     assertTrue(parser.finish());
   }
 
   @Test
   void acceptsNonMinimalVarints() {
     assertTrue(parser.parse(hex("4000 4002 aabb  80000000 c000000000000001 cc")));
-    assertEquals(List.of("0:aabb", "0:cc"), found);
+    assertEquals(List.of("0:aabb", "0:cc"), events);
   }
 
   @Test
@@ -106,24 +107,24 @@ final class CapsuleParserTest {
       assertEquals(0, parser.heldBytes());
     }
     assertTrue(parser.finish());
-    assertTrue(parser.parse(capsule(WANTED, new byte[] {7})));
-    assertEquals(List.of("42 skipped " + gibibyte, "0:07"), found);
+    assertTrue(parser.parse(capsule(ACCEPTED_TYPE, new byte[] {7})));
+    assertEquals(List.of("42 skipped " + gibibyte, "0:07"), events);
   }
 
   @Test
   void skipsOversizedCapsules() {
-    assertTrue(parser.parse(capsule(WANTED, new byte[LIMIT + 1])));
-    assertTrue(parser.parse(capsule(WANTED, new byte[] {1})));
-    assertEquals(List.of("0 skipped 4097 too long", "0:01"), found);
+    assertTrue(parser.parse(capsule(ACCEPTED_TYPE, new byte[MAX_VALUE_BYTES + 1])));
+    assertTrue(parser.parse(capsule(ACCEPTED_TYPE, new byte[] {1})));
+    assertEquals(List.of("0 skipped 4097 too long", "0:01"), events);
   }
 
   @Test
   void detectsATruncatedCapsule() {
-    ByteBuf stream = capsule(WANTED, new byte[] {1, 2, 3});
+    ByteBuf stream = capsule(ACCEPTED_TYPE, new byte[] {1, 2, 3});
     for (int length = 0; length <= stream.readableBytes(); length++) {
-      try (CapsuleParser fresh = parser(LIMIT)) {
-        assertTrue(fresh.parse(stream.slice(0, length)));
-        assertEquals(length == 0 || length == stream.readableBytes(), fresh.finish());
+      try (CapsuleParser newParser = parser(MAX_VALUE_BYTES)) {
+        assertTrue(newParser.parse(stream.slice(0, length)));
+        assertEquals(length == 0 || length == stream.readableBytes(), newParser.finish());
       }
     }
   }
@@ -131,17 +132,17 @@ final class CapsuleParserTest {
   @Test
   void failsPermanentlyAfterAMalformedValue() {
     wellFormed = false;
-    assertFalse(parser.parse(capsule(WANTED, new byte[] {1})));
-    ByteBuf more = capsule(WANTED, new byte[] {2});
+    assertFalse(parser.parse(capsule(ACCEPTED_TYPE, new byte[] {1})));
+    ByteBuf more = capsule(ACCEPTED_TYPE, new byte[] {2});
     assertFalse(parser.parse(more));
     assertEquals(0, more.readableBytes());
     assertFalse(parser.finish());
-    assertEquals(1, found.size());
+    assertEquals(1, events.size());
   }
 
   @Test
   void releasesAPartialValueOnClose() {
-    parser.parse(capsule(WANTED, new byte[100]).slice(0, 50));
+    parser.parse(capsule(ACCEPTED_TYPE, new byte[100]).slice(0, 50));
     assertEquals(100, parser.heldBytes());
     parser.close();
     parser.close();
@@ -150,22 +151,22 @@ final class CapsuleParserTest {
 
   @Property(tries = 300)
   void roundTripsWithAnyFragmentation(
-      @ForAll @Size(max = 8) List<byte[]> values, @ForAll @Size(max = 8) List<Byte> cuts) {
+      @ForAll @Size(max = 8) List<byte[]> values, @ForAll @Size(max = 8) List<Byte> chunkSizes) {
     ByteBuf stream = Unpooled.buffer();
     var expected = new ArrayList<String>();
     for (byte[] value : values) {
-      CapsuleWriter.write(stream, WANTED, Unpooled.wrappedBuffer(value));
+      CapsuleWriter.write(stream, ACCEPTED_TYPE, Unpooled.wrappedBuffer(value));
       expected.add("0:" + ByteBufUtil.hexDump(value));
     }
-    found.clear();
-    try (CapsuleParser fresh = parser(LIMIT)) {
-      for (byte cut : cuts) {
-        fresh.parse(stream.readSlice(Math.min(cut & 0x7f, stream.readableBytes())));
+    events.clear();
+    try (CapsuleParser newParser = parser(MAX_VALUE_BYTES)) {
+      for (byte cut : chunkSizes) {
+        newParser.parse(stream.readSlice(Math.min(cut & 0x7f, stream.readableBytes())));
       }
-      assertTrue(fresh.parse(stream));
-      assertTrue(fresh.finish());
+      assertTrue(newParser.parse(stream));
+      assertTrue(newParser.finish());
     }
-    assertEquals(expected, found);
+    assertEquals(expected, events);
   }
 
   @FuzzTest(maxDuration = "30s")
@@ -174,14 +175,14 @@ final class CapsuleParserTest {
       return;
     }
     // The fuzzer reuses this test instance, so discard the results of earlier runs.
-    found.clear();
-    try (CapsuleParser fresh = parser(64)) {
+    events.clear();
+    try (CapsuleParser newParser = parser(64)) {
       ByteBuf in = Unpooled.wrappedBuffer(bytes);
       while (in.isReadable()) {
-        fresh.parse(in.readSlice(Math.min(3, in.readableBytes())));
-        assertTrue(fresh.heldBytes() <= 64);
+        newParser.parse(in.readSlice(Math.min(3, in.readableBytes())));
+        assertTrue(newParser.heldBytes() <= 64);
       }
-      fresh.finish();
+      newParser.finish();
     }
   }
 }

@@ -75,8 +75,9 @@ final class BlockedUdpTest {
       }
       block(port);
       try (MasqueClient client = client(port)) {
-        long overHttp2 = awaitPhaseMillis(client, Phase.DEGRADED, HttpVersion.HTTP_2);
-        assertTrue(overHttp2 < HANDSHAKE_TIMEOUT.toMillis(), "it took " + overHttp2 + " ms");
+        long fallbackMillis = awaitPhaseMillis(client, Phase.DEGRADED, HttpVersion.HTTP_2);
+        assertTrue(
+            fallbackMillis < HANDSHAKE_TIMEOUT.toMillis(), "it took " + fallbackMillis + " ms");
         var recorder = new ClientLab.TunnelRecorder();
         UdpTunnel tunnel = client.open(target, recorder);
         ClientLab.assertEcho(tunnel, recorder, 1_000);

@@ -46,12 +46,12 @@ abstract class ClientLab {
       ClientTimes.DEFAULT.withRace(
           Duration.ofSeconds(3), Duration.ofMillis(100), Duration.ofMillis(200));
 
-  MasqueClient client(EchoProxy proxy, UnaryOperator<ClientOptions> change) {
+  MasqueClient client(EchoProxy proxy, UnaryOperator<ClientOptions> customizer) {
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.port());
     ClientOptions options = ClientOptions.of(template, MasqueLab.clientTls()).withTimes(TIMES);
     return lab.register(
         MasqueClient.start(
-            change.apply(options),
+            customizer.apply(options),
             Optional.of(lab.transport),
             Optional.of(TcpTransport.nio(lab.loops()))),
         MasqueClient::close);
@@ -87,10 +87,10 @@ abstract class ClientLab {
     assertArrayEquals(RecordedTunnel.bytes(length), recorder.received.remove());
   }
 
-  static void awaitPhase(MasqueClient client, Phase awaitPhase) {
+  static void awaitPhase(MasqueClient client, Phase expectedPhase) {
     MasqueLab.await(
-        () -> awaitPhase + ", it is " + client.status(),
-        () -> client.status().phase() == awaitPhase);
+        () -> expectedPhase + ", it is " + client.status(),
+        () -> client.status().phase() == expectedPhase);
   }
 
   /// Makes the proxy listen for one HTTP version.

@@ -31,13 +31,13 @@ import org.vexor.quic.tls.TlsIdentity;
 final class ClientTrustTest extends ClientLab {
   @Test
   void reportsARefusalAndRetries() {
-    var granted = new CompletableFuture<Boolean>();
+    var accessAllowed = new CompletableFuture<Boolean>();
     RequestHandler handler =
         (stream, head) -> {
-          boolean known =
+          boolean authenticated =
               head.fields().single("proxy-authorization").equals(Optional.of("Basic dTpw"))
                   && head.fields().single("authorization").equals(Optional.of("Basic dTpw"));
-          if (known && granted.isDone()) {
+          if (authenticated && accessAllowed.isDone()) {
             return echo.request(stream, head);
           }
           String proxyStatus =
@@ -55,7 +55,7 @@ final class ClientTrustTest extends ClientLab {
     var refused = assertInstanceOf(TunnelState.Refused.class, tunnel.state());
     assertEquals("the proxy answered 407, http_request_denied (no such user)", refused.reason());
     assertEquals(Phase.READY, client.status().phase());
-    granted.complete(true);
+    accessAllowed.complete(true);
     awaitOpen(tunnel);
     assertEquals("Basic for u", client.options().credentials().toString());
   }
@@ -64,20 +64,21 @@ final class ClientTrustTest extends ClientLab {
   void rejectsAProxyWithTheWrongKey() {
     EchoProxy proxy =
         proxy(echo, 0).http3(Http3Options.SERVER, 100).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
-    var other = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
+    var wrongKey = TlsIdentity.solanaEphemeral(new SecureRandom()).ed25519().orElseThrow();
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.port());
     MasqueClient client =
         client(
             proxy,
             options ->
                 ClientOptions.of(
-                        template, MasqueLab.clientTls().withTrust(new PeerTrust.PinnedKey(other)))
+                        template,
+                        MasqueLab.clientTls().withTrust(new PeerTrust.PinnedKey(wrongKey)))
                     .withTimes(TIMES));
     awaitPhase(client, Phase.UNREACHABLE);
     String reason = client.status().reason();
     assertTrue(reason.contains("HTTP/3: ") && reason.contains("HTTP/2 and HTTP/1.1: "), reason);
-    assertTrue(reason.contains(other.toString()), reason);
-    assertTrue(echo.heads.isEmpty());
+    assertTrue(reason.contains(wrongKey.toString()), reason);
+    assertTrue(echo.requestHeads.isEmpty());
   }
 
   @ParameterizedTest
@@ -92,7 +93,7 @@ final class ClientTrustTest extends ClientLab {
             .withClientCertificate(ClientCertificate.REQUIRED);
     start(proxy, version);
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.port());
-    MasqueClient known =
+    MasqueClient authenticated =
         client(
             proxy,
             _ ->
@@ -100,15 +101,15 @@ final class ClientTrustTest extends ClientLab {
                     .withTimes(TIMES)
                     .withVersions(version));
     var recorder = new TunnelRecorder();
-    assertEcho(known.open(TARGET, recorder), recorder, 100);
-    MasqueClient unknown = client(proxy, options -> options.withVersions(version));
-    UdpTunnel tunnel = unknown.open(TARGET, new TunnelRecorder());
+    assertEcho(authenticated.open(TARGET, recorder), recorder, 100);
+    MasqueClient anonymous = client(proxy, options -> options.withVersions(version));
+    UdpTunnel tunnel = anonymous.open(TARGET, new TunnelRecorder());
     if (version == HttpVersion.HTTP_1_1) {
       // With TLS 1.3 over TCP, the client learns that it was rejected only on its first read, so
       // the tunnel fails rather than the connection attempt.
       MasqueLab.await("the loss", () -> tunnel.state() instanceof TunnelState.Lost);
     } else {
-      awaitPhase(unknown, Phase.UNREACHABLE);
+      awaitPhase(anonymous, Phase.UNREACHABLE);
     }
     assertEquals(1, echo.flows.size());
   }

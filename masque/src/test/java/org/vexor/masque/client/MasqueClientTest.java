@@ -51,7 +51,7 @@ final class MasqueClientTest extends ClientLab {
     assertEquals(version, open.version());
     assertEquals(version == HttpVersion.HTTP_3, open.datagrams());
     assertEquals(Phase.READY, client.status().phase());
-    assertEquals("/.well-known/masque/udp/192.0.2.1/53/", echo.heads.getFirst().path());
+    assertEquals("/.well-known/masque/udp/192.0.2.1/53/", echo.requestHeads.getFirst().path());
     TunnelCounters counters = tunnel.counters();
     assertEquals(5, counters.offered());
     assertEquals(5, counters.sent());
@@ -152,11 +152,11 @@ final class MasqueClientTest extends ClientLab {
     UdpTunnel tunnel = client.open(TARGET, recorder);
     awaitOpenOver(tunnel, HttpVersion.HTTP_3);
     assertEcho(tunnel, recorder, 100);
-    relay.cut(true);
+    relay.outage(true);
     awaitOpenOver(tunnel, HttpVersion.HTTP_2);
     assertEcho(tunnel, recorder, 200);
     assertEquals(Phase.DEGRADED, client.status().phase());
-    relay.cut(false);
+    relay.outage(false);
     awaitOpenOver(tunnel, HttpVersion.HTTP_3);
     assertEcho(tunnel, recorder, 300);
     assertEquals(Phase.READY, client.status().phase());
@@ -180,8 +180,8 @@ final class MasqueClientTest extends ClientLab {
         client(proxy, options -> options.withVersions(HttpVersion.HTTP_2, HttpVersion.HTTP_1_1));
     var recorder = new TunnelRecorder();
     assertEcho(client.open(TARGET, recorder), recorder, 10);
-    var other = new TunnelRecorder();
-    assertEcho(client.open(TARGET, other), other, 10);
+    var secondRecorder = new TunnelRecorder();
+    assertEcho(client.open(TARGET, secondRecorder), secondRecorder, 10);
     assertEquals(Optional.of(HttpVersion.HTTP_1_1), client.status().version());
     assertEquals(Phase.DEGRADED, client.status().phase());
   }
@@ -205,9 +205,9 @@ final class MasqueClientTest extends ClientLab {
         () -> "all to be lost",
         () -> tunnels.stream().noneMatch(each -> each.state() instanceof TunnelState.Open));
     start(proxy(echo, port), version);
-    long returnedNs = System.nanoTime();
+    long restartedNs = System.nanoTime();
     tunnels.forEach(MasqueClientTest::awaitOpen);
-    assertTrue(System.nanoTime() - returnedNs < Duration.ofSeconds(3).toNanos());
+    assertTrue(System.nanoTime() - restartedNs < Duration.ofSeconds(3).toNanos());
     for (int i = 0; i < tunnels.size(); i++) {
       assertEcho(tunnels.get(i), recorders.get(i), 100 + i);
     }
@@ -279,7 +279,7 @@ final class MasqueClientTest extends ClientLab {
     client.close();
     assertInstanceOf(TunnelState.Closed.class, tunnel.state());
     assertEquals(Phase.CLOSED, client.status().phase());
-    MasqueLab.await("the proxy's end", () -> echo.ends.size() == 1);
+    MasqueLab.await("the proxy's end", () -> echo.flowEnds.size() == 1);
   }
 
   @Test

@@ -53,8 +53,8 @@ final class MasqueGoProxyTest {
     return UriTemplate.ofProxy("https://127.0.0.1:" + port);
   }
 
-  private PeerProgram start(String... certificate) throws Exception {
-    var arguments = new ArrayList<>(List.of(certificate));
+  private PeerProgram start(String... certificateArguments) throws Exception {
+    var arguments = new ArrayList<>(List.of(certificateArguments));
     arguments.addAll(List.of("-b", "127.0.0.1:" + port, "-t", template().toString()));
     return lab.register(
         PeerProgram.start("masque-proxy", arguments.toArray(String[]::new)), PeerProgram::close);
@@ -157,12 +157,12 @@ final class MasqueGoProxyTest {
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Lost));
     assertEquals(ClientStatus.Phase.UNREACHABLE, client.status().phase());
     PeerProgram _ = start("-cert", file("cert.pem"), "-key", file("key.pem"));
-    long returnedNs = System.nanoTime();
+    long restartedNs = System.nanoTime();
     MasqueLab.await(
         () -> "all to be open again, " + client.status(),
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Open));
-    Duration took = Duration.ofNanos(System.nanoTime() - returnedNs);
-    assertTrue(took.compareTo(Duration.ofSeconds(3)) < 0, () -> "it took " + took);
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - restartedNs);
+    assertTrue(elapsed.compareTo(Duration.ofSeconds(3)) < 0, () -> "it took " + elapsed);
     for (int i = 0; i < 100; i++) {
       recorders.get(i).received.clear();
       assertEcho(tunnels.get(i), recorders.get(i), 200 + i);

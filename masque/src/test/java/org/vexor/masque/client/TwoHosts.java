@@ -50,11 +50,11 @@ final class TwoHosts implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
 
   /// The event loop for the clients' UDP ports. Its thread runs in the clients' namespace.
-  private final PortLoops packets;
+  private final PortLoops clientLoops;
 
   private TwoHosts(VirtualHosts hosts) {
     this.hosts = hosts;
-    this.packets =
+    this.clientLoops =
         callIn(
             hosts.right(),
             () -> {
@@ -117,7 +117,7 @@ final class TwoHosts implements AutoCloseable {
                     List.of(UriTemplate.ofProxy("https://localhost")),
                     Set.of(Transport.UDP),
                     AccessList.everybody(),
-                    new AddressPolicy(List.of(Rule.parse(literal(address))), List.of(), Set.of()),
+                    new AddressPolicy(List.of(Rule.parse(uriHost(address))), List.of(), Set.of()),
                     ProxyLimits.DEFAULT,
                     false),
                 new SystemResolver(Duration.ofSeconds(5), 8),
@@ -153,27 +153,27 @@ final class TwoHosts implements AutoCloseable {
   }
 
   /// Starts a client in the clients' namespace, for the proxy at the given IP address and port.
-  MasqueClient client(String proxy, int port, UnaryOperator<ClientOptions> change) {
+  MasqueClient client(String proxy, int port, UnaryOperator<ClientOptions> customizer) {
     VirtualHosts.Host host = hosts.right();
     ClientOptions options =
         ClientOptions.of(
-            UriTemplate.ofProxy("https://" + literal(proxy) + ":" + port), MasqueLab.clientTls());
+            UriTemplate.ofProxy("https://" + uriHost(proxy) + ":" + port), MasqueLab.clientTls());
     return MasqueClient.start(
-        change.apply(options),
-        Optional.of(packets.transport()),
+        customizer.apply(options),
+        Optional.of(clientLoops.transport()),
         Optional.of(
             new TcpTransport(
                 loops, () -> callIn(host, () -> new NioSocketChannel(SocketChannel.open())))));
   }
 
-  private static String literal(String address) {
+  private static String uriHost(String address) {
     return address.contains(":") ? "[" + address + "]" : address;
   }
 
   @Override
   public void close() {
     hosts.close();
-    packets.close();
+    clientLoops.close();
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 }

@@ -104,15 +104,15 @@ final class DatagramRegistryTest {
 
   @Test
   void dropsExpiredEarlyDatagrams() {
-    ByteBuf late = datagram(1, 1);
-    registry.receive(late);
+    ByteBuf expiring = datagram(1, 1);
+    registry.receive(expiring);
     assertEquals(1, registry.held());
     nowNs += LIMITS.age().toNanos();
     registry.readComplete();
     assertEquals(0, registry.held());
     registry.open(1, receiver);
     assertTrue(received.isEmpty());
-    late.release();
+    expiring.release();
   }
 
   @Test

@@ -14,29 +14,30 @@ import org.vexor.masque.MasqueLab;
 /// Tests the staggered connection attempts to the addresses of a host (Happy Eyeballs, RFC 8305).
 final class AddressRaceTest {
   private final Map<String, CompletableFuture<String>> attempts = new ConcurrentHashMap<>();
-  private final List<String> surplus = new ArrayList<>();
+  private final List<String> lateConnections = new ArrayList<>();
 
   private CompletableFuture<String> attempt(String address) {
     return attempts.computeIfAbsent(address, _ -> new CompletableFuture<>());
   }
 
-  private CompletableFuture<String> run(String... addresses) {
-    return AddressRace.run(List.of(addresses), this::attempt, surplus::add).toCompletableFuture();
+  private CompletableFuture<String> race(String... addresses) {
+    return AddressRace.run(List.of(addresses), this::attempt, lateConnections::add)
+        .toCompletableFuture();
   }
 
   @Test
   void anUnresponsiveAddressDoesNotBlockTheNext() throws Exception {
     attempt("answers").complete("b");
-    CompletableFuture<String> result = run("silent", "answers", "unused");
+    CompletableFuture<String> result = race("silent", "answers", "unused");
     assertEquals("b", MasqueLab.await(result));
     attempt("silent").complete("a");
-    assertEquals(List.of("a"), surplus, "a late connection must be closed");
+    assertEquals(List.of("a"), lateConnections, "a late connection must be closed");
     assertEquals(2, attempts.size());
   }
 
   @Test
   void triesTheNextAddressOnFailureAndReportsTheLastError() {
-    CompletableFuture<String> result = run("first", "second");
+    CompletableFuture<String> result = race("first", "second");
     attempt("first").completeExceptionally(new IOException("refused"));
     assertEquals(2, attempts.size());
     attempt("second").completeExceptionally(new IOException("no way"));

@@ -33,8 +33,8 @@ final class FieldsTest {
     "'', false",
     "'?1;', false"
   })
-  void capsuleProtocolIsABooleanOrAbsent(String value, boolean set) {
-    assertEquals(set, CapsuleProtocol.isSet(List.of(value)));
+  void capsuleProtocolIsABooleanOrAbsent(String value, boolean expected) {
+    assertEquals(expected, CapsuleProtocol.isSet(List.of(value)));
   }
 
   @Test
@@ -125,12 +125,12 @@ final class FieldsTest {
   @Property(tries = 300)
   void proxyStatusRoundTrips(
       @ForAll @CharRange(from = ' ', to = '~') @StringLength(max = 40) String details,
-      @ForAll @CharRange(from = ' ', to = '~') @StringLength(max = 40) String hop) {
+      @ForAll @CharRange(from = ' ', to = '~') @StringLength(max = 40) String nextHop) {
     ProxyStatus statuses =
         new ProxyStatus(
             "vexor",
             Optional.of(ProxyError.DNS_TIMEOUT.token()),
-            Optional.of(hop),
+            Optional.of(nextHop),
             Optional.of(504),
             Optional.of("SERVFAIL"),
             Optional.of(details));

@@ -54,8 +54,8 @@ final class FrontLab implements AutoCloseable {
     this(options -> options);
   }
 
-  FrontLab(UnaryOperator<ClientOptions> change) throws IOException {
-    this(change, (lab, port) -> port);
+  FrontLab(UnaryOperator<ClientOptions> customizer) throws IOException {
+    this(customizer, (lab, port) -> port);
   }
 
   /// Sets up the network path between the client and the proxy.
@@ -65,13 +65,13 @@ final class FrontLab implements AutoCloseable {
     int to(MasqueLab lab, int proxyPort) throws IOException;
   }
 
-  FrontLab(UnaryOperator<ClientOptions> change, NetworkPath path) throws IOException {
+  FrontLab(UnaryOperator<ClientOptions> customizer, NetworkPath path) throws IOException {
     proxy = proxy(lab, Optional.empty());
     String url = "https://127.0.0.1:" + path.to(lab, proxy.localAddress().getPort());
     client =
         lab.register(
             MasqueClient.start(
-                change.apply(ClientOptions.of(UriTemplate.ofProxy(url), MasqueLab.clientTls())),
+                customizer.apply(ClientOptions.of(UriTemplate.ofProxy(url), MasqueLab.clientTls())),
                 Optional.of(ports.transport()),
                 Optional.of(TcpTransport.nio(lab.loops()))),
             MasqueClient::close);

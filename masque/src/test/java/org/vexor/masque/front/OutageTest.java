@@ -31,7 +31,7 @@ import org.vexor.masque.uri.UdpTarget;
 /// Tests that tunnels survive temporary outages and changes of the network path to the proxy.
 final class OutageTest {
   /// Short timeouts, so that the client detects an outage quickly.
-  private static final ClientTimes QUICK =
+  private static final ClientTimes SHORT_TIMEOUTS =
       new ClientTimes(
           Duration.ofSeconds(3),
           Duration.ofMillis(250),
@@ -42,11 +42,11 @@ final class OutageTest {
           Duration.ofMillis(50),
           Duration.ofMillis(200));
 
-  private @Nullable UdpRelay relay;
-  private @Nullable TcpRelay tcp;
+  private @Nullable UdpRelay udpRelay;
+  private @Nullable TcpRelay tcpRelay;
 
   private FrontLab lab(HttpVersion version) throws IOException {
-    return lab(version, QUICK);
+    return lab(version, SHORT_TIMEOUTS);
   }
 
   private FrontLab lab(HttpVersion version, ClientTimes times) throws IOException {
@@ -54,27 +54,28 @@ final class OutageTest {
         options -> options.withVersions(version).withTimes(times),
         (lab, port) -> {
           if (version == HttpVersion.HTTP_3) {
-            relay = lab.register(UdpRelay.start(0, port), UdpRelay::close);
-            return relay.port();
+            udpRelay = lab.register(UdpRelay.start(0, port), UdpRelay::close);
+            return udpRelay.port();
           }
-          tcp = lab.register(TcpRelay.start(lab.loops(), 0, port, Duration.ZERO), TcpRelay::close);
-          return tcp.port();
+          tcpRelay =
+              lab.register(TcpRelay.start(lab.loops(), 0, port, Duration.ZERO), TcpRelay::close);
+          return tcpRelay.port();
         });
   }
 
-  private void cut(boolean now) {
-    if (relay != null) {
-      relay.cut(now);
+  private void setOutage(boolean active) {
+    if (udpRelay != null) {
+      udpRelay.outage(active);
     }
-    if (tcp != null) {
-      tcp.cut(now);
+    if (tcpRelay != null) {
+      tcpRelay.setPaused(active);
     }
   }
 
-  private static void awaitPhase(FrontLab lab, Phase awaitPhase) {
+  private static void awaitPhase(FrontLab lab, Phase expectedPhase) {
     MasqueLab.await(
-        () -> awaitPhase + ", it is " + lab.client.status(),
-        () -> lab.client.status().phase() == awaitPhase);
+        () -> expectedPhase + ", it is " + lab.client.status(),
+        () -> lab.client.status().phase() == expectedPhase);
   }
 
   @ParameterizedTest
@@ -94,11 +95,11 @@ final class OutageTest {
       try (Socket application = TransferTest.connect(front, target);
           Socket accepted = target.accept()) {
         for (int outage = 0; outage < 2; outage++) {
-          cut(true);
+          setOutage(true);
           awaitPhase(lab, Phase.UNREACHABLE);
           assertEquals(TunnelState.Lost.class, tunnel.state().getClass());
           application.getOutputStream().write(outage);
-          cut(false);
+          setOutage(false);
           awaitPhase(lab, Phase.READY);
           assertEquals(outage, accepted.getInputStream().read());
           accepted.getOutputStream().write(outage);
@@ -155,9 +156,9 @@ final class OutageTest {
                   }
                 });
         InputStream in = application.getInputStream();
-        for (int moves = 0; moves < 3; moves++) {
+        for (int rebinds = 0; rebinds < 3; rebinds++) {
           assertEquals(1_000_000, in.readNBytes(1_000_000).length);
-          Objects.requireNonNull(relay).rebind();
+          Objects.requireNonNull(udpRelay).rebind();
         }
         assertEquals(bytes - 3_000_000, in.transferTo(OutputStream.nullOutputStream()));
         sender.join();
@@ -174,7 +175,7 @@ final class OutageTest {
       assertEquals(
           TransferTest.expected(TransferTest.Transfer.DOWN),
           TransferTest.transfer(front, target, TransferTest.Transfer.DOWN));
-      Objects.requireNonNull(relay).limitSize(1_300);
+      Objects.requireNonNull(udpRelay).limitSize(1_300);
       MasqueLab.await(
           "a whole transfer",
           () ->

@@ -26,20 +26,20 @@ import org.vexor.masque.uri.UdpTarget;
 final class RevokedCredentialsTest {
   /// Replaces the proxy's credentials, and asserts that this closes no tunnel.
   private static void setCredentials(FrontLab lab, String... lines) {
-    assertEquals(Map.of(), change(lab, lines));
+    assertEquals(Map.of(), replaceCredentials(lab, lines));
   }
 
   /// Replaces the proxy's credentials, and returns the number of tunnels closed for each client.
-  private static Map<String, Integer> change(FrontLab lab, String... lines) {
-    ProxySettings now = lab.proxy.settings();
+  private static Map<String, Integer> replaceCredentials(FrontLab lab, String... lines) {
+    ProxySettings current = lab.proxy.settings();
     return lab.proxy.change(
         new ProxySettings(
-            now.templates(),
-            now.transports(),
+            current.templates(),
+            current.transports(),
             AccessList.parse(List.of(lines), false),
-            now.policy(),
-            now.limits(),
-            now.logTargets()));
+            current.policy(),
+            current.limits(),
+            current.logTargets()));
   }
 
   @ParameterizedTest
@@ -64,7 +64,7 @@ final class RevokedCredentialsTest {
         accepted.getOutputStream().write(7);
         assertEquals(7, application.getInputStream().read());
 
-        assertEquals(Map.of("user alice", 2), change(lab, "basic alice changed"));
+        assertEquals(Map.of("user alice", 2), replaceCredentials(lab, "basic alice changed"));
         assertThrows(
             IOException.class, () -> application.getInputStream().read(), "no orderly end");
         assertThrows(IOException.class, () -> accepted.getInputStream().read(), "no orderly end");

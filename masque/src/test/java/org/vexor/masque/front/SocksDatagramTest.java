@@ -21,9 +21,9 @@ import org.vexor.masque.uri.UdpTarget;
 
 final class SocksDatagramTest {
   private static void assertRoundTrip(UdpTarget target, byte[] payload) {
-    ByteBuf whole = Unpooled.wrappedBuffer(SocksDatagram.header(target), payload);
-    assertEquals(Optional.of(target), SocksDatagram.read(whole));
-    assertArrayEquals(payload, ByteBufUtil.getBytes(whole));
+    ByteBuf encoded = Unpooled.wrappedBuffer(SocksDatagram.header(target), payload);
+    assertEquals(Optional.of(target), SocksDatagram.read(encoded));
+    assertArrayEquals(payload, ByteBufUtil.getBytes(encoded));
   }
 
   @Property(tries = 100)
@@ -42,8 +42,8 @@ final class SocksDatagramTest {
     ByteBuf datagram = Unpooled.wrappedBuffer(bytes);
     Optional<UdpTarget> target = SocksDatagram.read(datagram);
     if (target.isPresent()) {
-      ByteBuf again = Unpooled.wrappedBuffer(SocksDatagram.header(target.get()));
-      assertEquals(target, SocksDatagram.read(again));
+      ByteBuf reencoded = Unpooled.wrappedBuffer(SocksDatagram.header(target.get()));
+      assertEquals(target, SocksDatagram.read(reencoded));
     }
   }
 

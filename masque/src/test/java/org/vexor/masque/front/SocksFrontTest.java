@@ -30,8 +30,8 @@ import org.vexor.masque.uri.UdpTarget;
 /// are written in hex; see RFC 1928 and RFC 1929 for their layout.
 final class SocksFrontTest {
   private static final int TIMEOUT_MS = 20_000;
-  private static final byte[] NO_LOGIN = HexFormat.of().parseHex("050100");
-  private static final byte[] WITH_LOGIN = HexFormat.of().parseHex("05020002");
+  private static final byte[] NO_AUTH_GREETING = HexFormat.of().parseHex("050100");
+  private static final byte[] PASSWORD_GREETING = HexFormat.of().parseHex("05020002");
 
   private static SocksFront front(FrontLab lab, Optional<SocksLogin> login) {
     MasqueLab.await("a connection", () -> lab.client.status().version().isPresent());
@@ -52,9 +52,9 @@ final class SocksFrontTest {
     socket.setSoTimeout(TIMEOUT_MS);
     return lab.lab.register(
         socket,
-        open -> {
+        resource -> {
           try {
-            open.close();
+            resource.close();
           } catch (IOException e) {
             throw new AssertionError("cannot close the socket", e);
           }
@@ -80,11 +80,11 @@ final class SocksFrontTest {
 
   private static void send(Socket socket, byte[]... parts) throws IOException {
     OutputStream out = socket.getOutputStream();
-    var all = new ByteArrayOutputStream();
+    var message = new ByteArrayOutputStream();
     for (byte[] part : parts) {
-      all.writeBytes(part);
+      message.writeBytes(part);
     }
-    out.write(all.toByteArray());
+    out.write(message.toByteArray());
     out.flush();
   }
 
@@ -105,9 +105,9 @@ final class SocksFrontTest {
             });
     return lab.lab.register(
         server,
-        open -> {
+        resource -> {
           try {
-            open.close();
+            resource.close();
           } catch (IOException e) {
             throw new AssertionError("cannot close the server", e);
           }
@@ -229,7 +229,7 @@ final class SocksFrontTest {
       // Send the greeting, the request and the first data without waiting for replies. The body is
       // larger than every flow control window.
       byte[] body = RecordedTunnel.bytes(3_000_000);
-      send(client, NO_LOGIN, request(1, target), Arrays.copyOf(body, 1_000));
+      send(client, NO_AUTH_GREETING, request(1, target), Arrays.copyOf(body, 1_000));
       Thread writer =
           Thread.ofVirtual()
               .start(
@@ -255,21 +255,23 @@ final class SocksFrontTest {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.empty());
       Socket control = connect(lab, front);
-      send(control, NO_LOGIN, request(3, UdpTarget.of("192.0.2.1:1")));
+      send(control, NO_AUTH_GREETING, request(3, UdpTarget.of("192.0.2.1:1")));
       // The request above names a target instead of the client's source address, as many clients
       // do. The front must accept it.
       assertEquals("0500" + "05000001" + "7f000001", read(control, 10));
-      var first =
+      var firstRelay =
           new InetSocketAddress(
               InetAddress.getLoopbackAddress(), Integer.parseInt(read(control, 2), 16));
-      byte[] hello = SocksDatagram.header(UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort()));
-      assertArrayEquals(hello, FrontLab.exchange(lab.newSocket(), first, hello));
+      byte[] emptyDatagram =
+          SocksDatagram.header(UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort()));
+      assertArrayEquals(
+          emptyDatagram, FrontLab.exchange(lab.newSocket(), firstRelay, emptyDatagram));
       control.close();
       MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
 
       Socket second = connect(lab, front);
-      byte[] anyPort = HexFormat.of().parseHex("05030001000000000000");
-      send(second, NO_LOGIN, anyPort);
+      byte[] wildcardAssociateRequest = HexFormat.of().parseHex("05030001000000000000");
+      send(second, NO_AUTH_GREETING, wildcardAssociateRequest);
       assertEquals("0500" + "05000001" + "7f000001", read(second, 10));
       var relay =
           new InetSocketAddress(
@@ -278,13 +280,13 @@ final class SocksFrontTest {
       for (String host : new String[] {"127.0.0.1", "localhost"}) {
         byte[] header = SocksDatagram.header(UdpTarget.of(host + ":" + lab.echo.getLocalPort()));
         for (int length : new int[] {0, 1, 1_100}) {
-          byte[] whole = Arrays.copyOf(header, header.length + length);
-          assertArrayEquals(whole, FrontLab.exchange(application, relay, whole));
+          byte[] datagram = Arrays.copyOf(header, header.length + length);
+          assertArrayEquals(datagram, FrontLab.exchange(application, relay, datagram));
         }
       }
       // The front must drop a fragmented datagram and two with invalid headers.
-      for (String wrong : new String[] {"000001017f0000010009", "0000", "00000007"}) {
-        byte[] bytes = HexFormat.of().parseHex(wrong);
+      for (String malformed : new String[] {"000001017f0000010009", "0000", "00000007"}) {
+        byte[] bytes = HexFormat.of().parseHex(malformed);
         application.send(new DatagramPacket(bytes, bytes.length, relay));
       }
       MasqueLab.await(
@@ -301,14 +303,14 @@ final class SocksFrontTest {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.of(new SocksLogin("bob", "right")));
       UdpTarget target = UdpTarget.of("127.0.0.1:" + echo(lab).getLocalPort());
-      Socket without = connect(lab, front);
-      send(without, NO_LOGIN);
-      assertEquals("05ff", read(without, 2));
-      assertEquals(-1, without.getInputStream().read());
+      Socket anonymous = connect(lab, front);
+      send(anonymous, NO_AUTH_GREETING);
+      assertEquals("05ff", read(anonymous, 2));
+      assertEquals(-1, anonymous.getInputStream().read());
       for (String password : new String[] {"wrong", "right"}) {
         Socket client = connect(lab, front);
         byte[] login = ("\1\3bob\5" + password).getBytes(StandardCharsets.ISO_8859_1);
-        send(client, WITH_LOGIN, login, request(1, target));
+        send(client, PASSWORD_GREETING, login, request(1, target));
         assertEquals("0502", read(client, 2));
         if (password.equals("right")) {
           assertEquals("0100" + "0500", read(client, 4));
@@ -326,8 +328,8 @@ final class SocksFrontTest {
     try (var lab = new FrontLab()) {
       SocksFront front = front(lab, Optional.empty());
       int closedPort;
-      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        closedPort = free.getLocalPort();
+      try (var temporary = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        closedPort = temporary.getLocalPort();
       }
       // The command, the target, and the expected version and reply code.
       Object[][] cases = {
@@ -338,7 +340,7 @@ final class SocksFrontTest {
       };
       for (Object[] each : cases) {
         Socket client = connect(lab, front);
-        send(client, NO_LOGIN, request((int) each[0], UdpTarget.of((String) each[1])));
+        send(client, NO_AUTH_GREETING, request((int) each[0], UdpTarget.of((String) each[1])));
         assertEquals("0500" + each[2], read(client, 4), (String) each[1]);
       }
     }

@@ -134,16 +134,16 @@ final class TransferTest {
   }
 
   /// Runs one side of a transfer and returns the number of bytes it received.
-  private static int runSide(Socket socket, boolean sends, boolean endsFirst) throws IOException {
+  private static int runSide(Socket socket, boolean sends, boolean closesFirst) throws IOException {
     OutputStream out = socket.getOutputStream();
-    if (endsFirst) {
+    if (closesFirst) {
       if (sends) {
         out.write(RecordedTunnel.bytes(BYTES));
       }
       socket.shutdownOutput();
-      return count(socket.getInputStream());
+      return readToEnd(socket.getInputStream());
     }
-    int received = count(socket.getInputStream());
+    int received = readToEnd(socket.getInputStream());
     if (sends) {
       out.write(RecordedTunnel.bytes(BYTES));
     }
@@ -151,14 +151,15 @@ final class TransferTest {
     return received;
   }
 
-  private static int count(InputStream in) throws IOException {
+  private static int readToEnd(InputStream in) throws IOException {
     return Math.toIntExact(in.transferTo(OutputStream.nullOutputStream()));
   }
 
   /// Runs a transfer and describes its outcome, for comparison with [#expected].
   static String transfer(SocksFront front, ServerSocket target, Transfer transfer) {
-    boolean up = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
-    boolean clientFirst = transfer == Transfer.UP || transfer == Transfer.DOWN_AFTER_CLIENT_FIN;
+    boolean isUpload = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
+    boolean clientClosesFirst =
+        transfer == Transfer.UP || transfer == Transfer.DOWN_AFTER_CLIENT_FIN;
     try (Socket client = connect(front, target);
         Socket accepted = target.accept()) {
       accepted.setSoTimeout(TIMEOUT_MS);
@@ -166,13 +167,13 @@ final class TransferTest {
           CompletableFuture.supplyAsync(
               () -> {
                 try {
-                  return runSide(accepted, !up, !clientFirst);
+                  return runSide(accepted, !isUpload, !clientClosesFirst);
                 } catch (IOException e) {
                   throw new AssertionError("at the target", e);
                 }
               },
               task -> Thread.ofVirtual().start(task));
-      int downloaded = runSide(client, up, clientFirst);
+      int downloaded = runSide(client, isUpload, clientClosesFirst);
       return transfer
           + ": "
           + downloaded
@@ -185,8 +186,8 @@ final class TransferTest {
   }
 
   static String expected(Transfer transfer) {
-    boolean up = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
-    return transfer + ": " + (up ? 0 : BYTES) + " down, " + (up ? BYTES : 0) + " up";
+    boolean isUpload = transfer == Transfer.UP || transfer == Transfer.UP_AFTER_TARGET_FIN;
+    return transfer + ": " + (isUpload ? 0 : BYTES) + " down, " + (isUpload ? BYTES : 0) + " up";
   }
 
   @ParameterizedTest
@@ -217,7 +218,7 @@ final class TransferTest {
 
   private static String describeEnd(Socket socket) throws IOException {
     try {
-      return "an orderly end after " + count(socket.getInputStream());
+      return "an orderly end after " + readToEnd(socket.getInputStream());
     } catch (SocketException e) {
       return "broken";
     }

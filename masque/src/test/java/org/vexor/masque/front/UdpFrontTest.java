@@ -66,9 +66,9 @@ final class UdpFrontTest {
   void aFullTableEvictsTheLeastRecentlyUsedTunnel() throws Exception {
     try (var lab = new FrontLab()) {
       UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withTunnels(2));
-      DatagramSocket steady = lab.newSocket();
+      DatagramSocket activeSocket = lab.newSocket();
       for (int i = 0; i < 10; i++) {
-        assertEquals(3, FrontLab.exchange(steady, front.address(), new byte[3]).length);
+        assertEquals(3, FrontLab.exchange(activeSocket, front.address(), new byte[3]).length);
         assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
       }
       assertEquals(
@@ -86,7 +86,7 @@ final class UdpFrontTest {
             options -> options.withVersions(HttpVersion.HTTP_3),
             (resources, port) -> {
               relay.set(resources.register(UdpRelay.start(0, port), UdpRelay::close));
-              Objects.requireNonNull(relay.get()).cut(true);
+              Objects.requireNonNull(relay.get()).outage(true);
               return Objects.requireNonNull(relay.get()).port();
             })) {
       UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withTunnels(2));
@@ -96,7 +96,7 @@ final class UdpFrontTest {
         lab.newSocket().send(new DatagramPacket(new byte[4], 4, front.address()));
       }
       MasqueLab.await("the drops", () -> front.counters().tunnelsRefused() == 4);
-      Objects.requireNonNull(relay.get()).cut(false);
+      Objects.requireNonNull(relay.get()).outage(false);
       assertEquals(3, FrontLab.receive(first).length);
       assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
     }
@@ -169,8 +169,8 @@ final class UdpFrontTest {
   @Test
   void reportsAPortInUse() throws Exception {
     try (var lab = new FrontLab()) {
-      var taken = (InetSocketAddress) lab.echo.getLocalSocketAddress();
-      var refused =
+      var addressInUse = (InetSocketAddress) lab.echo.getLocalSocketAddress();
+      var bindError =
           assertThrows(
               IllegalStateException.class,
               () ->
@@ -178,10 +178,10 @@ final class UdpFrontTest {
                       lab.ports.transport(),
                       lab.client,
                       target(lab),
-                      taken,
+                      addressInUse,
                       FrontLimits.DEFAULT,
                       FrontListener.NONE));
-      assertTrue(refused.toString().contains("cannot bind"), refused::toString);
+      assertTrue(bindError.toString().contains("cannot bind"), bindError::toString);
     }
   }
 }

@@ -37,30 +37,32 @@ import org.vexor.masque.uri.UriTemplate;
 final class UpstreamTest {
   /// Creates a lab whose client reaches the lab's proxy through a second proxy in front of it.
   ///
-  /// @param between the HTTP version between the two proxies
-  private static FrontLab lab(HttpVersion between) throws IOException {
+  /// @param upstreamVersion the HTTP version between the two proxies
+  private static FrontLab lab(HttpVersion upstreamVersion) throws IOException {
     return new FrontLab(
         options -> options,
         (lab, port) -> {
-          MasqueClient next =
+          MasqueClient upstreamClient =
               lab.register(
                   MasqueClient.start(
                       ClientOptions.of(
                               UriTemplate.ofProxy("https://127.0.0.1:" + port),
                               MasqueLab.clientTls())
-                          .withVersions(between),
+                          .withVersions(upstreamVersion),
                       Optional.of(lab.transport),
                       Optional.of(TcpTransport.nio(lab.loops()))),
                   MasqueClient::close);
-          MasqueLab.await("the next proxy", () -> next.status().version().isPresent());
-          return FrontLab.proxy(lab, Optional.of(new Upstream(next))).localAddress().getPort();
+          MasqueLab.await("the next proxy", () -> upstreamClient.status().version().isPresent());
+          return FrontLab.proxy(lab, Optional.of(new Upstream(upstreamClient)))
+              .localAddress()
+              .getPort();
         });
   }
 
   @ParameterizedTest
   @EnumSource
-  void relaysDataAndHalfCloses(HttpVersion between) throws Exception {
-    try (FrontLab lab = lab(between);
+  void relaysDataAndHalfCloses(HttpVersion upstreamVersion) throws Exception {
+    try (FrontLab lab = lab(upstreamVersion);
         ServerSocket target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       SocksFront front = TransferTest.front(lab);
       for (TransferTest.Transfer transfer : TransferTest.Transfer.values()) {
@@ -73,8 +75,8 @@ final class UpstreamTest {
 
   @ParameterizedTest
   @EnumSource
-  void forwardsHttpRequests(HttpVersion between) throws Exception {
-    try (FrontLab lab = lab(between);
+  void forwardsHttpRequests(HttpVersion upstreamVersion) throws Exception {
+    try (FrontLab lab = lab(upstreamVersion);
         ServerSocket target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       var page = new RecordedPage();
       String authority = "localhost:" + target.getLocalPort();
@@ -95,8 +97,8 @@ final class UpstreamTest {
 
   @ParameterizedTest
   @EnumSource
-  void relaysDatagramsAndRefusals(HttpVersion between) throws Exception {
-    try (FrontLab lab = lab(between)) {
+  void relaysDatagramsAndRefusals(HttpVersion upstreamVersion) throws Exception {
+    try (FrontLab lab = lab(upstreamVersion)) {
       List<String> received = new CopyOnWriteArrayList<>();
       UdpTunnel tunnel =
           lab.client.open(

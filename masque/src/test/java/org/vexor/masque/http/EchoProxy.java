@@ -52,12 +52,12 @@ public final class EchoProxy implements AutoCloseable {
   }
 
   /// Starts listening for HTTP/3.
-  public EchoProxy http3(Http3Options options, int streams) {
+  public EchoProxy http3(Http3Options options, int maxStreams) {
     var bound = new AtomicReference<@Nullable QuicServer>();
     MasqueLab.await(
         () -> "the port " + port,
         () -> {
-          bound.set(bind(options, streams));
+          bound.set(bind(options, maxStreams));
           return bound.get() != null;
         });
     QuicServer server = Objects.requireNonNull(bound.get());
@@ -68,14 +68,14 @@ public final class EchoProxy implements AutoCloseable {
 
   /// Binds the QUIC server, or returns null if the port is still in use. The JDK releases the port
   /// of a closed channel only on its selector's next iteration.
-  private @Nullable QuicServer bind(Http3Options options, int streams) {
+  private @Nullable QuicServer bind(Http3Options options, int maxStreams) {
     try {
       return QuicServer.bind(
           lab.transport,
           address(),
           1,
           tls,
-          EndpointOptions.DEFAULT.withStreams(streams, 10),
+          EndpointOptions.DEFAULT.withStreams(maxStreams, 10),
           ConnectionLimits.DEFAULT,
           Http3Connection.server(options, _ -> handler));
     } catch (IllegalStateException _) {

@@ -9,16 +9,16 @@ public final class EchoServer implements RequestHandler {
   /// Ignores all stream events.
   public static final StreamListener IGNORED = new Ignored();
 
-  public final List<FlowEnd> ends = new CopyOnWriteArrayList<>();
+  public final List<FlowEnd> flowEnds = new CopyOnWriteArrayList<>();
   public final List<UdpFlow> flows = new CopyOnWriteArrayList<>();
-  public final List<RequestHead> heads = new CopyOnWriteArrayList<>();
-  public final List<ServerStream> others = new CopyOnWriteArrayList<>();
+  public final List<RequestHead> requestHeads = new CopyOnWriteArrayList<>();
+  public final List<ServerStream> rejectedStreams = new CopyOnWriteArrayList<>();
 
   @Override
   public StreamListener request(ServerStream stream, RequestHead head) {
-    heads.add(head);
+    requestHeads.add(head);
     if (!head.isConnectUdp()) {
-      others.add(stream);
+      rejectedStreams.add(stream);
       stream.refuseDatagrams();
       stream.respond(new ResponseHead(404, FieldLines.EMPTY), false);
       return IGNORED;
@@ -48,7 +48,7 @@ public final class EchoServer implements RequestHandler {
 
     @Override
     public void ended(FlowEnd end) {
-      ends.add(end);
+      flowEnds.add(end);
     }
   }
 

@@ -77,7 +77,7 @@ final class TcpVersionsTest {
 
   /// Connects to the server, and returns the result of applying `onHandshake` to the channel as
   /// soon as the TLS handshake completes.
-  private <T> T connect(Channel server, HttpVersion version, Function<Channel, T> use)
+  private <T> T connect(Channel server, HttpVersion version, Function<Channel, T> onHandshake)
       throws Exception {
     TcpTlsContext tls =
         TcpTlsContext.client(
@@ -97,11 +97,11 @@ final class TcpVersionsTest {
                     handler
                         .handshakeFuture()
                         .addListener(
-                            done -> {
-                              if (done.isSuccess()) {
-                                ready.complete(use.apply(channel));
+                            handshake -> {
+                              if (handshake.isSuccess()) {
+                                ready.complete(onHandshake.apply(channel));
                               } else {
-                                ready.completeExceptionally(done.cause());
+                                ready.completeExceptionally(handshake.cause());
                               }
                             });
                   }
@@ -110,11 +110,11 @@ final class TcpVersionsTest {
     return MasqueLab.await(ready);
   }
 
-  private interface Requests {
+  private interface RequestSender {
     void send(RequestHead head, ResponseHandler handler);
   }
 
-  private Requests requests(HttpVersion version) throws Exception {
+  private RequestSender requests(HttpVersion version) throws Exception {
     Channel server = listen(version);
     if (version == HttpVersion.HTTP_1_1) {
       Channel channel = connect(server, version, Function.identity());
@@ -144,11 +144,11 @@ final class TcpVersionsTest {
     assertEquals(
         UdpFlow.Sent.TOO_LARGE,
         tunnel.send(RecordedTunnel.bytes(UdpFlow.MAX_UDP_PAYLOAD_BYTES + 1)));
-    RequestHead seen = echo.heads.getFirst();
-    assertTrue(seen.isConnectUdp());
-    assertEquals("proxy:4443", seen.authority());
-    assertEquals("/udp/", seen.path());
-    assertEquals("a", seen.fields().single("x-test").orElseThrow());
+    RequestHead receivedHead = echo.requestHeads.getFirst();
+    assertTrue(receivedHead.isConnectUdp());
+    assertEquals("proxy:4443", receivedHead.authority());
+    assertEquals("/udp/", receivedHead.path());
+    assertEquals("a", receivedHead.fields().single("x-test").orElseThrow());
     assertEquals("?1", tunnel.head.join().fields().single("capsule-protocol").orElseThrow());
     assertEquals(version, tunnel.flow.join().stream().version());
   }
@@ -162,8 +162,8 @@ final class TcpVersionsTest {
     UdpFlow flow = first.flow.join();
     flow.stream().eventLoop().execute(flow::close);
     assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(first.end).kind());
-    MasqueLab.await("the server's end", () -> echo.ends.size() == 1);
-    assertEquals(FlowEnd.Kind.FINISHED, echo.ends.getFirst().kind());
+    MasqueLab.await("the server's end", () -> echo.flowEnds.size() == 1);
+    assertEquals(FlowEnd.Kind.FINISHED, echo.flowEnds.getFirst().kind());
 
     var second = new RecordedTunnel();
     requests(version).send(head(), second);
@@ -189,13 +189,13 @@ final class TcpVersionsTest {
               stream.write(truncated);
               stream.finish();
             });
-    MasqueLab.await("the server's end", () -> echo.ends.size() == 1);
-    assertEquals(FlowEnd.Kind.MALFORMED, echo.ends.getFirst().kind());
+    MasqueLab.await("the server's end", () -> echo.flowEnds.size() == 1);
+    assertEquals(FlowEnd.Kind.MALFORMED, echo.flowEnds.getFirst().kind());
   }
 
   @ParameterizedTest
   @EnumSource(names = {"HTTP_2", "HTTP_1_1"})
-  void otherRequestsAreAnswered(HttpVersion version) throws Exception {
+  void respondsToNonTunnelRequests(HttpVersion version) throws Exception {
     var tunnel = new RecordedTunnel();
     requests(version)
         .send(
@@ -210,13 +210,13 @@ final class TcpVersionsTest {
     var tunnel = new RecordedTunnel();
     requests(HttpVersion.HTTP_2).send(head(), tunnel);
     assertEquals(RequestFailure.Kind.UNSUPPORTED, MasqueLab.await(tunnel.failure).kind());
-    assertTrue(echo.heads.isEmpty());
+    assertTrue(echo.requestHeads.isEmpty());
   }
 
   @Test
   void opensNoMoreStreamsThanAServerAllows() throws Exception {
     serverOptions = serverOptions.withStreams(2);
-    Requests requests = requests(HttpVersion.HTTP_2);
+    RequestSender requests = requests(HttpVersion.HTTP_2);
     for (int i = 0; i < 2; i++) {
       var tunnel = new RecordedTunnel();
       requests.send(head(), tunnel);
@@ -243,7 +243,7 @@ final class TcpVersionsTest {
 
   /// Sends `request` verbatim, and returns what the server sends until it upgrades or closes the
   /// connection.
-  private String raw(HttpVersion version, String request) throws Exception {
+  private String sendRaw(HttpVersion version, String request) throws Exception {
     Channel channel = connect(listen(version), version, Function.identity());
     var response = new CompletableFuture<String>();
     var text = new StringBuilder();
@@ -283,14 +283,15 @@ final class TcpVersionsTest {
     "GET / HTTP/1.1|Host: p, 404"
   })
   void upgradesOnlyWellFormedRequests(String request, int status) throws Exception {
-    String response = raw(HttpVersion.HTTP_1_1, request.replace("|", "\r\n") + "\r\n\r\n");
+    String response = sendRaw(HttpVersion.HTTP_1_1, request.replace("|", "\r\n") + "\r\n\r\n");
     assertTrue(response.startsWith("HTTP/1.1 " + status), response);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"GET / HTTP/1.1\r\nHost: p\r\n\r\n", "\u0000\u0003abc"})
   void ignoresPipelinedRequests(String smuggled) throws Exception {
-    raw(HttpVersion.HTTP_1_1, "POST / HTTP/1.1\r\nHost: p\r\nContent-Length: 0\r\n\r\n" + smuggled);
-    assertEquals(1, echo.heads.size());
+    sendRaw(
+        HttpVersion.HTTP_1_1, "POST / HTTP/1.1\r\nHost: p\r\nContent-Length: 0\r\n\r\n" + smuggled);
+    assertEquals(1, echo.requestHeads.size());
   }
 }

@@ -43,7 +43,7 @@ import org.vexor.quic.StreamKind;
 /// (0x100), H3_SETTINGS_ERROR (0x109), H3_REQUEST_CANCELLED (0x10c) and H3_MESSAGE_ERROR (0x10e).
 final class Http3ConnectionTest {
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT;
-  private static final Map<Long, Long> DATAGRAMS = Map.of(RawPeer.H3_DATAGRAM, 1L);
+  private static final Map<Long, Long> DATAGRAM_SETTINGS = Map.of(RawPeer.H3_DATAGRAM, 1L);
 
   private final MasqueLab lab = new MasqueLab();
   private final EchoServer echo = new EchoServer();
@@ -94,8 +94,9 @@ final class Http3ConnectionTest {
     FlowCounters counters = tunnel.flow.join().counters();
     assertEquals(1, counters.total(FlowDrop.SEND_TOO_LARGE));
     assertEquals(0, counters.capsulesSent());
-    assertEquals("proxy:4443", echo.heads.getFirst().authority());
-    assertEquals("?1", echo.heads.getFirst().fields().single("capsule-protocol").orElseThrow());
+    assertEquals("proxy:4443", echo.requestHeads.getFirst().authority());
+    assertEquals(
+        "?1", echo.requestHeads.getFirst().fields().single("capsule-protocol").orElseThrow());
   }
 
   @Test
@@ -125,7 +126,7 @@ final class Http3ConnectionTest {
             connect(server(Http3Options.SERVER.withExtendedConnect(false)), Http3Options.CLIENT));
     RequestFailure failure = MasqueLab.await(tunnel.failure);
     assertEquals(RequestFailure.Kind.UNSUPPORTED, failure.kind());
-    assertTrue(echo.heads.isEmpty());
+    assertTrue(echo.requestHeads.isEmpty());
   }
 
   @Test
@@ -135,8 +136,8 @@ final class Http3ConnectionTest {
     UdpFlow flow = MasqueLab.await(first.flow);
     flow.stream().eventLoop().execute(flow::close);
     assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(first.end).kind());
-    MasqueLab.await("the server's end", () -> echo.ends.size() == 1);
-    assertEquals(FlowEnd.Kind.FINISHED, echo.ends.getFirst().kind());
+    MasqueLab.await("the server's end", () -> echo.flowEnds.size() == 1);
+    assertEquals(FlowEnd.Kind.FINISHED, echo.flowEnds.getFirst().kind());
 
     RecordedTunnel second = tunnel(connection);
     MasqueLab.await(second.flow);
@@ -168,14 +169,14 @@ final class Http3ConnectionTest {
     tunnel.assertEchoes(20);
   }
 
-  private RawPeer raw(QuicServer server, Map<Long, Long> settings) throws Exception {
+  private RawPeer connectRawPeer(QuicServer server, Map<Long, Long> settings) throws Exception {
     var peer = new RawPeer(settings);
     lab.connect(OPTIONS, server, new Application.Callbacks(_ -> peer));
     MasqueLab.await(peer.opened);
     return peer;
   }
 
-  private static QuicStream request(RawPeer peer, RawPeer.Received received, ByteBuf bytes)
+  private static QuicStream request(RawPeer peer, RawPeer.StreamRecorder received, ByteBuf bytes)
       throws Exception {
     QuicStream stream =
         MasqueLab.await(peer.opened.join().openStream(StreamKind.BIDIRECTIONAL, received));
@@ -184,7 +185,7 @@ final class Http3ConnectionTest {
     return stream;
   }
 
-  private static void datagram(RawPeer peer, long quarterId, int... payload) {
+  private static void sendDatagram(RawPeer peer, long quarterId, int... payload) {
     ByteBuf out = Unpooled.buffer();
     Varint.write(out, quarterId);
     for (int each : payload) {
@@ -196,7 +197,7 @@ final class Http3ConnectionTest {
   @Test
   void aNonBooleanSettingClosesTheConnection() throws Exception {
     for (long setting : new long[] {RawPeer.H3_DATAGRAM, RawPeer.EXTENDED_CONNECT}) {
-      RawPeer peer = raw(server(Http3Options.SERVER), Map.of(setting, 2L));
+      RawPeer peer = connectRawPeer(server(Http3Options.SERVER), Map.of(setting, 2L));
       CloseReason reason = MasqueLab.await(peer.closed);
       assertEquals(CloseReason.Kind.PEER_APPLICATION, reason.kind());
       assertEquals(0x109, reason.code());
@@ -206,47 +207,47 @@ final class Http3ConnectionTest {
   @Test
   void anInvalidQuarterStreamIdClosesTheConnection() throws Exception {
     QuicServer server = server(Http3Options.SERVER);
-    RawPeer peer = raw(server, DATAGRAMS);
-    datagram(peer, DatagramHeader.MAX_QUARTER_ID + 1, 1);
+    RawPeer peer = connectRawPeer(server, DATAGRAM_SETTINGS);
+    sendDatagram(peer, DatagramHeader.MAX_QUARTER_ID + 1, 1);
     assertEquals(0x33, MasqueLab.await(peer.closed).code());
-    RawPeer truncated = raw(server, DATAGRAMS);
+    RawPeer truncated = connectRawPeer(server, DATAGRAM_SETTINGS);
     assertTrue(truncated.opened.join().sendDatagram(ByteBuffer.wrap(new byte[] {0x40})));
     assertEquals(0x33, MasqueLab.await(truncated.closed).code());
   }
 
   @Test
   void aDatagramForARequestWithoutDatagramsAbortsItsStreamOnly() throws Exception {
-    RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
-    var received = new RawPeer.Received();
+    RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
+    var received = new RawPeer.StreamRecorder();
     request(
         peer,
         received,
         RawPeer.headers(":method", "GET", ":scheme", "https", ":authority", "proxy", ":path", "/"));
-    MasqueLab.await("the request", () -> echo.others.size() == 1);
-    datagram(peer, 0, 0, 1);
+    MasqueLab.await("the request", () -> echo.rejectedStreams.size() == 1);
+    sendDatagram(peer, 0, 0, 1);
     assertEquals(0x33, MasqueLab.await(received.reset));
     assertTrue(peer.opened.join().isOpen());
   }
 
   @Test
   void deliversEarlyDatagrams() throws Exception {
-    RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
-    datagram(peer, 0, 0, 0xaa);
+    RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
+    sendDatagram(peer, 0, 0, 0xaa);
     MasqueLab.await(
         "its arrival", () -> accepted.element().registry().total(DatagramFate.HELD) == 1);
-    request(peer, new RawPeer.Received(), RawPeer.connectUdp("/udp/"));
+    request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     MasqueLab.await("the echo", () -> !peer.datagrams.isEmpty());
     assertArrayEquals(new byte[] {0, 0, (byte) 0xaa}, peer.datagrams.remove());
   }
 
   @Test
   void datagramsAfterTheEndAreDropped() throws Exception {
-    RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
-    var received = new RawPeer.Received();
+    RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
+    var received = new RawPeer.StreamRecorder();
     QuicStream stream = request(peer, received, RawPeer.connectUdp("/udp/"));
     stream.finish();
     MasqueLab.await("the end", () -> received.finished);
-    datagram(peer, 0, 0, 1);
+    sendDatagram(peer, 0, 0, 1);
     MasqueLab.await(
         "its arrival", () -> accepted.element().registry().total(DatagramFate.FINISHED) == 1);
     assertTrue(peer.opened.join().isOpen());
@@ -256,23 +257,23 @@ final class Http3ConnectionTest {
   /// server has sent its own FIN, and the server must still release it.
   @Test
   void releasesStreamsAfterFinAndStopSending() throws Exception {
-    RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
+    RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
     for (int i = 0; i < 20; i++) {
-      var received = new RawPeer.Received();
+      var received = new RawPeer.StreamRecorder();
       QuicStream stream = request(peer, received, RawPeer.connectUdp("/udp/"));
       MasqueLab.await("the response", () -> received.size() > 0);
-      var _ = stream.channel().eventLoop().submit(() -> end(stream, 0x10c)).get();
+      var _ = stream.channel().eventLoop().submit(() -> finishAndStopSending(stream, 0x10c)).get();
     }
     Http3Connection connection = accepted.element();
-    MasqueLab.await("all ends", () -> echo.ends.size() == 20);
+    MasqueLab.await("all ends", () -> echo.flowEnds.size() == 20);
     // The server releases discarded streams when new ones open, so open some.
     for (int i = 0; i < 10; i++) {
-      request(peer, new RawPeer.Received(), RawPeer.connectUdp("/udp/"));
+      request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     }
     MasqueLab.await("only the new streams to remain", () -> connection.openStreams() == 10);
   }
 
-  private static Object end(QuicStream stream, int code) {
+  private static Object finishAndStopSending(QuicStream stream, int code) {
     var _ = stream.channel().shutdownInput(code, stream.channel().newPromise());
     stream.finish();
     return stream;
@@ -280,12 +281,12 @@ final class Http3ConnectionTest {
 
   @Test
   void datagramsOfUnknownContextsAreCounted() throws Exception {
-    RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
-    request(peer, new RawPeer.Received(), RawPeer.connectUdp("/udp/"));
+    RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
+    request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     MasqueLab.await("the tunnel", () -> !echo.flows.isEmpty());
     FlowCounters counters = echo.flows.getFirst().counters();
-    datagram(peer, 0, 2, 1);
-    datagram(peer, 0);
+    sendDatagram(peer, 0, 2, 1);
+    sendDatagram(peer, 0);
     MasqueLab.await(
         "both",
         () ->
@@ -297,22 +298,22 @@ final class Http3ConnectionTest {
 
   @Test
   void aStreamThatEndsWithinACapsuleIsMalformed() throws Exception {
-    RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
-    var received = new RawPeer.Received();
+    RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
+    var received = new RawPeer.StreamRecorder();
     QuicStream stream = request(peer, received, RawPeer.connectUdp("/udp/"));
     ByteBuf truncated = Unpooled.buffer();
     CapsuleWriter.writeHeader(truncated, CapsuleType.DATAGRAM, 100);
     stream.write(RawPeer.frame(RawPeer.DATA, truncated).nioBuffer());
     stream.finish();
     assertEquals(0x10e, MasqueLab.await(received.reset));
-    MasqueLab.await("the server's own end", () -> !echo.ends.isEmpty());
-    assertEquals(FlowEnd.Kind.MALFORMED, echo.ends.getFirst().kind());
+    MasqueLab.await("the server's own end", () -> !echo.flowEnds.isEmpty());
+    assertEquals(FlowEnd.Kind.MALFORMED, echo.flowEnds.getFirst().kind());
   }
 
   @Test
   void unknownCapsulesAreSkippedAndDatagramCapsulesUnderstood() throws Exception {
-    RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
-    QuicStream stream = request(peer, new RawPeer.Received(), RawPeer.connectUdp("/udp/"));
+    RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
+    QuicStream stream = request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     ByteBuf capsules = Unpooled.buffer();
     CapsuleWriter.write(
         capsules, CapsuleType.reserved(3), Unpooled.wrappedBuffer(RecordedTunnel.bytes(50)));
@@ -328,8 +329,8 @@ final class Http3ConnectionTest {
 
   @Test
   void releasesEarlyDatagramsWhenTheConnectionCloses() throws Exception {
-    RawPeer peer = raw(server(Http3Options.SERVER), DATAGRAMS);
-    datagram(peer, 7, 1);
+    RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
+    sendDatagram(peer, 7, 1);
     MasqueLab.await(
         "its arrival", () -> accepted.element().registry().total(DatagramFate.HELD) == 1);
     QuicConnection connection = peer.opened.join();

@@ -43,7 +43,7 @@ final class RawPeer implements ConnectionHandler {
   }
 
   /// Records the data that a stream receives, and whether it was finished or reset.
-  static final class Received implements StreamReceiver {
+  static final class StreamRecorder implements StreamReceiver {
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     final CompletableFuture<Long> reset = new CompletableFuture<>();
     volatile boolean finished;
@@ -122,27 +122,27 @@ final class RawPeer implements ConnectionHandler {
   static ByteBuf headers(String... fields) {
     ByteBuf section = Unpooled.buffer().writeByte(0).writeByte(0);
     for (int i = 0; i < fields.length; i += 2) {
-      string(section, 0x20, 3, fields[i]);
-      string(section, 0x00, 7, fields[i + 1]);
+      writeStringLiteral(section, 0x20, 3, fields[i]);
+      writeStringLiteral(section, 0x00, 7, fields[i + 1]);
     }
     return frame(HEADERS, section);
   }
 
   /// Writes a QPACK string literal (RFC 9204 §4.1.2). The first byte holds `flags` and, in its low
   /// `prefixBits` bits, the start of the length.
-  private static void string(ByteBuf out, int bits, int prefix, String text) {
-    int prefixMax = (1 << prefix) - 1;
+  private static void writeStringLiteral(ByteBuf out, int flags, int prefixBits, String text) {
+    int prefixMax = (1 << prefixBits) - 1;
     int length = text.length();
     if (length < prefixMax) {
-      out.writeByte(bits | length);
+      out.writeByte(flags | length);
     } else {
-      out.writeByte(bits | prefixMax);
-      int rest = length - prefixMax;
-      while (rest >= 0x80) {
-        out.writeByte((rest & 0x7f) | 0x80);
-        rest >>>= 7;
+      out.writeByte(flags | prefixMax);
+      int remainder = length - prefixMax;
+      while (remainder >= 0x80) {
+        out.writeByte((remainder & 0x7f) | 0x80);
+        remainder >>>= 7;
       }
-      out.writeByte(rest);
+      out.writeByte(remainder);
     }
     out.writeCharSequence(text, StandardCharsets.US_ASCII);
   }

@@ -57,11 +57,11 @@ final class IpCapsuleTest {
           RouteAdvertisement.of(
               List.of(range("::/0", 0), range("10.0.0.0/8", 17), range("11.0.0.0/8", 0)))
         }) {
-      ByteBuf whole = each.encode(UnpooledByteBufAllocator.DEFAULT);
-      assertEquals(each.type(), Varint.read(whole));
-      assertEquals(whole.readableBytes() - 1, Varint.read(whole));
-      assertEquals(Optional.of(each), IpCapsule.read(each.type(), whole));
-      assertTrue(whole.release());
+      ByteBuf encoded = each.encode(UnpooledByteBufAllocator.DEFAULT);
+      assertEquals(each.type(), Varint.read(encoded));
+      assertEquals(encoded.readableBytes() - 1, Varint.read(encoded));
+      assertEquals(Optional.of(each), IpCapsule.read(each.type(), encoded));
+      assertTrue(encoded.release());
     }
   }
 
@@ -96,9 +96,9 @@ final class IpCapsuleTest {
       Optional<IpCapsule> read = IpCapsule.read(type, Unpooled.wrappedBuffer(bytes));
       read.ifPresent(
           capsule -> {
-            ByteBuf again = Unpooled.buffer();
-            capsule.writeValue(again);
-            assertEquals(read, IpCapsule.read(capsule.type(), again));
+            ByteBuf reencoded = Unpooled.buffer();
+            capsule.writeValue(reencoded);
+            assertEquals(read, IpCapsule.read(capsule.type(), reencoded));
           });
     }
   }

@@ -50,9 +50,9 @@ final class IpClientRulesTest {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.2", "10.9.0.3"));
     tunnel.send(DEFAULT_ROUTES);
-    assertEquals(2, host.next().addresses().size());
+    assertEquals(2, host.nextConfiguration().addresses().size());
     tunnel.send(assign("10.9.0.3"));
-    assertEquals(1, host.next().addresses().size());
+    assertEquals(1, host.nextConfiguration().addresses().size());
     host.port.inject(udp("10.9.0.2", "9.9.9.9"));
     host.port.inject(udp("10.9.0.3", "9.9.9.9"));
     assertEquals(udp("10.9.0.3", "9.9.9.9"), tunnel.packet());
@@ -67,10 +67,10 @@ final class IpClientRulesTest {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.2"));
     tunnel.send(DEFAULT_ROUTES);
-    assertEquals(2, host.next().routes().size());
+    assertEquals(2, host.nextConfiguration().routes().size());
     tunnel.send(
         IpCapsule.RouteAdvertisement.of(List.of(IpRange.of(Network.parse("9.9.9.0/24"), UDP))));
-    assertEquals(1, host.next().routes().size());
+    assertEquals(1, host.nextConfiguration().routes().size());
     host.port.inject(udp("10.9.0.2", "8.8.8.8"));
     assertEquals(0x0300, host.port.next().getUnsignedShort(20));
     tunnel.send(udp("8.8.8.8", "10.9.0.2"));
@@ -93,7 +93,7 @@ final class IpClientRulesTest {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.7"));
     tunnel.send(DEFAULT_ROUTES);
-    assertEquals("10.9.0.7", host.address());
+    assertEquals("10.9.0.7", host.nextAddress());
     tunnel.run(flow -> flow.packets().close());
     var second = proxy.next();
     second.send(assign("10.9.0.2"));
@@ -102,7 +102,7 @@ final class IpClientRulesTest {
         ((IpCapsule.AddressRequest) second.capsule()).addresses().getFirst();
     assertEquals(Network.parse("10.9.0.7"), requested.network());
     second.send(new IpCapsule.AddressAssign(List.of(requested)));
-    assertEquals("10.9.0.7", host.address());
+    assertEquals("10.9.0.7", host.nextAddress());
   }
 
   /// Some proxies, such as connect-ip-go 0.1.0, close the stream when they receive ADDRESS_REQUEST.
@@ -112,14 +112,14 @@ final class IpClientRulesTest {
     var tunnel = proxy.next();
     tunnel.send(assign("10.9.0.7"));
     tunnel.send(DEFAULT_ROUTES);
-    assertEquals("10.9.0.7", host.address());
+    assertEquals("10.9.0.7", host.nextAddress());
     for (int i = 0; i < 2; i++) {
       tunnel.run(flow -> flow.packets().close());
       tunnel = proxy.next();
       tunnel.send(assign("10.9.0.2"));
       tunnel.send(DEFAULT_ROUTES);
     }
-    assertEquals("10.9.0.2", host.address());
+    assertEquals("10.9.0.2", host.nextAddress());
   }
 
   @Test
@@ -142,7 +142,7 @@ final class IpClientRulesTest {
     var tunnel = proxy.next();
     tunnel.send(assign("fd09::2"));
     tunnel.send(DEFAULT_ROUTES);
-    assertEquals(1, host.next().addresses().size());
+    assertEquals(1, host.nextConfiguration().addresses().size());
     byte[] echo = new byte[1_240];
     echo[0] = (byte) 128;
     tunnel.send(IpPackets.ipv6("fd09::1", "ff02::1", 1, 58, echo));

@@ -20,7 +20,7 @@ import org.vexor.masque.uri.UriTemplate;
 final class IpHost implements IpTunnelListener {
   final MemoryPort port = new MemoryPort();
   final BlockingQueue<IpConfiguration> configurations = new LinkedBlockingQueue<>();
-  final BlockingQueue<String> losses = new LinkedBlockingQueue<>();
+  final BlockingQueue<String> lossReasons = new LinkedBlockingQueue<>();
   final IpTunnel tunnel;
 
   /// Starts the client and opens its tunnel.
@@ -43,26 +43,26 @@ final class IpHost implements IpTunnelListener {
   }
 
   @Override
-  public void configured(IpConfiguration now) {
-    configurations.add(now);
+  public void configured(IpConfiguration configuration) {
+    configurations.add(configuration);
   }
 
   @Override
   public void lost(String reason) {
-    losses.add(reason);
+    lossReasons.add(reason);
   }
 
   /// Waits for the next configuration from the proxy.
-  IpConfiguration next() throws InterruptedException {
-    IpConfiguration next = configurations.poll(20, TimeUnit.SECONDS);
-    if (next == null) {
-      throw new AssertionError("not configured; lost: " + losses);
+  IpConfiguration nextConfiguration() throws InterruptedException {
+    IpConfiguration nextConfiguration = configurations.poll(20, TimeUnit.SECONDS);
+    if (nextConfiguration == null) {
+      throw new AssertionError("not configured; lost: " + lossReasons);
     }
-    return next;
+    return nextConfiguration;
   }
 
   /// Waits for the next configuration and returns its IPv4 address.
-  String address() throws InterruptedException {
-    return next().addresses().getFirst().toString().replace("/32", "");
+  String nextAddress() throws InterruptedException {
+    return nextConfiguration().addresses().getFirst().toString().replace("/32", "");
   }
 }

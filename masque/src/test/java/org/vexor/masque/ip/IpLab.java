@@ -48,11 +48,11 @@ final class IpLab implements AutoCloseable {
     this(Integer.MAX_VALUE, pool);
   }
 
-  IpLab(int perClient, String... pool) {
+  IpLab(int maxAddressesPerClient, String... pool) {
     var service =
         new IpService(
             List.of(TEMPLATE),
-            new IpPool(Arrays.stream(pool).map(Network::parse).toList(), perClient),
+            new IpPool(Arrays.stream(pool).map(Network::parse).toList(), maxAddressesPerClient),
             List.of(
                 IpRange.of(Network.parse("0.0.0.0/0"), 0), IpRange.of(Network.parse("::/0"), 0)),
             egress,

@@ -41,10 +41,10 @@ final class IpProxyCapsulesTest {
 
   /// Opens a tunnel and asserts that the proxy assigns it the given addresses.
   private RawIpClient.Tunnel open(String... addresses) throws Exception {
-    var raw = client.request("*", "*");
-    assertEquals(assign(addresses), raw.capsule());
-    assertTrue(raw.capsule() instanceof IpCapsule.RouteAdvertisement);
-    return raw;
+    var tunnel = client.request("*", "*");
+    assertEquals(assign(addresses), tunnel.capsule());
+    assertTrue(tunnel.capsule() instanceof IpCapsule.RouteAdvertisement);
+    return tunnel;
   }
 
   private static IpCapsule assign(String... addresses) {
@@ -62,42 +62,44 @@ final class IpProxyCapsulesTest {
 
   @Test
   void respondsByRequestId() throws Exception {
-    var raw = open("10.9.0.2", "fd09::2");
-    raw.send(request(address(7, "0.0.0.0/32"), address(9, "0.0.0.0/24")));
+    var tunnel = open("10.9.0.2", "fd09::2");
+    tunnel.send(request(address(7, "0.0.0.0/32"), address(9, "0.0.0.0/24")));
     assertEquals(
         response(address(7, "10.9.0.2"), address(9, "0.0.0.0/32"), address(0, "fd09::2")),
-        raw.capsule(),
+        tunnel.capsule(),
         "one of each version, and a refusal");
   }
 
   @Test
   void dropsPacketsOfAReleasedAddress() throws Exception {
-    var raw = open("10.9.0.2", "fd09::2");
-    raw.send(request(address(1, "10.9.0.77"), address(2, "fd09::4d")));
-    assertEquals(response(address(1, "10.9.0.77"), address(2, "fd09::4d")), raw.capsule());
-    raw.send(udp("10.9.0.2"));
+    var tunnel = open("10.9.0.2", "fd09::2");
+    tunnel.send(request(address(1, "10.9.0.77"), address(2, "fd09::4d")));
+    assertEquals(response(address(1, "10.9.0.77"), address(2, "fd09::4d")), tunnel.capsule());
+    tunnel.send(udp("10.9.0.2"));
     // The proxy responds with ICMP type 3, code 13: administratively prohibited.
-    assertEquals(0x030d, raw.packet().getUnsignedShort(20));
-    raw.send(udp("10.9.0.77"));
+    assertEquals(0x030d, tunnel.packet().getUnsignedShort(20));
+    tunnel.send(udp("10.9.0.77"));
     assertEquals(udp("10.9.0.77"), lab.egress.next());
     lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, UDP, new byte[8]));
     lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.77", 64, UDP, new byte[8]));
     // Only the packet to 10.9.0.77 arrives. Offset 16 holds the destination address.
-    assertEquals(0x0a09004d, raw.packet().getInt(16));
+    assertEquals(0x0a09004d, tunnel.packet().getInt(16));
   }
 
   @Test
   void assignsAContestedAddressToTheFirstClient() throws Exception {
-    var one = open("10.9.0.2", "fd09::2");
-    one.send(request(address(1, "10.9.0.77")));
-    assertEquals(response(address(1, "10.9.0.77"), address(0, "fd09::4d")), one.capsule());
-    var other = open("10.9.0.2", "fd09::2");
-    other.send(request(address(1, "10.9.0.77")));
-    assertEquals(response(address(1, "10.9.0.2"), address(0, "fd09::2")), other.capsule());
+    var firstTunnel = open("10.9.0.2", "fd09::2");
+    firstTunnel.send(request(address(1, "10.9.0.77")));
+    assertEquals(response(address(1, "10.9.0.77"), address(0, "fd09::4d")), firstTunnel.capsule());
+    var otherTunnel = open("10.9.0.2", "fd09::2");
+    otherTunnel.send(request(address(1, "10.9.0.77")));
+    assertEquals(response(address(1, "10.9.0.2"), address(0, "fd09::2")), otherTunnel.capsule());
     for (String unassignable : new String[] {"10.9.0.0", "10.9.0.1", "10.9.0.255", "10.8.0.9"}) {
-      other.send(request(address(2, unassignable)));
+      otherTunnel.send(request(address(2, unassignable)));
       assertEquals(
-          response(address(2, "10.9.0.2"), address(0, "fd09::2")), other.capsule(), unassignable);
+          response(address(2, "10.9.0.2"), address(0, "fd09::2")),
+          otherTunnel.capsule(),
+          unassignable);
     }
   }
 
@@ -117,51 +119,51 @@ final class IpProxyCapsulesTest {
           03 0a 04 0b000000 0a000000 00                           | a route that ends before it begins
           """)
   void aMalformedCapsuleAbortsOnlyItsStream(String capsule, String description) throws Exception {
-    var other = open("10.9.0.2", "fd09::2");
-    var raw = client.request("*", "*");
+    var otherTunnel = open("10.9.0.2", "fd09::2");
+    var tunnel = client.request("*", "*");
     byte[] bytes = HexFormat.of().parseHex(capsule.replace(" ", ""));
-    raw.run(
+    tunnel.run(
         flow -> {
           flow.packets().stream().write(Unpooled.wrappedBuffer(bytes));
           flow.packets().stream().flush();
         });
-    assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(raw.end).kind(), description);
-    other.send(udp("10.9.0.2"));
+    assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(tunnel.end).kind(), description);
+    otherTunnel.send(udp("10.9.0.2"));
     assertEquals(udp("10.9.0.2"), lab.egress.next());
   }
 
   @Test
-  void aClientTakesItsAddressOverFromItsSilentTunnel() throws Exception {
-    var old = open("10.9.0.2", "fd09::2");
-    var next = open("10.9.0.3", "fd09::3");
+  void aClientTakesOverTheAddressOfItsIdleTunnel() throws Exception {
+    var oldTunnel = open("10.9.0.2", "fd09::2");
+    var newTunnel = open("10.9.0.3", "fd09::3");
     // The proxy lets a client take over the address of a tunnel that has been idle for a second.
     Thread.sleep(1_100);
-    next.send(request(address(1, "10.9.0.2")));
-    assertEquals(response(address(1, "10.9.0.2"), address(0, "fd09::2")), next.capsule());
-    var _ = MasqueLab.await(old.end);
+    newTunnel.send(request(address(1, "10.9.0.2")));
+    assertEquals(response(address(1, "10.9.0.2"), address(0, "fd09::2")), newTunnel.capsule());
+    var _ = MasqueLab.await(oldTunnel.end);
     lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, UDP, new byte[8]));
-    assertEquals(0x0a090002, next.packet().getInt(16));
+    assertEquals(0x0a090002, newTunnel.packet().getInt(16));
   }
 
   @Test
   void oneClientCannotExhaustThePool() throws Exception {
-    try (var small = new IpLab(0, "10.9.0.0/29")) {
-      var greedy = new RawIpClient(small);
+    try (var smallPoolLab = new IpLab(0, "10.9.0.0/29")) {
+      var greedyClient = new RawIpClient(smallPoolLab);
       for (int status : new int[] {200, 200, 503}) {
-        assertEquals(status, MasqueLab.await(greedy.request("*", "*").head).status());
+        assertEquals(status, MasqueLab.await(greedyClient.request("*", "*").head).status());
       }
     }
   }
 
   @Test
   void fragmentsFollowThePortRules() throws Exception {
-    var raw = open("10.9.0.2", "fd09::2");
+    var tunnel = open("10.9.0.2", "fd09::2");
     // Offset 6 holds the flags and the fragment offset. The proxy drops a later fragment to a
     // denied network and a first fragment too short to show its port. It forwards a later fragment
     // to 10.8.0.1, for which some port is allowed.
-    raw.send(IpPackets.ipv4("10.9.0.2", "10.7.0.1", 64, UDP, new byte[8]).setShort(6, 1));
-    raw.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, UDP, new byte[2]).setShort(6, 0x2000));
-    raw.send(IpPackets.ipv4("10.9.0.2", "10.8.0.1", 64, UDP, new byte[8]).setShort(6, 1));
+    tunnel.send(IpPackets.ipv4("10.9.0.2", "10.7.0.1", 64, UDP, new byte[8]).setShort(6, 1));
+    tunnel.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, UDP, new byte[2]).setShort(6, 0x2000));
+    tunnel.send(IpPackets.ipv4("10.9.0.2", "10.8.0.1", 64, UDP, new byte[8]).setShort(6, 1));
     assertEquals(0x0a080001, lab.egress.next().getInt(16));
   }
 }

@@ -25,9 +25,9 @@ final class IpProxyRulesTest {
   private static final int UDP = 17;
 
   /// An ICMP type and code, as found at offset 20 of an IPv4 packet.
-  private static final int BAD_SOURCE = 0x030d;
+  private static final int ICMP_PROHIBITED = 0x030d;
 
-  private static final int NO_ROUTE = 0x0300;
+  private static final int ICMP_NETWORK_UNREACHABLE = 0x0300;
 
   private final IpLab lab = new IpLab("10.9.0.0/24", "fd09::/64");
   private final RawIpClient client = new RawIpClient(lab);
@@ -47,18 +47,19 @@ final class IpProxyRulesTest {
 
   @Test
   void dropsSpoofedOutOfScopeAndMalformedPackets() throws Exception {
-    var raw = client.request("9.9.9.0/24", "17");
-    raw.send(udp("10.9.0.3", "9.9.9.9"));
-    assertEquals(BAD_SOURCE, raw.packet().getUnsignedShort(20), "spoofed source");
-    raw.send(udp("10.9.0.2", "8.8.8.8"));
-    assertEquals(NO_ROUTE, raw.packet().getUnsignedShort(20), "off the route");
-    raw.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, 6, new byte[8]));
-    assertEquals(NO_ROUTE, raw.packet().getUnsignedShort(20), "another protocol");
-    raw.send(IpPackets.ipv6("fe80::1", "fe80::2", 1, 58, new byte[8]));
-    raw.send(Unpooled.wrappedBuffer(new byte[30]));
-    raw.send(udp("10.9.0.2", "9.9.9.9").setShort(2, 200));
-    raw.send(udp("10.9.0.2", "9.9.9.9").setByte(0, 0x4f));
-    raw.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, 1, new byte[] {8, 0, 0, 0, 0, 0, 0, 0}));
+    var tunnel = client.request("9.9.9.0/24", "17");
+    tunnel.send(udp("10.9.0.3", "9.9.9.9"));
+    assertEquals(ICMP_PROHIBITED, tunnel.packet().getUnsignedShort(20), "spoofed source");
+    tunnel.send(udp("10.9.0.2", "8.8.8.8"));
+    assertEquals(ICMP_NETWORK_UNREACHABLE, tunnel.packet().getUnsignedShort(20), "off the route");
+    tunnel.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, 6, new byte[8]));
+    assertEquals(
+        ICMP_NETWORK_UNREACHABLE, tunnel.packet().getUnsignedShort(20), "another protocol");
+    tunnel.send(IpPackets.ipv6("fe80::1", "fe80::2", 1, 58, new byte[8]));
+    tunnel.send(Unpooled.wrappedBuffer(new byte[30]));
+    tunnel.send(udp("10.9.0.2", "9.9.9.9").setShort(2, 200));
+    tunnel.send(udp("10.9.0.2", "9.9.9.9").setByte(0, 0x4f));
+    tunnel.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, 1, new byte[] {8, 0, 0, 0, 0, 0, 0, 0}));
     assertEquals(1, lab.egress.next().getUnsignedByte(9), "ICMP goes with every protocol");
     assertTrue(lab.egress.isEmpty());
     assertEquals(2, dropped(IpDrop.BAD_SOURCE));
@@ -69,25 +70,25 @@ final class IpProxyRulesTest {
   /// Link-local unicast and multicast packets are dropped regardless of the proxy's policy.
   @Test
   void doesNotForwardLinkLocalPackets() throws Exception {
-    var raw = client.request("*", "*");
+    var tunnel = client.request("*", "*");
     for (String target : new String[] {"169.254.1.1", "224.0.0.251"}) {
-      raw.send(udp("10.9.0.2", target));
+      tunnel.send(udp("10.9.0.2", target));
     }
     for (String target : new String[] {"fe80::7", "ff02::fb", "ff01::1"}) {
-      raw.send(IpPackets.ipv6("fd09::2", target, 64, UDP, new byte[8]));
+      tunnel.send(IpPackets.ipv6("fd09::2", target, 64, UDP, new byte[8]));
     }
-    raw.send(udp("10.9.0.2", "9.9.9.9"));
+    tunnel.send(udp("10.9.0.2", "9.9.9.9"));
     assertEquals(0x09090909, lab.egress.next().getInt(16));
     assertTrue(lab.egress.isEmpty());
     assertEquals(5, dropped(IpDrop.NO_ROUTE));
   }
 
   @Test
-  void errorsAreNotAnsweredByErrors() throws Exception {
-    var raw = client.request("9.9.9.0/24", "*");
-    raw.send(IpPackets.ipv4("10.9.0.2", "8.8.8.8", 64, 1, new byte[] {3, 1, 0, 0, 0, 0, 0, 0}));
-    raw.send(IpPackets.ipv4("10.9.0.2", "8.8.4.4", 64, 1, new byte[] {8, 0, 0, 0, 0, 0, 0, 0}));
-    assertEquals(0x08080404, raw.packet().getInt(44), "what the only answer is about");
+  void sendsNoIcmpErrorInResponseToAnIcmpError() throws Exception {
+    var tunnel = client.request("9.9.9.0/24", "*");
+    tunnel.send(IpPackets.ipv4("10.9.0.2", "8.8.8.8", 64, 1, new byte[] {3, 1, 0, 0, 0, 0, 0, 0}));
+    tunnel.send(IpPackets.ipv4("10.9.0.2", "8.8.4.4", 64, 1, new byte[] {8, 0, 0, 0, 0, 0, 0, 0}));
+    assertEquals(0x08080404, tunnel.packet().getInt(44), "what the only answer is about");
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
 
@@ -95,14 +96,14 @@ final class IpProxyRulesTest {
   /// ICMP errors.
   @Test
   void dropsInboundPacketsOutsideTheScope() throws Exception {
-    var raw = client.request("9.9.9.0/24", "17");
-    assertTrue(MasqueLab.await(raw.head).isSuccess());
+    var tunnel = client.request("9.9.9.0/24", "17");
+    assertTrue(MasqueLab.await(tunnel.head).isSuccess());
     lab.egress.inject(udp("8.8.8.8", "10.9.0.2"));
     lab.egress.inject(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, 6, new byte[8]));
     lab.egress.inject(IpPackets.ipv4("8.8.8.8", "10.9.0.2", 64, 1, new byte[] {11, 0, 0, 0}));
-    assertEquals(1, raw.packet().getUnsignedByte(9));
+    assertEquals(1, tunnel.packet().getUnsignedByte(9));
     lab.egress.inject(udp("9.9.9.9", "10.9.0.2"));
-    assertEquals(UDP, raw.packet().getUnsignedByte(9));
+    assertEquals(UDP, tunnel.packet().getUnsignedByte(9));
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
 
@@ -110,12 +111,12 @@ final class IpProxyRulesTest {
   /// (type 128) to all nodes, and expects an echo reply (type 129); see RFC 9484 §7.2.
   @Test
   void anEchoToAllNodesOfTheLinkIsAnswered() throws Exception {
-    var raw = client.request("*", "*");
+    var tunnel = client.request("*", "*");
     byte[] echo = new byte[1_240];
     echo[0] = (byte) 128;
     echo[5] = 7;
-    raw.send(IpPackets.ipv6("fe80::1", "ff02::1", 1, 58, echo));
-    ByteBuf reply = raw.packet();
+    tunnel.send(IpPackets.ipv6("fe80::1", "ff02::1", 1, 58, echo));
+    ByteBuf reply = tunnel.packet();
     assertEquals(
         IpPackets.ipv6("fd09::1", "fe80::1", 64, 58, echo).slice(0, 40), reply.slice(0, 40));
     assertEquals(129, reply.getUnsignedByte(40));
@@ -125,19 +126,19 @@ final class IpProxyRulesTest {
 
   @Test
   void resolvesTheTargetBeforeResponding() throws Exception {
-    var raw = client.request(IpLab.HOST, "17");
-    assertTrue(raw.capsule() instanceof IpCapsule.AddressAssign);
+    var tunnel = client.request(IpLab.HOST, "17");
+    assertTrue(tunnel.capsule() instanceof IpCapsule.AddressAssign);
     assertEquals(
         IpCapsule.RouteAdvertisement.of(
             List.of(
                 IpRange.of(Network.parse("9.9.9.9"), UDP),
                 IpRange.of(Network.parse("2620:fe::fe"), UDP))),
-        raw.capsule());
-    ResponseHead unknown = MasqueLab.await(client.request("unknown.test", "*").head);
-    assertEquals(502, unknown.status());
+        tunnel.capsule());
+    ResponseHead unknownHostResponse = MasqueLab.await(client.request("unknown.test", "*").head);
+    assertEquals(502, unknownHostResponse.status());
     assertEquals(
         Optional.of("dns_error"),
-        unknown.proxyStatus().stream().findFirst().flatMap(ProxyStatus::error));
+        unknownHostResponse.proxyStatus().stream().findFirst().flatMap(ProxyStatus::error));
   }
 
   @Test

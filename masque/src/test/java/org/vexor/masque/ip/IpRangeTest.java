@@ -24,7 +24,7 @@ final class IpRangeTest {
   }
 
   @Test
-  void aRangeIsCutIntoTheFewestNetworks() {
+  void aRangeIsSplitIntoTheFewestNetworks() {
     var range = new IpRange(0, Endpoint.ipv4Low(0x0a000001), 0, Endpoint.ipv4Low(0x0a000006), 0);
     assertEquals(
         List.of("10.0.0.1/32", "10.0.0.2/31", "10.0.0.4/31", "10.0.0.6/32"), networks(range));
@@ -34,10 +34,11 @@ final class IpRangeTest {
   @Test
   void excludesAnAddress() {
     IpRange all = IpRange.of(Network.parse("0.0.0.0/0"), 0);
-    List<IpRange> rest = all.without(0, Endpoint.ipv4Low(0xc0000207));
-    assertEquals(2, rest.size());
-    assertEquals(32, rest.stream().mapToInt(each -> each.networks().size()).sum());
-    assertTrue(rest.stream().noneMatch(each -> each.contains(0, Endpoint.ipv4Low(0xc0000207))));
+    List<IpRange> remaining = all.without(0, Endpoint.ipv4Low(0xc0000207));
+    assertEquals(2, remaining.size());
+    assertEquals(32, remaining.stream().mapToInt(each -> each.networks().size()).sum());
+    assertTrue(
+        remaining.stream().noneMatch(each -> each.contains(0, Endpoint.ipv4Low(0xc0000207))));
     assertEquals(List.of(all), all.without(0, 1));
     IpRange one = IpRange.of(Network.parse("2001:db8::1"), 0);
     assertEquals(List.of(), one.without(one.startHigh(), one.startLow()));

@@ -45,18 +45,19 @@ final class IpTunnelTest {
   void carriesPacketsUnchangedInBothDirections(HttpVersion version) throws Exception {
     try (var lab = new IpLab("10.9.0.0/24", "fd09::/64")) {
       var host = lab.host(version, IpScope.ALL);
-      IpConfiguration now = host.next();
-      assertEquals(List.of(Network.parse("10.9.0.2"), Network.parse("fd09::2")), now.addresses());
-      assertEquals(2, now.routes().size());
-      assertTrue(now.mtu() >= 1_280);
+      IpConfiguration configuration = host.nextConfiguration();
+      assertEquals(
+          List.of(Network.parse("10.9.0.2"), Network.parse("fd09::2")), configuration.addresses());
+      assertEquals(2, configuration.routes().size());
+      assertTrue(configuration.mtu() >= 1_280);
       for (int length : new int[] {8, 1_100}) {
         // Byte 1 holds the DSCP and ECN bits, which the tunnel must preserve.
-        ByteBuf out = udp("10.9.0.2", "9.9.9.9", 53, length).setByte(1, 0xbb);
-        host.port.inject(out.copy());
-        assertEquals(out, lab.egress.next());
-        ByteBuf back = IpPackets.ipv6("2620:fe::fe", "fd09::2", 9, UDP, new byte[length]);
-        lab.egress.inject(back.copy());
-        assertEquals(back, host.port.next());
+        ByteBuf outbound = udp("10.9.0.2", "9.9.9.9", 53, length).setByte(1, 0xbb);
+        host.port.inject(outbound.copy());
+        assertEquals(outbound, lab.egress.next());
+        ByteBuf inbound = IpPackets.ipv6("2620:fe::fe", "fd09::2", 9, UDP, new byte[length]);
+        lab.egress.inject(inbound.copy());
+        assertEquals(inbound, host.port.next());
       }
     }
   }
@@ -65,7 +66,7 @@ final class IpTunnelTest {
   void rejectsProhibitedPacketsWithIcmp() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var host = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
-      assertEquals("10.9.0.2", host.address());
+      assertEquals("10.9.0.2", host.nextAddress());
       // This proxy's policy denies port 25, and private addresses are denied by default.
       host.port.inject(udp("10.9.0.2", "9.9.9.9", 25, 8));
       assertEquals(0x030d, host.port.next().getUnsignedShort(20));
@@ -87,7 +88,7 @@ final class IpTunnelTest {
   void sendsPacketTooBigWithTheMtu() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var host = lab.host(HttpVersion.HTTP_3, IpScope.ALL);
-      assertEquals("10.9.0.2", host.address());
+      assertEquals("10.9.0.2", host.nextAddress());
       lab.egress.inject(udp("9.9.9.9", "10.9.0.2", 53, 1_472));
       ByteBuf icmp = lab.egress.next();
       assertEquals(0x0304, icmp.getUnsignedShort(20));
@@ -102,16 +103,16 @@ final class IpTunnelTest {
   @Test
   void decrementsTheHopLimitBetweenClients() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24")) {
-      var one = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
-      String first = one.address();
-      var other = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
-      String second = other.address();
-      assertNotEquals(first, second);
-      one.port.inject(udp(first, second, 53, 8));
-      assertEquals(63, other.port.next().getUnsignedByte(8));
-      ByteBuf last = IpPackets.ipv4(first, second, 1, UDP, new byte[8]);
-      one.port.inject(last);
-      assertEquals(0x0b00, one.port.next().getUnsignedShort(20));
+      var firstHost = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
+      String firstAddress = firstHost.nextAddress();
+      var secondHost = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
+      String secondAddress = secondHost.nextAddress();
+      assertNotEquals(firstAddress, secondAddress);
+      firstHost.port.inject(udp(firstAddress, secondAddress, 53, 8));
+      assertEquals(63, secondHost.port.next().getUnsignedByte(8));
+      ByteBuf expiring = IpPackets.ipv4(firstAddress, secondAddress, 1, UDP, new byte[8]);
+      firstHost.port.inject(expiring);
+      assertEquals(0x0b00, firstHost.port.next().getUnsignedShort(20));
       assertEquals(1, counters(lab).dropped(IpDrop.HOP_LIMIT));
     }
   }
@@ -119,25 +120,27 @@ final class IpTunnelTest {
   @Test
   void reassignsTheAddressAfterReconnecting() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24")) {
-      var one = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
-      assertEquals("10.9.0.2", one.address());
-      one.tunnel.close();
+      var firstHost = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
+      assertEquals("10.9.0.2", firstHost.nextAddress());
+      firstHost.tunnel.close();
       MasqueLab.await("the end", () -> counters(lab).open() == 0);
-      assertEquals("10.9.0.2", lab.host(HttpVersion.HTTP_2, IpScope.ALL).address());
+      assertEquals("10.9.0.2", lab.host(HttpVersion.HTTP_2, IpScope.ALL).nextAddress());
     }
   }
 
   @Test
   void reportsAnExhaustedPoolAndRetries() throws Exception {
     try (var lab = new IpLab("10.9.0.0/30")) {
-      var one = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
-      assertEquals("10.9.0.2", one.address());
-      var other = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
+      var firstHost = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
+      assertEquals("10.9.0.2", firstHost.nextAddress());
+      var secondHost = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       MasqueLab.await(
-          () -> "the refusal, not " + other.losses,
-          () -> other.losses.stream().anyMatch(reason -> reason.contains("pool is exhausted")));
-      one.tunnel.close();
-      assertEquals("10.9.0.2", other.address());
+          () -> "the refusal, not " + secondHost.lossReasons,
+          () ->
+              secondHost.lossReasons.stream()
+                  .anyMatch(reason -> reason.contains("pool is exhausted")));
+      firstHost.tunnel.close();
+      assertEquals("10.9.0.2", secondHost.nextAddress());
     }
   }
 
@@ -146,7 +149,8 @@ final class IpTunnelTest {
     try (var lab = new IpLab("10.9.0.0/24")) {
       var scope = new IpScope(Optional.empty(), Optional.of(Network.parse("9.9.9.0/24")), UDP);
       var host = lab.host(HttpVersion.HTTP_2, scope);
-      assertEquals(List.of(IpRange.of(Network.parse("9.9.9.0/24"), UDP)), host.next().routes());
+      assertEquals(
+          List.of(IpRange.of(Network.parse("9.9.9.0/24"), UDP)), host.nextConfiguration().routes());
     }
   }
 
@@ -157,18 +161,18 @@ final class IpTunnelTest {
         var relay = UdpRelay.start(0, lab.proxy.localAddress().getPort())) {
       relay.limitSize(1_300);
       var host = new IpHost(lab.lab, relay.port(), HttpVersion.HTTP_3, IpScope.ALL);
-      assertEquals(2, host.next().addresses().size());
+      assertEquals(2, host.nextConfiguration().addresses().size());
       MasqueLab.await(
           () -> "IPv4 alone, not " + host.configurations,
           () ->
               host.configurations.stream()
                   .anyMatch(
-                      now ->
-                          now.addresses().equals(List.of(Network.parse("10.9.0.2")))
-                              && now.mtu() < 1_300));
-      ByteBuf out = udp("10.9.0.2", "9.9.9.9", 53, 1_100);
-      host.port.inject(out.copy());
-      assertEquals(out, lab.egress.next());
+                      configuration ->
+                          configuration.addresses().equals(List.of(Network.parse("10.9.0.2")))
+                              && configuration.mtu() < 1_300));
+      ByteBuf outbound = udp("10.9.0.2", "9.9.9.9", 53, 1_100);
+      host.port.inject(outbound.copy());
+      assertEquals(outbound, lab.egress.next());
     }
   }
 }

@@ -19,14 +19,14 @@ final class ScriptedIpProxy implements AutoCloseable {
   private final EchoProxy server;
 
   ScriptedIpProxy(MasqueLab lab) {
-    server = new EchoProxy(lab, this::grant, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
+    server = new EchoProxy(lab, this::accept, 0).tcp(Http2Options.SERVER, HttpVersion.HTTP_2);
   }
 
   int port() {
     return server.port();
   }
 
-  private StreamListener grant(ServerStream stream, RequestHead head) {
+  private StreamListener accept(ServerStream stream, RequestHead head) {
     stream.respond(ResponseHead.tunnel(FieldLines.EMPTY), false);
     var tunnel = new RawIpEnd();
     StreamListener flow = tunnel.open(stream);

@@ -37,11 +37,11 @@ final class Http1LinkTest {
 
   @Test
   void limitsConcurrentDials() {
-    var used = new EmbeddedChannel();
-    var _ = used.close();
+    var closedChannel = new EmbeddedChannel();
+    var _ = closedChannel.close();
     var link =
         new Http1Link(
-            used,
+            closedChannel,
             () -> {
               var dial = new CompletableFuture<Channel>();
               dials.add(dial);
@@ -51,12 +51,12 @@ final class Http1LinkTest {
     for (int i = 0; i < requests; i++) {
       link.request(RequestHead.connectTcp("192.0.2.1:80", FieldLines.EMPTY), handler);
     }
-    used.runPendingTasks();
+    closedChannel.runPendingTasks();
     assertEquals(Http1Link.MAX_CONCURRENT_DIALS, dials.size());
-    for (int ended = 1; !dials.isEmpty(); ended++) {
+    for (int failedCount = 1; !dials.isEmpty(); failedCount++) {
       dials.remove().completeExceptionally(new IllegalStateException("refused"));
-      used.runPendingTasks();
-      assertEquals(Math.min(Http1Link.MAX_CONCURRENT_DIALS, requests - ended), dials.size());
+      closedChannel.runPendingTasks();
+      assertEquals(Math.min(Http1Link.MAX_CONCURRENT_DIALS, requests - failedCount), dials.size());
     }
     assertEquals(requests, failures.size());
   }

@@ -35,16 +35,17 @@ final class LastingEpollTest {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent) {
-        part(context, PARTS);
+        writeParts(context, PARTS);
       }
     }
 
-    private void part(ChannelHandlerContext context, int left) {
+    private void writeParts(ChannelHandlerContext context, int remainingParts) {
       var sent = context.writeAndFlush(Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES / PARTS]));
       var _ =
-          left == 1
+          remainingParts == 1
               ? sent.addListener(ChannelFutureListener.CLOSE)
-              : sent.addListener(_ -> context.executor().execute(() -> part(context, left - 1)));
+              : sent.addListener(
+                  _ -> context.executor().execute(() -> writeParts(context, remainingParts - 1)));
     }
   }
 

@@ -28,12 +28,12 @@ import org.vexor.masque.http.StreamListener;
 final class OriginRequestTest {
   private static final String VIA = "Via: 1.1 lab\r\n";
 
-  private static final class Wire implements StreamListener {
+  private static final class ByteRecorder implements StreamListener {
     private final ByteBuf bytes = Unpooled.buffer();
 
     @Override
-    public void data(ByteBuf more) {
-      bytes.writeBytes(more.duplicate());
+    public void data(ByteBuf chunk) {
+      bytes.writeBytes(chunk.duplicate());
     }
 
     @Override
@@ -50,14 +50,14 @@ final class OriginRequestTest {
     }
   }
 
-  private final Wire wire = new Wire();
+  private final ByteRecorder output = new ByteRecorder();
 
   private static RequestHead head(String method, String path, FieldLines fields) {
     return new RequestHead(method, Optional.empty(), "http", "a.test", path, fields);
   }
 
   private OriginRequest startRequest(String method, FieldLines fields) {
-    var request = new OriginRequest(head(method, "/", fields), "1.1 lab", wire);
+    var request = new OriginRequest(head(method, "/", fields), "1.1 lab", output);
     request.begin();
     return request;
   }
@@ -70,7 +70,7 @@ final class OriginRequestTest {
   @Test
   void chunksABodyOfUnknownLength() {
     OriginRequest request = startRequest("POST", FieldLines.EMPTY);
-    assertEquals("", wire.text());
+    assertEquals("", output.text());
     assertTrue(request.data(bytes("abc")) && request.data(bytes("")) && request.data(bytes("d")));
     assertTrue(request.finish());
     assertTrue(request.finish(), "again");
@@ -79,69 +79,69 @@ final class OriginRequestTest {
             + VIA
             + "Transfer-Encoding: chunked\r\nConnection: close\r\n\r\n"
             + "3\r\nabc\r\n1\r\nd\r\n0\r\n\r\n",
-        wire.text());
+        output.text());
   }
 
   @Test
   void omitsFramingWithoutABody() {
     assertTrue(startRequest("GET", FieldLines.EMPTY).finish());
     assertEquals(
-        "GET / HTTP/1.1\r\nHost: a.test\r\n" + VIA + "Connection: close\r\n\r\n", wire.text());
+        "GET / HTTP/1.1\r\nHost: a.test\r\n" + VIA + "Connection: close\r\n\r\n", output.text());
   }
 
   @Test
   void detectsAContentLengthMismatch() {
-    FieldLines three = FieldLines.EMPTY.with("content-length", "3");
-    OriginRequest shorter = startRequest("POST", three);
+    FieldLines contentLengthOfThree = FieldLines.EMPTY.with("content-length", "3");
+    OriginRequest shorter = startRequest("POST", contentLengthOfThree);
     assertTrue(shorter.data(bytes("ab")));
     assertFalse(shorter.finish());
-    OriginRequest longer = startRequest("POST", three);
+    OriginRequest longer = startRequest("POST", contentLengthOfThree);
     assertTrue(longer.data(bytes("ab")));
     assertFalse(longer.data(bytes("cd")));
-    assertFalse(wire.text().contains("cd"));
+    assertFalse(output.text().contains("cd"));
   }
 
   /// No method, path or header field from an HTTP/2 client can smuggle a second request to the
   /// origin.
   @Property(tries = 500)
   void emitsAtMostOneRequest(
-      @ForAll @Size(max = 12) List<Byte> letters,
+      @ForAll @Size(max = 12) List<Byte> tokenChoices,
       @ForAll @Size(max = 3) List<Byte> body,
-      @ForAll boolean announced) {
-    String[] parts = {"G", "x", "a", "connection", "content-length", "1", " ", "\r\n", ":", "\t"};
+      @ForAll boolean hasContentLength) {
+    String[] tokens = {"G", "x", "a", "connection", "content-length", "1", " ", "\r\n", ":", "\t"};
     // The method, the path, a field name and a field value.
-    String[] words = {"", "", "", ""};
-    for (int i = 0; i < letters.size(); i++) {
-      words[i % 4] += parts[Math.floorMod(letters.get(i), parts.length)];
+    String[] requestParts = {"", "", "", ""};
+    for (int i = 0; i < tokenChoices.size(); i++) {
+      requestParts[i % 4] += tokens[Math.floorMod(tokenChoices.get(i), tokens.length)];
     }
-    FieldLines fields = FieldLines.of(List.of(Map.entry(words[2], words[3])));
-    if (announced) {
+    FieldLines fields = FieldLines.of(List.of(Map.entry(requestParts[2], requestParts[3])));
+    if (hasContentLength) {
       fields = fields.with("content-length", Integer.toString(body.size()));
     }
-    RequestHead head = head(words[0], "/" + words[1], fields);
+    RequestHead head = head(requestParts[0], "/" + requestParts[1], fields);
     if (OriginHead.obstacle(head).isPresent()) {
       return;
     }
-    var sent = new Wire();
+    var sent = new ByteRecorder();
     var request = new OriginRequest(head, "1.1 lab", sent);
     request.begin();
-    boolean whole = true;
+    boolean completed = true;
     for (Byte each : body) {
-      whole &= request.data(Unpooled.wrappedBuffer(new byte[] {each}));
+      completed &= request.data(Unpooled.wrappedBuffer(new byte[] {each}));
     }
-    whole &= request.finish();
+    completed &= request.finish();
     var origin = new EmbeddedChannel(new HttpRequestDecoder(), new HttpObjectAggregator(1_000));
     boolean _ = origin.writeInbound(sent.bytes);
-    FullHttpRequest seen = origin.readInbound();
-    if (whole) {
-      assertEquals(words[0], seen.method().name());
-      assertEquals(body.size(), seen.content().readableBytes());
-      assertTrue(seen.decoderResult().isSuccess());
+    FullHttpRequest decoded = origin.readInbound();
+    if (completed) {
+      assertEquals(requestParts[0], decoded.method().name());
+      assertEquals(body.size(), decoded.content().readableBytes());
+      assertTrue(decoded.decoderResult().isSuccess());
       assertFalse(origin.finish(), "a second request");
     } else {
       assertNull(origin.readInbound(), "a second request");
     }
-    ReferenceCountUtil.release(seen);
+    ReferenceCountUtil.release(decoded);
   }
 
   @Test

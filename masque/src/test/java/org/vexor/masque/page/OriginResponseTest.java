@@ -17,7 +17,7 @@ final class OriginResponseTest {
   /// Records all callbacks as one line of text.
   private static final class Recorder implements OriginResponse.Reader {
     private final StringBuilder text = new StringBuilder();
-    private int ends;
+    private int endCount;
 
     @Override
     public void interim(ResponseHead head) {
@@ -38,36 +38,37 @@ final class OriginResponseTest {
     @Override
     public void complete() {
       text.append(" whole");
-      ends++;
+      endCount++;
     }
 
     @Override
     public void malformed() {
       text.append(" broken");
-      ends++;
+      endCount++;
     }
   }
 
   /// Parses a response that arrives in several reads.
   ///
-  /// @param cuts the sizes of the first reads, of which the low five bits are used; one more read
-  ///   delivers the rest
-  private static Recorder read(byte[] bytes, List<Byte> cuts) {
+  /// @param readSizes the sizes of the first reads, of which the low five bits are used; one more
+  ///   read delivers the rest
+  private static Recorder read(byte[] bytes, List<Byte> readSizes) {
     var recorder = new Recorder();
     try (var response = new OriginResponse(false, recorder)) {
-      ByteBuf all = Unpooled.wrappedBuffer(bytes);
-      for (int i = 0; all.isReadable() && i < cuts.size(); i++) {
-        response.read(all.readRetainedSlice(Math.min(all.readableBytes(), cuts.get(i) & 0x1f)));
+      ByteBuf input = Unpooled.wrappedBuffer(bytes);
+      for (int i = 0; input.isReadable() && i < readSizes.size(); i++) {
+        response.read(
+            input.readRetainedSlice(Math.min(input.readableBytes(), readSizes.get(i) & 0x1f)));
       }
-      response.read(all.readRetainedSlice(all.readableBytes()));
+      response.read(input.readRetainedSlice(input.readableBytes()));
       response.end();
-      all.release();
+      input.release();
     }
     return recorder;
   }
 
   @Property(tries = 300)
-  void parsesWithAnyFragmentation(@ForAll @Size(max = 12) List<Byte> cuts) {
+  void parsesWithAnyFragmentation(@ForAll @Size(max = 12) List<Byte> readSizes) {
     String[][] responses = {
       {"HTTP/1.1 200 OK\r\nA: b\r\n\r\nall", "200 [a=b] all whole"},
       {
@@ -85,21 +86,21 @@ final class OriginResponseTest {
     };
     for (String[] each : responses) {
       byte[] bytes = each[0].getBytes(StandardCharsets.ISO_8859_1);
-      assertEquals(each[1], read(bytes, cuts).text.toString());
+      assertEquals(each[1], read(bytes, readSizes).text.toString());
     }
   }
 
   @FuzzTest(maxDuration = "30s")
   void neverThrowsAndEndsOnce(byte[] bytes) {
     if (bytes != null) {
-      assertEquals(1, read(bytes, List.of((byte) 7, (byte) 9)).ends);
+      assertEquals(1, read(bytes, List.of((byte) 7, (byte) 9)).endCount);
       byte[] head =
           "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
               .getBytes(StandardCharsets.US_ASCII);
-      ByteBuf all = Unpooled.wrappedBuffer(head, bytes);
-      byte[] both = new byte[all.readableBytes()];
-      all.readBytes(both).release();
-      assertTrue(read(both, List.of()).ends == 1);
+      ByteBuf input = Unpooled.wrappedBuffer(head, bytes);
+      byte[] chunkedResponse = new byte[input.readableBytes()];
+      input.readBytes(chunkedResponse).release();
+      assertTrue(read(chunkedResponse, List.of()).endCount == 1);
     }
   }
 }

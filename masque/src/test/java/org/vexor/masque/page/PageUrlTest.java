@@ -22,8 +22,8 @@ final class PageUrlTest {
       assertEquals(new PageUrl(each[1], each[2]), url);
       assertEquals(each[3], PageUrl.target(url.authority()));
     }
-    for (String other : new String[] {"", "/", "https://a.test/", "http:/a", "a.test:80"}) {
-      assertTrue(PageUrl.parse(other).isEmpty(), other);
+    for (String invalid : new String[] {"", "/", "https://a.test/", "http:/a", "a.test:80"}) {
+      assertTrue(PageUrl.parse(invalid).isEmpty(), invalid);
     }
   }
 }

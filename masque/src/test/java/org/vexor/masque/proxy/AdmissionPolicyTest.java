@@ -46,7 +46,7 @@ import org.vexor.packet.Endpoint;
 @ParameterizedClass
 @MethodSource("combinations")
 final class AdmissionPolicyTest {
-  private static final int RATE = 200_000;
+  private static final int BYTES_PER_SECOND = 200_000;
 
   private final AnyTunnel.Type type;
   private final HttpVersion version;
@@ -54,7 +54,7 @@ final class AdmissionPolicyTest {
   private final AnyTarget target;
   private final MasqueProxy proxy;
   private List<String> credentials = List.of("bearer alice secret");
-  private List<Rule> deny = List.of();
+  private List<Rule> denyRules = List.of();
   private Set<Transport> transports = Set.of(Transport.values());
   private ProxyLimits limits = ProxyLimits.DEFAULT;
 
@@ -87,7 +87,7 @@ final class AdmissionPolicyTest {
         List.of(ProxyLab.TEMPLATE),
         transports,
         AccessList.parse(credentials, false),
-        new AddressPolicy(List.of(ProxyLab.LOOPBACK), deny, Set.of()),
+        new AddressPolicy(List.of(ProxyLab.LOOPBACK), denyRules, Set.of()),
         limits,
         true);
   }
@@ -103,7 +103,7 @@ final class AdmissionPolicyTest {
             ? FieldLines.EMPTY
             : FieldLines.EMPTY.with("proxy-authorization", "Bearer " + token);
     if (type == AnyTunnel.Type.HTTP && version == HttpVersion.HTTP_1_1) {
-      tunnel.forwardOver(lab.tcp(version, proxy.localAddress(), channel -> channel), fields);
+      tunnel.sendOverHttp1(lab.tcp(version, proxy.localAddress(), channel -> channel), fields);
     } else {
       lab.client(version, proxy).send(tunnel.request(fields), tunnel);
     }
@@ -112,20 +112,20 @@ final class AdmissionPolicyTest {
     return tunnel;
   }
 
-  private static void repeat(Runnable action, BooleanSupplier until) {
+  private static void repeatUntil(Runnable action, BooleanSupplier condition) {
     MasqueLab.await(
         "the expected traffic",
         () -> {
           action.run();
           LockSupport.parkNanos(500_000);
-          return until.getAsBoolean();
+          return condition.getAsBoolean();
         });
   }
 
-  private AnyTunnel open() throws Exception {
+  private AnyTunnel openTunnel() throws Exception {
     AnyTunnel tunnel = request("secret", 200);
-    repeat(tunnel::send, () -> target.received.get() > 0);
-    repeat(target::reply, () -> tunnel.received.get() > 0);
+    repeatUntil(tunnel::send, () -> target.receivedBytes.get() > 0);
+    repeatUntil(target::reply, () -> tunnel.receivedBytes.get() > 0);
     return tunnel;
   }
 
@@ -151,9 +151,9 @@ final class AdmissionPolicyTest {
   }
 
   @Test
-  void revocationClosesTheTunnelAndTheLogAccountsForIt() throws Exception {
+  void revocationClosesTheTunnelAndLogsItsTraffic() throws Exception {
     TunnelKind kind = type.isStream() ? TunnelKind.TCP : TunnelKind.valueOf(type.name());
-    AnyTunnel tunnel = open();
+    AnyTunnel tunnel = openTunnel();
     assertEquals(1, proxy.counters().open(kind));
     credentials = List.of();
     reload();
@@ -162,7 +162,7 @@ final class AdmissionPolicyTest {
     assertTrue(record.toTargetBytes() > 0 && record.toClientBytes() > 0, record::toString);
     assertEquals(
         type == AnyTunnel.Type.IP
-            ? List.of(AnyTarget.CLIENT)
+            ? List.of(AnyTarget.CLIENT_ADDRESS)
             : BoundRequest.publicAddresses(tunnel.head.join()).stream()
                 .map(Endpoint::toString)
                 .toList(),
@@ -175,7 +175,7 @@ final class AdmissionPolicyTest {
   void theQuotaRefusesASecondTunnel() throws Exception {
     limits = limits.withTunnels(10, 1);
     reload();
-    open();
+    openTunnel();
     request("secret", 503);
     assertEquals("too_many_tunnels_of_client", nextRecord().end());
   }
@@ -187,7 +187,7 @@ final class AdmissionPolicyTest {
   private void assertDenied(AnyTunnel tunnel, boolean perPacket) throws Exception {
     reload();
     if (perPacket) {
-      repeat(tunnel::send, () -> dropped(TunnelDrop.PROHIBITED) > 0);
+      repeatUntil(tunnel::send, () -> dropped(TunnelDrop.PROHIBITED) > 0);
     } else {
       assertEquals("denied after reload", nextRecord().end());
       request("secret", 403);
@@ -196,14 +196,14 @@ final class AdmissionPolicyTest {
 
   @Test
   void reloadedAccessControlAppliesToOpenTunnels() throws Exception {
-    AnyTunnel tunnel = open();
-    deny = List.of(Rule.parse("127.0.0.1:" + target.port));
+    AnyTunnel tunnel = openTunnel();
+    denyRules = List.of(Rule.parse("127.0.0.1:" + target.port));
     assertDenied(tunnel, type == AnyTunnel.Type.IP || type == AnyTunnel.Type.BIND);
   }
 
   @Test
   void aDisabledTransportIsDenied() throws Exception {
-    AnyTunnel tunnel = open();
+    AnyTunnel tunnel = openTunnel();
     transports = Set.of(type.isStream() ? Transport.UDP : Transport.TCP);
     assertDenied(tunnel, type == AnyTunnel.Type.IP);
   }
@@ -213,25 +213,25 @@ final class AdmissionPolicyTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theRateLimitAppliesInBothDirections(boolean upload) throws Exception {
-    AnyTunnel tunnel = open();
+    AnyTunnel tunnel = openTunnel();
     Runnable send = upload ? tunnel::send : target::reply;
-    AtomicLong arrived = upload ? target.received : tunnel.received;
-    limits = limits.withRates(0, type.isStream() ? RATE : 2 * AnyTarget.CHUNK);
+    AtomicLong arrived = upload ? target.receivedBytes : tunnel.receivedBytes;
+    limits = limits.withRates(0, type.isStream() ? BYTES_PER_SECOND : 2 * AnyTarget.CHUNK_BYTES);
     reload();
     if (type.isStream()) {
       long startNs = System.nanoTime();
-      for (int i = 0; i < 3 * RATE / 2 / AnyTarget.CHUNK; i++) {
+      for (int i = 0; i < 3 * BYTES_PER_SECOND / 2 / AnyTarget.CHUNK_BYTES; i++) {
         send.run();
       }
-      MasqueLab.await("all bytes", () -> arrived.get() >= 3 * RATE / 2);
+      MasqueLab.await("all bytes", () -> arrived.get() >= 3 * BYTES_PER_SECOND / 2);
       assertTrue(System.nanoTime() - startNs > 400_000_000);
     } else {
-      repeat(send, () -> dropped(TunnelDrop.RATE) > 0);
+      repeatUntil(send, () -> dropped(TunnelDrop.RATE) > 0);
     }
   }
 
   @Test
-  void onlyDatagramsToASilentTargetAreLimited() throws Exception {
+  void limitsDatagramsUntilTheTargetResponds() throws Exception {
     limits =
         // The 3 allows three datagrams to a target that has not responded yet.
         new ProxyLimits(
@@ -252,10 +252,11 @@ final class AdmissionPolicyTest {
     reload();
     AnyTunnel tunnel = request("secret", 200);
     if (!type.isStream()) {
-      repeat(tunnel::send, () -> dropped(TunnelDrop.UNANSWERED) > 0);
-      MasqueLab.await("three datagrams", () -> target.received.get() == 3 * AnyTarget.CHUNK);
+      repeatUntil(tunnel::send, () -> dropped(TunnelDrop.UNANSWERED) > 0);
+      MasqueLab.await(
+          "three datagrams", () -> target.receivedBytes.get() == 3 * AnyTarget.CHUNK_BYTES);
       target.reply();
     }
-    repeat(tunnel::send, () -> target.received.get() > 5 * AnyTarget.CHUNK);
+    repeatUntil(tunnel::send, () -> target.receivedBytes.get() > 5 * AnyTarget.CHUNK_BYTES);
   }
 }

@@ -25,12 +25,12 @@ import org.vexor.packet.EngineThread;
 /// on demand. It is a TCP or UDP server or, for CONNECT-IP, the proxy's network interface.
 final class AnyTarget implements IpPort {
   /// The size of the chunks in which both sides send data.
-  static final int CHUNK = 1_000;
+  static final int CHUNK_BYTES = 1_000;
 
   /// The address that the proxy assigns to a CONNECT-IP client.
-  static final String CLIENT = "10.9.0.2";
+  static final String CLIENT_ADDRESS = "10.9.0.2";
 
-  final AtomicLong received = new AtomicLong();
+  final AtomicLong receivedBytes = new AtomicLong();
   final int port;
   private final Queue<Closeable> sockets = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<IoTask> reply = new CompletableFuture<>();
@@ -46,17 +46,17 @@ final class AnyTarget implements IpPort {
     if (type.isStream()) {
       var server = new ServerSocket(0, 5, loopback);
       port = server.getLocalPort();
-      repeat(server, () -> accept(server.accept()));
+      repeatUntilClosed(server, () -> accept(server.accept()));
     } else {
       var socket = new DatagramSocket(0, loopback);
       port = socket.getLocalPort();
-      repeat(
+      repeatUntilClosed(
           socket,
           () -> {
-            var packet = new DatagramPacket(new byte[CHUNK], CHUNK);
+            var packet = new DatagramPacket(new byte[CHUNK_BYTES], CHUNK_BYTES);
             socket.receive(packet);
             reply.complete(() -> socket.send(packet));
-            received.addAndGet(CHUNK);
+            receivedBytes.addAndGet(CHUNK_BYTES);
           });
     }
   }
@@ -69,16 +69,16 @@ final class AnyTarget implements IpPort {
               "HTTP/1.1 200 OK\r\nContent-Length: 99999999\r\n\r\n"
                   .getBytes(StandardCharsets.US_ASCII));
     }
-    reply.complete(() -> socket.getOutputStream().write(new byte[CHUNK]));
-    repeat(
+    reply.complete(() -> socket.getOutputStream().write(new byte[CHUNK_BYTES]));
+    repeatUntilClosed(
         socket,
         () -> {
-          new DataInputStream(socket.getInputStream()).readFully(new byte[CHUNK]);
-          received.addAndGet(CHUNK);
+          new DataInputStream(socket.getInputStream()).readFully(new byte[CHUNK_BYTES]);
+          receivedBytes.addAndGet(CHUNK_BYTES);
         });
   }
 
-  private void repeat(Closeable socket, IoTask step) {
+  private void repeatUntilClosed(Closeable socket, IoTask step) {
     sockets.add(socket);
     Thread.startVirtualThread(
         () -> {
@@ -92,9 +92,10 @@ final class AnyTarget implements IpPort {
         });
   }
 
-  /// Builds an IPv4 packet of [#CHUNK] bytes that carries a UDP datagram to `port`.
+  /// Builds an IPv4 packet of [#CHUNK_BYTES] bytes that carries a UDP datagram to `port`.
   static ByteBuf packet(String from, String to, int port) {
-    return IpPackets.ipv4(from, to, 64, 17, ByteBuffer.allocate(CHUNK - 20).putInt(port).array());
+    return IpPackets.ipv4(
+        from, to, 64, 17, ByteBuffer.allocate(CHUNK_BYTES - 20).putInt(port).array());
   }
 
   /// Sends one chunk to the client.
@@ -109,13 +110,13 @@ final class AnyTarget implements IpPort {
   @Override
   public void start(IpPort.Receiver receiver, Optional<EngineThread> tunnels) {
     if (type == AnyTunnel.Type.IP) {
-      reply.complete(() -> receiver.packet(packet("127.0.0.1", CLIENT, port)));
+      reply.complete(() -> receiver.packet(packet("127.0.0.1", CLIENT_ADDRESS, port)));
     }
   }
 
   @Override
   public void send(ByteBuf packet) {
-    received.addAndGet(packet.readableBytes());
+    receivedBytes.addAndGet(packet.readableBytes());
   }
 
   @Override

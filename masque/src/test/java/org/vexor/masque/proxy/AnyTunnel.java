@@ -42,22 +42,22 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
   }
 
   final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
-  final AtomicLong received = new AtomicLong();
+  final AtomicLong receivedBytes = new AtomicLong();
   volatile boolean ended;
-  private volatile Optional<Channel> raw = Optional.empty();
+  private volatile Optional<Channel> http1Channel = Optional.empty();
   private final Type type;
-  private final int port;
+  private final int targetPort;
   private final CompletableFuture<RequestStream> stream = new CompletableFuture<>();
   private Optional<UdpFlow> flow = Optional.empty();
 
-  /// Creates a client for the target that listens on `port` on loopback.
-  AnyTunnel(Type type, int port) {
+  /// Creates a client for the target that listens on `targetPort` on loopback.
+  AnyTunnel(Type type, int targetPort) {
     this.type = type;
-    this.port = port;
+    this.targetPort = targetPort;
   }
 
   RequestHead request(FieldLines fields) {
-    String target = "127.0.0.1:" + port;
+    String target = "127.0.0.1:" + targetPort;
     return switch (type) {
       case UDP ->
           RequestHead.connectUdp("localhost", ProxyLab.TEMPLATE.path(UdpTarget.of(target)), fields);
@@ -93,8 +93,9 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
 
   /// Sends one chunk, if the proxy has accepted the request.
   void send() {
-    if (raw.isPresent()) {
-      var _ = raw.get().writeAndFlush(Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK]));
+    if (http1Channel.isPresent()) {
+      var _ =
+          http1Channel.get().writeAndFlush(Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK_BYTES]));
     }
     var _ = stream.thenAccept(open -> open.eventLoop().execute(() -> write(open)));
   }
@@ -105,19 +106,19 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     }
     ByteBuf payload = Unpooled.buffer();
     if (type == Type.BIND) {
-      PeerHeader.write(payload, 0, Endpoint.loopback(port).low(), port);
+      PeerHeader.write(payload, 0, Endpoint.loopback(targetPort).low(), targetPort);
     }
     payload.writeBytes(
         type == Type.IP
-            ? AnyTarget.packet(AnyTarget.CLIENT, "127.0.0.1", port)
-            : Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK]));
+            ? AnyTarget.packet(AnyTarget.CLIENT_ADDRESS, "127.0.0.1", targetPort)
+            : Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK_BYTES]));
     flow.ifPresentOrElse(each -> each.send(payload), () -> open.write(payload));
     open.flush();
   }
 
   /// Sends the HTTP request to be forwarded as raw HTTP/1.1 on `channel`. Vexor's own client cannot
   /// send such a request over HTTP/1.1.
-  void forwardOver(Channel channel, FieldLines fields) {
+  void sendOverHttp1(Channel channel, FieldLines fields) {
     channel
         .pipeline()
         .addLast(
@@ -144,13 +145,14 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     channel.closeFuture().addListener(_ -> closed());
     var text =
         new StringBuilder(
-            "POST http://127.0.0.1:%1$d/ HTTP/1.1\r\nHost: 127.0.0.1:%1$d\r\n".formatted(port));
+            "POST http://127.0.0.1:%1$d/ HTTP/1.1\r\nHost: 127.0.0.1:%1$d\r\n"
+                .formatted(targetPort));
     request(fields)
         .fields()
         .lines()
         .forEach(line -> text.append(line.getKey() + ": " + line.getValue() + "\r\n"));
     var _ = channel.writeAndFlush(Unpooled.copiedBuffer(text + "\r\n", StandardCharsets.US_ASCII));
-    raw = Optional.of(channel);
+    http1Channel = Optional.of(channel);
   }
 
   @Override
@@ -165,7 +167,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
 
   @Override
   public void data(ByteBuf bytes) {
-    received.addAndGet(bytes.readableBytes());
+    receivedBytes.addAndGet(bytes.readableBytes());
   }
 
   @Override

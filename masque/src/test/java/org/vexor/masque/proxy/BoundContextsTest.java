@@ -59,14 +59,14 @@ final class BoundContextsTest {
 
   /// A client with one bound port, which records the proxy's capsules and the sender of the first
   /// datagram.
-  private final class Port implements ResponseHandler, UdpFlowHandler {
+  private final class BoundPort implements ResponseHandler, UdpFlowHandler {
     final CompletableFuture<UdpFlow> flow = new CompletableFuture<>();
     final CompletableFuture<Endpoint> address = new CompletableFuture<>();
     final CompletableFuture<Endpoint> sender = new CompletableFuture<>();
     final CompletableFuture<FlowEnd> end = new CompletableFuture<>();
     final Set<BindCapsule> responses = ConcurrentHashMap.newKeySet();
 
-    Port() throws Exception {
+    BoundPort() throws Exception {
       lab.client(HttpVersion.HTTP_2, proxy)
           .send(BoundRequest.head(ProxyLab.TEMPLATE, FieldLines.EMPTY), this);
       // BoundRequest.begin registers context 2, the uncompressed context.
@@ -78,27 +78,27 @@ final class BoundContextsTest {
     }
 
     void run(Consumer<UdpFlow> task) {
-      UdpFlow open = flow.join();
+      UdpFlow openFlow = flow.join();
       CompletableFuture.runAsync(
               () -> {
-                task.accept(open);
-                open.flush();
+                task.accept(openFlow);
+                openFlow.flush();
               },
-              open.stream().eventLoop())
+              openFlow.stream().eventLoop())
           .join();
     }
 
     void send(BindCapsule capsule) {
-      run(open -> open.stream().write(capsule.encode(open.stream().allocator())));
+      run(openFlow -> openFlow.stream().write(capsule.encode(openFlow.stream().allocator())));
     }
 
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {
-      var open = new UdpFlow(stream, this, new FlowCounters());
-      BoundRequest.begin(open);
+      var openFlow = new UdpFlow(stream, this, new FlowCounters());
+      BoundRequest.begin(openFlow);
       address.complete(BoundRequest.publicAddresses(head).getFirst());
-      flow.complete(open);
-      return open;
+      flow.complete(openFlow);
+      return openFlow;
     }
 
     @Override
@@ -125,8 +125,8 @@ final class BoundContextsTest {
     }
 
     @Override
-    public void ended(FlowEnd how) {
-      end.complete(how);
+    public void ended(FlowEnd reason) {
+      end.complete(reason);
     }
   }
 
@@ -136,7 +136,7 @@ final class BoundContextsTest {
 
   @Test
   void theOtherIpVersionAndContextsBeyondTheLimitAreDeclined() throws Exception {
-    var port = new Port();
+    var port = new BoundPort();
     port.send(assign(4, "[::1]:9"));
     port.await(new BindCapsule.Close(4));
     // The proxy accepts 1,024 compressed contexts.
@@ -150,29 +150,30 @@ final class BoundContextsTest {
 
   @Test
   void closingContextZeroIsMalformed() throws Exception {
-    var port = new Port();
+    var port = new BoundPort();
     port.send(new BindCapsule.Close(0));
     assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(port.end).kind());
   }
 
   @Test
   void unreadResponsesAreBounded() throws Exception {
-    var port = new Port();
-    port.run(open -> open.stream().setReading(false));
+    var port = new BoundPort();
+    port.run(openFlow -> openFlow.stream().setReading(false));
     var context = new AtomicLong(1L << 40);
     MasqueLab.await(
         "the proxy closes the tunnel",
         () -> {
           port.run(
-              open -> {
-                if (open.stream().isWritable()) {
+              openFlow -> {
+                if (openFlow.stream().isWritable()) {
                   ByteBuf batch = Unpooled.buffer();
                   for (int i = 0; i < 1_000; i++) {
-                    ByteBuf one = assign(context.addAndGet(2), "127.0.0.8:9").encode(batch.alloc());
-                    batch.writeBytes(one);
-                    one.release();
+                    ByteBuf first =
+                        assign(context.addAndGet(2), "127.0.0.8:9").encode(batch.alloc());
+                    batch.writeBytes(first);
+                    first.release();
                   }
-                  open.stream().write(batch);
+                  openFlow.stream().write(batch);
                 }
               });
           return !lab.records.isEmpty();
@@ -182,15 +183,15 @@ final class BoundContextsTest {
 
   @Test
   void clientsReachEachOtherByTheirPublicAddresses() throws Exception {
-    var one = new Port();
-    var other = new Port();
-    Endpoint to = other.address.join();
+    var first = new BoundPort();
+    var second = new BoundPort();
+    Endpoint to = second.address.join();
     ByteBuf datagram = Unpooled.buffer();
     PeerHeader.write(datagram, to.high(), to.low(), to.port());
-    one.run(open -> open.send(datagram.writeInt(7)));
-    assertEquals(one.address.join(), MasqueLab.await(other.sender));
+    first.run(openFlow -> openFlow.send(datagram.writeInt(7)));
+    assertEquals(first.address.join(), MasqueLab.await(second.sender));
 
-    one.send(new BindCapsule.Close(0));
+    first.send(new BindCapsule.Close(0));
     MasqueLab.await("the sender's tunnel ends", () -> !lab.records.isEmpty());
     MasqueLab.await(
         "the datagram is counted by the closed port and the open one",

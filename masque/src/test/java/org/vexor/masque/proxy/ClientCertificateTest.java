@@ -36,7 +36,7 @@ final class ClientCertificateTest {
 
   @ParameterizedTest
   @EnumSource(HttpVersion.class)
-  void anUnlistedKeyIsNotTakenForACertificateOfTheCa(HttpVersion version) throws Exception {
+  void rejectsAKeyThatIsNeitherListedNorCertifiedByTheCa(HttpVersion version) throws Exception {
     TlsIdentity certified = identity();
     TlsIdentity listed = identity();
     AccessList access =

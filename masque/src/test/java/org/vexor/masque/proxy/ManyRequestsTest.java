@@ -26,7 +26,7 @@ import org.vexor.masque.uri.UdpTarget;
 /// Tests that a connection stays usable after more requests than its stream limit allows, and after
 /// many cancelled ones.
 final class ManyRequestsTest {
-  private static final int STREAMS = 5;
+  private static final int MAX_STREAMS = 5;
 
   private final ProxyLab lab = new ProxyLab();
   private final MasqueProxy proxy =
@@ -36,7 +36,7 @@ final class ManyRequestsTest {
               new ProxyLimits(
                   10_000,
                   10_000,
-                  STREAMS,
+                  MAX_STREAMS,
                   100,
                   100,
                   0,
@@ -49,9 +49,9 @@ final class ManyRequestsTest {
                   Duration.ofSeconds(30),
                   Duration.ofMinutes(5)),
               ProxyLab.LOOPBACK),
-          _ -> found());
+          _ -> resolveToLoopback());
 
-  private static CompletionStage<Resolution> found() {
+  private static CompletionStage<Resolution> resolveToLoopback() {
     return CompletableFuture.completedFuture(
         new Resolution.Addresses(List.of(InetAddress.getLoopbackAddress())));
   }
@@ -71,11 +71,11 @@ final class ManyRequestsTest {
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void aBurstAboveTheStreamLimitLeaksNoStreams(HttpVersion version) throws Exception {
-    ProxyLab.Requests client = lab.client(version, proxy);
+    ProxyLab.ClientConnection client = lab.client(version, proxy);
     UdpTarget target = lab.echo();
     for (int burst = 0; burst < 3; burst++) {
       var tunnels = new ArrayList<RecordedTunnel>();
-      for (int i = 0; i < 4 * STREAMS; i++) {
+      for (int i = 0; i < 4 * MAX_STREAMS; i++) {
         tunnels.add(client.udp(target));
       }
       int granted = 0;
@@ -88,13 +88,13 @@ final class ManyRequestsTest {
           assertEquals(RequestFailure.Kind.NO_STREAM, each.failure.join().kind());
         }
       }
-      assertTrue(granted <= STREAMS, granted + " in burst " + burst);
+      assertTrue(granted <= MAX_STREAMS, granted + " in burst " + burst);
       MasqueLab.await("streams that are free again", () -> proxy.gate().ledger().tunnels() == 0);
       MasqueLab.await("credit for them", () -> isGranted(client, target));
     }
   }
 
-  private static boolean isGranted(ProxyLab.Requests client, UdpTarget target) {
+  private static boolean isGranted(ProxyLab.ClientConnection client, UdpTarget target) {
     RecordedTunnel tunnel = client.udp(target);
     MasqueLab.await("an end", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
     try {
@@ -112,9 +112,9 @@ final class ManyRequestsTest {
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void manyCancelledRequestsDoNotCloseTheConnection(HttpVersion version) throws Exception {
-    ProxyLab.Requests client = lab.client(version, proxy);
-    RecordedTunnel other = client.udp(lab.echo());
-    other.assertEchoes(10);
+    ProxyLab.ClientConnection client = lab.client(version, proxy);
+    RecordedTunnel longLivedTunnel = client.udp(lab.echo());
+    longLivedTunnel.assertEchoes(10);
     UdpTarget target = lab.echo();
     for (int i = 0; i < 300; i++) {
       RecordedTunnel tunnel = client.udp(target);
@@ -124,6 +124,6 @@ final class ManyRequestsTest {
         flow.stream().eventLoop().execute(() -> flow.abort(StreamError.CANCELLED, "no longer"));
       }
     }
-    other.assertEchoes(20);
+    longLivedTunnel.assertEchoes(20);
   }
 }

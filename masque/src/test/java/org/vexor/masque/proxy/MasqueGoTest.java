@@ -71,11 +71,11 @@ final class MasqueGoTest {
     lab.close();
   }
 
-  private String[] arguments(String... more) {
-    var all =
+  private String[] arguments(String... extraArguments) {
+    var combined =
         new ArrayList<>(List.of("-t", template, "-ca", directory.resolve("ca.pem").toString()));
-    all.addAll(List.of(more));
-    return all.toArray(String[]::new);
+    combined.addAll(List.of(extraArguments));
+    return combined.toArray(String[]::new);
   }
 
   @ParameterizedTest
@@ -124,9 +124,9 @@ final class MasqueGoTest {
               "method GET 405 http_request_error",
               "protocol connect-foo 501 http_request_error",
               "path off the template 400 http_request_error")) {
-        int status = expected.replaceFirst("^.*? (?=[0-9]{3} )", "").length();
-        String line = client.await(expected.substring(0, expected.length() - status).strip());
-        String[] parts = expected.substring(expected.length() - status).split(" ", 2);
+        int resultLength = expected.replaceFirst("^.*? (?=[0-9]{3} )", "").length();
+        String line = client.await(expected.substring(0, expected.length() - resultLength).strip());
+        String[] parts = expected.substring(expected.length() - resultLength).split(" ", 2);
         assertTrue(line.contains(parts[0]) && line.contains(parts[1]), line + " for " + expected);
       }
     }
@@ -134,14 +134,16 @@ final class MasqueGoTest {
 
   @Test
   void carriesQuicInQuic() throws Exception {
-    Path pki = directory.resolve("origin");
+    Path originCertificates = directory.resolve("origin");
     int port = lab.echo(LOOPBACK, 0).port() ^ 1;
     String origin = "127.0.0.1:" + port;
-    try (AgavePeer _ = AgavePeer.start("h3-origin", "-b", origin, "-self-signed", pki.toString())) {
-      MasqueLab.await("the origin's key", () -> Files.exists(pki.resolve("key.pem")));
+    try (AgavePeer _ =
+        AgavePeer.start("h3-origin", "-b", origin, "-self-signed", originCertificates.toString())) {
+      MasqueLab.await(
+          "the origin's key", () -> Files.exists(originCertificates.resolve("key.pem")));
       String[] arguments = arguments("https://" + origin + "/bytes/5000000");
       // Append the origin's CA to the value of -ca.
-      arguments[3] += "," + pki.resolve("ca.pem");
+      arguments[3] += "," + originCertificates.resolve("ca.pem");
       try (AgavePeer client = AgavePeer.start("h3-fetch", arguments)) {
         String line = client.await("\"bytes\"");
         assertEquals("5000000", AgavePeer.field(line, "bytes"), line);

@@ -15,14 +15,15 @@ import java.util.concurrent.TimeUnit;
 final class Origin implements AutoCloseable {
   private final ServerSocket socket = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
   private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
-  private final String until;
+  private final String terminator;
   private final String response;
 
   /// Starts the server.
   ///
-  /// @param until the server responds as soon as the bytes that it has received end with this text
-  Origin(String until, String response) throws IOException {
-    this.until = until;
+  /// @param terminator the server responds as soon as the bytes that it has received end with this
+  ///   text
+  Origin(String terminator, String response) throws IOException {
+    this.terminator = terminator;
     this.response = response;
     Thread.ofVirtual().start(this::serve);
   }
@@ -46,7 +47,7 @@ final class Origin implements AutoCloseable {
       int next = in.read();
       while (next >= 0) {
         received.write(next);
-        next = text(received).endsWith(until) ? -1 : in.read();
+        next = text(received).endsWith(terminator) ? -1 : in.read();
       }
       connection.getOutputStream().write(response.getBytes(StandardCharsets.ISO_8859_1));
       connection.shutdownOutput();

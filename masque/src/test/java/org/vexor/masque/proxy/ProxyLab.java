@@ -104,7 +104,7 @@ final class ProxyLab implements AutoCloseable {
   }
 
   /// A client connection to the proxy, on which requests can be sent.
-  interface Requests extends AutoCloseable {
+  interface ClientConnection extends AutoCloseable {
     void send(RequestHead head, ResponseHandler handler);
 
     /// Closes the connection without closing its streams first.
@@ -122,7 +122,7 @@ final class ProxyLab implements AutoCloseable {
     }
   }
 
-  Requests client(HttpVersion version, MasqueProxy proxy) throws Exception {
+  ClientConnection client(HttpVersion version, MasqueProxy proxy) throws Exception {
     return switch (version) {
       case HTTP_3 -> http3(proxy, Http3Options.CLIENT);
       case HTTP_2 -> {
@@ -131,11 +131,11 @@ final class ProxyLab implements AutoCloseable {
                 version,
                 proxy.localAddress(),
                 channel -> Http2Connection.client(channel, Http2Options.CLIENT));
-        yield of(connection::request, connection::close);
+        yield connectionOf(connection::request, connection::close);
       }
       case HTTP_1_1 -> {
-        Channel channel = tcp(version, proxy.localAddress(), own -> own);
-        yield of(
+        Channel channel = tcp(version, proxy.localAddress(), connected -> connected);
+        yield connectionOf(
             (head, handler) ->
                 channel.eventLoop().execute(() -> Http1Connection.request(channel, head, handler)),
             () -> channel.close().syncUninterruptibly());
@@ -143,7 +143,7 @@ final class ProxyLab implements AutoCloseable {
     };
   }
 
-  Requests http3(MasqueProxy proxy, Http3Options options) throws Exception {
+  ClientConnection http3(MasqueProxy proxy, Http3Options options) throws Exception {
     var opened = new CompletableFuture<Http3Connection>();
     QuicClient endpoint = lab.client(ProxyOptions.quic(100));
     var _ =
@@ -154,15 +154,15 @@ final class ProxyLab implements AutoCloseable {
                     "localhost",
                     Http3Connection.client(options, opened::complete))));
     Http3Connection connection = MasqueLab.await(opened);
-    return of(connection::request, () -> connection.quic().close(0, "killed"));
+    return connectionOf(connection::request, () -> connection.quic().close(0, "killed"));
   }
 
   private interface Sender {
     void send(RequestHead head, ResponseHandler handler);
   }
 
-  private static Requests of(Sender sender, Runnable close) {
-    return new Requests() {
+  private static ClientConnection connectionOf(Sender sender, Runnable close) {
+    return new ClientConnection() {
       @Override
       public void send(RequestHead head, ResponseHandler handler) {
         sender.send(head, handler);
@@ -184,7 +184,7 @@ final class ProxyLab implements AutoCloseable {
         TcpTlsContext.client(
             MasqueLab.clientTls().withApplicationProtocols(List.of(version.alpn())));
     var ready = new CompletableFuture<T>();
-    var dialled =
+    var connecting =
         new Bootstrap()
             .group(lab.loops())
             .channel(NioSocketChannel.class)
@@ -197,23 +197,23 @@ final class ProxyLab implements AutoCloseable {
                     handler
                         .handshakeFuture()
                         .addListener(
-                            done -> {
-                              if (done.isSuccess()) {
+                            handshake -> {
+                              if (handshake.isSuccess()) {
                                 ready.complete(onHandshake.apply(channel));
                               } else {
-                                ready.completeExceptionally(done.cause());
+                                ready.completeExceptionally(handshake.cause());
                               }
                             });
                   }
                 })
             .connect(to);
-    lab.register(dialled.channel(), channel -> channel.close().syncUninterruptibly());
+    lab.register(connecting.channel(), channel -> channel.close().syncUninterruptibly());
     return MasqueLab.await(ready);
   }
 
   /// Starts a UDP echo target. If `extraBytes` is positive, it sends a datagram of that size before
   /// each echo.
-  UdpTarget echo(InetAddress address, int extra) throws IOException {
+  UdpTarget echo(InetAddress address, int extraBytes) throws IOException {
     var socket = lab.register(new DatagramSocket(0, address), DatagramSocket::close);
     Thread _ =
         Thread.ofVirtual()
@@ -223,9 +223,10 @@ final class ProxyLab implements AutoCloseable {
                   try {
                     while (true) {
                       socket.receive(packet);
-                      if (extra > 0) {
+                      if (extraBytes > 0) {
                         socket.send(
-                            new DatagramPacket(new byte[extra], extra, packet.getSocketAddress()));
+                            new DatagramPacket(
+                                new byte[extraBytes], extraBytes, packet.getSocketAddress()));
                       }
                       socket.send(packet);
                       packet.setLength(65_535);

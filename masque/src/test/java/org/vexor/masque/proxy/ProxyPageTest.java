@@ -33,8 +33,8 @@ import org.vexor.masque.proxy.tunnel.TunnelRecord;
 /// Tests the proxy as an HTTP forward proxy for `http://` URLs.
 @EnabledOnOs(OS.LINUX)
 final class ProxyPageTest {
-  private static final String END = "\r\n\r\n";
-  private static final String OK = "HTTP/1.1 200 OK\r\n";
+  private static final String END_OF_HEADERS = "\r\n\r\n";
+  private static final String OK_STATUS_LINE = "HTTP/1.1 200 OK\r\n";
 
   private final ProxyLab lab = new ProxyLab();
   private final MasqueProxy proxy = start(AccessList.everybody());
@@ -55,8 +55,8 @@ final class ProxyPageTest {
   }
 
   /// Sends a request and reads until the connection closes.
-  private RawResponse response(MasqueProxy from, String request) throws Exception {
-    return RawResponse.to(request, lab, from, HttpVersion.HTTP_1_1, "");
+  private RawResponse response(MasqueProxy targetProxy, String request) throws Exception {
+    return RawResponse.fetch(request, lab, targetProxy, HttpVersion.HTTP_1_1, "");
   }
 
   private static void assertStartsWith(String start, RawResponse response) {
@@ -66,7 +66,9 @@ final class ProxyPageTest {
   @Test
   void stripsHopByHopFields() throws Exception {
     try (var origin =
-        new Origin(END, OK + "Keep-Alive: 5\r\nContent-Length: 4\r\nETag: x\r\n\r\npage")) {
+        new Origin(
+            END_OF_HEADERS,
+            OK_STATUS_LINE + "Keep-Alive: 5\r\nContent-Length: 4\r\nETag: x\r\n\r\npage")) {
       String url = "http://" + origin.authority();
       RawResponse response =
           response(
@@ -75,7 +77,7 @@ final class ProxyPageTest {
                   + "/a?b=c HTTP/1.1\r\nHost: other\r\nProxy-Connection: keep-alive\r\n"
                   + "Proxy-Authorization: Basic x\r\nConnection: keep-alive, x-hop\r\nX-Hop: 1\r\n"
                   + "Accept: */*\r\n\r\nGET http://elsewhere/ HTTP/1.1\r\nHost: elsewhere\r\n\r\n");
-      assertStartsWith(OK, response);
+      assertStartsWith(OK_STATUS_LINE, response);
       assertTrue(response.text().endsWith("\r\n\r\npage"), response::text);
       assertTrue(response.text().contains("\r\netag: x\r\n"), response::text);
       assertTrue(response.text().contains("\r\nvia: 1.1 lab-"), response::text);
@@ -103,25 +105,28 @@ final class ProxyPageTest {
     try (var origin = new Origin("!", "HTTP/1.1 404 No\r\nContent-Length: 2\r\n\r\nno")) {
       String post = "POST http://" + origin.authority() + " HTTP/1.1\r\nHost: a\r\n";
       assertStartsWith("HTTP/1.1 404 ", response(post + "Content-Length: 6\r\n\r\nhello!"));
-      String plain = origin.request();
-      assertTrue(plain.startsWith("POST / HTTP/1.1\r\n") && plain.endsWith(END + "hello!"), plain);
-      assertTrue(response(post + chunked).text().endsWith("no"));
-      String inChunks = origin.request();
+      String fixedLengthRequest = origin.request();
       assertTrue(
-          inChunks.contains("\r\nTransfer-Encoding: chunked\r\n")
-              && inChunks.endsWith("5\r\nhello\r\n1\r\n!\r\n0\r\n\r\n"),
-          inChunks);
+          fixedLengthRequest.startsWith("POST / HTTP/1.1\r\n")
+              && fixedLengthRequest.endsWith(END_OF_HEADERS + "hello!"),
+          fixedLengthRequest);
+      assertTrue(response(post + chunked).text().endsWith("no"));
+      String chunkedRequest = origin.request();
+      assertTrue(
+          chunkedRequest.contains("\r\nTransfer-Encoding: chunked\r\n")
+              && chunkedRequest.endsWith("5\r\nhello\r\n1\r\n!\r\n0\r\n\r\n"),
+          chunkedRequest);
     }
     MasqueLab.await("the records", () -> lab.records.size() == 2);
     assertEquals(404, lab.records.remove().status());
-    for (String form : new String[] {"\r\nhello!", chunked}) {
-      try (var origin = new Origin(END, OK + form)) {
+    for (String framedBody : new String[] {"\r\nhello!", chunked}) {
+      try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + framedBody)) {
         String get = "GET http://" + origin.authority() + "/ HTTP/1.";
         String response = response(get + "1\r\nHost: a\r\n\r\n").text();
         assertTrue(response.contains("\r\ntransfer-encoding: chunked\r\n"), response);
         assertTrue(response.endsWith("\r\n0\r\n\r\n"), response);
-        String older = response(get + "0\r\n\r\n").text();
-        assertTrue(older.endsWith("\r\n\r\nhello!"), older);
+        String http10Response = response(get + "0\r\n\r\n").text();
+        assertTrue(http10Response.endsWith("\r\n\r\nhello!"), http10Response);
       }
     }
   }
@@ -136,8 +141,10 @@ final class ProxyPageTest {
               () -> {
                 try (Socket connection = origin.accept()) {
                   int _ = connection.getInputStream().read();
-                  String refusal = "HTTP/1.1 413 No\r\nContent-Length: 4\r\n\r\nless";
-                  connection.getOutputStream().write(refusal.getBytes(StandardCharsets.US_ASCII));
+                  String errorResponse = "HTTP/1.1 413 No\r\nContent-Length: 4\r\n\r\nless";
+                  connection
+                      .getOutputStream()
+                      .write(errorResponse.getBytes(StandardCharsets.US_ASCII));
                 } catch (IOException _) {
                   // Ignored: the assertions on the response below fail in this case.
                 }
@@ -154,20 +161,21 @@ final class ProxyPageTest {
 
   @Test
   void relaysBodilessAndInterimResponses() throws Exception {
-    try (var origin = new Origin(END, OK + "Content-Length: 1000\r\n\r\n")) {
+    try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + "Content-Length: 1000\r\n\r\n")) {
       RawResponse head =
           response("HEAD http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n");
-      assertStartsWith(OK, head);
-      assertTrue(head.text().contains("content-length: 1000") && head.text().endsWith(END));
+      assertStartsWith(OK_STATUS_LINE, head);
+      assertTrue(
+          head.text().contains("content-length: 1000") && head.text().endsWith(END_OF_HEADERS));
     }
-    String early = "HTTP/1.1 100 Continue\r\n\r\n";
-    try (var origin = new Origin(END, early + "HTTP/1.1 304 Not Modified\r\n\r\n")) {
+    String interim = "HTTP/1.1 100 Continue\r\n\r\n";
+    try (var origin = new Origin(END_OF_HEADERS, interim + "HTTP/1.1 304 Not Modified\r\n\r\n")) {
       RawResponse response =
           response(
               "PUT http://"
                   + origin.authority()
                   + "/ HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 0\r\n\r\n");
-      assertStartsWith(early + "HTTP/1.1 304 ", response);
+      assertStartsWith(interim + "HTTP/1.1 304 ", response);
       assertFalse(response.text().contains("transfer-encoding"), response::text);
     }
   }
@@ -175,14 +183,14 @@ final class ProxyPageTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"Content-Length: 9\r\n\r\nhalf", "Transfer-Encoding: chunked\r\n\r\n9\r\nhalf"})
-  void propagatesTruncation(String half) throws Exception {
-    try (var origin = new Origin(END, OK + half)) {
+  void propagatesTruncation(String truncatedBody) throws Exception {
+    try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + truncatedBody)) {
       RawResponse response =
           response("GET http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n");
       assertFalse(response.closedCleanly(), response::toString);
       assertFalse(response.text().endsWith("0\r\n\r\n"), response::toString);
     }
-    try (var origin = new Origin(END, "")) {
+    try (var origin = new Origin(END_OF_HEADERS, "")) {
       assertStartsWith(
           "HTTP/1.1 502 ",
           response("GET http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n\r\n"));
@@ -211,10 +219,10 @@ final class ProxyPageTest {
         "Transfer-Encoding: chunked\r\n\r\n1\r\nabc\r\n0\r\n\r\n",
         "Transfer-Encoding: chunked\r\n\r\n1\na\n0\n\n",
       })
-  void rejectsAmbiguousFraming(String rest) throws Exception {
+  void rejectsAmbiguousFraming(String framing) throws Exception {
     try (var origin = new Origin("\0", "")) {
       String post = "POST http://" + origin.authority() + "/ HTTP/1.1\r\nHost: a\r\n";
-      assertStartsWith("HTTP/1.1 400 ", response(post + rest));
+      assertStartsWith("HTTP/1.1 400 ", response(post + framing));
     }
   }
 
@@ -236,20 +244,21 @@ final class ProxyPageTest {
         new String[] {"http://", "http:///a", "http://a b/", "http://127.1/", "http://a:b/"}) {
       assertStartsWith("HTTP/1.1 400 ", response("GET " + url + end));
     }
-    MasqueProxy guarded = start(AccessList.parse(List.of("basic me secret"), false));
-    String login = "uthorization: Basic bWU6c2VjcmV0\r\n";
+    MasqueProxy authenticatingProxy = start(AccessList.parse(List.of("basic me secret"), false));
+    String credentialsSuffix = "uthorization: Basic bWU6c2VjcmV0\r\n";
     String get = "GET http://127.0.0.1/ HTTP/1.1\r\nHost: a\r\n";
-    assertStartsWith("HTTP/1.1 407 ", response(guarded, get + "\r\n"));
-    assertStartsWith("HTTP/1.1 407 ", response(guarded, get + "A" + login + "\r\n"));
-    try (var origin = new Origin(END, OK + "Content-Length: 0\r\n\r\n")) {
+    assertStartsWith("HTTP/1.1 407 ", response(authenticatingProxy, get + "\r\n"));
+    assertStartsWith(
+        "HTTP/1.1 407 ", response(authenticatingProxy, get + "A" + credentialsSuffix + "\r\n"));
+    try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + "Content-Length: 0\r\n\r\n")) {
       assertStartsWith(
-          OK,
+          OK_STATUS_LINE,
           response(
-              guarded,
+              authenticatingProxy,
               "GET http://"
                   + origin.authority()
                   + "/ HTTP/1.1\r\nHost: a\r\nAuthorization: Basic x\r\nProxy-A"
-                  + login
+                  + credentialsSuffix
                   + "\r\n"));
       String request = origin.request();
       assertTrue(request.contains("\r\nAuthorization: Basic x\r\n"), request);
@@ -262,8 +271,10 @@ final class ProxyPageTest {
   void forwardsOverHttp2AndHttp3(HttpVersion version) throws Exception {
     FieldLines fields = FieldLines.EMPTY.with("content-length", "0");
     try (var origin =
-            new Origin(END, OK + "Transfer-Encoding: chunked\r\n\r\n4\r\npage\r\n0\r\n\r\n");
-        ProxyLab.Requests client = lab.client(version, proxy)) {
+            new Origin(
+                END_OF_HEADERS,
+                OK_STATUS_LINE + "Transfer-Encoding: chunked\r\n\r\n4\r\npage\r\n0\r\n\r\n");
+        ProxyLab.ClientConnection client = lab.client(version, proxy)) {
       var recorded = new RecordedPage();
       client.send(
           new RequestHead("GET", Optional.empty(), "http", origin.authority(), "/a", fields),

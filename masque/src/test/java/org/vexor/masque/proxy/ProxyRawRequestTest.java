@@ -36,38 +36,40 @@ final class ProxyRawRequestTest {
   }
 
   private String response(HttpVersion negotiated, String request) throws Exception {
-    return RawResponse.to(request, lab, proxy, negotiated, "\r\n\r\n").text();
+    return RawResponse.fetch(request, lab, proxy, negotiated, "\r\n\r\n").text();
   }
 
-  private void assertResponse(String start, String request) throws Exception {
+  private void assertResponse(String expectedPrefix, String request) throws Exception {
     String response = response(request);
-    assertTrue(response.startsWith(start), request + "\n-> " + response);
+    assertTrue(response.startsWith(expectedPrefix), request + "\n-> " + response);
   }
 
-  private static String get(String host, String port) {
+  private static String udpRequestLine(String host, String port) {
     return "GET /.well-known/masque/udp/" + host + "/" + port + "/ HTTP/1.1\r\n";
   }
 
   @Test
-  void wellFormedUpgradesAreGranted() throws Exception {
+  void acceptsWellFormedUpgrades() throws Exception {
     String port = Integer.toString(lab.echo().port());
-    String granted = "HTTP/1.1 101 ";
-    assertResponse(granted, get("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
+    String switchingProtocols = "HTTP/1.1 101 ";
     assertResponse(
-        granted,
-        get("127.0.0.1", port).replace("GET /", "GET https://a/")
+        switchingProtocols, udpRequestLine("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
+    assertResponse(
+        switchingProtocols,
+        udpRequestLine("127.0.0.1", port).replace("GET /", "GET https://a/")
             + "Host: a\r\n"
             + UPGRADE
             + "\r\n");
     assertResponse(
-        granted,
-        get("127%2E0.0.1", port)
+        switchingProtocols,
+        udpRequestLine("127%2E0.0.1", port)
             + "Host: a\r\nconnection: keep-alive, UPGRADE\r\nupgrade: connect-udp\r\n\r\n");
   }
 
   @Test
   void upgradeIsACaseInsensitiveList() throws Exception {
-    String request = get("127.0.0.1", Integer.toString(lab.echo().port())) + "Host: a\r\n";
+    String request =
+        udpRequestLine("127.0.0.1", Integer.toString(lab.echo().port())) + "Host: a\r\n";
     for (String offer :
         new String[] {"Connect-UDP", "websocket, connect-udp", "h2c\r\nUpgrade: CONNECT-UDP"}) {
       assertResponse(
@@ -76,7 +78,7 @@ final class ProxyRawRequestTest {
   }
 
   @Test
-  void connectOfOlderLibrariesIsGranted() throws Exception {
+  void acceptsConnectAsOlderLibrariesSendIt() throws Exception {
     try (var target = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String connect = "CONNECT 127.0.0.1:" + target.getLocalPort();
       assertResponse("HTTP/1.1 200 ", connect + " HTTP/1.0\r\n\r\n");
@@ -102,18 +104,22 @@ final class ProxyRawRequestTest {
 
   @Test
   void malformedRequestsAreRefused() throws Exception {
-    String path = get("127.0.0.1", "53");
-    String refused = "HTTP/1.1 400 ";
-    assertResponse(refused, path + UPGRADE + "\r\n");
-    assertResponse(refused, path + "Host: a\r\nHost: b\r\n" + UPGRADE + "\r\n");
-    assertResponse(refused, path + "Host: a\r\nContent-Length: 3\r\n" + UPGRADE + "\r\nabc");
+    String requestLine = udpRequestLine("127.0.0.1", "53");
+    String badRequest = "HTTP/1.1 400 ";
+    assertResponse(badRequest, requestLine + UPGRADE + "\r\n");
+    assertResponse(badRequest, requestLine + "Host: a\r\nHost: b\r\n" + UPGRADE + "\r\n");
     assertResponse(
-        refused, path + "Host: a\r\nTransfer-Encoding: chunked\r\n" + UPGRADE + "\r\n0\r\n\r\n");
-    assertResponse(refused, path.replace("1.1\r", "1.0\r") + "Host: a\r\n" + UPGRADE + "\r\n");
-    assertResponse(refused, "\0\1\2\r\n\r\n");
+        badRequest, requestLine + "Host: a\r\nContent-Length: 3\r\n" + UPGRADE + "\r\nabc");
+    assertResponse(
+        badRequest,
+        requestLine + "Host: a\r\nTransfer-Encoding: chunked\r\n" + UPGRADE + "\r\n0\r\n\r\n");
+    assertResponse(
+        badRequest, requestLine.replace("1.1\r", "1.0\r") + "Host: a\r\n" + UPGRADE + "\r\n");
+    assertResponse(badRequest, "\0\1\2\r\n\r\n");
     assertResponse("HTTP/1.1 414 ", "GET /" + "a".repeat(20_000) + " HTTP/1.1\r\n\r\n");
     for (String port : new String[] {"0", "65536", "abc", "", "+53", "053", "5 3"}) {
-      assertResponse(refused, get("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
+      assertResponse(
+          badRequest, udpRequestLine("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
     }
     for (String host :
         new String[] {
@@ -131,26 +137,31 @@ final class ProxyRawRequestTest {
           "-a",
           "127.0.0.1%2F"
         }) {
-      assertResponse(refused, get(host, "53") + "Host: a\r\n" + UPGRADE + "\r\n");
+      assertResponse(badRequest, udpRequestLine(host, "53") + "Host: a\r\n" + UPGRADE + "\r\n");
     }
     for (String target : new String[] {"host", "host:0", "host:65536", ":53", "[::1]", "::1:53"}) {
-      assertResponse(refused, "CONNECT " + target + " HTTP/1.1\r\nHost: a\r\n\r\n");
+      assertResponse(badRequest, "CONNECT " + target + " HTTP/1.1\r\nHost: a\r\n\r\n");
     }
   }
 
   @Test
   void rejectsOtherMethodsAndProtocols() throws Exception {
-    String path = get("127.0.0.1", "53");
-    assertResponse("HTTP/1.1 405 ", path + "Host: a\r\n\r\n");
-    assertResponse("HTTP/1.1 405 ", path.replace("GET", "POST") + "Host: a\r\n" + UPGRADE + "\r\n");
+    String requestLine = udpRequestLine("127.0.0.1", "53");
+    assertResponse("HTTP/1.1 405 ", requestLine + "Host: a\r\n\r\n");
     assertResponse(
-        "HTTP/1.1 501 ", path + "Host: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
+        "HTTP/1.1 405 ", requestLine.replace("GET", "POST") + "Host: a\r\n" + UPGRADE + "\r\n");
+    assertResponse(
+        "HTTP/1.1 501 ",
+        requestLine + "Host: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n");
   }
 
   @Test
   void rejectsDataSentBeforeTheResponse() throws Exception {
     String request =
-        get("127.0.0.1", Integer.toString(lab.echo().port())) + "Host: a\r\n" + UPGRADE + "\r\n";
+        udpRequestLine("127.0.0.1", Integer.toString(lab.echo().port()))
+            + "Host: a\r\n"
+            + UPGRADE
+            + "\r\n";
     String response = response(request + "GET /smuggled HTTP/1.1\r\nHost: a\r\n\r\n");
     assertTrue(!response.contains(" 101 "), response);
   }

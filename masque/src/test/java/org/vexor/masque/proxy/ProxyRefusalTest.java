@@ -43,19 +43,19 @@ final class ProxyRefusalTest {
     lab.close();
   }
 
-  private static HostResolver always(Resolution resolution) {
+  private static HostResolver fixedResolver(Resolution resolution) {
     return _ -> CompletableFuture.completedFuture(resolution);
   }
 
   private static Resolution addresses(String... literals) {
-    var all = new ArrayList<InetAddress>();
+    var parsed = new ArrayList<InetAddress>();
     for (String each : literals) {
-      all.add(InetAddress.ofLiteral(each));
+      parsed.add(InetAddress.ofLiteral(each));
     }
-    return new Resolution.Addresses(all);
+    return new Resolution.Addresses(parsed);
   }
 
-  private MasqueProxy open(HostResolver resolver) {
+  private MasqueProxy startProxy(HostResolver resolver) {
     return lab.start(
         ProxyLab.settings(AccessList.everybody(), ProxyLimits.DEFAULT, ProxyLab.LOOPBACK),
         resolver);
@@ -71,14 +71,14 @@ final class ProxyRefusalTest {
   }
 
   @Test
-  void specialAddressesAreProhibitedHoweverTheyAreNamed() throws Exception {
+  void prohibitsSpecialAddressesAsLiteralsAndAsHostNames() throws Exception {
     MasqueProxy proxy =
         lab.start(
             ProxyLab.settings(AccessList.everybody(), ProxyLimits.DEFAULT),
             host ->
                 CompletableFuture.completedFuture(
                     addresses(host.replace(".test", "").replace('x', '.'))));
-    ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
+    ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
     List<String> denied =
         List.of(
             "0.0.0.0",
@@ -119,23 +119,23 @@ final class ProxyRefusalTest {
     UdpTarget echo = lab.echo();
     var lookups = new AtomicInteger();
     MasqueProxy proxy =
-        open(
+        startProxy(
             _ ->
                 CompletableFuture.completedFuture(
                     lookups.getAndIncrement() == 0
                         ? addresses("127.0.0.1")
                         : addresses("10.0.0.1")));
-    ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
-    UdpTarget changing = UdpTarget.of("changing.test:" + echo.port());
-    client.udp(changing).assertEchoes(5);
+    ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
+    UdpTarget rebindingTarget = UdpTarget.of("changing.test:" + echo.port());
+    client.udp(rebindingTarget).assertEchoes(5);
     assertEquals(1, lookups.get());
-    assertRefused(client.udp(changing), 403, "destination_ip_prohibited");
+    assertRefused(client.udp(rebindingTarget), 403, "destination_ip_prohibited");
   }
 
   @Test
-  void anAllowedAddressAmongDeniedOnesIsTaken() throws Exception {
+  void usesTheAllowedAddressAmongDeniedOnes() throws Exception {
     UdpTarget echo = lab.echo();
-    MasqueProxy proxy = open(always(addresses("10.0.0.1", "127.0.0.1", "::1")));
+    MasqueProxy proxy = startProxy(fixedResolver(addresses("10.0.0.1", "127.0.0.1", "::1")));
     lab.client(HttpVersion.HTTP_3, proxy)
         .udp(UdpTarget.of("mixed.test:" + echo.port()))
         .assertEchoes(5);
@@ -152,9 +152,9 @@ final class ProxyRefusalTest {
             new Case(new Resolution.Busy(), 503, "connection_limit_reached"));
     var next = new AtomicInteger();
     MasqueProxy proxy =
-        open(
+        startProxy(
             _ -> CompletableFuture.completedFuture(cases.get(next.getAndIncrement()).resolution()));
-    ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
+    ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
     for (Case each : cases) {
       RecordedTunnel tunnel = client.udp(UdpTarget.of("name.test:53"));
       assertRefused(tunnel, each.status(), each.error());
@@ -173,7 +173,7 @@ final class ProxyRefusalTest {
                 AccessList.parse(List.of("bearer alice s3cr3t"), false),
                 ProxyLimits.DEFAULT,
                 ProxyLab.LOOPBACK),
-            always(new Resolution.TimedOut()));
+            fixedResolver(new Resolution.TimedOut()));
     UdpTarget target = lab.echo();
     RecordedTunnel missing = lab.client(version, proxy).udp(target);
     assertRefused(missing, 407, "http_request_denied");
@@ -196,9 +196,9 @@ final class ProxyRefusalTest {
         lab.start(
             ProxyLab.settings(
                 AccessList.everybody(), ProxyLimits.DEFAULT.withTunnels(2, 2), ProxyLab.LOOPBACK),
-            always(new Resolution.TimedOut()));
+            fixedResolver(new Resolution.TimedOut()));
     UdpTarget target = lab.echo();
-    ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
+    ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
     client.udp(target).assertEchoes(1);
     RecordedTunnel second = client.udp(target);
     second.assertEchoes(1);
@@ -210,9 +210,9 @@ final class ProxyRefusalTest {
 
   @Test
   void reloadKeepsPermittedTunnels() throws Exception {
-    MasqueProxy proxy = open(always(new Resolution.TimedOut()));
+    MasqueProxy proxy = startProxy(fixedResolver(new Resolution.TimedOut()));
     UdpTarget target = lab.echo();
-    ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
+    ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
     RecordedTunnel tunnel = client.udp(target);
     tunnel.assertEchoes(1);
     proxy.settings(
@@ -224,7 +224,7 @@ final class ProxyRefusalTest {
 
   @Test
   void drainingRefusesNewTunnelsAndKeepsOpenOnes() throws Exception {
-    MasqueProxy proxy = open(always(new Resolution.TimedOut()));
+    MasqueProxy proxy = startProxy(fixedResolver(new Resolution.TimedOut()));
     UdpTarget target = lab.echo();
     RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).udp(target);
     tunnel.assertEchoes(1);
@@ -238,10 +238,11 @@ final class ProxyRefusalTest {
 
   @Test
   void rejectsLoopsAndUnsupportedRequests() throws Exception {
-    MasqueProxy proxy = open(always(new Resolution.TimedOut()));
-    ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
-    UdpTarget own = UdpTarget.of(proxy.localAddress().getAddress(), proxy.localAddress().getPort());
-    assertRefused(client.udp(own), 508, "proxy_loop_detected");
+    MasqueProxy proxy = startProxy(fixedResolver(new Resolution.TimedOut()));
+    ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
+    UdpTarget proxyItself =
+        UdpTarget.of(proxy.localAddress().getAddress(), proxy.localAddress().getPort());
+    assertRefused(client.udp(proxyItself), 508, "proxy_loop_detected");
     assertRefused(
         client.udp(lab.echo(), FieldLines.EMPTY.with("via", "1.1 other, 3 lab (x)")),
         508,
@@ -250,15 +251,15 @@ final class ProxyRefusalTest {
     client.send(
         new RequestHead("GET", Optional.empty(), "https", "localhost", "/", FieldLines.EMPTY), get);
     assertRefused(get, 405, "http_request_error");
-    var other = new RecordedTunnel();
+    var unknownProtocol = new RecordedTunnel();
     client.send(
         new RequestHead(
             "CONNECT", Optional.of("connect-foo"), "https", "localhost", "/", FieldLines.EMPTY),
-        other);
-    assertRefused(other, 501, "http_request_error");
-    var path = new RecordedTunnel();
-    client.send(RequestHead.connectUdp("localhost", "/elsewhere", FieldLines.EMPTY), path);
-    assertRefused(path, 400, "http_request_error");
+        unknownProtocol);
+    assertRefused(unknownProtocol, 501, "http_request_error");
+    var wrongPath = new RecordedTunnel();
+    client.send(RequestHead.connectUdp("localhost", "/elsewhere", FieldLines.EMPTY), wrongPath);
+    assertRefused(wrongPath, 400, "http_request_error");
     var tcp = new RecordedTunnel();
     client.send(RequestHead.connectTcp("host", FieldLines.EMPTY), tcp);
     assertRefused(tcp, 400, "http_request_error");
@@ -270,9 +271,9 @@ final class ProxyRefusalTest {
         lab.start(
             new InetSocketAddress("0.0.0.0", 0),
             ProxyLab.settings(AccessList.everybody(), ProxyLimits.DEFAULT, Rule.parse("0.0.0.0/0")),
-            always(new Resolution.TimedOut()));
+            fixedResolver(new Resolution.TimedOut()));
     int port = proxy.localAddress().getPort();
-    ProxyLab.Requests client = lab.client(HttpVersion.HTTP_2, proxy);
+    ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_2, proxy);
     assertRefused(client.udp(UdpTarget.of("127.0.0.2:" + port)), 508, "proxy_loop_detected");
     // The proxy only opens a socket; nothing is sent to this address.
     RecordedTunnel elsewhere = client.udp(UdpTarget.of("192.0.2.1:" + port));

@@ -107,10 +107,10 @@ final class ProxyTunnelTest {
 
   @Test
   void reachesIpv6AndNames() throws Exception {
-    ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
+    ProxyLab.ClientConnection client = lab.client(HttpVersion.HTTP_3, proxy);
     client.udp(lab.echo(InetAddress.ofLiteral("::1"), 0)).assertEchoes(1, 1_200);
-    UdpTarget named = UdpTarget.of("target.test:" + lab.echo(LOOPBACK, 0).port());
-    client.udp(named).assertEchoes(1, 1_200);
+    UdpTarget targetByName = UdpTarget.of("target.test:" + lab.echo(LOOPBACK, 0).port());
+    client.udp(targetByName).assertEchoes(1, 1_200);
   }
 
   @Test
@@ -140,16 +140,16 @@ final class ProxyTunnelTest {
   @ParameterizedTest
   @EnumSource
   void freesSocketsWithinASecondOfADisconnect(HttpVersion version) throws Exception {
-    ProxyLab.Requests client = lab.client(version, proxy);
+    ProxyLab.ClientConnection client = lab.client(version, proxy);
     int tunnels = version == HttpVersion.HTTP_1_1 ? 1 : 50;
     for (int i = 0; i < tunnels; i++) {
       client.udp(lab.echo()).assertEchoes(1);
     }
     assertEquals(tunnels, proxy.sockets().openSockets());
-    long killedNs = System.nanoTime();
+    long disconnectedNs = System.nanoTime();
     client.close();
     MasqueLab.await("sockets freed", () -> proxy.sockets().openSockets() == 0);
-    assertTrue(System.nanoTime() - killedNs < Duration.ofSeconds(1).toNanos());
+    assertTrue(System.nanoTime() - disconnectedNs < Duration.ofSeconds(1).toNanos());
     MasqueLab.await("places freed", () -> proxy.gate().ledger().tunnels() == 0);
     MasqueLab.await("records", () -> lab.records.size() == tunnels);
     assertTrue(lab.records.peek().target().isEmpty(), "targets are not logged by default");

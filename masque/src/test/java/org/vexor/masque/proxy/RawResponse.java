@@ -20,7 +20,7 @@ record RawResponse(String text, boolean closedCleanly) {
   ///   request
   /// @param terminator reading stops once this text is received or, if it is empty, when the
   ///   connection ends
-  static RawResponse to(
+  static RawResponse fetch(
       String request, ProxyLab lab, MasqueProxy proxy, HttpVersion negotiated, String terminator)
       throws Exception {
     var reader = new Reader(terminator);
@@ -43,7 +43,7 @@ record RawResponse(String text, boolean closedCleanly) {
       this.terminator = terminator;
     }
 
-    private void end(boolean closedCleanly) {
+    private void complete(boolean closedCleanly) {
       result.complete(new RawResponse(text.toString(), closedCleanly));
     }
 
@@ -51,25 +51,25 @@ record RawResponse(String text, boolean closedCleanly) {
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
       text.append(bytes.toString(StandardCharsets.ISO_8859_1));
       if (!terminator.isEmpty() && text.indexOf(terminator) >= 0) {
-        end(false);
+        complete(false);
       }
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof SslCloseCompletionEvent close && close.isSuccess()) {
-        end(true);
+        complete(true);
       }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      end(false);
+      complete(false);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      end(false);
+      complete(false);
     }
   }
 }

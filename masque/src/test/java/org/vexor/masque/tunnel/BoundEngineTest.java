@@ -64,7 +64,7 @@ final class BoundEngineTest {
     lab.close();
   }
 
-  private MasqueProxy proxy(Optional<BindService> ports, Rule... allowed) {
+  private MasqueProxy proxy(Optional<BindService> bindService, Rule... allowed) {
     var settings =
         new ProxySettings(
             List.of(UriTemplate.ofProxy("https://127.0.0.1")),
@@ -89,7 +89,7 @@ final class BoundEngineTest {
             new SystemResolver(TIMEOUT, 4),
             AccessLog.NONE,
             Optional.empty(),
-            ports),
+            bindService),
         MasqueProxy::close);
   }
 
@@ -98,8 +98,9 @@ final class BoundEngineTest {
     return Optional.of(new BindService(List.of(new BindAddress(loopback, loopback))));
   }
 
-  private PacketEngine bound(MasqueProxy proxy, HttpVersion version, Duration timeout) {
-    return add(new BoundEngine(client(proxy, version), OPTIONS, TunnelOptions.DEFAULT, timeout));
+  private PacketEngine boundEngine(MasqueProxy proxy, HttpVersion version, Duration timeout) {
+    return register(
+        new BoundEngine(client(proxy, version), OPTIONS, TunnelOptions.DEFAULT, timeout));
   }
 
   private MasqueClient client(MasqueProxy proxy, HttpVersion version) {
@@ -112,7 +113,7 @@ final class BoundEngineTest {
         MasqueClient::close);
   }
 
-  private PacketEngine add(PacketEngine engine) {
+  private PacketEngine register(PacketEngine engine) {
     engines.add(engine);
     return engine;
   }
@@ -133,12 +134,12 @@ final class BoundEngineTest {
                         .length));
   }
 
-  private void drive(BooleanSupplier until) {
+  private void pollUntil(BooleanSupplier condition) {
     MasqueLab.await(
         () -> "datagrams, there are " + received,
         () -> {
           engines.forEach(PacketEngine::doWork);
-          return until.getAsBoolean();
+          return condition.getAsBoolean();
         });
   }
 
@@ -147,7 +148,7 @@ final class BoundEngineTest {
   private void assertArrives(PacketPort from, PacketPort to, int length) {
     String expected = from.localEndpoint() + " to " + to.localEndpoint() + ": " + length;
     byte[] payload = RecordedTunnel.bytes(length);
-    drive(
+    pollUntil(
         () -> {
           if (from.queued() == 0) {
             assertTrue(from.send(MemorySegment.ofArray(payload), 0, length, to.localEndpoint()));
@@ -160,13 +161,13 @@ final class BoundEngineTest {
   @EnumSource
   void anyPeerCanReachABoundPort(HttpVersion version) {
     MasqueProxy proxy = proxy(loopback(), Rule.parse("127.0.0.0/8"));
-    PacketPort near = port(bound(proxy, version, TIMEOUT));
-    PacketPort far = port(add(new ChannelEngine(OPTIONS)));
+    PacketPort boundPort = port(boundEngine(proxy, version, TIMEOUT));
+    PacketPort peerPort = port(register(new ChannelEngine(OPTIONS)));
     // The peer sends first, so this works without any earlier datagram from the bound port.
-    assertArrives(far, near, 1_280);
-    assertArrives(near, far, 1_280);
-    PacketPort stranger = port(engines.getLast());
-    assertArrives(stranger, near, 0);
+    assertArrives(peerPort, boundPort, 1_280);
+    assertArrives(boundPort, peerPort, 1_280);
+    PacketPort newPeer = port(engines.getLast());
+    assertArrives(newPeer, boundPort, 0);
   }
 
   /// Clients of the same proxy can reach each other even if its policy allows no destination at
@@ -174,11 +175,11 @@ final class BoundEngineTest {
   @Test
   void twoClientsCommunicateThroughTheirBoundPorts() {
     MasqueProxy proxy = proxy(loopback());
-    PacketPort one = port(bound(proxy, HttpVersion.HTTP_3, TIMEOUT));
-    PacketPort other = port(bound(proxy, HttpVersion.HTTP_2, TIMEOUT));
+    PacketPort one = port(boundEngine(proxy, HttpVersion.HTTP_3, TIMEOUT));
+    PacketPort other = port(boundEngine(proxy, HttpVersion.HTTP_2, TIMEOUT));
     assertArrives(one, other, 100);
     assertArrives(other, one, 200);
-    PacketPort prohibited = port(add(new ChannelEngine(OPTIONS)));
+    PacketPort prohibited = port(register(new ChannelEngine(OPTIONS)));
     assertTrue(one.send(MemorySegment.ofArray(new byte[7]), 0, 7, prohibited.localEndpoint()));
     assertArrives(one, other, 300);
     assertTrue(received.stream().noneMatch(each -> each.endsWith(": 7")), received.toString());
@@ -187,31 +188,32 @@ final class BoundEngineTest {
   @Test
   void openFailsIfTheProxyOffersNoPorts() {
     MasqueProxy proxy = proxy(Optional.empty(), Rule.parse("127.0.0.0/8"));
-    PacketEngine engine = bound(proxy, HttpVersion.HTTP_3, Duration.ofSeconds(1));
-    PortException refused = assertThrows(PortException.class, () -> port(engine));
-    assertTrue(refused.toString().contains("did not allocate"), refused.toString());
+    PacketEngine engine = boundEngine(proxy, HttpVersion.HTTP_3, Duration.ofSeconds(1));
+    PortException error = assertThrows(PortException.class, () -> port(engine));
+    assertTrue(error.toString().contains("did not allocate"), error.toString());
     assertEquals(List.of(), engine.ports());
   }
 
   @Test
   void allocatesFromTheRangeAndSkipsPortsInUse() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    int first = 21_700; // Below the ephemeral port range, so likely to be free.
-    var service = new BindService(List.of(new BindAddress(loopback, loopback)), first, first + 3);
-    try (var _ = new DatagramSocket(first + 1, loopback)) {
+    int rangeStart = 21_700; // Below the ephemeral port range, so likely to be free.
+    var service =
+        new BindService(List.of(new BindAddress(loopback, loopback)), rangeStart, rangeStart + 3);
+    try (var _ = new DatagramSocket(rangeStart + 1, loopback)) {
       MasqueClient client = client(proxy(Optional.of(service)), HttpVersion.HTTP_2);
       PacketEngine engine =
-          add(new BoundEngine(client, OPTIONS, TunnelOptions.DEFAULT, Duration.ofMinutes(1)));
-      PacketPort closing = port(engine);
-      assertEquals(first, closing.localEndpoint().port());
-      assertEquals(first + 2, port(engine).localEndpoint().port());
+          register(new BoundEngine(client, OPTIONS, TunnelOptions.DEFAULT, Duration.ofMinutes(1)));
+      PacketPort firstPort = port(engine);
+      assertEquals(rangeStart, firstPort.localEndpoint().port());
+      assertEquals(rangeStart + 2, port(engine).localEndpoint().port());
       UdpTunnel third = client.bind((_, _) -> {});
       MasqueLab.await(
           () -> "503, not " + third.state(),
-          () -> third.state() instanceof TunnelState.Refused refused && refused.status() == 503);
+          () -> third.state() instanceof TunnelState.Refused error && error.status() == 503);
       third.close();
-      closing.close();
-      assertEquals(first, port(engine).localEndpoint().port());
+      firstPort.close();
+      assertEquals(rangeStart, port(engine).localEndpoint().port());
     }
   }
 }

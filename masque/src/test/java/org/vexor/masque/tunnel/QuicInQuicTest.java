@@ -68,7 +68,7 @@ final class QuicInQuicTest {
     lab.close();
   }
 
-  private static EndpointOptions packets(int bytes) {
+  private static EndpointOptions withPacketSize(int bytes) {
     return EndpointOptions.DEFAULT.withPathMtu(bytes, false);
   }
 
@@ -76,14 +76,14 @@ final class QuicInQuicTest {
     return lab.proxy(ProxyOptions.quic(100).withPathMtu(packetBytes, false));
   }
 
-  private DatagramTransport through(MasqueClient client) {
+  private DatagramTransport tunnelTransport(MasqueClient client) {
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
             1,
             new DefaultThreadFactory("tunnel", true),
             PacketIoHandler.newFactory(
                 () -> new TunnelEngine(client, EngineOptions.DEFAULT, TunnelOptions.DEFAULT)));
-    lab.base()
+    lab.masqueLab()
         .register(
             loops, each -> each.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
     return DatagramTransport.ports("tunnel", loops);
@@ -108,7 +108,7 @@ final class QuicInQuicTest {
     }
   }
 
-  private static byte[] throughStream(QuicConnection connection, byte[] bytes) throws Exception {
+  private static byte[] echoOverStream(QuicConnection connection, byte[] bytes) throws Exception {
     var collected = new ByteArrayOutputStream();
     var finished = new CompletableFuture<byte[]>();
     QuicStream stream =
@@ -137,61 +137,66 @@ final class QuicInQuicTest {
   @ValueSource(ints = {1_252, 1_350})
   void aConnectionGoesThroughATunnel(int innerBytes) throws Exception {
     MasqueClient client =
-        lab.client(proxy(OUTER_BYTES), lab.base().transport, packets(OUTER_BYTES));
-    assertEchoes(inner(through(client), innerBytes), innerBytes);
+        lab.client(proxy(OUTER_BYTES), lab.masqueLab().transport, withPacketSize(OUTER_BYTES));
+    assertEchoes(innerClient(tunnelTransport(client), innerBytes), innerBytes);
   }
 
   @Test
   void aConnectionGoesThroughAProxyBehindAProxy() throws Exception {
-    MasqueClient first = lab.client(proxy(OUTER_BYTES), lab.base().transport, packets(OUTER_BYTES));
-    int secondBytes = OUTER_BYTES - 36;
-    MasqueClient second = lab.client(proxy(secondBytes), through(first), packets(secondBytes));
-    assertEchoes(inner(through(second), 1_350), 1_350);
+    MasqueClient first =
+        lab.client(proxy(OUTER_BYTES), lab.masqueLab().transport, withPacketSize(OUTER_BYTES));
+    int secondHopBytes = OUTER_BYTES - 36;
+    MasqueClient second =
+        lab.client(proxy(secondHopBytes), tunnelTransport(first), withPacketSize(secondHopBytes));
+    assertEchoes(innerClient(tunnelTransport(second), 1_350), 1_350);
   }
 
-  private QuicClient inner(DatagramTransport transport, int packetBytes) {
-    return lab.base()
+  private QuicClient innerClient(DatagramTransport transport, int packetBytes) {
+    return lab.masqueLab()
         .register(
             QuicClient.bind(
                 transport,
                 new InetSocketAddress("0.0.0.0", 0),
                 1,
                 MasqueLab.clientTls(),
-                packets(packetBytes)),
+                withPacketSize(packetBytes)),
             QuicClient::close);
   }
 
-  private ConnectRequest toEcho(int packetBytes) {
+  private ConnectRequest echoServerRequest(int packetBytes) {
     QuicServer target =
-        lab.base().server(packets(packetBytes), new Application.Callbacks(_ -> new StreamEcho()));
+        lab.masqueLab()
+            .server(withPacketSize(packetBytes), new Application.Callbacks(_ -> new StreamEcho()));
     return ConnectRequest.named(target.localAddress(), "localhost", Application.sendOnly());
   }
 
-  private void assertEchoes(QuicClient inner, int packetBytes) throws Exception {
-    QuicConnection connection = MasqueLab.await(inner.connect(toEcho(packetBytes)));
+  private void assertEchoes(QuicClient innerClient, int packetBytes) throws Exception {
+    QuicConnection connection =
+        MasqueLab.await(innerClient.connect(echoServerRequest(packetBytes)));
     byte[] bytes = RecordedTunnel.bytes(300_000);
-    assertArrayEquals(bytes, throughStream(connection, bytes));
+    assertArrayEquals(bytes, echoOverStream(connection, bytes));
     assertEquals(packetBytes, MasqueLab.await(connection.statistics()).pathMtuBytes());
   }
 
   @Test
   void goesDirectWhileTheProxyIsDownAndUsesTheTunnelAfterwards() throws Exception {
-    MasqueProxy before = proxy(OUTER_BYTES);
-    int port = before.localAddress().getPort();
-    MasqueClient client = lab.client(before, lab.base().transport, packets(OUTER_BYTES));
-    Route tunnel = Route.over("tunnel", inner(through(client), 1_350));
-    ConnectRequest request = toEcho(1_350).withTimeout(Duration.ofSeconds(20));
-    assertEquals("tunnel", routeOf(request, failing(), tunnel));
-    before.close();
+    MasqueProxy originalProxy = proxy(OUTER_BYTES);
+    int port = originalProxy.localAddress().getPort();
+    MasqueClient client =
+        lab.client(originalProxy, lab.masqueLab().transport, withPacketSize(OUTER_BYTES));
+    Route tunnel = Route.over("tunnel", innerClient(tunnelTransport(client), 1_350));
+    ConnectRequest request = echoServerRequest(1_350).withTimeout(Duration.ofSeconds(20));
+    assertEquals("tunnel", selectedRoute(request, failingRoute(), tunnel));
+    originalProxy.close();
     MasqueLab.await("the loss", () -> client.status().phase() == ClientStatus.Phase.UNREACHABLE);
-    Route direct = Route.over("direct", inner(lab.base().transport, 1_350));
-    assertEquals("direct", routeOf(request, direct, tunnel));
+    Route direct = Route.over("direct", innerClient(lab.masqueLab().transport, 1_350));
+    assertEquals("direct", selectedRoute(request, direct, tunnel));
     MasqueProxy _ = lab.proxy(ProxyOptions.quic(100).withPathMtu(OUTER_BYTES, false), port);
-    assertEquals("tunnel", routeOf(request, failing(), tunnel));
+    assertEquals("tunnel", selectedRoute(request, failingRoute(), tunnel));
   }
 
   /// Returns a direct route whose connection attempts always fail.
-  private static Route failing() {
+  private static Route failingRoute() {
     return new Route() {
       @Override
       public String name() {
@@ -205,29 +210,32 @@ final class QuicInQuicTest {
     };
   }
 
-  private String routeOf(ConnectRequest request, Route direct, Route tunnel) throws Exception {
+  private String selectedRoute(ConnectRequest request, Route direct, Route tunnel)
+      throws Exception {
     var selector =
         new PathSelector(
             direct,
             () -> Optional.of(tunnel),
             _ -> RoutePolicy.RACE,
             PathOptions.DEFAULT,
-            Timer.on(lab.base().loops(), System::nanoTime),
+            Timer.on(lab.masqueLab().loops(), System::nanoTime),
             _ -> {});
     return MasqueLab.await(selector.connect(request)).decision().route().orElseThrow();
   }
 
   @Test
   void aProxyIsReachedThroughAnotherOne() throws Exception {
-    MasqueClient first = lab.client(proxy(OUTER_BYTES), lab.base().transport, packets(OUTER_BYTES));
-    int secondBytes = OUTER_BYTES - 36;
-    MasqueClient second = lab.client(proxy(secondBytes), through(first), packets(secondBytes));
-    try (var far = new ChannelEngine(EngineOptions.DEFAULT)) {
+    MasqueClient first =
+        lab.client(proxy(OUTER_BYTES), lab.masqueLab().transport, withPacketSize(OUTER_BYTES));
+    int secondHopBytes = OUTER_BYTES - 36;
+    MasqueClient second =
+        lab.client(proxy(secondHopBytes), tunnelTransport(first), withPacketSize(secondHopBytes));
+    try (var targetEngine = new ChannelEngine(EngineOptions.DEFAULT)) {
       var port =
-          far.open(
+          targetEngine.open(
               PortOptions.bind(Endpoint.loopback(0)),
-              (own, datagram) ->
-                  own.send(
+              (echoPort, datagram) ->
+                  echoPort.send(
                       datagram.segment(), datagram.offset(), datagram.length(), datagram.source()));
       Queue<byte[]> received = new ConcurrentLinkedQueue<>();
       UdpTunnel tunnel =
@@ -244,12 +252,12 @@ final class QuicInQuicTest {
         MasqueLab.await(
             () -> "the echo of " + length + " bytes, " + tunnel.state() + tunnel.counters(),
             () -> {
-              int _ = far.doWork();
+              int _ = targetEngine.doWork();
               return !received.isEmpty();
             });
         assertArrayEquals(RecordedTunnel.bytes(length), received.remove());
       }
-      assertEquals(secondBytes - 36, tunnel.maxPayloadBytes());
+      assertEquals(secondHopBytes - 36, tunnel.maxPayloadBytes());
     }
   }
 }

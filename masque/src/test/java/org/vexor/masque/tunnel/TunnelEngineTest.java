@@ -39,32 +39,33 @@ final class TunnelEngineTest {
   private static final long TIMEOUT_NS = 20_000_000_000L;
 
   private final TunnelLab lab = new TunnelLab();
-  private final PacketEngine far = new ChannelEngine(OPTIONS);
+  private final PacketEngine targetEngine = new ChannelEngine(OPTIONS);
   private final List<byte[]> received = new ArrayList<>();
   private final List<Endpoint> sources = new ArrayList<>();
   private MasqueProxy proxy;
   private MasqueClient client;
-  private TunnelEngine near;
+  private TunnelEngine tunnelEngine;
 
   @BeforeEach
   void start() {
     proxy = lab.proxy(ProxyOptions.quic(100).withPathMtu(1_452, false));
     client =
-        lab.client(proxy, lab.base().transport, EndpointOptions.DEFAULT.withPathMtu(1_452, false));
-    near = new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT);
+        lab.client(
+            proxy, lab.masqueLab().transport, EndpointOptions.DEFAULT.withPathMtu(1_452, false));
+    tunnelEngine = new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT);
   }
 
   @AfterEach
   void stop() {
-    near.close();
-    far.close();
+    tunnelEngine.close();
+    targetEngine.close();
     lab.close();
   }
 
-  private void drive(BooleanSupplier until) {
+  private void pollUntil(BooleanSupplier condition) {
     long startNs = System.nanoTime();
-    while (!until.getAsBoolean()) {
-      if (near.doWork() + far.doWork() == 0) {
+    while (!condition.getAsBoolean()) {
+      if (tunnelEngine.doWork() + targetEngine.doWork() == 0) {
         Thread.onSpinWait();
       }
       if (System.nanoTime() - startNs > TIMEOUT_NS) {
@@ -72,17 +73,17 @@ final class TunnelEngineTest {
             "waited in vain; received "
                 + received.size()
                 + ", drops near "
-                + near.counters().drops()
+                + tunnelEngine.counters().drops()
                 + ", far "
-                + far.counters().drops()
+                + targetEngine.counters().drops()
                 + ", "
                 + client.status());
       }
     }
   }
 
-  private PacketPort echo() {
-    return far.open(
+  private PacketPort openEchoPort() {
+    return targetEngine.open(
         PortOptions.bind(Endpoint.loopback(0)),
         (port, datagram) ->
             assertTrue(
@@ -91,7 +92,7 @@ final class TunnelEngineTest {
   }
 
   private PacketPort port() {
-    return near.open(PortOptions.bind(Endpoint.loopback(0).anyLocal()), this::collect);
+    return tunnelEngine.open(PortOptions.bind(Endpoint.loopback(0).anyLocal()), this::collect);
   }
 
   private void collect(PacketPort port, Datagram datagram) {
@@ -110,7 +111,7 @@ final class TunnelEngineTest {
   private void assertEchoes(PacketPort port, Endpoint to, int length) {
     int before = received.size();
     assertTrue(send(port, RecordedTunnel.bytes(length), to));
-    drive(() -> received.size() > before);
+    pollUntil(() -> received.size() > before);
     assertArrayEquals(RecordedTunnel.bytes(length), received.getLast());
     assertEquals(to, sources.getLast());
   }
@@ -119,29 +120,33 @@ final class TunnelEngineTest {
   void datagramsGoToTheirDestinationsAndBack() {
     PacketPort port = port();
     List<Endpoint> targets =
-        List.of(echo().localEndpoint(), echo().localEndpoint(), echo().localEndpoint());
+        List.of(
+            openEchoPort().localEndpoint(),
+            openEchoPort().localEndpoint(),
+            openEchoPort().localEndpoint());
     for (int length : new int[] {1, 0, 64, 1_200, 1_400}) {
       for (Endpoint target : targets) {
         assertEchoes(port, target, length);
       }
     }
-    assertEquals(3, near.tunnels());
+    assertEquals(3, tunnelEngine.tunnels());
     assertEquals(15, port.counters().sent());
     assertEquals(15, port.counters().received());
-    assertEquals(0, near.counters().droppedInAll());
-    assertEquals(Backend.TUNNEL, near.report().backend());
-    assertTrue(near.report().mode().contains("ready over HTTP/3"), near.report().mode());
+    assertEquals(0, tunnelEngine.counters().droppedInAll());
+    assertEquals(Backend.TUNNEL, tunnelEngine.report().backend());
+    assertTrue(
+        tunnelEngine.report().mode().contains("ready over HTTP/3"), tunnelEngine.report().mode());
     assertEquals(ClientStatus.Phase.READY, client.status().phase());
   }
 
   @Test
-  void theFirstDatagramsWaitForTheirTunnel() {
+  void queuesDatagramsUntilTheirTunnelOpens() {
     PacketPort port = port();
-    Endpoint target = echo().localEndpoint();
+    Endpoint target = openEchoPort().localEndpoint();
     for (int i = 0; i < 20; i++) {
       assertTrue(send(port, new byte[] {(byte) i}, target));
     }
-    drive(() -> received.size() == 20);
+    pollUntil(() -> received.size() == 20);
     for (int i = 0; i < 20; i++) {
       assertArrayEquals(new byte[] {(byte) i}, received.get(i));
     }
@@ -150,54 +155,55 @@ final class TunnelEngineTest {
   @Test
   void countsOversizedDatagrams() {
     PacketPort port = port();
-    Endpoint target = echo().localEndpoint();
+    Endpoint target = openEchoPort().localEndpoint();
     assertEchoes(port, target, 10);
     // QUIC and the HTTP Datagram header take 36 bytes of each packet.
     int maxPayload = 1_452 - 36;
     assertEchoes(port, target, maxPayload);
     assertTrue(send(port, new byte[maxPayload + 1], target));
-    near.doWork();
+    tunnelEngine.doWork();
     assertEquals(1, port.counters().dropped(DropReason.SEND_TOO_LARGE));
     assertEquals(PacketPort.TOO_LARGE, port.reserve(port.maxPayloadBytes() + 1));
   }
 
   @Test
   void unusedTunnelsAreClosedAndOpenedAgainWhenNeeded() {
-    near.close();
-    near =
+    tunnelEngine.close();
+    tunnelEngine =
         new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT.withIdle(Duration.ofMillis(100)));
     PacketPort port = port();
-    Endpoint target = echo().localEndpoint();
+    Endpoint target = openEchoPort().localEndpoint();
     assertEchoes(port, target, 10);
-    drive(() -> near.tunnels() == 0);
-    drive(() -> proxy.gate().ledger().tunnels() == 0);
+    pollUntil(() -> tunnelEngine.tunnels() == 0);
+    pollUntil(() -> proxy.gate().ledger().tunnels() == 0);
     assertEchoes(port, target, 20);
   }
 
   @Test
   void dropsDatagramsBeyondTheTunnelLimit() {
-    near.close();
-    near = new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT.withTunnels(1));
+    tunnelEngine.close();
+    tunnelEngine = new TunnelEngine(client, OPTIONS, TunnelOptions.DEFAULT.withTunnels(1));
     PacketPort port = port();
-    assertEchoes(port, echo().localEndpoint(), 10);
-    assertTrue(send(port, new byte[1], echo().localEndpoint()));
-    near.doWork();
+    assertEchoes(port, openEchoPort().localEndpoint(), 10);
+    assertTrue(send(port, new byte[1], openEchoPort().localEndpoint()));
+    tunnelEngine.doWork();
     assertEquals(1, port.counters().dropped(DropReason.SEND_REFUSED));
   }
 
   @Test
   void closingAPortClosesItsTunnels() {
     PacketPort port = port();
-    assertEchoes(port, echo().localEndpoint(), 10);
+    assertEchoes(port, openEchoPort().localEndpoint(), 10);
     Endpoint local = port.localEndpoint();
-    assertThrows(PortException.class, () -> near.open(PortOptions.bind(local), this::collect));
+    assertThrows(
+        PortException.class, () -> tunnelEngine.open(PortOptions.bind(local), this::collect));
     port.close();
     port.close();
     assertFalse(port.isOpen());
-    assertEquals(0, near.tunnels());
+    assertEquals(0, tunnelEngine.tunnels());
     assertEquals(PacketPort.CLOSED, port.reserve(1));
-    drive(() -> proxy.gate().ledger().tunnels() == 0);
-    assertEquals(local, near.open(PortOptions.bind(local), this::collect).localEndpoint());
+    pollUntil(() -> proxy.gate().ledger().tunnels() == 0);
+    assertEquals(local, tunnelEngine.open(PortOptions.bind(local), this::collect).localEndpoint());
   }
 
   @Test
@@ -206,7 +212,7 @@ final class TunnelEngineTest {
     var frames = new ArrayList<long[]>();
     var segments = new ArrayList<MemorySegment>();
     PacketPort port =
-        near.open(
+        tunnelEngine.open(
             PortOptions.bind(Endpoint.loopback(0).anyLocal()),
             (from, datagram) -> {
               if (frames.size() < 4) {
@@ -217,7 +223,7 @@ final class TunnelEngineTest {
               }
               collect(from, datagram);
             });
-    Endpoint target = echo().localEndpoint();
+    Endpoint target = openEchoPort().localEndpoint();
     for (int i = 0; i < 3 * OPTIONS.receiveFrames(); i++) {
       assertEchoes(port, target, 100 + i);
     }
@@ -226,27 +232,27 @@ final class TunnelEngineTest {
       assertArrayEquals(
           RecordedTunnel.bytes(100 + i),
           segments.get(i).asSlice(frame[1], frame[2]).toArray(ValueLayout.JAVA_BYTE));
-      near.release(frame[0]);
+      tunnelEngine.release(frame[0]);
     }
   }
 
   @Test
   void awaitReturnsOnArrivalAndOnWakeup() throws InterruptedException {
     PacketPort port = port();
-    PacketPort target = echo();
+    PacketPort target = openEchoPort();
     assertEchoes(port, target.localEndpoint(), 10);
     assertTrue(send(port, new byte[5], target.localEndpoint()));
-    near.doWork();
+    tunnelEngine.doWork();
     long startNs = System.nanoTime();
     while (received.size() < 2) {
-      far.doWork();
-      near.await(1_000_000);
-      near.doWork();
+      targetEngine.doWork();
+      tunnelEngine.await(1_000_000);
+      tunnelEngine.doWork();
     }
-    Thread other = new Thread(near::wakeup);
-    other.start();
-    near.await(TIMEOUT_NS);
-    other.join();
+    Thread waker = new Thread(tunnelEngine::wakeup);
+    waker.start();
+    tunnelEngine.await(TIMEOUT_NS);
+    waker.join();
     assertTrue(System.nanoTime() - startNs < TIMEOUT_NS / 2);
   }
 }

@@ -27,7 +27,7 @@ import org.vexor.quic.EndpointOptions;
 final class TunnelLab implements AutoCloseable {
   private final MasqueLab lab = new MasqueLab();
 
-  MasqueLab base() {
+  MasqueLab masqueLab() {
     return lab;
   }
 

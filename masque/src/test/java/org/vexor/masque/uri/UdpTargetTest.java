@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class UdpTargetTest {
-  private static UdpTarget valid(String host, String port) {
+  private static UdpTarget parseValid(String host, String port) {
     return assertInstanceOf(UdpTarget.Parsed.Valid.class, UdpTarget.parse(host, port)).target();
   }
 
@@ -26,13 +26,13 @@ final class UdpTargetTest {
     "::ffff:127.0.0.1, /127.0.0.1"
   })
   void readsAddresses(String host, String address) {
-    assertEquals(address, valid(host, "53").address().orElseThrow().toString());
+    assertEquals(address, parseValid(host, "53").address().orElseThrow().toString());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"example.com", "example.com.", "localhost", "a_b.c", "x1.2y", "a"})
-  void readsNamesAndResolvesNone(String host) {
-    assertEquals(Optional.empty(), valid(host, "53").address());
+  void parsesHostNamesWithoutResolvingThem(String host) {
+    assertEquals(Optional.empty(), parseValid(host, "53").address());
   }
 
   @ParameterizedTest
@@ -65,24 +65,24 @@ final class UdpTargetTest {
         "b\u00fccher.example",
         "\u0661.2.3.4"
       })
-  void refusesOtherHosts(String host) {
+  void rejectsInvalidHosts(String host) {
     assertInstanceOf(UdpTarget.Parsed.Invalid.class, UdpTarget.parse(host, "53"), host);
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"", "0", "65536", "99999", "100000", "abc", "+53", "-1", "053", " 53", "\u0665"})
-  void refusesOtherPorts(String port) {
+  void rejectsInvalidPorts(String port) {
     assertInstanceOf(UdpTarget.Parsed.Invalid.class, UdpTarget.parse("a", port), port);
   }
 
   @Test
   void limitsTheLengthOfNames() {
     String label = "a".repeat(63);
-    assertEquals(Optional.empty(), valid(label, "1").address());
+    assertEquals(Optional.empty(), parseValid(label, "1").address());
     assertInstanceOf(UdpTarget.Parsed.Invalid.class, UdpTarget.parse(label + "a", "1"));
     String longest = (label + ".").repeat(3) + "a".repeat(61);
-    assertEquals(longest, valid(longest, "65535").host());
+    assertEquals(longest, parseValid(longest, "65535").host());
     assertInstanceOf(UdpTarget.Parsed.Invalid.class, UdpTarget.parse(longest + "a", "1"));
   }
 
@@ -91,11 +91,12 @@ final class UdpTargetTest {
     assertEquals("[::1]:53", UdpTarget.of("[::1]:53").toString());
     assertEquals("example.com:53", UdpTarget.of("example.com:53").toString());
     assertEquals("192.0.2.1:53", UdpTarget.of(InetAddress.getByName("192.0.2.1"), 53).toString());
-    for (String wrong : new String[] {"example.com", "::1:53", ":53", "a:b", "1.2.3:53"}) {
+    for (String invalid : new String[] {"example.com", "::1:53", ":53", "a:b", "1.2.3:53"}) {
       String message =
           String.valueOf(
-              assertThrows(IllegalArgumentException.class, () -> UdpTarget.of(wrong)).getMessage());
-      assertTrue(message.contains(wrong), message);
+              assertThrows(IllegalArgumentException.class, () -> UdpTarget.of(invalid))
+                  .getMessage());
+      assertTrue(message.contains(invalid), message);
     }
   }
 }

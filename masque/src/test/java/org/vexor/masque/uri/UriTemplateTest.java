@@ -19,7 +19,7 @@ final class UriTemplateTest {
   private static final UriTemplate DEFAULT = UriTemplate.ofProxy("https://proxy.example:4443");
 
   @Test
-  void aUrlWithoutAPathStandsForTheDefault() {
+  void aUrlWithoutAPathUsesTheDefaultTemplate() {
     assertEquals(
         "https://proxy.example:4443/.well-known/masque/udp/{target_host}/{target_port}/",
         DEFAULT.toString());
@@ -51,9 +51,9 @@ final class UriTemplateTest {
   @Test
   void expandsAndMatchesTheIpWildcard() {
     UriTemplate template = UriTemplate.parseIp("https://p" + UriTemplate.DEFAULT_IP_PATH);
-    var all = Map.of("target", "*", "ipproto", "*");
-    assertEquals("/.well-known/masque/ip/%2A/%2A/", template.expand(all));
-    assertEquals(Optional.of(all), template.match("/.well-known/masque/ip/*/%2a/"));
+    var wildcards = Map.of("target", "*", "ipproto", "*");
+    assertEquals("/.well-known/masque/ip/%2A/%2A/", template.expand(wildcards));
+    assertEquals(Optional.of(wildcards), template.match("/.well-known/masque/ip/*/%2a/"));
   }
 
   @Test

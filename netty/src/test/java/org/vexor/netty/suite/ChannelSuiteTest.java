@@ -16,12 +16,12 @@ final class ChannelSuiteTest extends DatagramSuite {
   }
 
   @Override
-  Map<String, String> inapplicable() {
+  Map<String, String> skippedTests() {
     return Map.of(
         "ConnectNotExists", NO_CONNECT,
         "ConnectedWriteException", NO_CONNECT,
         "Multicast", NO_MULTICAST,
         "MulticastIpv6", NO_MULTICAST,
-        "UnicastWildcard.testSimpleSendWithConnect", WILDCARD_RECIPIENT);
+        "UnicastWildcard.testSimpleSendWithConnect", WILDCARD_SKIP_REASON);
   }
 }

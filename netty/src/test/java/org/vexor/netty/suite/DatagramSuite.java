@@ -29,10 +29,10 @@ import org.vexor.packet.EngineOptions;
 abstract class DatagramSuite {
   static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 64);
 
-  private static final String LINK_LOCAL =
+  private static final String LINK_LOCAL_SKIP_REASON =
       "it binds an interface's first address, which is link-local; Endpoint carries no scope";
 
-  static final String WILDCARD_RECIPIENT =
+  static final String WILDCARD_SKIP_REASON =
       "it wants 0.0.0.0 as the recipient; a channel here names the address that was asked";
 
   private Loops servers;
@@ -47,25 +47,25 @@ abstract class DatagramSuite {
   }
 
   /// Maps an address chosen by a test to one that the client's host can bind.
-  SocketAddress reachable(SocketAddress requested) {
+  SocketAddress toClientAddress(SocketAddress requested) {
     return requested;
   }
 
   /// Returns the tests to skip on this engine. Each key is `Class` or `Class.method`, and its value
   /// is the reason.
-  Map<String, String> inapplicable() {
+  Map<String, String> skippedTests() {
     return Map.of(
         "MulticastIpv6",
-        LINK_LOCAL,
+        LINK_LOCAL_SKIP_REASON,
         "UnicastWildcard.testSimpleSendWithConnect",
-        WILDCARD_RECIPIENT);
+        WILDCARD_SKIP_REASON);
   }
 
   @BeforeEach
   void openLoops(TestInfo test) {
     String type = test.getTestClass().orElseThrow().getSimpleName();
     String name = type + "." + test.getTestMethod().orElseThrow().getName();
-    Map<String, String> reasons = inapplicable();
+    Map<String, String> reasons = skippedTests();
     String reason = reasons.getOrDefault(type, reasons.get(name));
     assumeTrue(reason == null, () -> name + " cannot apply: " + reason);
     servers = servers();
@@ -83,7 +83,7 @@ abstract class DatagramSuite {
   }
 
   /// Returns a server bootstrap for a subclass's own tests.
-  Bootstrap server() {
+  Bootstrap serverBootstrap() {
     return servers.bootstrap();
   }
 
@@ -115,7 +115,7 @@ abstract class DatagramSuite {
 
     @Override
     protected SocketAddress newSocketAddress() {
-      return reachable(super.newSocketAddress());
+      return toClientAddress(super.newSocketAddress());
     }
   }
 
@@ -128,7 +128,7 @@ abstract class DatagramSuite {
 
     @Override
     protected SocketAddress newSocketAddress() {
-      return reachable(super.newSocketAddress());
+      return toClientAddress(super.newSocketAddress());
     }
   }
 

@@ -20,7 +20,7 @@ final class MemorySuiteTest extends DatagramSuite {
   }
 
   @Override
-  Map<String, String> inapplicable() {
+  Map<String, String> skippedTests() {
     return Map.of(
         "Unicast.testReceiveEmptyDatagrams", JDK_PEER,
         "UnicastIpv6.testReceiveEmptyDatagrams", JDK_PEER,

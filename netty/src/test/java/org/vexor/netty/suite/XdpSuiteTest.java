@@ -30,7 +30,7 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// network namespace `hosts.left()`; the clients and the test thread run in `hosts.right()`.
 @RequiresRoot
 final class XdpSuiteTest extends DatagramSuite {
-  private static final String INTERFACES_CACHED =
+  private static final String MULTICAST_SKIP_REASON =
       "Netty looks up the interfaces once, those of the host that the tests began on";
 
   private static VirtualHosts hosts;
@@ -38,7 +38,7 @@ final class XdpSuiteTest extends DatagramSuite {
   private NetworkNamespace namespace;
 
   @BeforeAll
-  static void makeHosts() {
+  static void createHosts() {
     hosts = VirtualHosts.create("netty-xdp");
   }
 
@@ -48,12 +48,12 @@ final class XdpSuiteTest extends DatagramSuite {
   }
 
   @BeforeEach
-  void enter() {
+  void enterClientNamespace() {
     namespace = NetworkNamespace.enter(hosts.right().path());
   }
 
   @AfterEach
-  void leave() {
+  void leaveClientNamespace() {
     if (namespace != null) {
       namespace.close();
     }
@@ -66,11 +66,11 @@ final class XdpSuiteTest extends DatagramSuite {
 
   @Override
   Loops clients(Loops serverLoops) {
-    return loops(hosts.right(), this::reachable);
+    return loops(hosts.right(), this::toClientAddress);
   }
 
   @Override
-  SocketAddress reachable(SocketAddress requested) {
+  SocketAddress toClientAddress(SocketAddress requested) {
     return requested instanceof InetSocketAddress address
             && address.getAddress().isAnyLocalAddress()
         ? address
@@ -108,7 +108,7 @@ final class XdpSuiteTest extends DatagramSuite {
   void reportsAfXdpBackend() {
     var channel =
         (PacketDatagramChannel)
-            server()
+            serverBootstrap()
                 .handler(new ChannelInboundHandlerAdapter())
                 .bind(new InetSocketAddress(0))
                 .syncUninterruptibly()
@@ -117,7 +117,7 @@ final class XdpSuiteTest extends DatagramSuite {
   }
 
   @Override
-  Map<String, String> inapplicable() {
-    return Map.of("Multicast", INTERFACES_CACHED, "MulticastIpv6", INTERFACES_CACHED);
+  Map<String, String> skippedTests() {
+    return Map.of("Multicast", MULTICAST_SKIP_REASON, "MulticastIpv6", MULTICAST_SKIP_REASON);
   }
 }

@@ -90,7 +90,11 @@ public final class HealthMonitor {
                         row.component().equals("threads")
                             && row.figures().getOrDefault("stalled", 0).longValue() > 0);
     String status =
-        program.obstacle().get().map(why -> "not ready: " + Printable.line(why)).orElse("ready");
+        program
+            .notReadyReason()
+            .get()
+            .map(why -> "not ready: " + Printable.line(why))
+            .orElse("ready");
     systemd.accept((isStalled ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
   }
 

@@ -140,7 +140,7 @@ final class OutboundClients {
   }
 
   private static Client report(String url) {
-    var to = new Uplink.To(URI.create(url), "node", Optional.empty(), Optional.empty());
+    var to = new Uplink.Destination(URI.create(url), "node", Optional.empty(), Optional.empty());
     var feed = new PageFeed("run", "1", new Components());
     var _ = Uplink.start(to, new Watched(feed, () -> "", Optional::empty), (_, _) -> {});
     return () -> {

@@ -35,31 +35,31 @@ final class Receiver {
   private final int frameBytes;
 
   /// The frame that each message slot of the batch receives into, or [FrameLedger#NONE].
-  private final int[] slots;
+  private final int[] slotFrames;
 
   /// The number of leading slots that were given a frame. A slot whose datagram has been delivered
   /// holds [FrameLedger#NONE] until it is refilled.
-  private int filled;
+  private int filledSlots;
 
-  private boolean gaps;
+  private boolean hasEmptySlots;
 
   /// The port on which the current batch was received.
   private Optional<SocketPort> port = Optional.empty();
 
-  private int next;
-  private int count;
+  private int nextMessage;
+  private int messageCount;
   private long receivedNs;
 
   Receiver(EngineOptions options) {
-    int total = options.receiveFrames();
-    ledger = new FrameLedger(total, Math.max(1, total / 8));
+    int frameCount = options.receiveFrames();
+    ledger = new FrameLedger(frameCount, Math.max(1, frameCount / 8));
     frameBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
     // so most are never touched and use no physical memory.
-    frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
-    slots = new int[Math.min(BATCH_SIZE, total)];
-    Arrays.fill(slots, FrameLedger.NONE);
-    batch = new ReceiveBatch(Arena.ofAuto(), slots.length, frames, options.maxPayloadBytes());
+    frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) frameCount * frameBytes);
+    slotFrames = new int[Math.min(BATCH_SIZE, frameCount)];
+    Arrays.fill(slotFrames, FrameLedger.NONE);
+    batch = new ReceiveBatch(Arena.ofAuto(), slotFrames.length, frames, options.maxPayloadBytes());
     datagram = new FrameDatagram(frames, ledger);
   }
 
@@ -69,7 +69,7 @@ final class Receiver {
 
   /// Returns whether a handler's exception left datagrams undelivered.
   boolean hasUndelivered() {
-    return next < count;
+    return nextMessage < messageCount;
   }
 
   /// Delivers the datagrams that a handler's exception left undelivered.
@@ -90,8 +90,8 @@ final class Receiver {
       if (port.isEmpty() || port.get() != from) {
         port = Optional.of(from);
       }
-      next = 0;
-      count = received;
+      nextMessage = 0;
+      messageCount = received;
       receivedNs = System.nanoTime();
       // The drop counter is cumulative, so the last message covers the batch.
       from.countLost(batch.dropped(received - 1));
@@ -106,20 +106,20 @@ final class Receiver {
   /// Drops the undelivered datagrams of a closed port.
   void abandon(SocketPort closed) {
     if (port.isPresent() && port.get() == closed) {
-      if (next < count) {
-        closed.counters().dropped(DropReason.RECEIVE_PORT_CLOSED, count - next);
+      if (nextMessage < messageCount) {
+        closed.counters().dropped(DropReason.RECEIVE_PORT_CLOSED, messageCount - nextMessage);
       }
-      count = 0;
-      next = 0;
+      messageCount = 0;
+      nextMessage = 0;
       port = Optional.empty();
     }
   }
 
   private int deliver() {
     int work = 0;
-    while (next < count) {
+    while (nextMessage < messageCount) {
       SocketPort to = port.orElseThrow();
-      int message = next++;
+      int message = nextMessage++;
       work++;
       if (batch.truncated(message)) {
         to.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
@@ -128,9 +128,9 @@ final class Receiver {
       if (!to.admits(batch.sourceHigh(message), batch.sourceLow(message))) {
         continue;
       }
-      int frame = slots[message];
-      slots[message] = FrameLedger.NONE;
-      gaps = true;
+      int frame = slotFrames[message];
+      slotFrames[message] = FrameLedger.NONE;
+      hasEmptySlots = true;
       try {
         int length = batch.length(message);
         to.counters().received(length);
@@ -152,30 +152,30 @@ final class Receiver {
   ///
   /// @return the number of slots that have a frame
   private int fill() {
-    if (gaps) {
+    if (hasEmptySlots) {
       int kept = 0;
-      for (int slot = 0; slot < filled; slot++) {
-        int frame = slots[slot];
+      for (int slot = 0; slot < filledSlots; slot++) {
+        int frame = slotFrames[slot];
         if (frame != FrameLedger.NONE) {
-          slots[slot] = FrameLedger.NONE;
+          slotFrames[slot] = FrameLedger.NONE;
           put(kept++, frame);
         }
       }
-      filled = kept;
-      gaps = false;
+      filledSlots = kept;
+      hasEmptySlots = false;
     }
-    while (filled < slots.length) {
+    while (filledSlots < slotFrames.length) {
       int frame = ledger.take();
       if (frame == FrameLedger.NONE) {
         break;
       }
-      put(filled++, frame);
+      put(filledSlots++, frame);
     }
-    return filled;
+    return filledSlots;
   }
 
   private void put(int slot, int frame) {
-    slots[slot] = frame;
+    slotFrames[slot] = frame;
     batch.point(slot, (long) frame * frameBytes);
   }
 

@@ -212,7 +212,8 @@ final class ChannelPort extends RingPort {
     var to =
         new InetSocketAddress(Endpoint.address(ring.high(slot), ring.low(slot)), ring.port(slot));
     try {
-      int written = channels.from(ring.fromHigh(slot), ring.fromLow(slot)).send(sendBuffer, to);
+      int written =
+          channels.channelForSource(ring.fromHigh(slot), ring.fromLow(slot)).send(sendBuffer, to);
       return written == 0 && length > 0 ? Outcome.WOULD_BLOCK : Outcome.SENT;
     } catch (IOException e) {
       counters().dropped(reason(e), 1);

@@ -18,7 +18,7 @@ final class HostAddresses {
   /// thread has entered another one.
   private static final Path THREAD_IF_INET6 = Path.of("/proc/thread-self/net/if_inet6");
 
-  private static final int HEX_DIGITS = 32;
+  private static final int IPV6_HEX_DIGITS = 32;
 
   private HostAddresses() {}
 
@@ -44,7 +44,7 @@ final class HostAddresses {
   /// length, scope, flags and interface name.
   private static InetAddress parse(String line) {
     try {
-      return InetAddress.getByAddress(HexFormat.of().parseHex(line, 0, HEX_DIGITS));
+      return InetAddress.getByAddress(HexFormat.of().parseHex(line, 0, IPV6_HEX_DIGITS));
     } catch (IOException e) {
       throw new IllegalStateException("no IPv6 address in " + line, e);
     }

@@ -140,7 +140,7 @@ final class PortChannels {
 
   /// Returns the channel to send from a given source address: the one that is bound to that
   /// address, or else the primary channel.
-  DatagramChannel from(long high, long low) {
+  DatagramChannel channelForSource(long high, long low) {
     for (int i = 1; i < all.size(); i++) {
       Endpoint local = all.get(i).local;
       if (local.low() == low && local.high() == high) {

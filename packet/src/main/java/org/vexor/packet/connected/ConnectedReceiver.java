@@ -72,7 +72,7 @@ final class ConnectedReceiver {
   }
 
   private int deliver(ConnectedSocket socket, int messages) {
-    int lost = socket.lost(batch.dropped(messages - 1));
+    int lost = socket.dropsSinceLastCall(batch.dropped(messages - 1));
     if (lost > 0) {
       counters.dropped(DropReason.RECEIVE_BUFFER_FULL, lost);
     }
@@ -80,8 +80,8 @@ final class ConnectedReceiver {
     int undelivered = 0;
     for (int message = 0; message < messages; message++) {
       int length = batch.length(message);
-      int segment = batch.segmentBytes(message);
-      int segmentLength = segment == 0 ? length : segment;
+      int groSegmentBytes = batch.segmentBytes(message);
+      int segmentLength = groSegmentBytes == 0 ? length : groSegmentBytes;
       int datagrams = segmentLength == 0 ? 1 : (length + segmentLength - 1) / segmentLength;
       socket.lastGroSegments = datagrams;
       int offset = (int) batch.offset(message);

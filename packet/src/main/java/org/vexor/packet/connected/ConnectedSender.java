@@ -23,9 +23,9 @@ final class ConnectedSender {
 
   /// The largest payload that is sent with GSO, for IPv4 here and for IPv6 below. It fits an
   /// Ethernet MTU of 1500; larger segments fail on most paths.
-  private static final int SEGMENT_BYTES_V4 = 1472;
+  private static final int MAX_SEGMENT_BYTES_V4 = 1472;
 
-  private static final int SEGMENT_BYTES_V6 = 1452;
+  private static final int MAX_SEGMENT_BYTES_V6 = 1452;
 
   /// GSO is disabled after this many consecutive failures, which indicate a device without checksum
   /// offload.
@@ -45,7 +45,7 @@ final class ConnectedSender {
   private final int[] segmentCounts = new int[BATCH_SIZE];
 
   private int gsoFailures;
-  private int messages;
+  private int messageCount;
 
   ConnectedSender(Staging staging, TrafficCounters counters) {
     this.staging = staging;
@@ -84,11 +84,11 @@ final class ConnectedSender {
   private int send(ConnectedSocket socket, int count) {
     int sent = 0;
     int at = 0;
-    int noGsoUntil = 0;
+    int gsoDisabledUntilIndex = 0;
     int failures = 0;
     while (at < count && !socket.isClosed()) {
-      prepare(socket, at, count, noGsoUntil);
-      int accepted = batch.send(socket.socket().number(), 0, messages);
+      prepare(socket, at, count, gsoDisabledUntilIndex);
+      int accepted = batch.send(socket.socket().number(), 0, messageCount);
       for (int message = 0; message < accepted; message++) {
         at = countSent(socket, message, at);
         sent += segmentCounts[message];
@@ -102,7 +102,7 @@ final class ConnectedSender {
         socket.handler().failed(socket, errno);
       } else if (segmentCounts[0] > 1 && !isBufferFull(errno)) {
         gsoFailures += BatchSender.isOfJoining(errno) ? 1 : 0;
-        noGsoUntil = at + segmentCounts[0];
+        gsoDisabledUntilIndex = at + segmentCounts[0];
       } else {
         int lost = isBufferFull(errno) ? count - at : 1;
         counters.dropped(reason(errno), lost);
@@ -116,17 +116,17 @@ final class ConnectedSender {
   }
 
   /// Groups the datagrams from index `from` to `count` into messages.
-  private void prepare(ConnectedSocket socket, int from, int count, int noGsoUntil) {
-    int segmentBytes = socket.peer().isIpv4() ? SEGMENT_BYTES_V4 : SEGMENT_BYTES_V6;
-    messages = 0;
+  private void prepare(ConnectedSocket socket, int from, int count, int gsoDisabledUntilIndex) {
+    int segmentBytes = socket.peer().isIpv4() ? MAX_SEGMENT_BYTES_V4 : MAX_SEGMENT_BYTES_V6;
+    messageCount = 0;
     int at = from;
     while (at < count) {
-      int segments = at < noGsoUntil ? 1 : gsoRunLength(at, count, segmentBytes);
-      batch.messageConnected(messages, at, segments);
+      int segments = at < gsoDisabledUntilIndex ? 1 : gsoRunLength(at, count, segmentBytes);
+      batch.messageConnected(messageCount, at, segments);
       if (segments > 1) {
-        batch.segment(messages, staging.length(slots[at]));
+        batch.segment(messageCount, staging.length(slots[at]));
       }
-      segmentCounts[messages++] = segments;
+      segmentCounts[messageCount++] = segments;
       at += segments;
     }
   }

@@ -108,7 +108,7 @@ public final class ConnectedSocket implements AutoCloseable {
   /// Returns the number of datagrams that the kernel dropped on this socket since the last call.
   ///
   /// @param counter the cumulative drop count from SO_RXQ_OVFL, or negative if there is none
-  int lost(long counter) {
+  int dropsSinceLastCall(long counter) {
     int delta = (int) counter - lastDropCounter;
     if (counter < 0 || delta <= 0) {
       return 0;

@@ -13,7 +13,7 @@ final class Staging {
 
   /// The maximum number of buffered datagrams, which is more than the engine receives in one duty
   /// cycle.
-  private static final int SLOTS = 1024;
+  private static final int MAX_SLOTS = 1024;
 
   /// The capacity for payloads. It fits one duty cycle of MTU-sized datagrams, or 32 datagrams of
   /// the maximum size.
@@ -23,29 +23,29 @@ final class Staging {
 
   private final MemorySegment area = Arena.ofAuto().allocate(AREA_BYTES, CACHE_LINE_BYTES);
   private final ByteBuffer bytes = area.asByteBuffer();
-  private final int[] offsets = new int[SLOTS];
-  private final int[] lengths = new int[SLOTS];
-  private final int[] nexts = new int[SLOTS];
-  private int slots;
-  private int used;
+  private final int[] offsets = new int[MAX_SLOTS];
+  private final int[] lengths = new int[MAX_SLOTS];
+  private final int[] nextSlots = new int[MAX_SLOTS];
+  private int slotCount;
+  private int usedBytes;
 
   boolean hasRoom(int length) {
-    return slots < SLOTS && used + length <= AREA_BYTES;
+    return slotCount < MAX_SLOTS && usedBytes + length <= AREA_BYTES;
   }
 
   /// Copies a datagram and appends it to the socket's list.
   void add(ConnectedSocket socket, ByteBuffer payload) {
     int length = payload.remaining();
-    int slot = slots++;
-    offsets[slot] = used;
+    int slot = slotCount++;
+    offsets[slot] = usedBytes;
     lengths[slot] = length;
-    nexts[slot] = NONE;
-    bytes.put(used, payload, payload.position(), length);
-    used += (length + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
+    nextSlots[slot] = NONE;
+    bytes.put(usedBytes, payload, payload.position(), length);
+    usedBytes += (length + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     if (socket.tail == NONE) {
       socket.head = slot;
     } else {
-      nexts[socket.tail] = slot;
+      nextSlots[socket.tail] = slot;
     }
     socket.tail = slot;
   }
@@ -63,15 +63,15 @@ final class Staging {
   }
 
   int next(int slot) {
-    return nexts[slot];
+    return nextSlots[slot];
   }
 
   boolean isEmpty() {
-    return slots == 0;
+    return slotCount == 0;
   }
 
   void clear() {
-    slots = 0;
-    used = 0;
+    slotCount = 0;
+    usedBytes = 0;
   }
 }

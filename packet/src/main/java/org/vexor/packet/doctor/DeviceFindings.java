@@ -46,8 +46,9 @@ final class DeviceFindings {
   }
 
   /// Creates a finding about this interface.
-  private Finding on(String topic, State state, String fact, String meaning, Remedy... remedies) {
-    return Finding.on(name, topic, state, fact, meaning, remedies);
+  private Finding on(
+      String topic, State state, String observation, String meaning, Remedy... remedies) {
+    return Finding.on(name, topic, state, observation, meaning, remedies);
   }
 
   private Finding link() {
@@ -104,66 +105,67 @@ final class DeviceFindings {
     if (features.hasFragments()) {
       supported.add("multi-buffer");
     }
-    String fact =
+    String observation =
         driver + ": " + (supported.isEmpty() ? "no native XDP" : String.join(", ", supported));
     DriverPolicy policy = DriverPolicy.of(device.driverName());
     if (features.hasRedirect() && !policy.nativeMode()) {
-      return on("driver", State.OK, fact, "AF_XDP in generic mode, because " + policy.evidence());
+      return on(
+          "driver", State.OK, observation, "AF_XDP in generic mode, because " + policy.evidence());
     }
     return features.hasNativeXdp() && features.hasRedirect()
-        ? on("driver", State.OK, fact, "AF_XDP in native mode")
+        ? on("driver", State.OK, observation, "AF_XDP in native mode")
         : on(
             "driver",
             State.WARN,
-            fact,
+            observation,
             "AF_XDP in generic mode: works, at a higher cost per packet");
   }
 
   private Finding program() {
-    Optional<Probe.Unsupported> foreign =
+    Optional<Probe.Unsupported> foreignProgram =
         probe
             .attach(device)
             .obstacle()
-            .filter(obstacle -> obstacle.cause() == Cause.FOREIGN_PROGRAM);
-    return foreign
+            .filter(unsupported -> unsupported.cause() == Cause.FOREIGN_PROGRAM);
+    return foreignProgram
         .map(
-            obstacle ->
+            unsupported ->
                 on(
                     "xdp_program",
                     State.PROBLEM,
-                    obstacle.why(),
+                    unsupported.why(),
                     "an interface has one XDP program, which Vexor never replaces: no AF_XDP on "
                         + name,
-                    Remedy.advice(obstacle.remedy())))
+                    Remedy.advice(unsupported.remedy())))
         .orElseGet(
             () -> on("xdp_program", State.OK, "none attached", "Vexor can attach its program"));
   }
 
   private Finding mtu() {
-    String fact = "MTU " + device.link().mtu();
+    String observation = "MTU " + device.link().mtu();
     boolean tooLarge =
         probe
             .nativeMode(device)
             .obstacle()
-            .map(obstacle -> obstacle.cause() == Cause.MTU)
+            .map(unsupported -> unsupported.cause() == Cause.MTU)
             .orElse(false);
     return tooLarge
         ? on(
             "mtu",
             State.WARN,
-            fact,
+            observation,
             "exceeds the native XDP maximum of %d: generic mode is used"
                 .formatted(DeviceProbe.NATIVE_MTU),
             Remedy.command(
                     "ip link set dev " + name + " mtu 1500",
                     "ip link set dev " + name + " mtu " + device.link().mtu())
                 .disruptive("all hosts on the network segment must use the same MTU"))
-        : on("mtu", State.OK, fact, "fits");
+        : on("mtu", State.OK, observation, "fits");
   }
 
   private Finding queues() {
     int queues = device.receiveQueues();
-    String fact =
+    String observation =
         queues
             + (queues == 1 ? " receive queue" : " receive queues")
             + device
@@ -171,27 +173,27 @@ final class DeviceFindings {
                 .map(channels -> " of " + Math.max(queues, maxQueues(channels)))
                 .orElse("");
     List<Integer> all = IntStream.range(0, Math.max(1, queues)).boxed().toList();
-    Optional<Probe.Unsupported> taken = probe.queues(device, all).obstacle();
-    if (taken.isPresent()) {
+    Optional<Probe.Unsupported> queueConflict = probe.queues(device, all).obstacle();
+    if (queueConflict.isPresent()) {
       return on(
           "queues",
           State.PROBLEM,
-          fact + "; " + taken.get().why(),
+          observation + "; " + queueConflict.get().why(),
           "only one process can bind AF_XDP to a queue",
-          Remedy.advice(taken.get().remedy()));
+          Remedy.advice(queueConflict.get().remedy()));
     }
     int processors = topology.cpus().size();
     return processors > 0 && queues > processors
         ? on(
             "queues",
             State.WARN,
-            fact + " for " + processors + " CPUs",
+            observation + " for " + processors + " CPUs",
             "each queue needs an AF_XDP socket and memory; more queues than CPUs add no throughput",
             Remedy.command(
                     "ethtool -L " + name + " combined " + processors,
                     "ethtool -L " + name + " combined " + queues)
                 .disruptive("briefly resets the link on some NICs"))
-        : on("queues", State.OK, fact, "one AF_XDP socket per queue");
+        : on("queues", State.OK, observation, "one AF_XDP socket per queue");
   }
 
   private static int maxQueues(Channels channels) {

@@ -66,10 +66,11 @@ public final class Doctor {
   /// Returns the named interface, or else all non-loopback interfaces that are up.
   private static List<Link> interfacesToCheck(Selection selection) {
     try (NetworkReader reader = NetworkReader.open()) {
-      Optional<String> named = selection.networkInterface();
+      Optional<String> interfaceName = selection.networkInterface();
       return reader.read().links().stream()
-          .filter(link -> named.isPresent() ? link.hasName(named.get()) : link.isUp())
-          .filter(link -> named.isPresent() || !link.isLoopback())
+          .filter(
+              link -> interfaceName.isPresent() ? link.hasName(interfaceName.get()) : link.isUp())
+          .filter(link -> interfaceName.isPresent() || !link.isLoopback())
           .toList();
     }
   }
@@ -80,7 +81,7 @@ public final class Doctor {
     return MemoryPlan.of(options, selection.engine()).lockedBytes(1);
   }
 
-  private List<Finding> devices(Optional<String> named) {
+  private List<Finding> devices(Optional<String> interfaceName) {
     List<Link> links;
     try (NetworkReader reader = NetworkReader.open()) {
       links = reader.read().links();
@@ -88,12 +89,12 @@ public final class Doctor {
       return List.of(
           Finding.of("interfaces", State.UNKNOWN, e.failure(), "cannot list the interfaces"));
     }
-    if (named.isPresent()) {
+    if (interfaceName.isPresent()) {
       return links.stream()
-          .filter(link -> link.hasName(named.get()))
+          .filter(link -> link.hasName(interfaceName.get()))
           .findFirst()
           .map(this::device)
-          .orElseGet(() -> List.of(missing(named.get(), links)));
+          .orElseGet(() -> List.of(missing(interfaceName.get(), links)));
     }
     Map<Boolean, List<Link>> byUp =
         links.stream()

@@ -44,10 +44,10 @@ final class KernelFindings {
     Probe batches = environment.batches().move();
     List<Finding> findings = new ArrayList<>();
     findings.add(version());
-    findings.add(probed("af_xdp_socket", "an AF_XDP socket", socket));
-    findings.add(probed("bpf_program", "an XDP program", program));
-    findings.add(probed("io_uring", "io_uring multishot receive", uring));
-    findings.add(probed("udp_batches", "batched UDP", batches));
+    findings.add(fromProbe("af_xdp_socket", "an AF_XDP socket", socket));
+    findings.add(fromProbe("bpf_program", "an XDP program", program));
+    findings.add(fromProbe("io_uring", "io_uring multishot receive", uring));
+    findings.add(fromProbe("udp_batches", "batched UDP", batches));
     findings.add(seccomp(Stream.of(socket, program, uring, batches)));
     findings.add(lockdown());
     findings.add(uringDisabled());
@@ -69,42 +69,45 @@ final class KernelFindings {
           "kernel", State.UNKNOWN, "the kernel version is unknown", "check that /proc is mounted");
     }
     KernelVersion version = kernel.get();
-    String fact = "Linux " + version.release();
+    String observation = "Linux " + version.release();
     if (!version.isAtLeast(SHARED_UMEM_VERSION[0], SHARED_UMEM_VERSION[1])) {
       return Finding.of(
           "kernel",
           State.PROBLEM,
-          fact,
+          observation,
           "AF_XDP needs Linux 5.10 to share a UMEM between queues",
           Remedy.advice("run Linux 6.1 or newer"));
     }
     return version.isAtLeast(MULTISHOT_VERSION[0], MULTISHOT_VERSION[1])
-        ? Finding.of("kernel", State.OK, fact, "supports all backends")
+        ? Finding.of("kernel", State.OK, observation, "supports all backends")
         : Finding.of(
             "kernel",
             State.WARN,
-            fact,
+            observation,
             "io_uring multishot receive needs Linux 6.0",
             Remedy.advice("run Linux 6.1 or newer"));
   }
 
-  private static Finding probed(String topic, String what, Probe probe) {
+  private static Finding fromProbe(String topic, String feature, Probe probe) {
     return switch (probe) {
-      case Probe.Supported(String how) ->
+      case Probe.Supported(String details) ->
           Finding.of(
-              topic, State.OK, what + " works" + (how.isEmpty() ? "" : " (" + how + ")"), "tried");
-      case Probe.Unsupported(Cause cause, String why, String remedy) ->
+              topic,
+              State.OK,
+              feature + " works" + (details.isEmpty() ? "" : " (" + details + ")"),
+              "tried");
+      case Probe.Unsupported(Cause cause, String reason, String remedy) ->
           new Finding(
               topic,
               Optional.empty(),
               State.PROBLEM,
-              why,
-              what + " is unavailable; cause: " + cause.word(),
+              reason,
+              feature + " is unavailable; cause: " + cause.word(),
               remedy.isEmpty() || cause == Cause.CAPABILITY
                   ? List.of()
                   : List.of(Remedy.advice(remedy)));
-      case Probe.Unknown(String why) ->
-          Finding.of(topic, State.UNKNOWN, why, what + " could not be tested");
+      case Probe.Unknown(String reason) ->
+          Finding.of(topic, State.UNKNOWN, reason, feature + " could not be tested");
     };
   }
 
@@ -158,8 +161,8 @@ final class KernelFindings {
               State.OK,
               "no kernel lockdown detected",
               "the kernel is built without it, or /sys/kernel/security is not mounted");
-      case Reading.Refused(String why) ->
-          Finding.of("lockdown", State.UNKNOWN, why, "lockdown does not restrict AF_XDP");
+      case Reading.Refused(String reason) ->
+          Finding.of("lockdown", State.UNKNOWN, reason, "lockdown does not restrict AF_XDP");
     };
   }
 
@@ -184,8 +187,8 @@ final class KernelFindings {
               State.OK,
               name + " does not exist",
               "this sysctl was added in Linux 6.6");
-      case Reading.Refused(String why) ->
-          Finding.of("io_uring_disabled", State.UNKNOWN, why, "see the io_uring check");
+      case Reading.Refused(String reason) ->
+          Finding.of("io_uring_disabled", State.UNKNOWN, reason, "see the io_uring check");
     };
   }
 
@@ -206,8 +209,9 @@ final class KernelFindings {
               State.OK,
               name + " does not exist",
               "this kernel lacks the sysctl");
-      case Reading.Refused(String why) ->
-          Finding.of("unprivileged_bpf_disabled", State.UNKNOWN, why, "see the XDP program check");
+      case Reading.Refused(String reason) ->
+          Finding.of(
+              "unprivileged_bpf_disabled", State.UNKNOWN, reason, "see the XDP program check");
     };
   }
 
@@ -231,8 +235,8 @@ final class KernelFindings {
               State.UNKNOWN,
               name + " does not exist",
               "visible only in the initial network namespace, or always on");
-      case Reading.Refused(String why) ->
-          Finding.of("bpf_jit_enable", State.UNKNOWN, why, "on by default in distributions");
+      case Reading.Refused(String reason) ->
+          Finding.of("bpf_jit_enable", State.UNKNOWN, reason, "on by default in distributions");
     };
   }
 
@@ -243,8 +247,8 @@ final class KernelFindings {
       case Reading.Value(String value) -> {
         boolean enough =
             value.matches("\\d{1,18}") && Long.parseLong(value) >= RECEIVE_BUFFER_BYTES;
-        boolean lifted = environment.privileges().status().has(Capability.CAP_NET_ADMIN);
-        yield enough || lifted
+        boolean mayExceedLimit = environment.privileges().status().has(Capability.CAP_NET_ADMIN);
+        yield enough || mayExceedLimit
             ? Finding.of(
                 topic,
                 State.OK,
@@ -263,15 +267,16 @@ final class KernelFindings {
               State.UNKNOWN,
               name + " does not exist",
               "visible only in the initial network namespace");
-      case Reading.Refused(String why) ->
-          Finding.of(topic, State.UNKNOWN, why, "it limits the receive buffers of sockets");
+      case Reading.Refused(String reason) ->
+          Finding.of(topic, State.UNKNOWN, reason, "it limits the receive buffers of sockets");
     };
   }
 
   /// Returns a fix that sets a sysctl until the next reboot, with a note on how to persist it.
-  private static Remedy sysctlFix(String name, String wanted, String current) {
-    return Remedy.command("sysctl -w " + name + "=" + wanted, "sysctl -w " + name + "=" + current)
+  private static Remedy sysctlFix(String name, String recommended, String current) {
+    return Remedy.command(
+            "sysctl -w " + name + "=" + recommended, "sysctl -w " + name + "=" + current)
         .withNote(
-            "to persist it across reboots, add " + name + "=" + wanted + " to " + SYSCTL_FILE);
+            "to persist it across reboots, add " + name + "=" + recommended + " to " + SYSCTL_FILE);
   }
 }

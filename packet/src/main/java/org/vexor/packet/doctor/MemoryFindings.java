@@ -32,19 +32,19 @@ final class MemoryFindings {
     return List.of(lockedMemory(), hugePages(), processors());
   }
 
-  private static String mebibytes(long bytes) {
+  private static String formatSize(long bytes) {
     return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : (bytes >> 10) + " KiB";
   }
 
   private Finding lockedMemory() {
     ResourceLimit limit = privileges.lockedMemory();
-    String soft = limit.soft() == ResourceLimit.INFINITY ? "none" : mebibytes(limit.soft());
-    String fact = "locked memory limit: " + soft;
+    String soft = limit.soft() == ResourceLimit.INFINITY ? "none" : formatSize(limit.soft());
+    String observation = "locked memory limit: " + soft;
     if (privileges.status().has(Capability.CAP_IPC_LOCK)) {
-      return Finding.of("memlock", State.OK, fact, "lifted by CAP_IPC_LOCK");
+      return Finding.of("memlock", State.OK, observation, "lifted by CAP_IPC_LOCK");
     }
     if (privileges.mayLock(umemBytes)) {
-      return Finding.of("memlock", State.OK, fact, "enough for " + mebibytes(umemBytes));
+      return Finding.of("memlock", State.OK, observation, "enough for " + formatSize(umemBytes));
     }
     List<Remedy> fixes = new ArrayList<>();
     if (privileges.mayRaiseTo(umemBytes)) {
@@ -63,8 +63,8 @@ final class MemoryFindings {
         "memlock",
         Optional.empty(),
         State.PROBLEM,
-        fact,
-        "AF_XDP needs " + mebibytes(umemBytes) + " of locked memory for its UMEM, or CAP_IPC_LOCK",
+        observation,
+        "AF_XDP needs " + formatSize(umemBytes) + " of locked memory for its UMEM, or CAP_IPC_LOCK",
         fixes);
   }
 
@@ -79,21 +79,21 @@ final class MemoryFindings {
     }
     HugePages pages = found.get();
     long neededPages = (umemBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
-    String fact =
+    String observation =
         "%d of %d huge pages of 2 MiB are free; transparent: %s"
             .formatted(
                 pages.free(),
                 pages.total(),
                 pages.transparent().isEmpty() ? "unknown" : pages.transparent());
     if (pages.free() >= neededPages) {
-      return Finding.of("huge_pages", State.OK, fact, "the UMEM will use huge pages");
+      return Finding.of("huge_pages", State.OK, observation, "the UMEM will use huge pages");
     }
     long total = pages.total() + neededPages - pages.free();
     return Finding.of(
         "huge_pages",
         State.WARN,
-        fact,
-        "the UMEM (" + mebibytes(umemBytes) + ") will use regular pages, which is slightly slower",
+        observation,
+        "the UMEM (" + formatSize(umemBytes) + ") will use regular pages, which is slightly slower",
         Remedy.command(
             "sysctl -w vm.nr_hugepages=" + total, "sysctl -w vm.nr_hugepages=" + pages.total()));
   }
@@ -105,7 +105,7 @@ final class MemoryFindings {
       return Finding.of(
           "cpu", State.UNKNOWN, usable + " usable CPUs", "the CPU topology is unavailable");
     }
-    String fact =
+    String observation =
         "CPUs %d (usable %d), cores %d, packages %d, NUMA nodes %d"
             .formatted(
                 topology.cpus().size(),
@@ -117,13 +117,13 @@ final class MemoryFindings {
         ? Finding.of(
             "cpu",
             State.WARN,
-            fact,
+            observation,
             "packet reception and signature verification share one CPU",
             Remedy.advice("give the process at least two CPUs (taskset, cpuset)"))
         : Finding.of(
             "cpu",
             State.OK,
-            fact,
+            observation,
             "packet reception and signature verification can run in parallel");
   }
 }

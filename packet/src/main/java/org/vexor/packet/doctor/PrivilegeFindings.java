@@ -44,7 +44,7 @@ final class PrivilegeFindings {
               State.WARN,
               script + " has file capabilities",
               "setcap has no effect on a script; see the finding 'capabilities'",
-              removal(script)));
+              removeCapabilitiesFix(script)));
     }
     findings.add(container());
     return findings;
@@ -52,32 +52,34 @@ final class PrivilegeFindings {
 
   private Finding noNewPrivileges() {
     String topic = "no_new_privileges";
-    String fact = "NoNewPrivs is set";
+    String observation = "NoNewPrivs is set";
     String meaning = "file capabilities are ignored; ambient capabilities apply";
     return privileges.missingForXdp().isEmpty()
-        ? Finding.of(topic, State.OK, fact, meaning)
+        ? Finding.of(topic, State.OK, observation, meaning)
         : Finding.of(
             topic,
             State.PROBLEM,
-            fact,
+            observation,
             meaning,
             Remedy.advice("start it from a service with AmbientCapabilities="));
   }
 
   private Finding capabilities() {
     List<Capability> missing = privileges.missingForXdp();
-    String fact =
+    String observation =
         "effective %s; permitted %s; ambient %s"
             .formatted(
-                names(status.effective()), names(status.permitted()), names(status.ambient()));
+                capabilityNames(status.effective()),
+                capabilityNames(status.permitted()),
+                capabilityNames(status.ambient()));
     if (missing.isEmpty()) {
-      return Finding.of("capabilities", State.OK, fact, "enough for AF_XDP");
+      return Finding.of("capabilities", State.OK, observation, "enough for AF_XDP");
     }
     return new Finding(
         "capabilities",
         Optional.empty(),
         State.PROBLEM,
-        fact,
+        observation,
         "AF_XDP cannot be used: missing "
             + missing.stream().map(Capability::name).collect(Collectors.joining(", ")),
         remedies());
@@ -125,13 +127,13 @@ final class PrivilegeFindings {
         .orElse(0L);
   }
 
-  private static String names(long mask) {
-    String names =
+  private static String capabilityNames(long mask) {
+    String capabilityNames =
         Arrays.stream(Capability.values())
             .filter(capability -> capability.in(mask))
             .map(capability -> capability.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.joining(","));
-    return names.isEmpty() ? "none" : names;
+    return capabilityNames.isEmpty() ? "none" : capabilityNames;
   }
 
   private Finding launcher(JavaLauncher java) {
@@ -144,34 +146,36 @@ final class PrivilegeFindings {
           path + " has no file capabilities",
           "it inherits capabilities from the user or service that starts it");
     }
-    String fact =
-        path + " has the file capabilities " + names(java.capabilities().get().permitted());
+    String observation =
+        path
+            + " has the file capabilities "
+            + capabilityNames(java.capabilities().get().permitted());
     if (!java.findable()) {
       return Finding.of(
           topic,
           State.PROBLEM,
-          fact,
+          observation,
           "only root can start it: with file capabilities the loader ignores $ORIGIN,"
               + " so libjli.so is not found",
-          removal(path));
+          removeCapabilitiesFix(path));
     }
     if (remedy.isGivenInVain() && !privileges.missingForXdp().isEmpty()) {
       return Finding.of(
           topic,
           State.PROBLEM,
-          fact + (java.nosuid() ? ", on a file system mounted nosuid" : ""),
+          observation + (java.nosuid() ? ", on a file system mounted nosuid" : ""),
           "but this process did not receive them",
-          removal(path));
+          removeCapabilitiesFix(path));
     }
     return Finding.of(
         topic,
         State.WARN,
-        fact,
+        observation,
         "every user who can execute it gets these capabilities for any Java program",
-        removal(path));
+        removeCapabilitiesFix(path));
   }
 
-  private static Remedy removal(String path) {
+  private static Remedy removeCapabilitiesFix(String path) {
     return new Remedy(
         Remedy.Kind.COMMAND,
         "setcap -r " + AsRoot.quote(path),
@@ -183,30 +187,36 @@ final class PrivilegeFindings {
 
   private Finding container() {
     boolean inUserNamespace = privileges.container().ownUserNamespace().orElse(false);
-    List<String> signs = privileges.container().signs();
-    String fact =
-        (signs.isEmpty() ? "no container detected" : String.join(", ", signs))
+    List<String> containerIndicators = privileges.container().signs();
+    String observation =
+        (containerIndicators.isEmpty()
+                ? "no container detected"
+                : String.join(", ", containerIndicators))
             + (inUserNamespace ? "; running in a user namespace" : "");
     if (inUserNamespace) {
       return Finding.of(
           "container",
           State.PROBLEM,
-          fact,
+          observation,
           "capabilities apply only inside the user namespace, so BPF programs cannot"
               + " be loaded",
           Remedy.advice("start it outside of the user namespace (rootful, no userns-remap)"));
     }
     if (privileges.container().ownUserNamespace().isEmpty()) {
       return Finding.of(
-          "container", State.UNKNOWN, fact, "user namespace unknown; check that /proc is mounted");
+          "container",
+          State.UNKNOWN,
+          observation,
+          "user namespace unknown; check that /proc is mounted");
     }
     String meaning =
         "the container runtime determines interfaces, seccomp profile and capabilities";
-    if (signs.isEmpty()) {
-      return Finding.of("container", State.OK, fact, "the checks apply to the host itself");
+    if (containerIndicators.isEmpty()) {
+      return Finding.of("container", State.OK, observation, "the checks apply to the host itself");
     }
     return remedy.outOfReach().isEmpty()
-        ? Finding.of("container", State.OK, fact, meaning)
-        : Finding.of("container", State.PROBLEM, fact, meaning, Remedy.advice(remedy.line()));
+        ? Finding.of("container", State.OK, observation, meaning)
+        : Finding.of(
+            "container", State.PROBLEM, observation, meaning, Remedy.advice(remedy.line()));
   }
 }

@@ -12,7 +12,7 @@ import org.vexor.packet.xdp.device.DriverPolicy;
 /// Firedancer).
 final class ValidatorFindings {
   /// Drivers whose zero-copy mode is unreliable, according to Agave's documentation or users.
-  private static final Set<String> WITHOUT_ZERO_COPY = Set.of("bnxt_en");
+  private static final Set<String> UNRELIABLE_ZERO_COPY_DRIVERS = Set.of("bnxt_en");
 
   private final Validator validator;
   private final DeviceFacts device;
@@ -37,8 +37,9 @@ final class ValidatorFindings {
   }
 
   /// Creates a finding about this interface.
-  private Finding on(String topic, State state, String fact, String meaning, Remedy... remedies) {
-    return Finding.on(name, topic, state, fact, meaning, remedies);
+  private Finding on(
+      String topic, State state, String observation, String meaning, Remedy... remedies) {
+    return Finding.on(name, topic, state, observation, meaning, remedies);
   }
 
   private Finding driver() {
@@ -61,7 +62,8 @@ final class ValidatorFindings {
     if (device.features().isEmpty()) {
       return on("driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
     }
-    boolean zeroCopy = device.features().get().hasZeroCopy() && !WITHOUT_ZERO_COPY.contains(driver);
+    boolean zeroCopy =
+        device.features().get().hasZeroCopy() && !UNRELIABLE_ZERO_COPY_DRIVERS.contains(driver);
     boolean nativeXdp =
         device.features().get().hasNativeXdp() && device.features().get().hasRedirect();
     if (driver.equals("ice")) {
@@ -121,12 +123,12 @@ final class ValidatorFindings {
     if (device.takenQueues().isEmpty()) {
       return on("queues", State.OK, "no queue has an AF_XDP socket", "all queues are available");
     }
-    String taken =
+    String boundQueues =
         device.takenQueues().stream().map(String::valueOf).collect(Collectors.joining(", "));
     return on(
         "queues",
         State.PROBLEM,
-        "AF_XDP sockets are bound to queue " + taken,
+        "AF_XDP sockets are bound to queue " + boundQueues,
         "only one process can bind AF_XDP to a queue",
         Remedy.advice("stop their process, or move it to other queues (vexor: --queues)"));
   }
@@ -137,11 +139,11 @@ final class ValidatorFindings {
     int queues = device.receiveQueues();
     boolean settable =
         device.channels().map(Channels::maxCombined).filter(max -> max > 0).isPresent();
-    String fact = queues + (queues == 1 ? " channel" : " channels");
+    String observation = queues + (queues == 1 ? " channel" : " channels");
     return on(
         "channels",
         queues == 1 || settable ? State.OK : State.WARN,
-        fact,
+        observation,
         queues == 1 || settable
             ? "Firedancer configures one channel per net tile (layout.net_tile_count)"
             : "the channel count is fixed: layout.net_tile_count must be " + queues);

@@ -24,7 +24,7 @@ public final class ByteRing {
   private final MemorySegment memory;
   private final int capacity;
   private final int mask;
-  private final AtomicLong written = new AtomicLong();
+  private final AtomicLong writePosition = new AtomicLong();
   private final AtomicLong read = new AtomicLong();
   private volatile boolean sleeping;
   private volatile boolean woken;
@@ -62,13 +62,13 @@ public final class ByteRing {
       return FULL;
     }
     while (true) {
-      long at = written.get();
-      int left = capacity - (int) (at & mask);
-      int padding = left < needed ? left : 0;
+      long at = writePosition.get();
+      int bytesToEnd = capacity - (int) (at & mask);
+      int padding = bytesToEnd < needed ? bytesToEnd : 0;
       if (at + padding + needed - read.get() > capacity) {
         return FULL;
       }
-      if (written.compareAndSet(at, at + padding + needed)) {
+      if (writePosition.compareAndSet(at, at + padding + needed)) {
         if (padding > 0) {
           LENGTH.setRelease(memory, at & mask, -padding);
         }
@@ -110,7 +110,7 @@ public final class ByteRing {
 
   /// Returns whether every claimed message has been read.
   public boolean isEmpty() {
-    return written.get() == read.get();
+    return writePosition.get() == read.get();
   }
 
   /// Wakes the consumer if it is waiting. Call it after committing. Thread-safe.

@@ -40,10 +40,10 @@ public final class FrameQueue {
 
   /// The positions of the producer index and the consumer index in [#indexes]. They are 128 bytes
   /// apart to avoid false sharing, including through adjacent-line prefetch.
-  private static final int PRODUCED = 32;
+  private static final int PRODUCER_POSITION = 32;
 
-  private static final int CONSUMED = 64;
-  private static final int INDEXES = 96;
+  private static final int CONSUMER_POSITION = 64;
+  private static final int PADDED_LENGTH = 96;
 
   private final PacketEngine engine;
   private final int mask;
@@ -51,12 +51,12 @@ public final class FrameQueue {
   private final long[] offsets;
   private final int[] lengths;
   private final long[] frames;
-  private final long[] times;
-  private final long[] sources;
+  private final long[] receiveTimesNs;
+  private final long[] sourceKeys;
 
   /// Holds the producer and consumer indexes, with padding. They only increase, and are masked to
   /// select a slot.
-  private final int[] indexes = new int[INDEXES];
+  private final int[] indexes = new int[PADDED_LENGTH];
 
   /// The producer's cached copy of the consumer index.
   private int cachedConsumerIndex;
@@ -80,18 +80,18 @@ public final class FrameQueue {
     offsets = new long[capacity];
     lengths = new int[capacity];
     frames = new long[capacity];
-    times = new long[capacity];
-    sources = new long[capacity];
-    indexes[PRODUCED] = start;
-    indexes[CONSUMED] = start;
+    receiveTimesNs = new long[capacity];
+    sourceKeys = new long[capacity];
+    indexes[PRODUCER_POSITION] = start;
+    indexes[CONSUMER_POSITION] = start;
     cachedConsumerIndex = start;
   }
 
   /// Retains and enqueues a datagram. Call it from a handler on the engine's thread.
   public Offer offer(Datagram datagram) {
-    int at = indexes[PRODUCED];
+    int at = indexes[PRODUCER_POSITION];
     if (at - cachedConsumerIndex > mask) {
-      cachedConsumerIndex = acquire(CONSUMED); // pairs with the release in drain
+      cachedConsumerIndex = acquire(CONSUMER_POSITION); // pairs with the release in drain
       if (at - cachedConsumerIndex > mask) {
         return Offer.FULL;
       }
@@ -107,10 +107,10 @@ public final class FrameQueue {
     segments[slot] = datagram.segment();
     offsets[slot] = datagram.offset();
     lengths[slot] = datagram.length();
-    times[slot] = datagram.receivedNs();
+    receiveTimesNs[slot] = datagram.receivedNs();
     frames[slot] = frame;
-    sources[slot] = SourceKey.of(datagram);
-    release(PRODUCED, at + 1); // pairs with the acquire in drain
+    sourceKeys[slot] = SourceKey.of(datagram);
+    release(PRODUCER_POSITION, at + 1); // pairs with the acquire in drain
     return Offer.TAKEN;
   }
 
@@ -119,15 +119,15 @@ public final class FrameQueue {
   ///
   /// @return the number of frames
   public int drain(Taker taker, int limit) {
-    int from = indexes[CONSUMED];
-    int count = Math.min(acquire(PRODUCED) - from, limit);
+    int from = indexes[CONSUMER_POSITION];
+    int count = Math.min(acquire(PRODUCER_POSITION) - from, limit);
     for (int i = 0; i < count; i++) {
       int slot = (from + i) & mask;
       long frame = frames[slot];
       try {
-        taker.onFrame(segments[slot], offsets[slot], lengths[slot], times[slot]);
+        taker.onFrame(segments[slot], offsets[slot], lengths[slot], receiveTimesNs[slot]);
       } finally {
-        release(CONSUMED, from + i + 1);
+        release(CONSUMER_POSITION, from + i + 1);
         engine.release(frame);
       }
     }
@@ -136,13 +136,13 @@ public final class FrameQueue {
 
   /// Returns the [SourceKey] of the current frame. Valid only inside [Taker#onFrame].
   public long source() {
-    return sources[indexes[CONSUMED] & mask];
+    return sourceKeys[indexes[CONSUMER_POSITION] & mask];
   }
 
   /// Returns the number of queued frames. Thread-safe.
   public int size() {
-    int drained = acquire(CONSUMED);
-    return acquire(PRODUCED) - drained;
+    int drained = acquire(CONSUMER_POSITION);
+    return acquire(PRODUCER_POSITION) - drained;
   }
 
   /// Rejects further offers. The consumer calls it, and then drains the remaining frames.

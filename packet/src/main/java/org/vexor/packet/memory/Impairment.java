@@ -38,8 +38,8 @@ public record Impairment(
     return new Impairment(loss, probability, delayNs, jitterNs, queueDatagrams);
   }
 
-  public Impairment withDelay(long minDelayNs, long jitter) {
-    return new Impairment(loss, duplication, minDelayNs, jitter, queueDatagrams);
+  public Impairment withDelay(long minDelayNs, long maxJitterNs) {
+    return new Impairment(loss, duplication, minDelayNs, maxJitterNs, queueDatagrams);
   }
 
   public Impairment withQueue(int datagrams) {

@@ -149,8 +149,8 @@ final class MemoryPort extends RingPort {
   }
 
   @Override
-  public boolean connect(Endpoint other) {
-    peer = Optional.of(other);
+  public boolean connect(Endpoint newPeer) {
+    peer = Optional.of(newPeer);
     return true;
   }
 

@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /// with the Boyer-Moore majority vote algorithm, so counts are lower bounds. Only one thread may
 /// add; any thread may read.
 public final class TopSources {
-  private static final int BITS = 8;
+  private static final int INDEX_BITS = 8;
 
-  private final AtomicLongArray keys = new AtomicLongArray(1 << BITS);
-  private final AtomicLongArray counts = new AtomicLongArray(1 << BITS);
+  private final AtomicLongArray keys = new AtomicLongArray(1 << INDEX_BITS);
+  private final AtomicLongArray counts = new AtomicLongArray(1 << INDEX_BITS);
 
   /// Counts one packet from a sender, given as a [SourceKey].
   public void add(long source) {
-    int bucket = SourceKey.index(source, BITS);
+    int bucket = SourceKey.index(source, INDEX_BITS);
     long count = counts.getPlain(bucket);
     if (count == 0) {
       keys.setRelease(bucket, source);
@@ -30,7 +30,7 @@ public final class TopSources {
   public static Map<String, Long> top(List<TopSources> tables, int limit) {
     Map<Long, Long> sums = new HashMap<>();
     for (TopSources table : tables) {
-      for (int bucket = 0; bucket < 1 << BITS; bucket++) {
+      for (int bucket = 0; bucket < 1 << INDEX_BITS; bucket++) {
         long count = table.counts.getAcquire(bucket);
         if (count > 0) {
           sums.merge(table.keys.getAcquire(bucket), count, Long::sum);

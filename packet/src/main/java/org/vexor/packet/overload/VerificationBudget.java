@@ -30,7 +30,7 @@ public final class VerificationBudget {
   private final SourceScores scores;
 
   /// The bucket that was checked last, which [#wasted] charges.
-  private int admittedBy;
+  private int lastCheckedBucket;
 
   /// Creates a budget with full buckets.
   ///
@@ -80,12 +80,12 @@ public final class VerificationBudget {
   /// Records that the most recently admitted packet wasted `checks` signature checks. Takes that
   /// many tokens from the bucket that admitted it, and lowers the score of its source.
   public void wasted(long source, int checks) {
-    emptyAtNs[admittedBy] += checks * costNs;
+    emptyAtNs[lastCheckedBucket] += checks * costNs;
     scores.lower(source);
   }
 
   private boolean hasToken(int bucket, long nowNs) {
-    admittedBy = bucket;
+    lastCheckedBucket = bucket;
     if (nowNs - emptyAtNs[bucket] > BURST_NS) {
       emptyAtNs[bucket] = nowNs - BURST_NS;
     }

@@ -155,7 +155,7 @@ public final class CapabilityRemedy {
             capability ->
                 sign.isEmpty()
                     ? capability.name().toLowerCase(Locale.ROOT)
-                    : sign + lower(capability))
+                    : sign + lowerCaseShortName(capability))
         .collect(Collectors.joining(","));
   }
 
@@ -163,7 +163,7 @@ public final class CapabilityRemedy {
     return capability.name().substring("CAP_".length());
   }
 
-  private static String lower(Capability capability) {
+  private static String lowerCaseShortName(Capability capability) {
     return shortName(capability).toLowerCase(Locale.ROOT);
   }
 }

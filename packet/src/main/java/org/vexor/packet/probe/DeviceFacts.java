@@ -45,7 +45,7 @@ public record DeviceFacts(
     int node) {
   private static final long RELEASE_TIMEOUT_NS = 500_000_000;
   private static final long RELEASE_RETRY_NS = 5_000_000;
-  private static final String VLANS = "proc/thread-self/net/vlan/config";
+  private static final String VLAN_CONFIG_FILE = "proc/thread-self/net/vlan/config";
 
   public DeviceFacts {
     offloads = List.copyOf(offloads);
@@ -81,12 +81,12 @@ public record DeviceFacts(
   /// is in use.
   private static List<Integer> takenQueues(int interfaceIndex) {
     long deadline = System.nanoTime() + RELEASE_TIMEOUT_NS;
-    List<Integer> taken = NetdevQueues.withAfXdp(interfaceIndex);
-    while (!taken.isEmpty() && System.nanoTime() - deadline < 0) {
+    List<Integer> boundQueues = NetdevQueues.withAfXdp(interfaceIndex);
+    while (!boundQueues.isEmpty() && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(RELEASE_RETRY_NS);
-      taken = NetdevQueues.withAfXdp(interfaceIndex);
+      boundQueues = NetdevQueues.withAfXdp(interfaceIndex);
     }
-    return taken;
+    return boundQueues;
   }
 
   private static String programName(AttachedXdp program, HostFiles files) {
@@ -100,7 +100,7 @@ public record DeviceFacts(
   /// `eth0.5 | 5 | eth0`: name, VLAN ID and parent.
   private static List<String> vlans(String name, HostFiles files) {
     return files
-        .read(VLANS)
+        .read(VLAN_CONFIG_FILE)
         .value()
         .orElse("")
         .lines()
@@ -115,12 +115,12 @@ public record DeviceFacts(
   /// interface.
   private static int node(Link link, HostFiles files) {
     String directory = "sys/class/net/" + link.name() + "/";
-    boolean same =
+    boolean isSameInterface =
         files.read(directory + "ifindex").equals(new Reading.Value(Integer.toString(link.index())));
     return files
         .read(directory + "device/numa_node")
         .value()
-        .filter(text -> same && text.matches("\\d{1,4}"))
+        .filter(text -> isSameInterface && text.matches("\\d{1,4}"))
         .map(Integer::parseInt)
         .orElse(-1);
   }

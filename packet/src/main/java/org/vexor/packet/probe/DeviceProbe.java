@@ -28,7 +28,7 @@ public final class DeviceProbe {
   public Probe attach(DeviceFacts device) {
     String name = device.link().name();
     if (device.program().isPresent()) {
-      return foreign(name, device.program().get(), device.programName());
+      return foreignProgramFailure(name, device.program().get(), device.programName());
     }
     if (!device.link().isUp()) {
       return new Probe.Unsupported(
@@ -48,19 +48,21 @@ public final class DeviceProbe {
   }
 
   /// Checks that no AF_XDP socket is bound to the given queues.
-  public Probe queues(DeviceFacts device, List<Integer> wanted) {
-    List<Integer> taken = device.takenQueues().stream().filter(wanted::contains).toList();
-    if (taken.isEmpty()) {
+  public Probe queues(DeviceFacts device, List<Integer> requestedQueues) {
+    List<Integer> conflictingQueues =
+        device.takenQueues().stream().filter(requestedQueues::contains).toList();
+    if (conflictingQueues.isEmpty()) {
       return new Probe.Supported("");
     }
-    String numbers = taken.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    String numbers =
+        conflictingQueues.stream().map(String::valueOf).collect(Collectors.joining(", "));
     return new Probe.Unsupported(
         Cause.QUEUE_TAKEN,
         "another AF_XDP socket is bound to queue " + numbers + " of " + device.link().name(),
         "stop its process, or select other queues with --queues");
   }
 
-  private Probe foreign(String name, AttachedXdp program, String programName) {
+  private Probe foreignProgramFailure(String name, AttachedXdp program, String programName) {
     String mode = program.mode() == XdpMode.GENERIC ? "generic" : "native";
     String description =
         "program id "

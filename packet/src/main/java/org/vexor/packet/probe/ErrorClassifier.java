@@ -10,7 +10,7 @@ import org.vexor.linux.process.Capability;
 /// privileges distinguish.
 final class ErrorClassifier {
   /// The locked memory to allow for the BPF maps and whatever else the process has locked.
-  private static final long MAP_BYTES = 4L << 20;
+  private static final long MIN_MEMLOCK_BYTES = 4L << 20;
 
   private final Privileges privileges;
   private final CapabilityRemedy remedy;
@@ -74,7 +74,7 @@ final class ErrorClassifier {
     }
     String message = failure.failure() + " although the process has all required capabilities";
     if (privileges.isFiltered()) {
-      return filtered(failure, message + ", and a seccomp filter is active");
+      return blockedBySeccomp(failure, message + ", and a seccomp filter is active");
     }
     if (privileges.container().ownUserNamespace().orElse(false)) {
       return new Probe.Unsupported(
@@ -91,15 +91,17 @@ final class ErrorClassifier {
   /// Returns whether RLIMIT_MEMLOCK is too low for the BPF maps, which need about 2 MiB. The maps
   /// count against that limit only before Linux 5.11 (bpf_charge_memlock in kernel/bpf/syscall.c).
   private boolean mapsExceedMemlock() {
-    boolean old = privileges.kernel().map(version -> !version.isAtLeast(5, 11)).orElse(false);
-    return old && Long.compareUnsigned(privileges.lockedMemory().soft(), MAP_BYTES) < 0;
+    boolean isBefore511 =
+        privileges.kernel().map(version -> !version.isAtLeast(5, 11)).orElse(false);
+    return isBefore511
+        && Long.compareUnsigned(privileges.lockedMemory().soft(), MIN_MEMLOCK_BYTES) < 0;
   }
 
   private Probe unknownCall(KernelException failure) {
     // Every kernel that can run Vexor is recent enough for these calls, so ENOSYS means that a
     // seccomp filter blocks the call or the kernel was built without it.
     return privileges.isFiltered()
-        ? filtered(failure, failure.failure() + ", and a seccomp filter is active")
+        ? blockedBySeccomp(failure, failure.failure() + ", and a seccomp filter is active")
         : new Probe.Unsupported(
             Cause.KERNEL,
             failure.failure()
@@ -119,8 +121,8 @@ final class ErrorClassifier {
         : new Probe.Unsupported(Cause.KERNEL, failure.failure(), failure.remedy());
   }
 
-  private Probe filtered(KernelException failure, String why) {
-    return new Probe.Unsupported(Cause.SECCOMP, why, seccompFix(failure.call(), privileges));
+  private Probe blockedBySeccomp(KernelException failure, String reason) {
+    return new Probe.Unsupported(Cause.SECCOMP, reason, seccompFix(failure.call(), privileges));
   }
 
   /// Returns the fix that allows a call in the seccomp profile.

@@ -58,14 +58,14 @@ public record JavaLauncher(
   }
 
   private static boolean isNosuid(Path program, HostFiles files) {
-    String longest = "";
+    String longestMountPoint = "";
     boolean nosuid = false;
     for (String line : files.read("proc/self/mounts").value().orElse("").lines().toList()) {
       String[] fields = line.split(" ", -1);
       if (fields.length > MOUNT_OPTIONS
           && program.startsWith(fields[MOUNT_POINT])
-          && fields[MOUNT_POINT].length() >= longest.length()) {
-        longest = fields[MOUNT_POINT];
+          && fields[MOUNT_POINT].length() >= longestMountPoint.length()) {
+        longestMountPoint = fields[MOUNT_POINT];
         nosuid = List.of(fields[MOUNT_OPTIONS].split(",", -1)).contains("nosuid");
       }
     }

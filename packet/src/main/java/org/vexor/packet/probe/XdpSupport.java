@@ -12,7 +12,8 @@ import org.vexor.linux.xdp.program.XdpFilter;
 public final class XdpSupport {
   /// The options of the test socket. They need so little locked memory that RLIMIT_MEMLOCK cannot
   /// be the cause of a failure.
-  private static final XdpSocketOptions SMALL = new XdpSocketOptions(16, 2048, 8, 8, 8, 8);
+  private static final XdpSocketOptions MINIMAL_OPTIONS =
+      new XdpSocketOptions(16, 2048, 8, 8, 8, 8);
 
   private final Privileges privileges;
   private final CapabilityRemedy remedy;
@@ -26,7 +27,7 @@ public final class XdpSupport {
 
   /// Opens and closes an AF_XDP socket with a UMEM and rings.
   public Probe socket() {
-    try (XdpSocket _ = XdpSocket.open(SMALL)) {
+    try (XdpSocket _ = XdpSocket.open(MINIMAL_OPTIONS)) {
       return new Probe.Supported("");
     } catch (KernelException e) {
       return classifier.classify(e, Privileges.Need.RAW_SOCKETS);
@@ -45,7 +46,7 @@ public final class XdpSupport {
     if (deadly.isPresent()) {
       return deadly.get();
     }
-    try (XdpFilter _ = XdpFilter.load(1, SMALL.frameBytes(), false)) {
+    try (XdpFilter _ = XdpFilter.load(1, MINIMAL_OPTIONS.frameBytes(), false)) {
       return new Probe.Supported("");
     } catch (KernelException e) {
       return classifier.classify(e, Privileges.Need.BPF, Privileges.Need.NETWORK_ADMINISTRATION);

@@ -68,11 +68,11 @@ public record EngineStatus(
   /// preferred than the one in use.
   public List<Attempt> obstacles() {
     return backend.attempts().stream()
-        .filter(attempt -> !attempt.isInUse() && !isWorse(attempt.backend()))
+        .filter(attempt -> !attempt.isInUse() && !isLessPreferred(attempt.backend()))
         .toList();
   }
 
-  private boolean isWorse(Backend other) {
+  private boolean isLessPreferred(Backend other) {
     return other.compareTo(backend.backend()) > 0;
   }
 

@@ -12,7 +12,7 @@ public final class RateSampler {
   private static final long SECOND_NS = 1_000_000_000L;
 
   /// The number of samples that are kept: 61 samples span 60 one-second intervals.
-  private static final int SAMPLES = 61;
+  private static final int MAX_SAMPLES = 61;
 
   /// How much less than a second may pass between two samples, to allow for timer jitter.
   private static final long TOLERANCE_NS = 100_000_000L;
@@ -23,14 +23,14 @@ public final class RateSampler {
   private static final int SENT = 2;
   private static final int SENT_BYTES = 3;
   private static final int DROPS = 4;
-  private static final int COUNTS = 5;
+  private static final int COUNTERS_PER_SAMPLE = 5;
 
   private final TrafficCounters counters;
   private final LongSupplier clockNs;
-  private final long[] timesNs = new long[SAMPLES];
-  private final long[][] counts = new long[SAMPLES][COUNTS];
+  private final long[] timesNs = new long[MAX_SAMPLES];
+  private final long[][] counts = new long[MAX_SAMPLES][COUNTERS_PER_SAMPLE];
 
-  /// The number of samples taken. The newest is at `sampleCount - 1`, modulo [#SAMPLES].
+  /// The number of samples taken. The newest is at `sampleCount - 1`, modulo [#MAX_SAMPLES].
   private int sampleCount;
 
   private volatile Measured measured = new Measured(Optional.empty(), Optional.empty());
@@ -43,7 +43,7 @@ public final class RateSampler {
   public RateSampler(TrafficCounters counters, LongSupplier clockNs) {
     this.counters = counters;
     this.clockNs = clockNs;
-    read(clockNs.getAsLong());
+    takeSample(clockNs.getAsLong());
   }
 
   /// Takes a sample if about a second has passed since the last one.
@@ -54,16 +54,17 @@ public final class RateSampler {
     if (nowNs - timesNs[index(sampleCount - 1)] < SECOND_NS - TOLERANCE_NS) {
       return false;
     }
-    read(nowNs);
+    takeSample(nowNs);
     int newest = index(sampleCount - 1);
     measured =
         new Measured(
-            Optional.of(between(index(sampleCount - 2), newest)),
-            Optional.of(between(index(sampleCount - Math.min(sampleCount, SAMPLES)), newest)));
+            Optional.of(ratesBetween(index(sampleCount - 2), newest)),
+            Optional.of(
+                ratesBetween(index(sampleCount - Math.min(sampleCount, MAX_SAMPLES)), newest)));
     return true;
   }
 
-  private void read(long nowNs) {
+  private void takeSample(long nowNs) {
     int at = index(sampleCount);
     timesNs[at] = nowNs;
     long[] into = counts[at];
@@ -76,10 +77,10 @@ public final class RateSampler {
   }
 
   private static int index(int sample) {
-    return sample % SAMPLES;
+    return sample % MAX_SAMPLES;
   }
 
-  private Rates between(int from, int to) {
+  private Rates ratesBetween(int from, int to) {
     double seconds = (timesNs[to] - timesNs[from]) / 1e9;
     return new Rates(
         seconds,

@@ -36,20 +36,22 @@ final class GroupView extends ForwardingEngine {
   @Override
   public BackendReport report() {
     List<BackendReport> all = group.stream().map(PacketEngine::report).toList();
-    BackendReport worst = Collections.max(all, Comparator.comparing(BackendReport::backend));
+    BackendReport slowest = Collections.max(all, Comparator.comparing(BackendReport::backend));
     List<Integer> queues =
         all.stream()
             .flatMap(report -> report.device().stream())
             .flatMap(device -> device.queues().stream())
             .toList();
-    Map<String, Long> kernel = new LinkedHashMap<>();
+    Map<String, Long> kernelCounters = new LinkedHashMap<>();
     all.forEach(
         report ->
-            report.kernelCounters().forEach((name, count) -> kernel.merge(name, count, Long::sum)));
+            report
+                .kernelCounters()
+                .forEach((name, count) -> kernelCounters.merge(name, count, Long::sum)));
     return new BackendReport(
-        worst.backend(),
-        worst.mode(),
-        worst
+        slowest.backend(),
+        slowest.mode(),
+        slowest
             .device()
             .map(
                 device ->
@@ -59,9 +61,9 @@ final class GroupView extends ForwardingEngine {
                         queues,
                         device.modeAsked(),
                         device.modeObtained())),
-        worst.since(),
-        worst.attempts(),
-        kernel,
+        slowest.since(),
+        slowest.attempts(),
+        kernelCounters,
         all.stream().flatMap(report -> report.notes().stream()).distinct().toList());
   }
 }

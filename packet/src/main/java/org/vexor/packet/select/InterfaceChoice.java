@@ -29,12 +29,13 @@ sealed interface InterfaceChoice {
 
   /// Chooses an interface from the kernel's links, addresses and routes. It never guesses between
   /// several.
-  static InterfaceChoice of(NetworkSnapshot network, Endpoint bind, Optional<String> named) {
+  static InterfaceChoice of(
+      NetworkSnapshot network, Endpoint bind, Optional<String> requestedName) {
     Endpoint probe = bind.isIpv4() ? ROUTE_PROBE_V4 : ROUTE_PROBE_V6;
     Route route = network.route(probe.high(), probe.low());
     Optional<Link> defaultRouteLink =
         route.kind() == RouteKind.UNICAST ? network.link(route.interfaceIndex()) : Optional.empty();
-    return of(network.links(), network.addresses(), defaultRouteLink, bind, named);
+    return of(network.links(), network.addresses(), defaultRouteLink, bind, requestedName);
   }
 
   /// Chooses an interface from the given links and addresses.
@@ -45,9 +46,9 @@ sealed interface InterfaceChoice {
       List<OwnAddress> addresses,
       Optional<Link> defaultRouteLink,
       Endpoint bind,
-      Optional<String> named) {
-    if (named.isPresent()) {
-      return byName(links, named.get());
+      Optional<String> requestedName) {
+    if (requestedName.isPresent()) {
+      return byName(links, requestedName.get());
     }
     return bind.isAnyLocal()
         ? byDefaultRoute(links, defaultRouteLink, bind)

@@ -46,7 +46,7 @@ record LocalValidator(String evidence, boolean needsProgram) {
     return found.stream().max(Comparator.comparing(LocalValidator::needsProgram));
   }
 
-  private static Optional<LocalValidator> of(String command, String where) {
+  private static Optional<LocalValidator> of(String command, String origin) {
     Matcher program = PROGRAM.matcher(command);
     if (!program.lookingAt()) {
       return Optional.empty();
@@ -54,7 +54,8 @@ record LocalValidator(String evidence, boolean needsProgram) {
     String name = program.group(1);
     return Optional.of(
         new LocalValidator(
-            name + ", " + where, !name.contains("validator") || command.contains("xdp-zero-copy")));
+            name + ", " + origin,
+            !name.contains("validator") || command.contains("xdp-zero-copy")));
   }
 
   private static List<Path> list(Path directory, String glob) {

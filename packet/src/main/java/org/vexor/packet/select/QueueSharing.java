@@ -15,7 +15,7 @@ final class QueueSharing {
   /// none is found.
   private static final int MANY_QUEUES = 4;
 
-  private static final String OVERRIDE =
+  private static final String CONFLICT_REMEDY =
       "use another --interface, or --queues all if the validator does not use XDP on this one";
 
   private QueueSharing() {}
@@ -23,38 +23,39 @@ final class QueueSharing {
   /// Returns the queues among `all` that Vexor may use on this device.
   static List<Integer> available(List<Integer> all, DeviceFacts device) {
     // A validator on the host does not use a container's veth or the loopback interface.
-    boolean isPrivate = device.link().kind().equals("veth") || device.link().isLoopback();
+    boolean isVirtual = device.link().kind().equals("veth") || device.link().isLoopback();
     return available(
         all,
         device.receiveQueues(),
         device.takenQueues(),
         ChecksumPolicy.verifies(device.driverName()),
-        isPrivate ? Optional.empty() : LocalValidator.find(Path.of("/")));
+        isVirtual ? Optional.empty() : LocalValidator.find(Path.of("/")));
   }
 
   /// Returns the queues among `all` that Vexor may use.
   ///
-  /// @param inUse the number of active receive queues
-  /// @param taken the queues to which another AF_XDP socket is bound
+  /// @param activeQueueCount the number of active receive queues
+  /// @param boundQueues the queues to which another AF_XDP socket is bound
   /// @throws PortException if the validator needs the interface's XDP hook or its only queue
   static List<Integer> available(
       List<Integer> all,
-      int inUse,
-      List<Integer> taken,
+      int activeQueueCount,
+      List<Integer> boundQueues,
       boolean isPhysical,
       Optional<LocalValidator> validator) {
-    if (validator.isPresent() && (validator.get().needsProgram() || inUse <= 1)) {
+    if (validator.isPresent() && (validator.get().needsProgram() || activeQueueCount <= 1)) {
       throw new PortException(
           "a validator on this host (%s) needs the interface's only %s"
               .formatted(
                   validator.get().evidence(),
                   validator.get().needsProgram() ? "XDP hook" : "queue"),
-          OVERRIDE);
+          CONFLICT_REMEDY);
     }
-    int first = validator.isPresent() || (isPhysical && inUse >= MANY_QUEUES) ? 1 : 0;
-    List<Integer> allowed = all.subList(first, all.size());
-    List<Integer> free = allowed.stream().filter(queue -> !taken.contains(queue)).toList();
+    int firstAllowedQueue =
+        validator.isPresent() || (isPhysical && activeQueueCount >= MANY_QUEUES) ? 1 : 0;
+    List<Integer> allowed = all.subList(firstAllowedQueue, all.size());
+    List<Integer> free = allowed.stream().filter(queue -> !boundQueues.contains(queue)).toList();
     // If no active queue is free, keep the occupied ones, so that binding reports the conflict.
-    return free.isEmpty() || free.getFirst() >= inUse ? allowed : free;
+    return free.isEmpty() || free.getFirst() >= activeQueueCount ? allowed : free;
   }
 }

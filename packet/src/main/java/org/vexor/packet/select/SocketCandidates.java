@@ -131,9 +131,9 @@ final class SocketCandidates {
   }
 
   /// Throws a [PortException] with the reason and the fix of a failed probe, if there is one.
-  static void throwIfPresent(Optional<Probe.Unsupported> obstacle) {
-    if (obstacle.isPresent()) {
-      throw new PortException(obstacle.get().why(), obstacle.get().remedy());
+  static void throwIfPresent(Optional<Probe.Unsupported> failure) {
+    if (failure.isPresent()) {
+      throw new PortException(failure.get().why(), failure.get().remedy());
     }
   }
 

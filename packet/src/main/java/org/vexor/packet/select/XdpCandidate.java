@@ -51,17 +51,17 @@ final class XdpCandidate implements Candidate {
   @Override
   public Prospect prospect(Selection selection) {
     if (!SocketCandidates.isLinux()) {
-      return closed("AF_XDP " + SocketCandidates.NEEDS_LINUX, "");
+      return unavailable("AF_XDP " + SocketCandidates.NEEDS_LINUX, "");
     }
     try {
-      return switch (choose(selection)) {
-        case InterfaceChoice.None(String outcome, String remedy) -> closed(outcome, remedy);
+      return switch (chooseInterface(selection)) {
+        case InterfaceChoice.None(String outcome, String remedy) -> unavailable(outcome, remedy);
         case InterfaceChoice.Chosen(Link link, String why) -> prospect(selection, link, why);
       };
     } catch (KernelException e) {
-      return closed(e.failure(), e.remedy());
+      return unavailable(e.failure(), e.remedy());
     } catch (PortException e) {
-      return closed(e.outcome(), e.remedy());
+      return unavailable(e.outcome(), e.remedy());
     }
   }
 
@@ -76,19 +76,19 @@ final class XdpCandidate implements Candidate {
           case ZERO_COPY -> probes.zeroCopy(device);
         };
     XdpOptions options = options(selection, device);
-    long locked =
+    long lockedBytes =
         MemoryPlan.of(options, engine(selection, options.queues(), device)).lockedBytes(1);
     for (Probe probe :
         List.of(
             environment.xdp().socket(),
             environment.xdp().program(),
-            environment.xdp().memory(locked),
+            environment.xdp().memory(lockedBytes),
             probes.attach(device),
             probes.queues(device, options.queues()),
             mode)) {
       if (probe.obstacle().isPresent()) {
-        Probe.Unsupported obstacle = probe.obstacle().get();
-        return closed(obstacle.why(), obstacle.remedy());
+        Probe.Unsupported unsupported = probe.obstacle().get();
+        return unavailable(unsupported.why(), unsupported.remedy());
       }
     }
     return new Prospect.Open(Backend.AF_XDP, "interface " + link.name() + ", " + why);
@@ -130,7 +130,7 @@ final class XdpCandidate implements Candidate {
   /// Divides the selected queues among at most `engines` selections, one for each engine. Returns
   /// an empty list if no interface can be chosen.
   static List<Selection> split(Selection selection, int engines) {
-    if (!(choose(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
+    if (!(chooseInterface(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
       return List.of();
     }
     DeviceFacts device = DeviceFacts.read(link, Surroundings.here().files());
@@ -147,11 +147,11 @@ final class XdpCandidate implements Candidate {
         .toList();
   }
 
-  private static Prospect.Closed closed(String outcome, String remedy) {
+  private static Prospect.Closed unavailable(String outcome, String remedy) {
     return new Prospect.Closed(Backend.AF_XDP, outcome, remedy);
   }
 
-  private static InterfaceChoice choose(Selection selection) {
+  private static InterfaceChoice chooseInterface(Selection selection) {
     try (NetworkReader reader = NetworkReader.open()) {
       return InterfaceChoice.of(reader.read(), selection.bind(), selection.networkInterface());
     }
@@ -164,7 +164,7 @@ final class XdpCandidate implements Candidate {
     }
     SocketCandidates.throwIfPresent(Surroundings.here().xdp().deadly());
     try {
-      return switch (choose(selection)) {
+      return switch (chooseInterface(selection)) {
         case InterfaceChoice.None(String outcome, String remedy) ->
             throw new PortException(outcome, remedy);
         case InterfaceChoice.Chosen(Link link, String why) -> open(selection, link, why);
@@ -228,20 +228,20 @@ final class XdpCandidate implements Candidate {
   ///   `auto` include queues that become active later
   /// @param name the interface name, for error messages
   static List<Integer> queueIds(QueueChoice choice, int activeQueues, int maxQueues, String name) {
-    List<Integer> wanted =
+    List<Integer> selectedIds =
         switch (choice) {
           case QueueChoice.All _, QueueChoice.Auto _ ->
               IntStream.range(0, Math.max(1, Math.max(activeQueues, maxQueues))).boxed().toList();
           case QueueChoice.First(int count) -> IntStream.range(0, count).boxed().toList();
           case QueueChoice.Only(List<Integer> queues) -> queues;
         };
-    boolean listed = !(choice instanceof QueueChoice.All || choice instanceof QueueChoice.Auto);
-    if (listed && activeQueues > 0 && wanted.getLast() >= activeQueues) {
+    boolean isExplicit = !(choice instanceof QueueChoice.All || choice instanceof QueueChoice.Auto);
+    if (isExplicit && activeQueues > 0 && selectedIds.getLast() >= activeQueues) {
       throw new PortException(
           "queue %d of %s does not exist; the interface has %d"
-              .formatted(wanted.getLast(), name, activeQueues),
+              .formatted(selectedIds.getLast(), name, activeQueues),
           activeQueues == 1 ? "--queues 1" : "choose from --queues 0-" + (activeQueues - 1));
     }
-    return wanted;
+    return selectedIds;
   }
 }

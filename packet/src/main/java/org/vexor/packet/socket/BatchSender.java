@@ -29,9 +29,9 @@ public final class BatchSender {
 
   /// The largest payload that is sent with GSO, for IPv4 here and for IPv6 below. It fits an
   /// Ethernet MTU of 1500; larger segments fail on most paths.
-  private static final int SEGMENT_BYTES_V4 = 1472;
+  private static final int MAX_SEGMENT_BYTES_V4 = 1472;
 
-  private static final int SEGMENT_BYTES_V6 = 1452;
+  private static final int MAX_SEGMENT_BYTES_V6 = 1452;
 
   /// GSO is disabled after this many consecutive failures, which indicate a device without checksum
   /// offload.
@@ -42,7 +42,7 @@ public final class BatchSender {
   private final TrafficCounters counters;
   private final SendBatch batch;
   private final int[] segmentCounts = new int[BATCH_SIZE];
-  private final int segmentBytes;
+  private final int maxSegmentBytes;
   private final boolean ipv4;
 
   /// The number of datagrams at the head of the ring to send individually, because their GSO
@@ -64,7 +64,7 @@ public final class BatchSender {
     this.ring = ring;
     this.counters = counters;
     ipv4 = socket.family() == AddressFamily.INET;
-    segmentBytes = ipv4 ? SEGMENT_BYTES_V4 : SEGMENT_BYTES_V6;
+    maxSegmentBytes = ipv4 ? MAX_SEGMENT_BYTES_V4 : MAX_SEGMENT_BYTES_V6;
     batch = new SendBatch(Arena.ofAuto(), BATCH_SIZE, socket.family());
   }
 
@@ -143,7 +143,7 @@ public final class BatchSender {
     if (at < noGsoCount
         || gsoFailures >= MAX_GSO_FAILURES
         || length == 0
-        || length > segmentBytes) {
+        || length > maxSegmentBytes) {
       return 1;
     }
     int count = 1;
@@ -153,7 +153,7 @@ public final class BatchSender {
       int slot = ring.slot(at + count);
       last = ring.length(slot);
       total += last;
-      if (last == 0 || last > length || total > MAX_GSO_BYTES || !sameDestination(first, slot)) {
+      if (last == 0 || last > length || total > MAX_GSO_BYTES || !sameAddresses(first, slot)) {
         return count;
       }
       count++;
@@ -161,7 +161,7 @@ public final class BatchSender {
     return count;
   }
 
-  private boolean sameDestination(int a, int b) {
+  private boolean sameAddresses(int a, int b) {
     return ring.low(a) == ring.low(b)
         && ring.port(a) == ring.port(b)
         && ring.high(a) == ring.high(b)

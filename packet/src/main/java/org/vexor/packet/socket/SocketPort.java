@@ -25,7 +25,7 @@ public final class SocketPort extends RingPort {
   private final AskedAddresses replyAddresses;
   private final boolean hasSpecificAddress;
   private final PortOptions options;
-  private Optional<ErrorReader> errors = Optional.empty();
+  private Optional<ErrorReader> errorReader = Optional.empty();
 
   SocketPort(
       BoundSocket socket,
@@ -64,11 +64,11 @@ public final class SocketPort extends RingPort {
   /// for replies. The datagram's source must already be set.
   ///
   /// @param info the PKTINFO control message
-  /// @param told whether the kernel supplied that message; if not, `info` is ignored
-  public void tellTarget(FrameDatagram datagram, PacketInfo info, boolean told) {
+  /// @param hasPacketInfo whether the kernel supplied that message; if not, `info` is ignored
+  public void tellTarget(FrameDatagram datagram, PacketInfo info, boolean hasPacketInfo) {
     if (hasSpecificAddress) {
       datagram.target(socket.local().high(), socket.local().low(), 0);
-    } else if (told) {
+    } else if (hasPacketInfo) {
       datagram.target(info.high(), info.low(), info.interfaceIndex());
       if (info.isOwn()) {
         replyAddresses.note(
@@ -130,8 +130,8 @@ public final class SocketPort extends RingPort {
 
   /// Handles a pending socket error that an earlier send caused.
   public void socketError(int errno) {
-    if (errors.isPresent()) {
-      errors.get().read(this, handler);
+    if (errorReader.isPresent()) {
+      errorReader.get().read(this, handler);
     } else if (errno == Errno.ECONNREFUSED) {
       handler.onPeerRefused(this);
     }
@@ -152,7 +152,7 @@ public final class SocketPort extends RingPort {
   public boolean set(PortSetting setting, int value) {
     socket.set(setting, value);
     if (setting == PortSetting.REPORT_UNDELIVERED) {
-      errors = value == 0 ? Optional.empty() : Optional.of(new ErrorReader());
+      errorReader = value == 0 ? Optional.empty() : Optional.of(new ErrorReader());
       sender.recvErrEnabled(value != 0);
     }
     return true;

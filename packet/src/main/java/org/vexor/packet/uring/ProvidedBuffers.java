@@ -20,31 +20,31 @@ final class ProvidedBuffers {
   private static final int MAX_FRAMES = 1 << 16;
 
   private static final int CACHE_LINE_BYTES = 64;
-  private static final int GROUP = 0;
+  private static final int BUFFER_GROUP_ID = 0;
 
   private final FrameLedger ledger;
   private final MemorySegment frames;
-  private final long address;
+  private final long baseAddress;
   private final int frameBytes;
   private final int bufferBytes;
-  private final int entries;
+  private final int ringEntries;
   private final boolean[] provided;
   private BufferRing buffers;
-  private int count;
+  private int providedCount;
 
   /// @param maxProvided the maximum number of frames in the buffer ring
   ProvidedBuffers(EngineOptions options, int maxProvided, IoUring ring) {
-    int total = Math.min(options.receiveFrames(), MAX_FRAMES);
-    ledger = new FrameLedger(total, Math.max(1, total / 8));
+    int frameCount = Math.min(options.receiveFrames(), MAX_FRAMES);
+    ledger = new FrameLedger(frameCount, Math.max(1, frameCount / 8));
     bufferBytes = MultishotReceive.PAYLOAD + options.maxPayloadBytes();
     frameBytes = (bufferBytes + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
     // so most are never touched and use no physical memory.
-    frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
-    address = frames.address();
-    provided = new boolean[total];
-    entries = Integer.highestOneBit(Math.min(total, maxProvided));
-    buffers = new BufferRing(ring, entries, GROUP);
+    frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) frameCount * frameBytes);
+    baseAddress = frames.address();
+    provided = new boolean[frameCount];
+    ringEntries = Integer.highestOneBit(Math.min(frameCount, maxProvided));
+    buffers = new BufferRing(ring, ringEntries, BUFFER_GROUP_ID);
   }
 
   FrameLedger ledger() {
@@ -68,41 +68,41 @@ final class ProvidedBuffers {
   ///
   /// @return whether the kernel has any frames
   boolean refill() {
-    if (count < entries) {
-      int before = count;
-      while (count < entries) {
+    if (providedCount < ringEntries) {
+      int before = providedCount;
+      while (providedCount < ringEntries) {
         int frame = ledger.take();
         if (frame == FrameLedger.NONE) {
           break;
         }
         provided[frame] = true;
-        count++;
-        buffers.add(address + offset(frame), bufferBytes, frame);
+        providedCount++;
+        buffers.add(baseAddress + offset(frame), bufferBytes, frame);
       }
-      if (count > before) {
+      if (providedCount > before) {
         buffers.publish();
       }
     }
-    return count > 0;
+    return providedCount > 0;
   }
 
   /// Records that the kernel has returned a frame in a completion. The caller must give the frame
   /// back to the ledger.
   void received(int frame) {
     provided[frame] = false;
-    count--;
+    providedCount--;
   }
 
   /// Reclaims all frames from a closed io_uring, and registers a buffer ring with its replacement.
   void moveTo(IoUring ring) {
     close();
-    buffers = new BufferRing(ring, entries, GROUP);
+    buffers = new BufferRing(ring, ringEntries, BUFFER_GROUP_ID);
   }
 
   /// Reclaims all frames from a closed io_uring.
   void close() {
     buffers.close();
-    for (int frame = 0; frame < provided.length && count > 0; frame++) {
+    for (int frame = 0; frame < provided.length && providedCount > 0; frame++) {
       if (provided[frame]) {
         received(frame);
         ledger.give(frame);

@@ -104,7 +104,7 @@ public final class UringEngine implements SocketEngine {
       return;
     }
     if (ports.awaitsNothingElse()) {
-      if (receiver.idle()) {
+      if (receiver.prepareToWait()) {
         if (ports.beginSleep() && timeoutNs > 0) {
           receiver.sleep(timeoutNs);
         }
@@ -112,7 +112,7 @@ public final class UringEngine implements SocketEngine {
       }
     } else {
       receiver.signalling(true);
-      if (receiver.idle()) {
+      if (receiver.prepareToWait()) {
         ports.await(timeoutNs);
       }
       receiver.signalling(false);

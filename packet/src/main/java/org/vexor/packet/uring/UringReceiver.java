@@ -26,16 +26,16 @@ final class UringReceiver {
 
   /// The size of the completion queue: one entry per provided buffer, and as many again for
   /// completions that carry no buffer.
-  private static final int COMPLETIONS = 2 * PROVIDED_BUFFERS;
+  private static final int COMPLETION_ENTRIES = 2 * PROVIDED_BUFFERS;
 
-  private static final int REQUESTS = 64;
+  private static final int SUBMISSION_ENTRIES = 64;
 
   /// The maximum number of datagrams to receive before the send queues are flushed.
   private static final int MAX_PER_CYCLE = 256;
 
   /// The `user_data` of the poll request on the wakeup eventfd. The IDs of port requests count up
   /// from 0.
-  private static final long WAKE = -1;
+  private static final long WAKEUP_REQUEST_ID = -1;
 
   private final MultishotReceive receive = new MultishotReceive(Arena.ofAuto());
   private final EventFd event;
@@ -45,7 +45,7 @@ final class UringReceiver {
   private final List<PortRequest> requests = new ArrayList<>();
   private IoUring ring;
   private long nextRequestId;
-  private int lastIndex;
+  private int lastFoundIndex;
   private boolean allArmed = true;
   private boolean closed;
   private boolean wakeArmed;
@@ -55,7 +55,7 @@ final class UringReceiver {
   /// @param event the wakeup eventfd, which completions also signal while [#signalling] is on
   UringReceiver(EngineOptions options, EventFd event) {
     this.event = event;
-    ring = IoUring.open(REQUESTS, COMPLETIONS);
+    ring = IoUring.open(SUBMISSION_ENTRIES, COMPLETION_ENTRIES);
     try {
       ring.signal(event);
       buffers = new ProvidedBuffers(options, PROVIDED_BUFFERS, ring);
@@ -125,7 +125,7 @@ final class UringReceiver {
   /// Prepares the ring for a wait that ends when a datagram arrives.
   ///
   /// @return false if completions are already available
-  boolean idle() {
+  boolean prepareToWait() {
     buffers.ledger().reclaim();
     if (ring.available() == 0) {
       prepare();
@@ -142,7 +142,7 @@ final class UringReceiver {
   /// Waits in io_uring_enter, which receives the datagrams in the same system call.
   void sleep(long timeoutNs) {
     if (!wakeArmed) {
-      wakeArmed = ring.poll(event.file(), PollSet.POLLIN, WAKE);
+      wakeArmed = ring.poll(event.file(), PollSet.POLLIN, WAKEUP_REQUEST_ID);
     }
     int _ = ring.enter(1, timeoutNs);
   }
@@ -189,7 +189,7 @@ final class UringReceiver {
 
   /// Recreates the ring for the calling thread.
   private void recreateRing() {
-    IoUring newRing = IoUring.open(REQUESTS, COMPLETIONS);
+    IoUring newRing = IoUring.open(SUBMISSION_ENTRIES, COMPLETION_ENTRIES);
     ring.close();
     ring = newRing;
     buffers.moveTo(newRing);
@@ -216,7 +216,7 @@ final class UringReceiver {
   }
 
   private int complete(long requestId, int result, int flags, long receivedNs) {
-    if (requestId == WAKE) {
+    if (requestId == WAKEUP_REQUEST_ID) {
       wakeArmed = false;
       boolean _ = event.drain();
       return 0;
@@ -247,12 +247,12 @@ final class UringReceiver {
   }
 
   private int find(long requestId) {
-    if (lastIndex < requests.size() && requests.get(lastIndex).id() == requestId) {
-      return lastIndex;
+    if (lastFoundIndex < requests.size() && requests.get(lastFoundIndex).id() == requestId) {
+      return lastFoundIndex;
     }
     for (int i = 0; i < requests.size(); i++) {
       if (requests.get(i).id() == requestId) {
-        lastIndex = i;
+        lastFoundIndex = i;
         return i;
       }
     }

@@ -23,7 +23,7 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
 
   /// Computes the layout for the given options.
   public static MemoryPlan of(XdpOptions xdp, EngineOptions options) {
-    int longest =
+    int maxFrameBytes =
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
             + HeaderWriter.frameBytes(false)
             + options.maxPayloadBytes();
@@ -35,7 +35,7 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         // Enough for a port to fill its send queue while the TX ring is full of other ports'
         // frames.
         xdp.transmitEntries() + 2 * options.sendFrames(),
-        longest <= SMALL_FRAME_BYTES && !zeroCopy ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
+        maxFrameBytes <= SMALL_FRAME_BYTES && !zeroCopy ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
   }
 
   /// Returns the number of frames, over all queues, that stay with the driver in zero-copy mode so
@@ -56,20 +56,24 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     NicLayout nic = NicLayout.read(xdp.networkInterface());
     int hostFrames = nic.hostFrames(xdp.mode());
     // The fill ring must be smaller than the UMEM.
-    int fill =
+    int fillRingEntries =
         Math.min(
             Integer.highestOneBit(2 * (xdp.fillEntries() + hostFrames) - 1),
             Integer.highestOneBit(frames() - 1));
     // Keep the fill ring about a quarter empty. If it were full, adding a frame would each time
     // require reading the kernel's consumer index.
-    int filled = Math.max(fill - fill / 4, Math.min(fill, xdp.receiveEntries())) + hostFrames;
-    int share = Math.max(1, receiveFrames / nic.inUse(xdp.queues()));
+    int targetFilledFrames =
+        Math.max(
+                fillRingEntries - fillRingEntries / 4,
+                Math.min(fillRingEntries, xdp.receiveEntries()))
+            + hostFrames;
+    int framesPerQueue = Math.max(1, receiveFrames / nic.inUse(xdp.queues()));
     var sizes =
         new RingSizes(
             xdp.receiveEntries(),
-            fill,
+            fillRingEntries,
             xdp.transmitEntries(),
-            Math.min(filled, share),
+            Math.min(targetFilledFrames, framesPerQueue),
             xdp.busyPollMicros());
     return xdp.queues().stream()
         .map(number -> new XdpQueue(number, memory, sizes, hostFrames))

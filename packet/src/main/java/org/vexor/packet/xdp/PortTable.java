@@ -11,7 +11,7 @@ final class PortTable {
 
   /// For each port number, the index in [#ports] of the first port with that number, plus one; 0 if
   /// there is none.
-  private final short[] first = new short[PORT_COUNT];
+  private final short[] firstByNumber = new short[PORT_COUNT];
 
   /// For each entry of [#ports], the index of the next port with the same number, or -1.
   private int[] next = {};
@@ -30,7 +30,7 @@ final class PortTable {
     if (lastPort != null && number == lastNumber && low == lastLow && high == lastHigh) {
       return lastPort;
     }
-    for (int i = first[number] - 1; i >= 0; i = next[i]) {
+    for (int i = firstByNumber[number] - 1; i >= 0; i = next[i]) {
       if (ports[i].matches(high, low)) {
         lastPort = ports[i];
         lastHigh = high;
@@ -60,13 +60,13 @@ final class PortTable {
   private void replace(XdpPort[] updated) {
     lastPort = null;
     for (XdpPort old : ports) {
-      first[old.localEndpoint().port()] = 0;
+      firstByNumber[old.localEndpoint().port()] = 0;
     }
     next = new int[updated.length];
     for (int i = 0; i < updated.length; i++) {
       int number = updated[i].localEndpoint().port();
-      next[i] = first[number] - 1;
-      first[number] = (short) (i + 1);
+      next[i] = firstByNumber[number] - 1;
+      firstByNumber[number] = (short) (i + 1);
     }
     ports = updated;
   }

@@ -29,24 +29,24 @@ final class QueueDriver {
   private final XdpQueue queue;
   private final XdpDevice device;
   private final TrafficCounters counters;
-  private XdpStatistics counted = ZERO;
+  private XdpStatistics countedStatistics = ZERO;
   private int activeAttachment;
   private boolean stale;
-  private long completed;
+  private long completedAtLastTick;
   private FilterDrops countedDrops = FilterDrops.NONE;
-  private TrafficCounters filtered;
+  private TrafficCounters filterDropCounters;
   private int stalledTicks;
 
   QueueDriver(XdpQueue queue, XdpDevice device, TrafficCounters counters) {
     this.queue = queue;
     this.device = device;
     this.counters = counters;
-    filtered = counters;
+    filterDropCounters = counters;
   }
 
   /// Sets the counters to which the drops of the XDP program's shred filter are added.
   void countFilteredIn(TrafficCounters portCounters) {
-    filtered = portCounters;
+    filterDropCounters = portCounters;
   }
 
   XdpQueue queue() {
@@ -137,8 +137,8 @@ final class QueueDriver {
     boolean progressing =
         !active
             || session.get().rings().sending() == 0
-            || session.get().rings().completed() != completed;
-    completed = session.get().rings().completed();
+            || session.get().rings().completed() != completedAtLastTick;
+    completedAtLastTick = session.get().rings().completed();
     stalledTicks = progressing ? 0 : stalledTicks + 1;
     if (stalledTicks == STALLED_TICKS) {
       device.suspect(
@@ -149,19 +149,21 @@ final class QueueDriver {
 
   /// Counts the kernel's drops since the last call.
   void count(XdpStatistics now) {
-    drop(DropReason.RECEIVE_BUFFER_FULL, now.rxRingFull() - counted.rxRingFull());
-    long dropped = now.rxDropped() - counted.rxDropped();
+    drop(DropReason.RECEIVE_BUFFER_FULL, now.rxRingFull() - countedStatistics.rxRingFull());
+    long dropped = now.rxDropped() - countedStatistics.rxDropped();
     // In zero-copy mode fillRingEmpty counts the driver's refill attempts, not packets.
     long noFrame =
-        device.asked() == DeviceMode.ZERO_COPY ? 0 : now.fillRingEmpty() - counted.fillRingEmpty();
+        device.asked() == DeviceMode.ZERO_COPY
+            ? 0
+            : now.fillRingEmpty() - countedStatistics.fillRingEmpty();
     drop(DropReason.RECEIVE_NO_FRAME, noFrame);
     drop(DropReason.RECEIVE_TRUNCATED, dropped - noFrame);
-    counted = now;
+    countedStatistics = now;
 
     FilterDrops drops = queue.drops();
     drop(DropReason.RECEIVE_NOT_ALLOWED, drops.notAllowed() - countedDrops.notAllowed());
     drop(DropReason.RECEIVE_BUFFER_FULL, drops.noCredit() - countedDrops.noCredit());
-    filtered.filtered(
+    filterDropCounters.filtered(
         drops.tooShort() - countedDrops.tooShort(),
         drops.wrongVersion() - countedDrops.wrongVersion());
     countedDrops = drops;

@@ -26,7 +26,7 @@ final class SendQueue {
   private int count;
 
   /// The frame of the current reservation, or [PacketMemory#NONE].
-  private int reserved = PacketMemory.NONE;
+  private int reservedFrame = PacketMemory.NONE;
 
   /// @param capacity the maximum number of queued datagrams
   SendQueue(PacketMemory memory, int capacity, int maxPayloadBytes, TrafficCounters counters) {
@@ -42,22 +42,22 @@ final class SendQueue {
       counters.dropped(DropReason.SEND_TOO_LARGE, 1);
       return PacketPort.TOO_LARGE;
     }
-    if (reserved != PacketMemory.NONE) {
+    if (reservedFrame != PacketMemory.NONE) {
       throw new IllegalStateException("the last reservation was neither committed nor cancelled");
     }
     if (LONGS_PER_SLOT * count < slots.length) {
-      reserved = memory.takeTransmit();
+      reservedFrame = memory.takeTransmit();
     }
-    if (reserved == PacketMemory.NONE) {
+    if (reservedFrame == PacketMemory.NONE) {
       counters.refused();
       return PacketPort.FULL;
     }
-    return memory.offset(reserved) + HeaderWriter.HEADROOM_BYTES;
+    return memory.offset(reservedFrame) + HeaderWriter.HEADROOM_BYTES;
   }
 
   /// Implements [PacketPort#commit].
   void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
-    if (reserved == PacketMemory.NONE) {
+    if (reservedFrame == PacketMemory.NONE) {
       throw new IllegalStateException("commit without a reservation");
     }
     if (lengthBytes < 0 || lengthBytes > maxPayloadBytes) {
@@ -65,20 +65,20 @@ final class SendQueue {
           "length " + lengthBytes + " is not between 0 and " + maxPayloadBytes);
     }
     int slot = slot(count++);
-    slots[slot] = reserved;
+    slots[slot] = reservedFrame;
     slots[slot + 1] = lengthBytes;
     slots[slot + 2] = port;
     slots[slot + 3] = high;
     slots[slot + 4] = low;
     slots[slot + 5] = fromHigh;
     slots[slot + 6] = fromLow;
-    reserved = PacketMemory.NONE;
+    reservedFrame = PacketMemory.NONE;
   }
 
   void cancel() {
-    if (reserved != PacketMemory.NONE) {
-      memory.giveTransmit(reserved);
-      reserved = PacketMemory.NONE;
+    if (reservedFrame != PacketMemory.NONE) {
+      memory.giveTransmit(reservedFrame);
+      reservedFrame = PacketMemory.NONE;
     }
   }
 

@@ -34,7 +34,7 @@ final class SocketTrafficMonitor {
 
   /// A second counts as faulty if at least this many datagrams arrive through kernel sockets for no
   /// known reason, and none through AF_XDP.
-  private static final int MIN_MISSED_PER_SECOND = 100;
+  private static final int MIN_UNEXPLAINED_PER_SECOND = 100;
 
   /// The number of consecutive faulty seconds after which a fault is reported. It is longer than a
   /// NIC reset takes.
@@ -48,10 +48,10 @@ final class SocketTrafficMonitor {
   private final long[] counts = new long[Reason.values().length];
 
   /// The part of each count that has decayed. The recent count is the difference.
-  private final long[] countsBefore = new long[Reason.values().length];
+  private final long[] decayedCounts = new long[Reason.values().length];
 
   private DeviceState device;
-  private long missedBefore;
+  private long previousUnexplainedCount;
   private long previousXdpCount;
   private long xdpCountAtDecay;
   private long recentXdpCount;
@@ -114,15 +114,15 @@ final class SocketTrafficMonitor {
   ///   that AF_XDP receives nothing
   boolean tick() {
     long xdpCount = total.received() - socketCounters.received();
-    long missed = counts[Reason.NONE.ordinal()];
-    boolean dead =
+    long unexplainedCount = counts[Reason.NONE.ordinal()];
+    boolean isFaulty =
         device.carrying()
             && device.allQueues()
             && xdpCount == previousXdpCount
-            && missed - missedBefore >= MIN_MISSED_PER_SECOND;
-    faultySeconds = dead ? faultySeconds + 1 : 0;
+            && unexplainedCount - previousUnexplainedCount >= MIN_UNEXPLAINED_PER_SECOND;
+    faultySeconds = isFaulty ? faultySeconds + 1 : 0;
     previousXdpCount = xdpCount;
-    missedBefore = missed;
+    previousUnexplainedCount = unexplainedCount;
     note = buildNote(xdpCount);
     if (++seconds % HALF_LIFE_SECONDS == 0) {
       decay(xdpCount);
@@ -134,8 +134,8 @@ final class SocketTrafficMonitor {
     recentXdpCount = xdpCount - xdpCountAtDecay;
     xdpCountAtDecay = xdpCount;
     for (int i = 0; i < counts.length; i++) {
-      long recent = counts[i] - countsBefore[i];
-      countsBefore[i] = counts[i] - recent / 2;
+      long recent = counts[i] - decayedCounts[i];
+      decayedCounts[i] = counts[i] - recent / 2;
     }
   }
 
@@ -149,7 +149,7 @@ final class SocketTrafficMonitor {
       dominant = recent > recent(dominant) ? reason : dominant;
     }
     long xdpDatagrams = xdpCount - xdpCountAtDecay + recentXdpCount;
-    if (!device.carrying() || sum < MIN_MISSED_PER_SECOND || sum <= xdpDatagrams) {
+    if (!device.carrying() || sum < MIN_UNEXPLAINED_PER_SECOND || sum <= xdpDatagrams) {
       return Optional.empty();
     }
     return Optional.of(
@@ -177,7 +177,7 @@ final class SocketTrafficMonitor {
   }
 
   private long recent(Reason reason) {
-    return counts[reason.ordinal()] - countsBefore[reason.ordinal()];
+    return counts[reason.ordinal()] - decayedCounts[reason.ordinal()];
   }
 
   /// Returns the note that explains to the operator why most datagrams bypass AF_XDP, or empty if

@@ -18,7 +18,7 @@ import org.vexor.packet.xdp.route.Destinations;
 /// allocate.
 final class Transmitter {
   /// If fewer transmit frames than this are free, [#replenish] reclaims completed ones.
-  private static final int LOW_WATER = 32;
+  private static final int MIN_FREE_FRAMES = 32;
 
   private final PacketMemory memory;
   private final MemorySegment segment;
@@ -42,7 +42,7 @@ final class Transmitter {
 
   /// Reclaims the frames of completed transmissions if few transmit frames are free.
   void replenish() {
-    if (memory.transmitAvailable() < LOW_WATER && isBound()) {
+    if (memory.transmitAvailable() < MIN_FREE_FRAMES && isBound()) {
       int _ = queue.session().get().rings().complete();
     }
   }
@@ -80,8 +80,8 @@ final class Transmitter {
     int sent = 0;
     int forwarded = 0;
     while (pending.size() > 0) {
-      int room = rings.room(pending.size());
-      int framed = 0;
+      int ringSpace = rings.room(pending.size());
+      int xdpCount = 0;
       int dequeued = 0;
       long bytes = 0;
       // Preserve order: datagrams queued on the socket are older, and may have the same
@@ -100,12 +100,12 @@ final class Transmitter {
             && to.takes(length)
             && pending.port(slot) != 0
             && port.hasFamily(to.header().isIpv4())) {
-          if (framed == room) {
+          if (xdpCount == ringSpace) {
             break;
           }
-          put(rings, framed++, pending, slot, port.writer(), to.header());
+          put(rings, xdpCount++, pending, slot, port.writer(), to.header());
           bytes += length;
-        } else if (forward(pending, slot, socket)) {
+        } else if (copyToSocket(pending, slot, socket)) {
           forwarded++;
           useXdp = false;
         } else {
@@ -113,10 +113,10 @@ final class Transmitter {
         }
         dequeued++;
       }
-      if (framed > 0) {
-        rings.submit(framed);
-        port.counters().sent(framed, bytes);
-        sent += framed;
+      if (xdpCount > 0) {
+        rings.submit(xdpCount);
+        port.counters().sent(xdpCount, bytes);
+        sent += xdpCount;
       }
       pending.pop(dequeued);
       if (forwarded > 0) {
@@ -153,7 +153,8 @@ final class Transmitter {
     int sent = 0;
     while (pending.size() > 0) {
       int dequeued = 0;
-      while (dequeued < pending.size() && forward(pending, pending.slot(dequeued), port.socket())) {
+      while (dequeued < pending.size()
+          && copyToSocket(pending, pending.slot(dequeued), port.socket())) {
         dequeued++;
       }
       pending.pop(dequeued);
@@ -169,7 +170,7 @@ final class Transmitter {
   /// Copies a datagram to the kernel socket's send queue.
   ///
   /// @return false if that queue is full
-  private boolean forward(SendQueue pending, int slot, PacketPort socket) {
+  private boolean copyToSocket(SendQueue pending, int slot, PacketPort socket) {
     int length = pending.length(slot);
     long at = socket.reserve(length);
     if (at == PacketPort.FULL) {
@@ -204,18 +205,18 @@ final class Transmitter {
       return 0;
     }
     int before = rings.pending();
-    int left = before;
-    while (left > 0) {
+    int stillPending = before;
+    while (stillPending > 0) {
       int errno = -session.kick();
       int _ = rings.complete();
       int now = rings.pending();
-      boolean more = errno == Errno.EAGAIN && now < left;
-      left = now;
+      boolean more = errno == Errno.EAGAIN && now < stillPending;
+      stillPending = now;
       if (!more) {
         break;
       }
     }
-    return before - left;
+    return before - stillPending;
   }
 
   /// Reclaims the frames of completed transmissions. It is called only once per duty cycle, after

@@ -52,7 +52,7 @@ public final class XdpEngine implements PacketEngine {
   private static final long SOCKET_ACTIVE_NS = 1_000_000;
 
   /// The longest wait while datagrams are unsent, because no event signals TX ring progress.
-  private static final long RETRY_NS = 1_000_000;
+  private static final long SEND_RETRY_NS = 1_000_000;
 
   private static final Note FIREWALL_BYPASS_NOTE =
       new Note(
@@ -68,7 +68,7 @@ public final class XdpEngine implements PacketEngine {
   /// The [QueueDriver]s of the queues that are active or still have an AF_XDP socket.
   private QueueDriver[] activeDrivers;
 
-  private final long[] hops = new long[2 * MAX_NEXT_HOPS];
+  private final long[] nextHopBuffer = new long[2 * MAX_NEXT_HOPS];
   private final XdpDevice device;
   private final Destinations destinations;
   private final Transmitter transmitter;
@@ -81,7 +81,7 @@ public final class XdpEngine implements PacketEngine {
   private long lastSocketPollNs = System.nanoTime() - MIN_SOCKET_POLL_NS;
   private long socketPollIntervalNs = MIN_SOCKET_POLL_NS;
   private long lastSocketWorkNs = System.nanoTime() - SOCKET_ACTIVE_NS;
-  private boolean awaited;
+  private boolean hasWaitedSinceSocketPoll;
   private volatile boolean closed;
 
   private XdpEngine(
@@ -275,13 +275,13 @@ public final class XdpEngine implements PacketEngine {
   private int pollSockets() {
     long now = System.nanoTime();
     if (deviceState.carrying()
-        && !awaited
+        && !hasWaitedSinceSocketPoll
         && now - lastSocketPollNs < socketPollIntervalNs
         && now - lastSocketWorkNs >= SOCKET_ACTIVE_NS) {
       return 0;
     }
     lastSocketPollNs = now;
-    awaited = false;
+    hasWaitedSinceSocketPoll = false;
     int work = beneath.doWork();
     if (work > 0) {
       lastSocketWorkNs = now;
@@ -304,7 +304,7 @@ public final class XdpEngine implements PacketEngine {
               + " arrive through kernel sockets");
     }
     if (ticks % NEXT_HOP_REPORT_TICKS == 0) {
-      device.inUse(hops, destinations.takeUsed(hops));
+      device.inUse(nextHopBuffer, destinations.takeUsed(nextHopBuffer));
     }
   }
 
@@ -322,8 +322,8 @@ public final class XdpEngine implements PacketEngine {
         return;
       }
     }
-    awaited = true;
-    beneath.await(retry ? Math.min(timeoutNs, RETRY_NS) : timeoutNs);
+    hasWaitedSinceSocketPoll = true;
+    beneath.await(retry ? Math.min(timeoutNs, SEND_RETRY_NS) : timeoutNs);
   }
 
   /// Returns whether a session's RX ring has a packet, after waking the NIC driver if necessary.

@@ -26,7 +26,7 @@ public record XdpOptions(
 
   /// The default RX ring size. It holds 40 ms of traffic at 100,000 packets per second, and equals
   /// the default number of receive frames.
-  private static final int ENTRIES = 4096;
+  private static final int RECEIVE_ENTRIES = 4096;
 
   private static final int TRANSMIT_ENTRIES = 2048;
 
@@ -56,8 +56,8 @@ public record XdpOptions(
         networkInterface,
         DeviceMode.AUTO,
         List.of(0),
-        ENTRIES,
-        2 * ENTRIES,
+        RECEIVE_ENTRIES,
+        2 * RECEIVE_ENTRIES,
         TRANSMIT_ENTRIES,
         0,
         0);

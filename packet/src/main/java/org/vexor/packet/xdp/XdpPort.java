@@ -109,11 +109,12 @@ final class XdpPort implements PacketPort {
     deviceVersion = device.version();
     canUseXdp = !hasSpecificAddress;
     for (int i = 0; !canUseXdp && i < device.network().addresses().size(); i++) {
-      OwnAddress own = device.network().addresses().get(i);
+      OwnAddress localAddress = device.network().addresses().get(i);
       canUseXdp =
-          own.low() == local.low()
-              && own.high() == local.high()
-              && (own.interfaceIndex() == device.link().index() || device.isServiceAddress(own));
+          localAddress.low() == local.low()
+              && localAddress.high() == local.high()
+              && (localAddress.interfaceIndex() == device.link().index()
+                  || device.isServiceAddress(localAddress));
     }
   }
 

@@ -137,24 +137,24 @@ final class ConnectedSocketsTest {
       }
     }
     assertEquals(30, engine.sockets().flush());
-    var next = new HashMap<InetSocketAddress, Integer>();
+    var countBySender = new HashMap<InetSocketAddress, Integer>();
     for (int i = 0; i < 30; i++) {
       int round = ByteBuffer.wrap(receiveAtPeer()).getInt();
-      assertEquals(next.merge(lastSender, 1, Integer::sum) - 1, round);
+      assertEquals(countBySender.merge(lastSender, 1, Integer::sum) - 1, round);
     }
-    assertEquals(3, next.size());
+    assertEquals(3, countBySender.size());
   }
 
   /// The kernel delivers a peer's GSO message as one coalesced (GRO) message, which must be split
   /// into its datagrams again.
   @Test
   void splitsGroMessages() {
-    try (UdpSocket far = UdpSocket.open(AddressFamily.INET);
+    try (UdpSocket gsoPeer = UdpSocket.open(AddressFamily.INET);
         Arena arena = Arena.ofConfined()) {
-      far.bind(peerAddress.high(), peerAddress.low(), 0);
+      gsoPeer.bind(peerAddress.high(), peerAddress.low(), 0);
       ConnectedSocket socket =
-          engine.sockets().open(peerAddress.withPort(far.localPort()), handler);
-      far.connect(socket.local().high(), socket.local().low(), socket.local().port());
+          engine.sockets().open(peerAddress.withPort(gsoPeer.localPort()), handler);
+      gsoPeer.connect(socket.local().high(), socket.local().low(), socket.local().port());
       var gso = new SendBatch(arena, 1, AddressFamily.INET);
       MemorySegment bytes = arena.allocate(10 * 1200 + 7);
       for (int i = 0; i <= 10; i++) {
@@ -162,7 +162,7 @@ final class ConnectedSocketsTest {
       }
       gso.setConnected(0, bytes, 0, 10 * 1200 + 7);
       gso.segment(0, 1200);
-      assertEquals(1, gso.send(far.number(), 0, 1));
+      assertEquals(1, gso.send(gsoPeer.number(), 0, 1));
       workUntil(() -> handler.payloads.size() == 11);
       for (int i = 0; i <= 10; i++) {
         assertEquals(i == 10 ? 7 : 1200, handler.payloads.get(i).length);

@@ -21,8 +21,8 @@ import org.vexor.packet.probe.DeviceFacts;
 final class DeviceFindingsTest {
   private static final int UP = 1;
   private static final int RUNNING = 0x40;
-  private static final NetdevFeatures NATIVE = new NetdevFeatures(1 | 2 | 4, 0, 0);
-  private static final NetdevFeatures NONE = new NetdevFeatures(0, 0, 0);
+  private static final NetdevFeatures NATIVE_XDP_FEATURES = new NetdevFeatures(1 | 2 | 4, 0, 0);
+  private static final NetdevFeatures NO_XDP_FEATURES = new NetdevFeatures(0, 0, 0);
 
   /// Two NUMA nodes with two CPUs each.
   private static final CpuTopology FOUR_CPUS =
@@ -36,13 +36,13 @@ final class DeviceFindingsTest {
   }
 
   private static DeviceFacts device(
-      Link link, Optional<NetdevFeatures> features, List<String> active, int... rss) {
+      Link link, Optional<NetdevFeatures> features, List<String> enabledOffloads, int... rss) {
     return new DeviceFacts(
         link,
         Optional.of(new DriverInfo("ixgbe", "6.1", "", "0000:03:00.0")),
         Optional.of(new Channels(0, 0, 63, 0, 0, 8)),
         features,
-        active.stream().map(name -> new Offload(name, true, true)).toList(),
+        enabledOffloads.stream().map(name -> new Offload(name, true, true)).toList(),
         IntStream.of(rss).boxed().toList(),
         List.of(),
         Optional.empty(),
@@ -52,10 +52,10 @@ final class DeviceFindingsTest {
   }
 
   private static DeviceFacts healthy() {
-    return device(link(UP | RUNNING, 1500), Optional.of(NATIVE), List.of(), 0, 1);
+    return device(link(UP | RUNNING, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of(), 0, 1);
   }
 
-  private static DeviceFacts with(AttachedXdp program, String name) {
+  private static DeviceFacts withXdpProgram(AttachedXdp program, String name) {
     DeviceFacts base = healthy();
     return new DeviceFacts(
         base.link(),
@@ -76,7 +76,7 @@ final class DeviceFindingsTest {
         .all().stream().filter(finding -> finding.topic().equals(topic)).findFirst().orElseThrow();
   }
 
-  private static String paste(Finding finding) {
+  private static String firstFixCommand(Finding finding) {
     return finding.remedies().getFirst().paste(AsRoot.SUDO);
   }
 
@@ -91,71 +91,78 @@ final class DeviceFindingsTest {
 
   @Test
   void distinguishesLinkDownFromNoCarrier() {
-    Finding down = find(device(link(0, 1500), Optional.of(NATIVE), List.of()), "link");
+    Finding down = find(device(link(0, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of()), "link");
     assertEquals(State.PROBLEM, down.state());
-    assertEquals("sudo ip link set dev eth7 up", paste(down));
+    assertEquals("sudo ip link set dev eth7 up", firstFixCommand(down));
     assertTrue(down.remedies().getFirst().disturbs());
-    Finding idle = find(device(link(UP, 1500), Optional.of(NATIVE), List.of()), "link");
-    assertEquals("up, without carrier", idle.fact());
+    Finding noCarrier =
+        find(device(link(UP, 1500), Optional.of(NATIVE_XDP_FEATURES), List.of()), "link");
+    assertEquals("up, without carrier", noCarrier.fact());
   }
 
   @Test
   void reportsForeignProgramIdAndMode() {
-    Finding found = find(with(new AttachedXdp(XdpMode.GENERIC, 77), "cilium"), "xdp_program");
+    Finding found =
+        find(withXdpProgram(new AttachedXdp(XdpMode.GENERIC, 77), "cilium"), "xdp_program");
     assertEquals(State.PROBLEM, found.state());
     assertEquals(
         "another XDP program id 77 (cilium) is attached to eth7, generic mode", found.fact());
-    assertTrue(paste(found).startsWith("sudo bpftool prog show id 77 "), paste(found));
+    assertTrue(
+        firstFixCommand(found).startsWith("sudo bpftool prog show id 77 "), firstFixCommand(found));
     assertEquals(
         "another XDP program id 8 is attached to eth7, native mode",
-        find(with(new AttachedXdp(XdpMode.NATIVE, 8), ""), "xdp_program").fact());
+        find(withXdpProgram(new AttachedXdp(XdpMode.NATIVE, 8), ""), "xdp_program").fact());
   }
 
   @Test
   void suggestsReversibleMtuFixForNativeMode() {
-    Finding found = find(device(link(UP | RUNNING, 9000), Optional.of(NATIVE), List.of()), "mtu");
+    Finding found =
+        find(device(link(UP | RUNNING, 9000), Optional.of(NATIVE_XDP_FEATURES), List.of()), "mtu");
     assertEquals(State.WARN, found.state());
-    assertEquals("sudo ip link set dev eth7 mtu 1500", paste(found));
+    assertEquals("sudo ip link set dev eth7 mtu 1500", firstFixCommand(found));
     assertEquals(Optional.of("ip link set dev eth7 mtu 9000"), found.remedies().getFirst().undo());
     assertEquals(
         State.OK,
-        find(device(link(UP | RUNNING, 9000), Optional.of(NONE), List.of()), "mtu").state(),
+        find(device(link(UP | RUNNING, 9000), Optional.of(NO_XDP_FEATURES), List.of()), "mtu")
+            .state(),
         "generic mode takes every MTU");
   }
 
   @Test
   void unreportedFeaturesAreUnknown() {
-    DeviceFacts old = device(link(UP | RUNNING, 1500), Optional.empty(), List.of());
-    assertEquals(State.UNKNOWN, find(old, "driver").state());
-    assertEquals(State.UNKNOWN, find(old, "rss").state());
+    DeviceFacts oldKernelDevice = device(link(UP | RUNNING, 1500), Optional.empty(), List.of());
+    assertEquals(State.UNKNOWN, find(oldKernelDevice, "driver").state());
+    assertEquals(State.UNKNOWN, find(oldKernelDevice, "rss").state());
     assertEquals(
         State.WARN,
-        find(device(link(UP | RUNNING, 1500), Optional.of(NONE), List.of()), "driver").state());
+        find(device(link(UP | RUNNING, 1500), Optional.of(NO_XDP_FEATURES), List.of()), "driver")
+            .state());
   }
 
   @Test
   void suggestsDisablingCoalescingAndVlanOffloads() {
-    DeviceFacts merging =
+    DeviceFacts coalescingDevice =
         device(
             link(UP | RUNNING, 1500),
-            Optional.of(NATIVE),
+            Optional.of(NATIVE_XDP_FEATURES),
             List.of("rx-udp-gro-forwarding", "rx-lro", "rx-vlan-hw-parse"));
-    Finding offloads = find(merging, "offloads");
-    assertEquals("sudo ethtool -K eth7 rx-udp-gro-forwarding off rx-lro off", paste(offloads));
+    Finding offloads = find(coalescingDevice, "offloads");
+    assertEquals(
+        "sudo ethtool -K eth7 rx-udp-gro-forwarding off rx-lro off", firstFixCommand(offloads));
     assertEquals(
         Optional.of("ethtool -K eth7 rx-udp-gro-forwarding on rx-lro on"),
         offloads.remedies().getFirst().undo());
-    Finding vlan = find(merging, "vlan");
+    Finding vlan = find(coalescingDevice, "vlan");
     assertTrue(vlan.fact().contains("eth7.5"), vlan.fact());
-    assertEquals("sudo ethtool -K eth7 rxvlan off", paste(vlan));
+    assertEquals("sudo ethtool -K eth7 rxvlan off", firstFixCommand(vlan));
   }
 
   @Test
   void reportsExcessQueuesAndNumaNode() {
     Finding queues = find(healthy(), "queues");
     assertEquals("8 receive queues of 63 for 4 CPUs", queues.fact());
-    assertEquals("sudo ethtool -L eth7 combined 4", paste(queues));
+    assertEquals("sudo ethtool -L eth7 combined 4", firstFixCommand(queues));
     Finding node = find(healthy(), "numa");
-    assertEquals("taskset -c 2,3 COMMAND", paste(node));
+    assertEquals("taskset -c 2,3 COMMAND", firstFixCommand(node));
   }
 }

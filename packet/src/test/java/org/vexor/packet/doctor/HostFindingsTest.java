@@ -24,7 +24,7 @@ import org.vexor.packet.probe.Surroundings;
 
 /// Tests the findings for simulated hosts and processes.
 final class HostFindingsTest {
-  private static final long ALL = -1;
+  private static final long ALL_CAPABILITIES = -1;
 
   /// The capability mask of CAP_NET_ADMIN (bit 12), CAP_NET_RAW (bit 13) and CAP_BPF (bit 39).
   private static final long NET_RAW_ADMIN_BPF = 1L << 12 | 1L << 13 | 1L << 39;
@@ -53,7 +53,7 @@ final class HostFindingsTest {
   }
 
   private static ProcessStatus status(long effective) {
-    return new ProcessStatus(effective, effective, 0, ALL, Seccomp.OFF, false);
+    return new ProcessStatus(effective, effective, 0, ALL_CAPABILITIES, Seccomp.OFF, false);
   }
 
   private static JavaLauncher java(Optional<FileCapabilities> capabilities, boolean findable) {
@@ -67,13 +67,13 @@ final class HostFindingsTest {
         .orElseThrow();
   }
 
-  private Finding kernel(String topic) {
+  private Finding kernelFinding(String topic) {
     return find(
         new KernelFindings(surroundings(status(1L << 13), java(Optional.empty(), true))).all(),
         topic);
   }
 
-  private Finding memory(long effective) {
+  private Finding memlockFinding(long effective) {
     Surroundings environment = surroundings(status(effective), java(Optional.empty(), true));
     return find(
         new MemoryFindings(
@@ -82,7 +82,7 @@ final class HostFindingsTest {
         "memlock");
   }
 
-  private Finding privilege(ProcessStatus status, JavaLauncher java, String topic) {
+  private Finding privilegeFinding(ProcessStatus status, JavaLauncher java, String topic) {
     return find(new PrivilegeFindings(surroundings(status, java)).all(), topic);
   }
 
@@ -91,39 +91,40 @@ final class HostFindingsTest {
     write("proc/sys/kernel/io_uring_disabled", "2\n");
     write("proc/sys/net/core/bpf_jit_enable", "0\n");
     write("proc/sys/net/core/rmem_max", "212992\n");
-    Finding uring = kernel("io_uring_disabled");
+    Finding uring = kernelFinding("io_uring_disabled");
     assertEquals(State.PROBLEM, uring.state());
     assertEquals("kernel.io_uring_disabled=2", uring.fact());
     assertEquals("sysctl -w kernel.io_uring_disabled=0", uring.remedies().getFirst().text());
     assertEquals(
         Optional.of("sysctl -w kernel.io_uring_disabled=2"), uring.remedies().getFirst().undo());
-    assertEquals(State.WARN, kernel("bpf_jit_enable").state());
-    assertEquals(State.WARN, kernel("rmem_max").state());
+    assertEquals(State.WARN, kernelFinding("bpf_jit_enable").state());
+    assertEquals(State.WARN, kernelFinding("rmem_max").state());
     assertEquals(
-        "sysctl -w net.core.rmem_max=33554432", kernel("rmem_max").remedies().getFirst().text());
+        "sysctl -w net.core.rmem_max=33554432",
+        kernelFinding("rmem_max").remedies().getFirst().text());
     write("proc/sys/kernel/io_uring_disabled", "1\n");
-    assertTrue(kernel("io_uring_disabled").meaning().contains("CAP_SYS_ADMIN"));
+    assertTrue(kernelFinding("io_uring_disabled").meaning().contains("CAP_SYS_ADMIN"));
   }
 
   @Test
   void handlesAbsentSysctlsAndOldKernels() {
-    assertEquals(State.UNKNOWN, kernel("bpf_jit_enable").state());
-    assertEquals(State.OK, kernel("io_uring_disabled").state());
-    assertEquals(State.OK, kernel("unprivileged_bpf_disabled").state());
-    assertEquals("Linux 5.15.0", kernel("kernel").fact());
-    assertEquals(State.WARN, kernel("kernel").state());
+    assertEquals(State.UNKNOWN, kernelFinding("bpf_jit_enable").state());
+    assertEquals(State.OK, kernelFinding("io_uring_disabled").state());
+    assertEquals(State.OK, kernelFinding("unprivileged_bpf_disabled").state());
+    assertEquals("Linux 5.15.0", kernelFinding("kernel").fact());
+    assertEquals(State.WARN, kernelFinding("kernel").state());
   }
 
   @Test
   void memlockLimitMattersOnlyWithoutCapIpcLock() {
-    assertEquals(State.OK, memory(ALL).state());
-    Finding low = memory(NET_RAW_ADMIN_BPF);
-    assertEquals(State.PROBLEM, low.state());
-    assertEquals("locked memory limit: 8 MiB", low.fact());
-    assertTrue(low.remedies().getFirst().text().contains("+ipc_lock"), low::toString);
+    assertEquals(State.OK, memlockFinding(ALL_CAPABILITIES).state());
+    Finding lowLimit = memlockFinding(NET_RAW_ADMIN_BPF);
+    assertEquals(State.PROBLEM, lowLimit.state());
+    assertEquals("locked memory limit: 8 MiB", lowLimit.fact());
+    assertTrue(lowLimit.remedies().getFirst().text().contains("+ipc_lock"), lowLimit::toString);
     assertEquals(
         "apply the fix for 'capabilities', which includes CAP_IPC_LOCK",
-        memory(0).remedies().getFirst().text(),
+        memlockFinding(0).remedies().getFirst().text(),
         "one command is not given twice");
   }
 
@@ -131,7 +132,7 @@ final class HostFindingsTest {
   void hugePageFixAddsToPagesInUse() throws IOException {
     write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "10\n");
     write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "4\n");
-    Surroundings environment = surroundings(status(ALL), java(Optional.empty(), true));
+    Surroundings environment = surroundings(status(ALL_CAPABILITIES), java(Optional.empty(), true));
     Finding found =
         find(new MemoryFindings(environment, 64 * MEBIBYTE, List.of()).all(), "huge_pages");
     assertEquals(State.WARN, found.state());
@@ -140,7 +141,8 @@ final class HostFindingsTest {
 
   @Test
   void reportsMissingCapabilitiesWithFixes() {
-    Finding found = privilege(status(1L << 13), java(Optional.empty(), false), "capabilities");
+    Finding found =
+        privilegeFinding(status(1L << 13), java(Optional.empty(), false), "capabilities");
     assertEquals(State.PROBLEM, found.state());
     assertEquals("AF_XDP cannot be used: missing CAP_NET_ADMIN, CAP_BPF", found.meaning());
     assertEquals(
@@ -150,26 +152,29 @@ final class HostFindingsTest {
 
   @Test
   void reportsFileCapabilitiesOnJava() {
-    FileCapabilities all = new FileCapabilities(ALL, 0, true);
-    Finding unstartable = privilege(status(ALL), java(Optional.of(all), false), "java_launcher");
+    FileCapabilities all = new FileCapabilities(ALL_CAPABILITIES, 0, true);
+    Finding unstartable =
+        privilegeFinding(status(ALL_CAPABILITIES), java(Optional.of(all), false), "java_launcher");
     assertEquals(State.PROBLEM, unstartable.state());
     assertTrue(unstartable.meaning().contains("libjli.so"), unstartable.meaning());
     assertTrue(
         unstartable.remedies().getFirst().text().startsWith("setcap -r "), unstartable::toString);
     assertEquals(
-        State.WARN, privilege(status(ALL), java(Optional.of(all), true), "java_launcher").state());
-    Finding ignored = privilege(status(0), java(Optional.of(all), true), "java_launcher");
+        State.WARN,
+        privilegeFinding(status(ALL_CAPABILITIES), java(Optional.of(all), true), "java_launcher")
+            .state());
+    Finding ignored = privilegeFinding(status(0), java(Optional.of(all), true), "java_launcher");
     assertEquals(State.PROBLEM, ignored.state());
     assertTrue(ignored.meaning().contains("did not receive them"), ignored.meaning());
   }
 
   @Test
   void doesNotSuggestFileCapabilitiesUnderNoNewPrivs() {
-    ProcessStatus restricted = new ProcessStatus(0, 0, 0, ALL, Seccomp.OFF, true);
-    Finding found = privilege(restricted, java(Optional.empty(), true), "capabilities");
+    ProcessStatus restricted = new ProcessStatus(0, 0, 0, ALL_CAPABILITIES, Seccomp.OFF, true);
+    Finding found = privilegeFinding(restricted, java(Optional.empty(), true), "capabilities");
     assertEquals(Remedy.Kind.PREFIX, found.remedies().getFirst().kind());
     assertEquals(
         State.PROBLEM,
-        privilege(restricted, java(Optional.empty(), true), "no_new_privileges").state());
+        privilegeFinding(restricted, java(Optional.empty(), true), "no_new_privileges").state());
   }
 }

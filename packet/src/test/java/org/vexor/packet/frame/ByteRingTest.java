@@ -15,16 +15,16 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 final class ByteRingTest {
-  private static final int BYTES = 4096;
+  private static final int CAPACITY_BYTES = 4096;
 
-  private final ByteRing ring = new ByteRing(BYTES);
+  private final ByteRing ring = new ByteRing(CAPACITY_BYTES);
 
   @Property(tries = 50)
   void deliversMessagesInOrder(@ForAll long seed) {
     var random = new Random(seed);
     var expected = new ArrayDeque<byte[]>();
-    for (int turn = 0; turn < 500; turn++) {
-      byte[] message = new byte[1 + random.nextInt(BYTES / 8 - 8)];
+    for (int iteration = 0; iteration < 500; iteration++) {
+      byte[] message = new byte[1 + random.nextInt(CAPACITY_BYTES / 8 - 8)];
       random.nextBytes(message);
       int at = ring.claim(message.length);
       if (at != ByteRing.FULL) {
@@ -50,7 +50,7 @@ final class ByteRingTest {
 
   @Test
   void rejectsOversizedMessage() {
-    assertEquals(ByteRing.FULL, ring.claim(BYTES / 8));
+    assertEquals(ByteRing.FULL, ring.claim(CAPACITY_BYTES / 8));
   }
 
   @Test
@@ -71,7 +71,7 @@ final class ByteRingTest {
   void deliversEachMessageOfConcurrentProducersOnce() throws InterruptedException {
     int writers = 3;
     int perWriter = 20_000;
-    var seen = new AtomicIntegerArray(writers * perWriter);
+    var deliveryCounts = new AtomicIntegerArray(writers * perWriter);
     var threads = new Thread[writers];
     for (int writer = 0; writer < writers; writer++) {
       int first = writer * perWriter;
@@ -93,13 +93,15 @@ final class ByteRingTest {
     for (int read = 0; read < writers * perWriter; ) {
       read +=
           ring.read(
-              (at, _) -> seen.incrementAndGet(ring.memory().get(ValueLayout.JAVA_INT, at)), 64);
+              (at, _) ->
+                  deliveryCounts.incrementAndGet(ring.memory().get(ValueLayout.JAVA_INT, at)),
+              64);
     }
     for (Thread thread : threads) {
       thread.join();
     }
-    for (int number = 0; number < seen.length(); number++) {
-      assertEquals(1, seen.get(number), "message " + number);
+    for (int number = 0; number < deliveryCounts.length(); number++) {
+      assertEquals(1, deliveryCounts.get(number), "message " + number);
     }
   }
 }

@@ -25,26 +25,26 @@ final class FrameLedgerTest {
   void neverDuplicatesOrLeaksFrames(
       @ForAll @Size(max = 200) List<@IntRange(min = 0, max = 5) Integer> steps) {
     var ledger = new FrameLedger(FRAMES, 2);
-    var taken = new ArrayDeque<Integer>();
+    var ownedFrames = new ArrayDeque<Integer>();
     Map<Integer, Integer> refCounts = new HashMap<>();
     for (int step : steps) {
       switch (step) {
         case 0, 1 -> {
           int frame = ledger.take();
           if (frame != FrameLedger.NONE) {
-            assertFalse(taken.contains(frame));
+            assertFalse(ownedFrames.contains(frame));
             assertFalse(refCounts.containsKey(frame));
-            taken.add(frame);
+            ownedFrames.add(frame);
           }
         }
         case 2 -> {
-          if (!taken.isEmpty() && ledger.retain(taken.peekLast())) {
-            refCounts.merge(taken.peekLast(), 1, Integer::sum);
+          if (!ownedFrames.isEmpty() && ledger.retain(ownedFrames.peekLast())) {
+            refCounts.merge(ownedFrames.peekLast(), 1, Integer::sum);
           }
         }
         case 3 -> {
-          if (!taken.isEmpty()) {
-            ledger.give(taken.pollFirst());
+          if (!ownedFrames.isEmpty()) {
+            ledger.give(ownedFrames.pollFirst());
           }
         }
         case 4 -> {
@@ -58,7 +58,7 @@ final class FrameLedgerTest {
       }
       assertTrue(ledger.retained() <= FRAMES - 2);
     }
-    taken.forEach(ledger::give);
+    ownedFrames.forEach(ledger::give);
     refCounts.forEach(
         (frame, count) -> {
           for (int i = 0; i < count; i++) {
@@ -73,7 +73,7 @@ final class FrameLedgerTest {
   @Test
   void reclaimsAllFramesReleasedConcurrently() throws InterruptedException {
     var ledger = new FrameLedger(64, 4);
-    var handedOver = new ConcurrentLinkedQueue<Integer>();
+    var framesToRelease = new ConcurrentLinkedQueue<Integer>();
     int total = 100_000;
     var threads = new ArrayList<Thread>();
     var released = new AtomicInteger();
@@ -83,7 +83,7 @@ final class FrameLedgerTest {
               .start(
                   () -> {
                     while (released.get() < total) {
-                      Integer frame = handedOver.poll();
+                      Integer frame = framesToRelease.poll();
                       if (frame == null) {
                         Thread.onSpinWait();
                       } else {
@@ -93,16 +93,16 @@ final class FrameLedgerTest {
                     }
                   }));
     }
-    int given = 0;
-    while (given < total) {
+    int handedOverCount = 0;
+    while (handedOverCount < total) {
       int frame = ledger.take();
       if (frame == FrameLedger.NONE) {
         Thread.onSpinWait();
         continue;
       }
       if (ledger.retain(frame)) {
-        handedOver.add(frame);
-        given++;
+        framesToRelease.add(frame);
+        handedOverCount++;
       }
       ledger.give(frame);
     }

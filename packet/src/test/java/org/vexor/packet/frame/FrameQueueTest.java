@@ -28,7 +28,7 @@ final class FrameQueueTest {
       network.engine(EngineOptions.DEFAULT.withFrames(FRAMES, FRAMES));
   private final MemorySegment payload = Arena.ofAuto().allocate(4);
   private final List<Offer> offers = new ArrayList<>();
-  private final List<Integer> taken = new ArrayList<>();
+  private final List<Integer> drainedValues = new ArrayList<>();
 
   @AfterEach
   void close() {
@@ -46,9 +46,9 @@ final class FrameQueueTest {
     assertTrue(port.send(payload, 0, 4, port.localEndpoint()));
   }
 
-  private void take(MemorySegment segment, long offset, int length, long receivedNs) {
+  private void collectValue(MemorySegment segment, long offset, int length, long receivedNs) {
     assertEquals(4, length);
-    taken.add(segment.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
+    drainedValues.add(segment.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
   }
 
   @Test
@@ -61,12 +61,12 @@ final class FrameQueueTest {
       engine.doWork();
       if (i % 7 == 6) {
         assertEquals(7, queue.size());
-        assertEquals(7, queue.drain(this::take, 100));
+        assertEquals(7, queue.drain(this::collectValue, 100));
       }
     }
-    queue.drain(this::take, 100);
+    queue.drain(this::collectValue, 100);
     for (int i = 0; i < 40; i++) {
-      assertEquals(i, taken.get(i));
+      assertEquals(i, drainedValues.get(i));
     }
     assertEquals(40, offers.stream().filter(offer -> offer == Offer.TAKEN).count());
   }
@@ -81,13 +81,13 @@ final class FrameQueueTest {
     engine.doWork();
     engine.doWork();
     assertEquals(List.of(Offer.FULL, Offer.FULL), offers.subList(4, 6));
-    assertEquals(2, queue.drain(this::take, 2));
+    assertEquals(2, queue.drain(this::collectValue, 2));
     send(port, 6);
     engine.doWork();
     engine.doWork();
     assertEquals(Offer.TAKEN, offers.getLast());
-    queue.drain(this::take, 100);
-    assertEquals(List.of(0, 1, 2, 3, 6), taken);
+    queue.drain(this::collectValue, 100);
+    assertEquals(List.of(0, 1, 2, 3, 6), drainedValues);
   }
 
   @Test
@@ -100,7 +100,7 @@ final class FrameQueueTest {
       engine.doWork();
     }
     assertEquals(Offer.NOT_RETAINED, offers.getLast());
-    int queued = queue.drain(this::take, 1000);
+    int queued = queue.drain(this::collectValue, 1000);
     assertEquals(queued, offers.stream().filter(offer -> offer == Offer.TAKEN).count());
     send(port, 99);
     engine.doWork();
@@ -125,9 +125,9 @@ final class FrameQueueTest {
                     throw new IllegalStateException("no");
                   },
                   8));
-      assertEquals(1, queue.drain(this::take, 8));
+      assertEquals(1, queue.drain(this::collectValue, 8));
     }
-    assertEquals(FRAMES, taken.size());
+    assertEquals(FRAMES, drainedValues.size());
   }
 
   @Test
@@ -142,7 +142,7 @@ final class FrameQueueTest {
     engine.doWork();
     engine.doWork();
     assertEquals(List.of(Offer.TAKEN, Offer.FULL), offers);
-    assertEquals(1, queue.drain(this::take, 8));
+    assertEquals(1, queue.drain(this::collectValue, 8));
   }
 
   @Test
@@ -154,7 +154,7 @@ final class FrameQueueTest {
         new Thread(
             () -> {
               while (!done.get() || queue.size() > 0) {
-                if (queue.drain(this::take, 5) == 0) {
+                if (queue.drain(this::collectValue, 5) == 0) {
                   Thread.onSpinWait();
                 }
               }
@@ -174,10 +174,10 @@ final class FrameQueueTest {
     int at = 0;
     for (int i = 0; i < offers.size(); i++) {
       if (offers.get(i) == Offer.TAKEN) {
-        assertEquals(i, taken.get(at++));
+        assertEquals(i, drainedValues.get(at++));
       }
     }
-    assertEquals(at, taken.size());
+    assertEquals(at, drainedValues.size());
     assertTrue(at > 20_000, "only " + at + " were taken");
   }
 }

@@ -16,7 +16,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
 final class MemoryNetworkTest {
-  private static final int COUNT = 2000;
+  private static final int DATAGRAM_COUNT = 2000;
 
   /// The result of a simulation.
   ///
@@ -36,8 +36,10 @@ final class MemoryNetworkTest {
   @Test
   void countersReconcileUnderLossDuplicationAndReordering() {
     Run run = run(5, Impairment.NONE.withLoss(0.3).withDuplication(0.1).withDelay(1000, 50_000));
-    assertEquals(COUNT + run.duplicates(), run.order().size() + run.lost() + run.full());
-    assertTrue(run.lost() > COUNT / 5 && run.lost() < COUNT / 2, () -> "lost " + run.lost());
+    assertEquals(DATAGRAM_COUNT + run.duplicates(), run.order().size() + run.lost() + run.full());
+    assertTrue(
+        run.lost() > DATAGRAM_COUNT / 5 && run.lost() < DATAGRAM_COUNT / 2,
+        () -> "lost " + run.lost());
     assertTrue(run.duplicates() > 0);
     assertNotEquals(run.order().stream().sorted().toList(), run.order());
   }
@@ -46,7 +48,7 @@ final class MemoryNetworkTest {
   void countsDropsWhenQueueIsFull() {
     Run run = run(5, Impairment.NONE.withDelay(1_000_000_000, 0).withQueue(10));
     assertEquals(10, run.order().size());
-    assertEquals(COUNT - 10, run.full());
+    assertEquals(DATAGRAM_COUNT - 10, run.full());
   }
 
   @Test
@@ -81,7 +83,7 @@ final class MemoryNetworkTest {
               (_, datagram) ->
                   order.add(
                       datagram.segment().get(ValueLayout.JAVA_INT_UNALIGNED, datagram.offset())));
-      for (int i = 0; i < COUNT; i++) {
+      for (int i = 0; i < DATAGRAM_COUNT; i++) {
         assertTrue(
             sender.send(MemorySegment.ofArray(new int[] {i}), 0, 4, receiver.localEndpoint()));
         a.doWork();

@@ -21,15 +21,15 @@ import org.vexor.linux.process.ProcessStatus.Seccomp;
 import org.vexor.linux.process.ResourceLimit;
 
 final class ProbeTest {
-  private static final long ALL = -1;
-  private static final long NONE = 0;
+  private static final long ALL_CAPABILITIES = -1;
+  private static final long NO_CAPABILITIES = 0;
   private static final ContainerSigns NO_CONTAINER =
       new ContainerSigns(List.of(), Optional.of(false));
   private static final Path JDK = Path.of("/opt/jdk/bin/java");
 
   private static Privileges process(long effective, Seccomp seccomp, ContainerSigns container) {
     return new Privileges(
-        new ProcessStatus(effective, effective, NONE, ALL, seccomp, false),
+        new ProcessStatus(effective, effective, NO_CAPABILITIES, ALL_CAPABILITIES, seccomp, false),
         1000,
         container,
         new ResourceLimit(8 << 20, 8 << 20),
@@ -58,7 +58,9 @@ final class ProbeTest {
   @Test
   void attributesEpermToMissingCapability() {
     Probe.Unsupported found =
-        classify(process(NONE, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM).obstacle().orElseThrow();
+        classify(process(NO_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)
+            .obstacle()
+            .orElseThrow();
     assertEquals(Cause.CAPABILITY, found.cause());
     assertEquals(
         "loading XDP program: bpf() failed: EPERM, this process lacks CAP_BPF, CAP_NET_ADMIN",
@@ -71,31 +73,37 @@ final class ProbeTest {
   @Test
   void classifiesFailuresDespiteCapabilities() {
     assertEquals(
-        Cause.SECCOMP, cause(classify(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)));
+        Cause.SECCOMP,
+        cause(classify(process(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)));
     assertEquals(
-        Cause.SECCOMP, cause(classify(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.ENOSYS)));
+        Cause.SECCOMP,
+        cause(classify(process(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.ENOSYS)));
     // systemd's RestrictAddressFamilies= returns the same error as a kernel without the family.
     assertEquals(
         Cause.SECCOMP,
-        cause(classify(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));
+        cause(
+            classify(process(ALL_CAPABILITIES, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));
     assertEquals(
-        Cause.KERNEL, cause(classify(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.EAFNOSUPPORT)));
+        Cause.KERNEL,
+        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.EAFNOSUPPORT)));
     assertEquals(
-        Cause.KERNEL, cause(classify(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.ENOSYS)));
+        Cause.KERNEL,
+        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.ENOSYS)));
     assertEquals(
         Cause.SECURITY_MODULE,
-        cause(classify(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.EPERM)));
-    ContainerSigns mapped = new ContainerSigns(List.of(), Optional.of(true));
+        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.EPERM)));
+    ContainerSigns userNamespace = new ContainerSigns(List.of(), Optional.of(true));
     assertEquals(
-        Cause.USER_NAMESPACE, cause(classify(process(ALL, Seccomp.OFF, mapped), Errno.EPERM)));
+        Cause.USER_NAMESPACE,
+        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, userNamespace), Errno.EPERM)));
     assertEquals(
         Cause.LOCKED_MEMORY,
-        cause(classify(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.ENOBUFS)));
+        cause(classify(process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER), Errno.ENOBUFS)));
   }
 
   @Test
   void reportsLastVerifierLineAsKernelProblem() {
-    Privileges process = process(ALL, Seccomp.OFF, NO_CONTAINER);
+    Privileges process = process(ALL_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
     Probe.Unsupported found =
         new ErrorClassifier(process, remedy(process, true))
             .classify(new KernelException("bpf", Errno.EACCES, "p (verifier: 1: a\n2: bad)", ""))
@@ -108,8 +116,8 @@ final class ProbeTest {
 
   @Test
   void capSysAdminSubstitutesForNarrowerCapabilities() {
-    long wide = 1L << 21 | 1L << 13;
-    assertEquals(List.of(), process(wide, Seccomp.OFF, NO_CONTAINER).missingForXdp());
+    long sysAdminAndNetRaw = 1L << 21 | 1L << 13;
+    assertEquals(List.of(), process(sysAdminAndNetRaw, Seccomp.OFF, NO_CONTAINER).missingForXdp());
     assertEquals(
         List.of(Capability.CAP_NET_RAW, Capability.CAP_BPF),
         process(1L << 12, Seccomp.OFF, NO_CONTAINER).missingForXdp());
@@ -117,22 +125,22 @@ final class ProbeTest {
 
   @Test
   void appliesMemlockLimitUnlessCapIpcLock() {
-    assertTrue(process(NONE, Seccomp.OFF, NO_CONTAINER).mayLock(8 << 20));
-    assertEquals(false, process(NONE, Seccomp.OFF, NO_CONTAINER).mayLock((8 << 20) + 1));
+    assertTrue(process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock(8 << 20));
+    assertEquals(false, process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock((8 << 20) + 1));
     assertTrue(process(1L << 14, Seccomp.OFF, NO_CONTAINER).mayLock(Long.MAX_VALUE));
-    Privileges user = process(NONE, Seccomp.OFF, NO_CONTAINER);
-    Probe.Unsupported low =
+    Privileges user = process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
+    Probe.Unsupported lowLimit =
         new XdpSupport(user, remedy(user, true)).memory(40 << 20).obstacle().orElseThrow();
-    assertEquals(Cause.LOCKED_MEMORY, low.cause());
+    assertEquals(Cause.LOCKED_MEMORY, lowLimit.cause());
     assertEquals(
         "a UMEM of 40960 KiB exceeds the locked memory limit of 8192 KiB, and the process"
             + " lacks CAP_IPC_LOCK",
-        low.why());
+        lowLimit.why());
   }
 
   @Test
   void neverSuggestsSetcapToEmbeddingProgram() {
-    Privileges user = process(NONE, Seccomp.OFF, NO_CONTAINER);
+    Privileges user = process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
     assertEquals(Optional.empty(), remedy(user, false).setcap());
     assertEquals(
         Optional.of(
@@ -145,14 +153,15 @@ final class ProbeTest {
   @Test
   void suggestsCapAddWhenBoundingSetLacksCapabilities() {
     ContainerSigns docker = new ContainerSigns(List.of("/.dockerenv is there"), Optional.of(false));
-    Privileges bound =
+    Privileges restricted =
         new Privileges(
-            new ProcessStatus(NONE, NONE, NONE, 1L << 13, Seccomp.OFF, false),
+            new ProcessStatus(
+                NO_CAPABILITIES, NO_CAPABILITIES, NO_CAPABILITIES, 1L << 13, Seccomp.OFF, false),
             0,
             docker,
             new ResourceLimit(0, 0),
             Optional.empty());
-    CapabilityRemedy remedy = remedy(bound, true);
+    CapabilityRemedy remedy = remedy(restricted, true);
     assertEquals(Optional.empty(), remedy.setcap());
     assertEquals(
         "add the capabilities to the container: --cap-add NET_ADMIN --cap-add NET_RAW --cap-add IPC_LOCK"
@@ -186,9 +195,9 @@ final class ProbeTest {
     Files.createDirectories(root.resolve("proc/self"));
     Files.writeString(
         root.resolve("proc/self/mounts"), "a / ext4 rw 0 0\nb " + root + " ext4 rw,nosuid 0 0\n");
-    JavaLauncher known = JavaLauncher.at(link, files).orElseThrow();
-    assertTrue(known.findable());
-    assertTrue(known.nosuid());
+    JavaLauncher registeredLauncher = JavaLauncher.at(link, files).orElseThrow();
+    assertTrue(registeredLauncher.findable());
+    assertTrue(registeredLauncher.nosuid());
     assertEquals(Optional.empty(), JavaLauncher.at(root.resolve("gone"), files));
   }
 
@@ -196,14 +205,15 @@ final class ProbeTest {
   void probesOfCurrentProcessMatchItsCapabilities() {
     Surroundings environment = Surroundings.here();
     assertTrue(environment.launcher().isPresent());
-    boolean raw = environment.privileges().missing(Privileges.Need.RAW_SOCKETS).isEmpty();
-    boolean rest =
+    boolean mayOpenRawSockets =
+        environment.privileges().missing(Privileges.Need.RAW_SOCKETS).isEmpty();
+    boolean mayLoadProgram =
         environment
             .privileges()
             .missing(Privileges.Need.BPF, Privileges.Need.NETWORK_ADMINISTRATION)
             .isEmpty();
-    assertEquals(!raw, lacksCapability(environment.xdp().socket()));
-    assertEquals(!rest, lacksCapability(environment.xdp().program()));
+    assertEquals(!mayOpenRawSockets, lacksCapability(environment.xdp().socket()));
+    assertEquals(!mayLoadProgram, lacksCapability(environment.xdp().program()));
     assertEquals(false, lacksCapability(environment.uring().receive()), "io_uring takes none");
   }
 

@@ -23,18 +23,18 @@ final class FallbackChainTest {
 
   /// Returns a candidate that claims to be `backend` but opens JDK sockets.
   private Candidate works(Backend backend) {
-    return new Fake(backend, true);
+    return new FakeCandidate(backend, true);
   }
 
   private Candidate fails(Backend backend) {
-    return new Fake(backend, false);
+    return new FakeCandidate(backend, false);
   }
 
-  private final class Fake implements Candidate {
+  private final class FakeCandidate implements Candidate {
     private final Backend backend;
     private final boolean works;
 
-    Fake(Backend backend, boolean works) {
+    FakeCandidate(Backend backend, boolean works) {
       this.backend = backend;
       this.works = works;
     }
@@ -113,31 +113,33 @@ final class FallbackChainTest {
   /// startup.
   @Test
   void reportReflectsRuntimeFallback() {
-    var changing =
+    var reportHolder =
         new Object() {
-          BackendReport now =
+          BackendReport currentReport =
               new BackendReport(
                   Backend.AF_XDP, "native", Instant.EPOCH, List.of(Attempt.inUse(Backend.AF_XDP)));
         };
     try (PacketEngine inner = new ChannelEngine(EngineOptions.DEFAULT);
         PacketEngine engine =
             new SelectedEngine(
-                new ReportingEngine(inner, () -> changing.now),
+                new ReportingEngine(inner, () -> reportHolder.currentReport),
                 List.of(new Attempt(Backend.IO_URING, "EPERM", "sysctl")))) {
       assertEquals(Backend.AF_XDP, engine.report().backend());
-      var lost = new Attempt(Backend.AF_XDP, "link down", "ip link set dev v0 up");
-      changing.now =
+      var xdpFailure = new Attempt(Backend.AF_XDP, "link down", "ip link set dev v0 up");
+      reportHolder.currentReport =
           new BackendReport(
               Backend.UDP,
               "recvmmsg",
               Instant.EPOCH.plusSeconds(9),
-              List.of(lost, Attempt.inUse(Backend.UDP)));
+              List.of(xdpFailure, Attempt.inUse(Backend.UDP)));
       BackendReport report = engine.report();
       assertEquals(Backend.UDP, report.backend());
       assertEquals(Instant.EPOCH.plusSeconds(9), report.since());
       assertEquals(
           List.of(
-              lost, new Attempt(Backend.IO_URING, "EPERM", "sysctl"), Attempt.inUse(Backend.UDP)),
+              xdpFailure,
+              new Attempt(Backend.IO_URING, "EPERM", "sysctl"),
+              Attempt.inUse(Backend.UDP)),
           report.attempts());
     }
   }

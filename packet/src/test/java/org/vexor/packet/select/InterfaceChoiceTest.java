@@ -12,13 +12,15 @@ import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.packet.Endpoint;
 
 final class InterfaceChoiceTest {
-  private static final int UP = 0x1 | 0x40;
-  private static final Link LO = new Link(1, "lo", 0, 65536, UP | 0x8, 0, 1, 0, 0);
-  private static final Link ETH0 = new Link(2, "eth0", 0x020000000001L, 1500, UP, 6, 1, 0, 0);
-  private static final Link ETH1 = new Link(3, "eth1", 0x020000000002L, 1500, UP, 6, 1, 0, 0);
+  private static final int UP_AND_RUNNING = 0x1 | 0x40;
+  private static final Link LO = new Link(1, "lo", 0, 65536, UP_AND_RUNNING | 0x8, 0, 1, 0, 0);
+  private static final Link ETH0 =
+      new Link(2, "eth0", 0x020000000001L, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
+  private static final Link ETH1 =
+      new Link(3, "eth1", 0x020000000002L, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
   private static final Link DOWN = new Link(4, "eth2", 0x020000000003L, 1500, 0, 2, 1, 0, 0);
-  private static final Link TUN = new Link(5, "tun0", -1, 1500, UP, 6, 1, 0, 0);
-  private static final List<Link> ALL = List.of(LO, ETH0, ETH1, DOWN, TUN);
+  private static final Link TUN = new Link(5, "tun0", -1, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
+  private static final List<Link> ALL_LINKS = List.of(LO, ETH0, ETH1, DOWN, TUN);
   private static final List<OwnAddress> ADDRESSES =
       List.of(
           address("127.0.0.1:0", LO),
@@ -48,35 +50,40 @@ final class InterfaceChoiceTest {
 
   @Test
   void choosesInterfaceThatHasTheAddress() {
-    assertEquals(ETH1, chosen(choose("10.0.0.5:9004", Optional.of(ETH0), ALL)));
-    assertEquals(ETH1, chosen(choose("[fd77::1]:9004", Optional.empty(), ALL)));
+    assertEquals(ETH1, chosen(choose("10.0.0.5:9004", Optional.of(ETH0), ALL_LINKS)));
+    assertEquals(ETH1, chosen(choose("[fd77::1]:9004", Optional.empty(), ALL_LINKS)));
   }
 
   @Test
   void choosesDefaultRouteInterfaceForServiceAddress() {
-    assertEquals(ETH0, chosen(choose("10.7.7.7:9004", Optional.of(ETH0), ALL)));
+    assertEquals(ETH0, chosen(choose("10.7.7.7:9004", Optional.of(ETH0), ALL_LINKS)));
   }
 
   @Test
   void choosesDefaultRouteInterfaceForWildcard() {
-    assertEquals(ETH0, chosen(choose("0.0.0.0:9004", Optional.of(ETH0), ALL)));
+    assertEquals(ETH0, chosen(choose("0.0.0.0:9004", Optional.of(ETH0), ALL_LINKS)));
   }
 
   @Test
   void withoutDefaultRouteChoosesOnlyIfUnambiguous() {
     assertEquals(ETH0, chosen(choose("[::]:9004", Optional.empty(), List.of(LO, ETH0, DOWN, TUN))));
-    InterfaceChoice.None several = none(choose("0.0.0.0:9004", Optional.empty(), ALL));
-    assertEquals("select one with --interface: eth0, eth1", several.remedy());
+    InterfaceChoice.None ambiguous = none(choose("0.0.0.0:9004", Optional.empty(), ALL_LINKS));
+    assertEquals("select one with --interface: eth0, eth1", ambiguous.remedy());
   }
 
   @Test
   void rejectsLoopbackNonEthernetAndNonLocalAddresses() {
-    assertTrue(none(choose("127.0.0.1:9004", Optional.of(ETH0), ALL)).outcome().contains("127"));
-    assertTrue(none(choose("127.8.8.8:9004", Optional.of(ETH0), ALL)).outcome().contains("127"));
-    assertTrue(none(choose("10.7.7.7:9004", Optional.empty(), ALL)).outcome().contains("lo"));
-    assertTrue(none(choose("10.9.0.1:9004", Optional.of(ETH0), ALL)).outcome().contains("tun0"));
-    assertTrue(none(choose("0.0.0.0:9004", Optional.of(TUN), ALL)).outcome().contains("tun0"));
-    assertTrue(none(choose("8.8.8.8:9004", Optional.of(ETH0), ALL)).outcome().contains("8.8.8.8"));
+    assertTrue(
+        none(choose("127.0.0.1:9004", Optional.of(ETH0), ALL_LINKS)).outcome().contains("127"));
+    assertTrue(
+        none(choose("127.8.8.8:9004", Optional.of(ETH0), ALL_LINKS)).outcome().contains("127"));
+    assertTrue(none(choose("10.7.7.7:9004", Optional.empty(), ALL_LINKS)).outcome().contains("lo"));
+    assertTrue(
+        none(choose("10.9.0.1:9004", Optional.of(ETH0), ALL_LINKS)).outcome().contains("tun0"));
+    assertTrue(
+        none(choose("0.0.0.0:9004", Optional.of(TUN), ALL_LINKS)).outcome().contains("tun0"));
+    assertTrue(
+        none(choose("8.8.8.8:9004", Optional.of(ETH0), ALL_LINKS)).outcome().contains("8.8.8.8"));
   }
 
   @Test
@@ -84,9 +91,10 @@ final class InterfaceChoiceTest {
     Endpoint any = Endpoint.parse("0.0.0.0:9004");
     assertEquals(
         ETH1,
-        chosen(InterfaceChoice.of(ALL, ADDRESSES, Optional.of(ETH0), any, Optional.of("eth1"))));
+        chosen(
+            InterfaceChoice.of(ALL_LINKS, ADDRESSES, Optional.of(ETH0), any, Optional.of("eth1"))));
     InterfaceChoice.None absent =
-        none(InterfaceChoice.of(ALL, ADDRESSES, Optional.of(ETH0), any, Optional.of("eth9")));
+        none(InterfaceChoice.of(ALL_LINKS, ADDRESSES, Optional.of(ETH0), any, Optional.of("eth9")));
     assertEquals("interface eth9 does not exist", absent.outcome());
     assertEquals("choose one of: lo, eth0, eth1, eth2, tun0", absent.remedy());
   }
@@ -97,10 +105,10 @@ final class InterfaceChoiceTest {
     assertEquals(new QueueChoice.First(2), QueueChoice.parse("2"));
     assertEquals(new QueueChoice.Only(List.of(0, 4, 5, 6)), QueueChoice.parse("4-6,0"));
     assertEquals(new QueueChoice.Only(List.of(3)), QueueChoice.parse("3-3"));
-    for (String wrong : new String[] {"", "0", "a", "1,", "3-1", "-1", "99999"}) {
+    for (String malformed : new String[] {"", "0", "a", "1,", "3-1", "-1", "99999"}) {
       try {
-        QueueChoice choice = QueueChoice.parse(wrong);
-        throw new AssertionError(wrong + " was read as " + choice);
+        QueueChoice choice = QueueChoice.parse(malformed);
+        throw new AssertionError(malformed + " was read as " + choice);
       } catch (IllegalArgumentException e) {
         assertTrue(!String.valueOf(e.getMessage()).isEmpty());
       }

@@ -25,7 +25,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// [PacketEngines#open] then opens. Each `agreeOn` test does so in one situation.
 @RequiresRoot
 final class ProspectTest {
-  private static final Selection V0 =
+  private static final Selection V0_SELECTION =
       Selection.automatic(Endpoint.parse("0.0.0.0:0")).withInterface("v0");
   private static final VirtualHosts.Options LINK = VirtualHosts.Options.standard();
 
@@ -41,7 +41,7 @@ final class ProspectTest {
     }
   }
 
-  private static void inLeft(VirtualHosts.Options options, Check check) {
+  private static void runOnLeftHost(VirtualHosts.Options options, Check check) {
     try (VirtualHosts hosts = VirtualHosts.create("prospect", options);
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       check.run(hosts.left());
@@ -54,24 +54,26 @@ final class ProspectTest {
 
   @Test
   void agreeOnUnusedInterface() {
-    inLeft(
+    runOnLeftHost(
         LINK,
         host -> {
-          assertPredictedAndOpened(Backend.AF_XDP, V0);
-          assertPredictedAndOpened(Backend.AF_XDP, V0.withXdpMode(DeviceMode.GENERIC));
-          assertPredictedAndOpened(Backend.IO_URING, V0.withXdpMode(DeviceMode.ZERO_COPY));
-          assertPredictedAndOpened(Backend.IO_URING, V0.withQueues(QueueChoice.parse("1-1")));
-          assertPredictedAndOpened(Backend.IO_URING, V0.withInterface("v7"));
+          assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION);
+          assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.GENERIC));
+          assertPredictedAndOpened(
+              Backend.IO_URING, V0_SELECTION.withXdpMode(DeviceMode.ZERO_COPY));
+          assertPredictedAndOpened(
+              Backend.IO_URING, V0_SELECTION.withQueues(QueueChoice.parse("1-1")));
+          assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION.withInterface("v7"));
         });
   }
 
   @Test
   void agreeOnAnInterfaceThatIsDown() {
-    inLeft(
+    runOnLeftHost(
         LINK,
         host -> {
           host.ip("link", "set", "v0", "down");
-          assertPredictedAndOpened(Backend.IO_URING, V0);
+          assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
         });
   }
 
@@ -80,35 +82,37 @@ final class ProspectTest {
     try (VirtualHosts hosts = VirtualHosts.create("prospect", LINK);
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       hosts.right().ip("link", "set", "v0", "down");
-      assertPredictedAndOpened(Backend.IO_URING, V0);
+      assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
     }
   }
 
   @Test
   void agreeOnNativeModeWithJumboFrames() {
-    inLeft(
+    runOnLeftHost(
         LINK.withMtu(9000),
         host -> {
-          assertPredictedAndOpened(Backend.AF_XDP, V0);
-          assertPredictedAndOpened(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE));
+          assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION);
+          assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.NATIVE));
         });
-    inLeft(
+    runOnLeftHost(
         LINK.withMtu(DeviceProbe.NATIVE_MTU),
-        host -> assertPredictedAndOpened(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE)));
-    inLeft(
+        host ->
+            assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.NATIVE)));
+    runOnLeftHost(
         LINK.withMtu(DeviceProbe.NATIVE_MTU + 1),
-        host -> assertPredictedAndOpened(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE)));
+        host ->
+            assertPredictedAndOpened(Backend.AF_XDP, V0_SELECTION.withXdpMode(DeviceMode.NATIVE)));
   }
 
   @Test
   void agreeOnInterfaceWithForeignProgram() {
     for (XdpMode mode : List.of(XdpMode.NATIVE, XdpMode.GENERIC)) {
-      inLeft(
+      runOnLeftHost(
           LINK,
           host -> {
             try (XdpFilter foreign = XdpFilter.load(1, 1792, false);
                 XdpLink _ = foreign.attach(host.interfaceIndex(), mode)) {
-              assertPredictedAndOpened(Backend.IO_URING, V0);
+              assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
             }
           });
     }
@@ -116,7 +120,7 @@ final class ProspectTest {
 
   @Test
   void agreeOnQueueBoundByAnotherSocket() {
-    inLeft(
+    runOnLeftHost(
         LINK,
         host -> {
           try (XdpSocket other = XdpSocket.open(XdpSocketOptions.symmetric(64))) {
@@ -124,7 +128,7 @@ final class ProspectTest {
             assumeFalse(
                 NetdevQueues.withAfXdp(host.interfaceIndex()).isEmpty(),
                 "this kernel does not tell of AF_XDP sockets");
-            assertPredictedAndOpened(Backend.IO_URING, V0);
+            assertPredictedAndOpened(Backend.IO_URING, V0_SELECTION);
           }
         });
   }

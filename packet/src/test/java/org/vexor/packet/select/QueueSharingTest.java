@@ -13,13 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.packet.PortException;
 
 final class QueueSharingTest {
-  private static final List<Integer> FOUR = List.of(0, 1, 2, 3);
+  private static final List<Integer> FOUR_QUEUES = List.of(0, 1, 2, 3);
 
   @Test
   void leavesQueueZeroOfAPhysicalNicAndSkipsTakenQueues() {
-    assertEquals(FOUR, QueueSharing.available(FOUR, 4, List.of(), false, Optional.empty()));
     assertEquals(
-        List.of(1, 3), QueueSharing.available(FOUR, 4, List.of(2), true, Optional.empty()));
+        FOUR_QUEUES, QueueSharing.available(FOUR_QUEUES, 4, List.of(), false, Optional.empty()));
+    assertEquals(
+        List.of(1, 3), QueueSharing.available(FOUR_QUEUES, 4, List.of(2), true, Optional.empty()));
   }
 
   @Test
@@ -29,9 +30,9 @@ final class QueueSharingTest {
     Files.writeString(
         units.resolve("sol.service"), "[Service]\nExecStart=/home/sol/bin/validator.sh\n");
     Optional<LocalValidator> found = LocalValidator.find(root);
-    assertEquals(List.of(1, 2, 3), QueueSharing.available(FOUR, 2, List.of(), false, found));
+    assertEquals(List.of(1, 2, 3), QueueSharing.available(FOUR_QUEUES, 2, List.of(), false, found));
     assertThrows(
-        PortException.class, () -> QueueSharing.available(FOUR, 1, List.of(), false, found));
+        PortException.class, () -> QueueSharing.available(FOUR_QUEUES, 1, List.of(), false, found));
   }
 
   @Test
@@ -42,6 +43,6 @@ final class QueueSharingTest {
     Files.writeString(command, "/bin/agave-validator\0--xdp-zero-copy\0");
     Optional<LocalValidator> found = LocalValidator.find(root);
     assertThrows(
-        PortException.class, () -> QueueSharing.available(FOUR, 4, List.of(), true, found));
+        PortException.class, () -> QueueSharing.available(FOUR_QUEUES, 4, List.of(), true, found));
   }
 }

@@ -32,7 +32,7 @@ final class TopologiesTest {
 
   /// Setup commands that add a second veth pair, remove the addresses of the first pair and take it
   /// down. Each line is an `ip` command for the host that its first word names.
-  private static final String TWO_LINKS =
+  private static final String TWO_LINKS_SETUP =
       """
       left link add v1 type veth peer name v1 netns RIGHT
       left addr flush dev v0
@@ -49,7 +49,7 @@ final class TopologiesTest {
       HOST link set bond0 up
       """;
 
-  private static final String ADDRESSES =
+  private static final String BOND_ADDRESSES =
       """
       left addr add 10.77.0.1/24 dev bond0
       right addr add 10.77.0.2/24 dev bond0
@@ -58,7 +58,7 @@ final class TopologiesTest {
 
   private static String bonds(String mode) {
     String bond = BOND.replace("MODE", mode);
-    return TWO_LINKS + bond.replace("HOST", "left") + bond.replace("HOST", "right");
+    return TWO_LINKS_SETUP + bond.replace("HOST", "left") + bond.replace("HOST", "right");
   }
 
   /// A topology: the `ip` commands that create it, the expected AF_XDP interface, and the addresses
@@ -110,7 +110,7 @@ final class TopologiesTest {
         "10.78.0.1",
         "10.77.0.1"),
     BOND_ACTIVE_BACKUP(
-        TWO_LINKS
+        TWO_LINKS_SETUP
             + BOND.replace("HOST", "left").replace("MODE", "active-backup")
             + """
             right link add bond0 type bridge
@@ -120,11 +120,11 @@ final class TopologiesTest {
             right link set v1 up
             right link set bond0 up
             """
-            + ADDRESSES,
+            + BOND_ADDRESSES,
         "bond0",
         "10.77.0.1"),
-    BOND_XOR(bonds("balance-xor") + ADDRESSES, "bond0", "10.77.0.1"),
-    BOND_LACP(bonds("802.3ad lacp_rate fast") + ADDRESSES, "bond0", "10.77.0.1"),
+    BOND_XOR(bonds("balance-xor") + BOND_ADDRESSES, "bond0", "10.77.0.1"),
+    BOND_LACP(bonds("802.3ad lacp_rate fast") + BOND_ADDRESSES, "bond0", "10.77.0.1"),
     VLAN_OVER_BOND(
         bonds("balance-xor")
             + """
@@ -298,20 +298,21 @@ final class TopologiesTest {
         // The kernel also counts VXLAN's outer packets as UDP datagrams, so subtract them.
         boolean encapsulated =
             topology == Topology.VXLAN && addresses.equals(topology.addresses().getFirst());
-        long others =
+        long viaKernelSockets =
             kernelDatagrams(hosts.left()) - kernelDatagrams - (encapsulated ? REQUESTS : 0);
-        if (others > 0) {
+        if (viaKernelSockets > 0) {
           // Send more, because the note appears only if most datagrams use kernel sockets.
           lab.roundTrip(client, addresses, BATCH_SIZE);
         }
-        check(lab, topology, others);
+        assertReportMatchesKernel(lab, topology, viaKernelSockets);
       }
       assertEquals(0, port.counters().drops().values().stream().mapToLong(n -> n).sum());
     }
   }
 
   /// Checks that the report agrees with the kernel's UDP counters.
-  private static void check(EchoLab lab, Topology topology, long kernelDatagrams) {
+  private static void assertReportMatchesKernel(
+      EchoLab lab, Topology topology, long kernelDatagrams) {
     BackendReport report = lab.near().report();
     assertEquals(Backend.AF_XDP, report.backend(), report::toText);
     assertEquals(topology.device, report.device().orElseThrow().networkInterface(), report::toText);

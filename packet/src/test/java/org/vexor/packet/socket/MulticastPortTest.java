@@ -47,20 +47,22 @@ final class MulticastPortTest {
         host.ip("route", "add", "239.0.0.0/8", "dev", "v0");
       }
       Endpoint group = Endpoint.parse("239.1.2.3:9004");
-      try (var near = in(hosts.left(), () -> engine.apply(OPTIONS));
-          var far = in(hosts.right(), () -> new BatchEngine(OPTIONS))) {
+      try (var receiverEngine = in(hosts.left(), () -> engine.apply(OPTIONS));
+          var senderEngine = in(hosts.right(), () -> new BatchEngine(OPTIONS))) {
         PacketPort member =
-            in(hosts.left(), () -> near.open(PortOptions.bind(group), (_, _) -> {}));
+            in(hosts.left(), () -> receiverEngine.open(PortOptions.bind(group), (_, _) -> {}));
         PacketPort sender =
             in(
                 hosts.right(),
-                () -> far.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {}));
+                () ->
+                    senderEngine.open(
+                        PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {}));
         long deadline = System.nanoTime() + TIMEOUT_NS;
         while (member.counters().received() == 0 && System.nanoTime() - deadline < 0) {
           assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
-          int _ = far.doWork();
-          near.await(1_000_000);
-          int _ = near.doWork();
+          int _ = senderEngine.doWork();
+          receiverEngine.await(1_000_000);
+          int _ = receiverEngine.doWork();
         }
         assertTrue(member.counters().received() > 0);
         assertEquals(9, member.counters().receivedBytes() / member.counters().received());

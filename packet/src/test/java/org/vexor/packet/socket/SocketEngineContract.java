@@ -36,15 +36,15 @@ public abstract class SocketEngineContract {
       var lengths = new ArrayDeque<Integer>();
       PacketPort receiver = open(engine, (_, datagram) -> lengths.add(datagram.length()));
       PacketPort sender = open(engine, (_, _) -> {});
-      Endpoint good = receiver.localEndpoint();
-      Endpoint[] bad = {
-        Endpoint.parse("[::1]:9"), good.withPort(0), Endpoint.parse("255.255.255.255:9")
+      Endpoint validTarget = receiver.localEndpoint();
+      Endpoint[] invalidTargets = {
+        Endpoint.parse("[::1]:9"), validTarget.withPort(0), Endpoint.parse("255.255.255.255:9")
       };
       int sent = 0;
       for (int i = 0; i < 60; i++) {
-        assertTrue(send(sender, 10 + i / 7, bad[i % 3]));
-        assertTrue(send(sender, 10 + i / 7, good));
-        assertTrue(send(sender, 10 + i / 7, good));
+        assertTrue(send(sender, 10 + i / 7, invalidTargets[i % 3]));
+        assertTrue(send(sender, 10 + i / 7, validTarget));
+        assertTrue(send(sender, 10 + i / 7, validTarget));
         sent += 2;
       }
       int expected = sent;
@@ -62,14 +62,14 @@ public abstract class SocketEngineContract {
   @Test
   void burstsOfEqualSizeKeepOrderAndBoundaries() {
     try (PacketEngine engine = engine(OPTIONS)) {
-      var seen = new int[1];
+      var receivedCount = new int[1];
       PacketPort receiver =
           open(
               engine,
               (_, datagram) -> {
-                assertEquals(length(seen[0]), datagram.length());
+                assertEquals(length(receivedCount[0]), datagram.length());
                 int number = datagram.segment().get(INT, datagram.offset());
-                assertEquals(seen[0]++, number);
+                assertEquals(receivedCount[0]++, number);
               });
       PacketPort sender = open(engine, (_, _) -> {});
       for (int i = 0; i < 3000; i++) {
@@ -80,7 +80,7 @@ public abstract class SocketEngineContract {
         sender.commit(length(i), to.high(), to.low(), to.port());
         int committed = i + 1;
         if (committed % 150 == 0) {
-          drive(() -> seen[0] == committed, engine);
+          drive(() -> receivedCount[0] == committed, engine);
         }
       }
       assertEquals(3000, receiver.counters().received());
@@ -97,20 +97,20 @@ public abstract class SocketEngineContract {
 
   @Test
   void countsTruncationAndReceiveBufferOverflow() {
-    try (PacketEngine large = engine(OPTIONS);
-        PacketEngine small = engine(OPTIONS.withMaxPayloadBytes(1000))) {
-      PacketPort sender = open(large, (_, _) -> {});
+    try (PacketEngine senderEngine = engine(OPTIONS);
+        PacketEngine receiverEngine = engine(OPTIONS.withMaxPayloadBytes(1000))) {
+      PacketPort sender = open(senderEngine, (_, _) -> {});
       PacketPort receiver =
-          small.open(
+          receiverEngine.open(
               PortOptions.bind(Endpoint.loopback(0)).withReceiveBufferBytes(20_000), (_, _) -> {});
       assertTrue(send(sender, 1001, receiver.localEndpoint()));
       assertTrue(send(sender, 1000, receiver.localEndpoint()));
-      drive(() -> receiver.counters().received() == 1, large, small);
+      drive(() -> receiver.counters().received() == 1, senderEngine, receiverEngine);
       assertEquals(1, receiver.counters().dropped(DropReason.RECEIVE_TRUNCATED));
       for (int i = 0; i < 500; i++) {
         assertTrue(send(sender, 900, receiver.localEndpoint()));
       }
-      drive(() -> sender.queued() == 0, large);
+      drive(() -> sender.queued() == 0, senderEngine);
       // The kernel reports its drop count with a later datagram, so keep sending.
       drive(
           () -> {
@@ -119,33 +119,34 @@ public abstract class SocketEngineContract {
             }
             return receiver.counters().dropped(DropReason.RECEIVE_BUFFER_FULL) > 0;
           },
-          large,
-          small);
+          senderEngine,
+          receiverEngine);
       drive(
           () ->
               sender.counters().sent()
                   == receiver.counters().received()
                       + receiver.counters().dropped(DropReason.RECEIVE_TRUNCATED)
                       + receiver.counters().dropped(DropReason.RECEIVE_BUFFER_FULL),
-          large,
-          small);
+          senderEngine,
+          receiverEngine);
     }
   }
 
   @Test
   void countsKernelDropsWithoutLaterDatagram() {
-    try (PacketEngine large = engine(OPTIONS);
-        PacketEngine small = engine(OPTIONS)) {
-      PacketPort sender = open(large, (_, _) -> {});
-      PortOptions tight = PortOptions.bind(Endpoint.loopback(0)).withReceiveBufferBytes(20_000);
-      PacketPort idle = small.open(tight, (_, _) -> {});
-      PacketPort closed = small.open(tight, (_, _) -> {});
+    try (PacketEngine senderEngine = engine(OPTIONS);
+        PacketEngine receiverEngine = engine(OPTIONS)) {
+      PacketPort sender = open(senderEngine, (_, _) -> {});
+      PortOptions smallBufferOptions =
+          PortOptions.bind(Endpoint.loopback(0)).withReceiveBufferBytes(20_000);
+      PacketPort idle = receiverEngine.open(smallBufferOptions, (_, _) -> {});
+      PacketPort closed = receiverEngine.open(smallBufferOptions, (_, _) -> {});
       for (int i = 0; i < 200; i++) {
         assertTrue(send(sender, 900, idle.localEndpoint()));
         assertTrue(send(sender, 900, closed.localEndpoint()));
       }
-      drive(() -> sender.queued() == 0, large);
-      int _ = small.doWork();
+      drive(() -> sender.queued() == 0, senderEngine);
+      int _ = receiverEngine.doWork();
       closed.close();
       assertEquals(
           200,
@@ -154,7 +155,7 @@ public abstract class SocketEngineContract {
           () ->
               idle.counters().received() + idle.counters().dropped(DropReason.RECEIVE_BUFFER_FULL)
                   == 200,
-          small);
+          receiverEngine);
     }
   }
 
@@ -199,12 +200,12 @@ public abstract class SocketEngineContract {
   @Test
   void handlerExceptionLosesOnlyCurrentDatagram() {
     try (PacketEngine engine = engine(OPTIONS)) {
-      var seen = new int[1];
+      var receivedCount = new int[1];
       PacketPort receiver =
           open(
               engine,
               (_, _) -> {
-                if (seen[0]++ % 10 == 0) {
+                if (receivedCount[0]++ % 10 == 0) {
                   throw new IllegalStateException("every tenth");
                 }
               });
@@ -215,9 +216,10 @@ public abstract class SocketEngineContract {
       assertEquals(100, sender.flush());
       for (int i = 0; i < 10; i++) {
         int target = 10 * i + 1;
-        assertThrows(IllegalStateException.class, () -> drive(() -> seen[0] > target, engine));
+        assertThrows(
+            IllegalStateException.class, () -> drive(() -> receivedCount[0] > target, engine));
       }
-      drive(() -> seen[0] == 100, engine);
+      drive(() -> receivedCount[0] == 100, engine);
       assertEquals(100, receiver.counters().received());
     }
   }
@@ -226,7 +228,7 @@ public abstract class SocketEngineContract {
   void companionEndsAwaitAndIsPolledUntilRemoved() {
     try (PacketEngine engine = engine(OPTIONS);
         var signal = new EventFd()) {
-      var served = new int[1];
+      var pollCount = new int[1];
       var companion =
           new Companion() {
             @Override
@@ -237,7 +239,7 @@ public abstract class SocketEngineContract {
             @Override
             public int doWork() {
               int work = signal.drain() ? 1 : 0;
-              served[0] += work;
+              pollCount[0] += work;
               return work;
             }
           };
@@ -247,14 +249,14 @@ public abstract class SocketEngineContract {
         signal.signal();
         engine.await(TIMEOUT_NS);
         int target = i;
-        drive(() -> served[0] == target, engine);
+        drive(() -> pollCount[0] == target, engine);
       }
       engine.leave(companion);
       signal.signal();
       engine.await(1);
       assertTrue(send(port, 40, port.localEndpoint()));
       drive(() -> port.counters().received() == 1, engine);
-      assertEquals(3, served[0]);
+      assertEquals(3, pollCount[0]);
     }
   }
 

@@ -30,24 +30,24 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       PacketPort receiver = open(engine, (_, _) -> seen[0]++);
       PacketPort sender = open(engine, (_, _) -> {});
       exchangeOne(engine, sender, receiver, seen, 1);
-      var steps = new SynchronousQueue<Integer>();
+      var handoff = new SynchronousQueue<Integer>();
       Thread second =
           new Thread(
               () -> {
                 try {
                   exchangeOne(engine, sender, receiver, seen, 2);
-                  steps.put(2);
+                  handoff.put(2);
                   // Stay alive and idle, like a pooled thread.
-                  steps.put(3);
+                  handoff.put(3);
                 } catch (InterruptedException e) {
                   Thread.currentThread().interrupt();
                 }
               });
       second.start();
-      assertEquals(2, steps.take());
+      assertEquals(2, handoff.take());
       exchangeOne(engine, sender, receiver, seen, 3);
       receiver.close();
-      assertEquals(3, steps.take());
+      assertEquals(3, handoff.take());
       second.join();
       assertEquals(3, receiver.counters().received());
     }
@@ -64,24 +64,24 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   @Test
   void datagramWakesWaitingThread() throws InterruptedException {
     int rounds = 300;
-    try (PacketEngine near = engine(OPTIONS);
-        PacketEngine far = engine(OPTIONS)) {
+    try (PacketEngine clientEngine = engine(OPTIONS);
+        PacketEngine serverEngine = engine(OPTIONS)) {
       PacketPort echo =
           open(
-              far,
+              serverEngine,
               (port, datagram) -> {
                 Endpoint from = datagram.source();
                 assertTrue(port.send(datagram.segment(), datagram.offset(), 40, from));
               });
       var replies = new int[1];
-      PacketPort client = open(near, (_, _) -> replies[0]++);
+      PacketPort client = open(clientEngine, (_, _) -> replies[0]++);
       long start = System.nanoTime();
       Thread other =
           new Thread(
               () -> {
                 while (echo.counters().sent() < rounds && System.nanoTime() - start < TIMEOUT_NS) {
-                  if (far.doWork() == 0) {
-                    far.await(TIMEOUT_NS);
+                  if (serverEngine.doWork() == 0) {
+                    serverEngine.await(TIMEOUT_NS);
                   }
                 }
               });
@@ -89,8 +89,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       for (int round = 1; round <= rounds; round++) {
         assertTrue(send(client, 40, echo.localEndpoint()));
         while (replies[0] < round && System.nanoTime() - start < TIMEOUT_NS) {
-          if (near.doWork() == 0) {
-            near.await(TIMEOUT_NS);
+          if (clientEngine.doWork() == 0) {
+            clientEngine.await(TIMEOUT_NS);
           }
         }
       }
@@ -107,21 +107,21 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     PacketEngine engine = engine(OPTIONS);
     PacketPort receiver = open(engine, (_, _) -> {});
     PacketPort sender = open(engine, (_, _) -> {});
-    var steps = new SynchronousQueue<Integer>();
+    var handoff = new SynchronousQueue<Integer>();
     Thread driver =
         new Thread(
             () -> {
               try {
                 assertTrue(send(sender, 40, receiver.localEndpoint()));
                 drive(() -> receiver.counters().received() == 1, engine);
-                steps.put(1);
-                steps.put(2);
+                handoff.put(1);
+                handoff.put(2);
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
             });
     driver.start();
-    assertEquals(1, steps.take());
+    assertEquals(1, handoff.take());
     engine.close();
     try (PacketEngine next = engine(OPTIONS)) {
       var bound = new boolean[1];
@@ -136,7 +136,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
             return bound[0];
           });
     }
-    assertEquals(2, steps.take());
+    assertEquals(2, handoff.take());
     driver.join();
   }
 
@@ -144,8 +144,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   /// then, and all must be reusable afterwards.
   @Test
   void retainedFramesStayIntactAndNeverLeak() throws InterruptedException {
-    var held = new ArrayBlockingQueue<long[]>(64);
-    var wrong = new int[1];
+    var retainedFrames = new ArrayBlockingQueue<long[]>(64);
+    var corruptedCount = new int[1];
     var counts = new int[2];
     var random = new SplittableRandom(11);
     try (PacketEngine engine = engine(OPTIONS)) {
@@ -155,12 +155,12 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
               () -> {
                 try {
                   while (true) {
-                    long[] frame = held.take();
+                    long[] frame = retainedFrames.take();
                     if (frame.length == 0) {
                       return;
                     }
                     if (frames[0].get(INT, frame[1]) != frame[2]) {
-                      wrong[0]++;
+                      corruptedCount[0]++;
                     }
                     engine.release(frame[0]);
                   }
@@ -180,7 +180,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
                 long frame = datagram.retain();
                 int number = datagram.segment().get(INT, datagram.offset());
                 if (frame != Datagram.NOT_RETAINED
-                    && !held.offer(new long[] {frame, datagram.offset(), number})) {
+                    && !retainedFrames.offer(new long[] {frame, datagram.offset(), number})) {
                   engine.release(frame);
                 }
               });
@@ -197,39 +197,39 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
         }
       }
       drive(() -> counts[0] == 20_000, engine);
-      held.put(new long[0]);
+      retainedFrames.put(new long[0]);
       releaser.join();
-      assertEquals(0, wrong[0]);
-      var kept = new ArrayDeque<Long>();
-      PacketPort last =
+      assertEquals(0, corruptedCount[0]);
+      var finallyRetained = new ArrayDeque<Long>();
+      PacketPort finalReceiver =
           open(
               engine,
               (_, datagram) -> {
                 counts[1]++;
                 long frame = datagram.retain();
                 if (frame != Datagram.NOT_RETAINED) {
-                  kept.add(frame);
+                  finallyRetained.add(frame);
                 }
               });
       for (int i = 1; i <= OPTIONS.receiveFrames(); i++) {
-        assertTrue(send(sender, 10, last.localEndpoint()));
+        assertTrue(send(sender, 10, finalReceiver.localEndpoint()));
         int target = i;
         drive(() -> counts[1] == target, engine);
       }
-      assertEquals(OPTIONS.receiveFrames() - OPTIONS.receiveFrames() / 8, kept.size());
-      assertEquals(kept.size(), kept.stream().distinct().count());
-      kept.forEach(engine::release);
+      assertEquals(OPTIONS.receiveFrames() - OPTIONS.receiveFrames() / 8, finallyRetained.size());
+      assertEquals(finallyRetained.size(), finallyRetained.stream().distinct().count());
+      finallyRetained.forEach(engine::release);
     }
   }
 
   @Test
   void leavesNoDescriptorOpen() {
     openAndClose();
-    int before = descriptors();
+    int before = openDescriptorCount();
     for (int i = 0; i < 5; i++) {
       openAndClose();
     }
-    assertEquals(before, descriptors());
+    assertEquals(before, openDescriptorCount());
   }
 
   private void openAndClose() {
@@ -248,7 +248,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     assertEquals(0, engine.doWork());
   }
 
-  private static int descriptors() {
+  private static int openDescriptorCount() {
     return Objects.requireNonNull(new File("/proc/self/fd").list()).length;
   }
 
@@ -296,10 +296,10 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   private static void exchange(
       PacketEngine engine, PacketPort sender, PacketPort receiver, int datagrams) {
     Endpoint to = receiver.localEndpoint();
-    long goal = sender.counters().sent() + datagrams;
+    long targetCount = sender.counters().sent() + datagrams;
     long committed = sender.counters().sent();
-    while (receiver.counters().received() < goal) {
-      while (committed < goal && committed - receiver.counters().received() < 150) {
+    while (receiver.counters().received() < targetCount) {
+      while (committed < targetCount && committed - receiver.counters().received() < 150) {
         long at = sender.reserve(200);
         sender.sendSegment().set(INT, at, (int) committed);
         // Every third datagram is shorter, so that both GSO and single messages are sent.

@@ -52,8 +52,8 @@ final class SocketPortTest {
       send(sender, 2, to);
       // Send a unicast datagram as a marker. When it arrives, the second multicast datagram would
       // also have arrived if the port were still a member.
-      Endpoint direct = any.isIpv4() ? Endpoint.loopback(0) : Endpoint.parse("[::1]:0");
-      send(sender, 3, direct.withPort(to.port()));
+      Endpoint unicastTarget = any.isIpv4() ? Endpoint.loopback(0) : Endpoint.parse("[::1]:0");
+      send(sender, 3, unicastTarget.withPort(to.port()));
       drive(engine, 2);
       assertEquals(List.of(1, 3), lengths);
     }
@@ -88,8 +88,9 @@ final class SocketPortTest {
   void reportsValueThatKernelRejects() {
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort port = engine.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
-      var hops = assertThrows(PortException.class, () -> port.set(PortSetting.MULTICAST_HOPS, 999));
-      assertTrue(hops.outcome().contains("MULTICAST_HOPS=999"), hops.outcome());
+      var hopsError =
+          assertThrows(PortException.class, () -> port.set(PortSetting.MULTICAST_HOPS, 999));
+      assertTrue(hopsError.outcome().contains("MULTICAST_HOPS=999"), hopsError.outcome());
       Endpoint unicast = Endpoint.parse("10.1.2.3:0");
       var join = assertThrows(PortException.class, () -> port.join(unicast, 1));
       assertTrue(join.outcome().contains("10.1.2.3"), join.outcome());

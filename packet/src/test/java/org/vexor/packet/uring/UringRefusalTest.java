@@ -32,12 +32,12 @@ final class UringRefusalTest {
     PortException error = openWithSetupBlocked(errno).orElseThrow();
     assertTrue(error.outcome().contains(Errno.name(errno)), error::outcome);
     assertTrue(error.remedy().contains(remedy), error::remedy);
-    int before = descriptors();
+    int before = openDescriptorCount();
     assertTrue(openWithSetupBlocked(errno).isPresent());
-    assertEquals(before, descriptors());
+    assertEquals(before, openDescriptorCount());
   }
 
-  private static int descriptors() {
+  private static int openDescriptorCount() {
     return Objects.requireNonNull(new File("/proc/self/fd").list()).length;
   }
 

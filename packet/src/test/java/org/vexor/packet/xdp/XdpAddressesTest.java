@@ -16,23 +16,25 @@ import org.vexor.testkit.net.RequiresRoot;
 /// one: a service address on the loopback interface, and the address of a bridge.
 @RequiresRoot
 final class XdpAddressesTest {
-  private static final String SERVICE = "10.99.0.1";
+  private static final String SERVICE_ADDRESS = "10.99.0.1";
 
   private static XdpLab lab() {
     var lab =
-        new XdpLab(DeviceMode.NATIVE, host -> host.ip("addr", "add", SERVICE + "/32", "dev", "lo"));
-    lab.hosts().right().ip("route", "add", SERVICE, "via", "10.77.0.1");
+        new XdpLab(
+            DeviceMode.NATIVE,
+            host -> host.ip("addr", "add", SERVICE_ADDRESS + "/32", "dev", "lo"));
+    lab.hosts().right().ip("route", "add", SERVICE_ADDRESS, "via", "10.77.0.1");
     return lab;
   }
 
   @Test
   void portBoundToServiceAddressUsesXdp() {
     try (XdpLab lab = lab()) {
-      PacketPort near = lab.openXdpPort(SERVICE, 0);
-      PacketPort far = lab.openPeerPort("10.77.0.2", 0);
-      lab.exchange(far, "to the service", lab.endpointOf(SERVICE, near));
-      assertEquals(0, XdpLab.socketCounters(near).received());
-      lab.warmUp(near, lab.endpointOf("10.77.0.2", far));
+      PacketPort xdpPort = lab.openXdpPort(SERVICE_ADDRESS, 0);
+      PacketPort peerPort = lab.openPeerPort("10.77.0.2", 0);
+      lab.exchange(peerPort, "to the service", lab.endpointOf(SERVICE_ADDRESS, xdpPort));
+      assertEquals(0, XdpLab.socketCounters(xdpPort).received());
+      lab.warmUp(xdpPort, lab.endpointOf("10.77.0.2", peerPort));
     }
   }
 
@@ -48,31 +50,31 @@ final class XdpAddressesTest {
               host.ip("addr", "del", "10.77.0.1/24", "dev", "v0");
               host.ip("addr", "add", "10.77.0.1/24", "dev", "br0");
             })) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort("10.77.0.2", 0);
-      lab.exchange(far, "to the bridge", lab.endpointOf("10.77.0.1", near));
-      assertEquals(0, XdpLab.socketCounters(near).received());
-      lab.exchange(near, "and back", lab.endpointOf("10.77.0.2", far));
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort("10.77.0.2", 0);
+      lab.exchange(peerPort, "to the bridge", lab.endpointOf("10.77.0.1", xdpPort));
+      assertEquals(0, XdpLab.socketCounters(xdpPort).received());
+      lab.exchange(xdpPort, "and back", lab.endpointOf("10.77.0.2", peerPort));
     }
   }
 
   @Test
   void reportsWhyTrafficUsesKernelSockets() {
     try (XdpLab lab = lab()) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort("10.77.0.2", 0);
-      Endpoint to = lab.endpointOf(SERVICE, near);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort("10.77.0.2", 0);
+      Endpoint to = lab.endpointOf(SERVICE_ADDRESS, xdpPort);
       int programId = programId(lab);
       for (int i = 0; i < 5; i++) {
-        long goal = near.counters().received() + 60;
-        lab.await(() -> far.queued() == 0, "room");
+        long expectedCount = xdpPort.counters().received() + 60;
+        lab.await(() -> peerPort.queued() == 0, "room");
         for (int sent = 0; sent < 60; sent++) {
-          assertTrue(far.send(MemorySegment.ofArray(new byte[9]), 0, 9, to));
+          assertTrue(peerPort.send(MemorySegment.ofArray(new byte[9]), 0, 9, to));
         }
-        lab.await(() -> near.counters().received() >= goal, "datagrams by the kernel");
+        lab.await(() -> xdpPort.counters().received() >= expectedCount, "datagrams by the kernel");
       }
       lab.await(() -> notes(lab).contains("arrive through kernel sockets"), "a note");
-      assertTrue(notes(lab).contains("v0 does not have, such as " + SERVICE), notes(lab));
+      assertTrue(notes(lab).contains("v0 does not have, such as " + SERVICE_ADDRESS), notes(lab));
       assertEquals(programId, programId(lab), "the program stays where it is");
     }
   }

@@ -35,7 +35,7 @@ final class XdpCoexistenceTest {
   void otherTrafficReachesKernel(DeviceMode mode) throws IOException {
     try (XdpLab lab = new XdpLab(mode)) {
       Host left = lab.hosts().left();
-      PacketPort near = lab.openXdpPort("0.0.0.0", 7300);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 7300);
       // The pings also test ARP and IPv6 neighbor discovery.
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv4());
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv6());
@@ -74,7 +74,7 @@ final class XdpCoexistenceTest {
         sender.send(ByteBuffer.wrap(large), new InetSocketAddress(left.ipv4(), 7300));
         String text = new String(large, StandardCharsets.US_ASCII);
         lab.await(() -> lab.received().contains(text), "joined fragments");
-        assertEquals(1, XdpLab.socketCounters(near).received());
+        assertEquals(1, XdpLab.socketCounters(xdpPort).received());
       }
     }
   }
@@ -84,11 +84,11 @@ final class XdpCoexistenceTest {
   void acceptsVlanTagAndCountsMalformedFrames(DeviceMode mode) {
     try (XdpLab lab = new XdpLab(mode);
         RawSender raw = new RawSender(lab.hosts().right())) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 7400);
-      byte[] frame = frame(lab, near, "plain");
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 7400);
+      byte[] frame = frame(lab, xdpPort, "plain");
       raw.send(frame);
       lab.await(() -> lab.received().contains("plain"), "a frame made by hand");
-      raw.send(tagged(frame(lab, near, "tagged")));
+      raw.send(tagged(frame(lab, xdpPort, "tagged")));
       lab.await(() -> lab.received().contains("tagged"), "a tagged frame");
       // The XDP program does not validate lengths and checksums; the parser does.
       byte[] badLength = frame.clone();
@@ -99,7 +99,7 @@ final class XdpCoexistenceTest {
       raw.send(badChecksum);
       lab.await(
           () -> lab.xdp().counters().dropped(DropReason.RECEIVE_MALFORMED) == 2, "both counted");
-      assertEquals(2, near.counters().received());
+      assertEquals(2, xdpPort.counters().received());
       assertEquals(0, lab.socketEngine().counters().received());
     }
   }

@@ -25,23 +25,23 @@ final class XdpFaultTest {
   @Test
   void recoversAfterLinkFlap() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      Endpoint nearAddress =
-          XdpLab.endpoint(lab.hosts().left().ipv4(), near.localEndpoint().port());
-      lab.exchange(near, "before", far.localEndpoint());
-      for (Host end : new Host[] {lab.hosts().left(), lab.hosts().right()}) {
-        end.ip("link", "set", "v0", "down");
-        lab.await(() -> !isXdpActive(lab), "down at " + end.namespace());
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint xdpAddress =
+          XdpLab.endpoint(lab.hosts().left().ipv4(), xdpPort.localEndpoint().port());
+      lab.exchange(xdpPort, "before", peerPort.localEndpoint());
+      for (Host linkEnd : new Host[] {lab.hosts().left(), lab.hosts().right()}) {
+        linkEnd.ip("link", "set", "v0", "down");
+        lab.await(() -> !isXdpActive(lab), "down at " + linkEnd.namespace());
         BackendReport report = lab.xdp().report();
         assertEquals(Backend.UDP, report.backend());
         String outcome = report.attempts().getFirst().outcome();
         assertTrue(outcome.contains("v0"), outcome);
         assertFalse(report.attempts().getFirst().remedy().isEmpty());
-        end.ip("link", "set", "v0", "up");
-        lab.await(() -> isXdpActive(lab), "up at " + end.namespace());
-        lab.exchange(near, "forth " + end.namespace(), far.localEndpoint());
-        lab.exchange(far, "back " + end.namespace(), nearAddress);
+        linkEnd.ip("link", "set", "v0", "up");
+        lab.await(() -> isXdpActive(lab), "up at " + linkEnd.namespace());
+        lab.exchange(xdpPort, "forth " + linkEnd.namespace(), peerPort.localEndpoint());
+        lab.exchange(peerPort, "back " + linkEnd.namespace(), xdpAddress);
       }
     }
   }
@@ -49,44 +49,45 @@ final class XdpFaultTest {
   @Test
   void recoversAfterDeviceIsRecreated() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort("0.0.0.0", 0);
-      Endpoint farAddress = XdpLab.endpoint(lab.hosts().right().ipv4(), far.localEndpoint().port());
-      Endpoint nearAddress =
-          XdpLab.endpoint(lab.hosts().left().ipv4(), near.localEndpoint().port());
-      lab.exchange(near, "before", farAddress);
-      lab.exchange(far, "answer", nearAddress);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
+      Endpoint peerAddress =
+          XdpLab.endpoint(lab.hosts().right().ipv4(), peerPort.localEndpoint().port());
+      Endpoint xdpAddress =
+          XdpLab.endpoint(lab.hosts().left().ipv4(), xdpPort.localEndpoint().port());
+      lab.exchange(xdpPort, "before", peerAddress);
+      lab.exchange(peerPort, "answer", xdpAddress);
       lab.hosts().cut();
       lab.await(() -> !isXdpActive(lab), "the device is gone");
       assertEquals("interface v0 was removed", lab.xdp().report().attempts().getFirst().outcome());
       lab.hosts().join();
       lab.await(() -> isXdpActive(lab), "the device is back");
-      assertTrue(near.isOpen());
-      lab.exchange(near, "forth", farAddress);
-      lab.exchange(far, "back", nearAddress);
-      long byKernel = lab.socketEngine().counters().received();
-      lab.exchange(far, "by the rings", nearAddress);
-      assertEquals(byKernel, lab.socketEngine().counters().received());
+      assertTrue(xdpPort.isOpen());
+      lab.exchange(xdpPort, "forth", peerAddress);
+      lab.exchange(peerPort, "back", xdpAddress);
+      long receivedViaSocket = lab.socketEngine().counters().received();
+      lab.exchange(peerPort, "by the rings", xdpAddress);
+      assertEquals(receivedViaSocket, lab.socketEngine().counters().received());
     }
   }
 
   @Test
   void reattachesDetachedProgram() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      Endpoint nearAddress =
-          XdpLab.endpoint(lab.hosts().left().ipv4(), near.localEndpoint().port());
-      lab.exchange(near, "before", far.localEndpoint());
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint xdpAddress =
+          XdpLab.endpoint(lab.hosts().left().ipv4(), xdpPort.localEndpoint().port());
+      lab.exchange(xdpPort, "before", peerPort.localEndpoint());
       ForeignProgram.detachAny(lab.hosts().left());
-      long byKernel = lab.socketEngine().counters().received();
-      lab.exchange(far, "by the kernel", nearAddress);
-      assertEquals(byKernel + 1, lab.socketEngine().counters().received());
+      long receivedViaSocket = lab.socketEngine().counters().received();
+      lab.exchange(peerPort, "by the kernel", xdpAddress);
+      assertEquals(receivedViaSocket + 1, lab.socketEngine().counters().received());
       lab.await(
           () -> {
             int _ = lab.socketEngine().doWork();
             long before = lab.socketEngine().counters().received();
-            lab.exchange(far, "again " + System.nanoTime(), nearAddress);
+            lab.exchange(peerPort, "again " + System.nanoTime(), xdpAddress);
             return lab.socketEngine().counters().received() == before;
           },
           "the program is back");
@@ -97,9 +98,9 @@ final class XdpFaultTest {
   @Test
   void activatesWhenInitiallyDownLinkComesUp() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE, host -> host.ip("link", "set", "v0", "down"))) {
-      BackendReport.Attempt waiting = lab.xdp().report().attempts().getFirst();
-      assertEquals("interface v0 is down", waiting.outcome());
-      assertEquals("ip link set dev v0 up", waiting.remedy());
+      BackendReport.Attempt failedAttempt = lab.xdp().report().attempts().getFirst();
+      assertEquals("interface v0 is down", failedAttempt.outcome());
+      assertEquals("ip link set dev v0 up", failedAttempt.remedy());
       lab.hosts().left().ip("link", "set", "v0", "up");
       lab.await(() -> isXdpActive(lab), "it is up");
     }
@@ -108,9 +109,9 @@ final class XdpFaultTest {
   @Test
   void doesNotReplaceForeignProgram() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      lab.exchange(near, "before", far.localEndpoint());
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      lab.exchange(xdpPort, "before", peerPort.localEndpoint());
       ForeignProgram.detachAny(lab.hosts().left());
       try (ForeignProgram foreign = ForeignProgram.attach(lab.hosts().left(), XdpMode.NATIVE)) {
         lab.await(() -> !isXdpActive(lab), "the loss is noticed");
@@ -123,8 +124,8 @@ final class XdpFaultTest {
                     .outcome()
                     .contains("program id " + foreign.id()),
             "shows its owner");
-        lab.exchange(near, "forth by sockets", far.localEndpoint());
-        lab.exchange(far, "back", lab.endpointOf(lab.hosts().left().ipv4(), near));
+        lab.exchange(xdpPort, "forth by sockets", peerPort.localEndpoint());
+        lab.exchange(peerPort, "back", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
       }
       lab.await(() -> isXdpActive(lab), "it is gone");
     }
@@ -137,20 +138,20 @@ final class XdpFaultTest {
             VirtualHosts.Options.standard(),
             options -> options.withMode(DeviceMode.NATIVE).withConfirmation(1),
             XdpLab.FRAMES)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
-      lab.exchange(far, "before", to);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
+      lab.exchange(peerPort, "before", to);
       assertEquals(0, lab.socketEngine().counters().received());
       lab.await(() -> !isXdpActive(lab), "nobody confirms");
       BackendReport.Attempt attempt = lab.xdp().report().attempts().getFirst();
       assertTrue(attempt.outcome().contains("not confirmed within 1 s"), attempt.outcome());
       int index = lab.hosts().left().interfaceIndex();
       assertTrue(XdpLab.in(lab.hosts().left(), () -> AttachedXdp.query(index)).isEmpty());
-      lab.exchange(far, "meanwhile", to);
+      lab.exchange(peerPort, "meanwhile", to);
       lab.xdp().confirm();
       lab.await(() -> isXdpActive(lab), "confirmed");
-      lab.exchange(far, "after", to);
+      lab.exchange(peerPort, "after", to);
       assertEquals(1, lab.socketEngine().counters().received());
     }
   }
@@ -158,22 +159,23 @@ final class XdpFaultTest {
   @Test
   void rebuildsWhenSocketReceivesNothing() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
-      lab.exchange(far, "before", to);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
+      lab.exchange(peerPort, "before", to);
       ForeignProgram.removeSocketFromMap(lab.hosts().left());
       lab.await(
           () -> {
-            XdpLab.send(far, "by the kernel", to);
-            lab.exchange(far, "look " + System.nanoTime(), to);
-            long rings = near.counters().received() - XdpLab.socketCounters(near).received();
-            return rings > 1;
+            XdpLab.send(peerPort, "by the kernel", to);
+            lab.exchange(peerPort, "look " + System.nanoTime(), to);
+            long receivedViaXdp =
+                xdpPort.counters().received() - XdpLab.socketCounters(xdpPort).received();
+            return receivedViaXdp > 1;
           },
           "the rings get some again");
-      assertTrue(XdpLab.socketCounters(near).received() > 0);
+      assertTrue(XdpLab.socketCounters(xdpPort).received() > 0);
       assertEquals(
-          near.counters().received(), lab.received().size(), "none is lost, none comes twice");
+          xdpPort.counters().received(), lab.received().size(), "none is lost, none comes twice");
     }
   }
 
@@ -185,20 +187,21 @@ final class XdpFaultTest {
             options -> options.withMode(DeviceMode.NATIVE),
             XdpLab.FRAMES)) {
       XdpOptions other = XdpLab.rings().withMode(DeviceMode.NATIVE).withQueues(List.of(1));
-      XdpEngine sleeping =
+      XdpEngine idleEngine =
           XdpLab.in(
               lab.hosts().left(),
               () -> XdpEngine.open(other, new BatchEngine(XdpLab.FRAMES), XdpLab.FRAMES));
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort("0.0.0.0", 0);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
       lab.hosts().cut();
       lab.await(() -> !isXdpActive(lab), "the device is gone");
       lab.hosts().join();
       lab.await(() -> isXdpActive(lab), "the device is back");
-      lab.exchange(near, "forth", lab.endpointOf(lab.hosts().right().ipv4(), far));
-      lab.exchange(far, "back", lab.endpointOf(lab.hosts().left().ipv4(), near));
-      XdpEngine woken = lab.register(sleeping);
-      PacketPort second = XdpLab.in(lab.hosts().left(), () -> lab.open(woken, "0.0.0.0", 0));
+      lab.exchange(xdpPort, "forth", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
+      lab.exchange(peerPort, "back", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
+      XdpEngine resumedEngine = lab.register(idleEngine);
+      PacketPort second =
+          XdpLab.in(lab.hosts().left(), () -> lab.open(resumedEngine, "0.0.0.0", 0));
       lab.await(
           () -> {
             // Use many source ports, so that RSS sends some flows to the second queue.

@@ -32,33 +32,33 @@ final class XdpFrameTest {
   /// them.
   @ParameterizedTest
   @ValueSource(ints = {8, 128, 256})
-  void countsDropsOnFrameExhaustionAndKeepsReceiving(int fill) {
+  void countsDropsOnFrameExhaustionAndKeepsReceiving(int fillEntries) {
     try (XdpLab lab =
         new XdpLab(
             VirtualHosts.Options.standard(),
-            options -> options.withMode(DeviceMode.NATIVE).withRings(8, fill, 64),
+            options -> options.withMode(DeviceMode.NATIVE).withRings(8, fillEntries, 64),
             XdpLab.FRAMES)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
-      lab.exchange(far, "first", to);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
+      lab.exchange(peerPort, "first", to);
       for (int i = 0; i < 300; i++) {
-        XdpLab.send(far, "burst", to);
-        assertEquals(1, far.flush());
+        XdpLab.send(peerPort, "burst", to);
+        assertEquals(1, peerPort.flush());
       }
-      lab.await(() -> accounted(lab) == 301, "an account for each datagram");
+      lab.await(() -> receivedOrDropped(lab) == 301, "an account for each datagram");
       assertTrue(lab.xdp().counters().received() >= 8);
       assertTrue(lab.xdp().counters().received() < 301, "some were lost");
       assertEquals(
           lab.xdp().counters().dropped(DropReason.RECEIVE_NO_FRAME),
           lab.xdp().report().kernelCounters().get("rx_fill_ring_empty_descs"));
       for (int i = 0; i < 3 * XdpLab.FRAMES.receiveFrames(); i++) {
-        lab.exchange(far, "after " + i, to);
+        lab.exchange(peerPort, "after " + i, to);
       }
     }
   }
 
-  private static long accounted(XdpLab lab) {
+  private static long receivedOrDropped(XdpLab lab) {
     return lab.xdp().counters().received()
         + lab.xdp().counters().dropped(DropReason.RECEIVE_NO_FRAME)
         + lab.xdp().counters().dropped(DropReason.RECEIVE_BUFFER_FULL);
@@ -67,10 +67,10 @@ final class XdpFrameTest {
   @Test
   void closeReclaimsAllFramesExceptRetainedOnes() {
     XdpLab lab = new XdpLab(DeviceMode.NATIVE);
-    List<Long> kept = new ArrayList<>();
+    List<Long> retainedFrames = new ArrayList<>();
     try (lab) {
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      PacketPort near =
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      PacketPort xdpPort =
           XdpLab.in(
               lab.hosts().left(),
               () ->
@@ -78,23 +78,23 @@ final class XdpFrameTest {
                       .open(
                           PortOptions.bind(XdpLab.endpoint("0.0.0.0", 0)),
                           (_, datagram) -> {
-                            if (kept.size() < 5) {
-                              kept.add(datagram.retain());
+                            if (retainedFrames.size() < 5) {
+                              retainedFrames.add(datagram.retain());
                             }
                           }));
-      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
       for (int i = 0; i < 20; i++) {
-        XdpLab.send(far, "keep", to);
-        XdpLab.send(near, "queued", far.localEndpoint());
+        XdpLab.send(peerPort, "keep", to);
+        XdpLab.send(xdpPort, "queued", peerPort.localEndpoint());
       }
-      lab.await(() -> near.counters().received() == 20 && near.queued() == 0, "traffic");
-      XdpLab.send(near, "never sent", far.localEndpoint());
-      assertNotEquals(PacketPort.FULL, near.reserve(10));
+      lab.await(() -> xdpPort.counters().received() == 20 && xdpPort.queued() == 0, "traffic");
+      XdpLab.send(xdpPort, "never sent", peerPort.localEndpoint());
+      assertNotEquals(PacketPort.FULL, xdpPort.reserve(10));
       assertNotEquals(0, lab.xdp().memory().outstanding());
     }
     assertEquals(0, lab.xdp().memory().outstanding());
     assertEquals(5, lab.xdp().memory().receive().retained());
-    kept.forEach(lab.xdp()::release);
+    retainedFrames.forEach(lab.xdp()::release);
     assertEquals(0, lab.xdp().memory().outstanding());
     assertEquals(0, lab.xdp().memory().receive().retained());
   }
@@ -103,9 +103,9 @@ final class XdpFrameTest {
   void retainedAndReservedFramesSurviveDeviceLoss() {
     XdpLab lab = new XdpLab(DeviceMode.NATIVE);
     try (lab) {
-      var kept = new long[] {Datagram.NOT_RETAINED, 0, 0};
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      PacketPort near =
+      var retainedFrames = new long[] {Datagram.NOT_RETAINED, 0, 0};
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      PacketPort xdpPort =
           XdpLab.in(
               lab.hosts().left(),
               () ->
@@ -113,28 +113,32 @@ final class XdpFrameTest {
                       .open(
                           PortOptions.bind(XdpLab.endpoint("0.0.0.0", 0)),
                           (_, datagram) -> {
-                            if (kept[0] == Datagram.NOT_RETAINED) {
-                              kept[0] = datagram.retain();
-                              kept[1] = datagram.offset();
-                              kept[2] = datagram.length();
+                            if (retainedFrames[0] == Datagram.NOT_RETAINED) {
+                              retainedFrames[0] = datagram.retain();
+                              retainedFrames[1] = datagram.offset();
+                              retainedFrames[2] = datagram.length();
                             }
                           }));
-      MemorySegment segment = near.sendSegment();
-      XdpLab.send(far, "keep me", lab.endpointOf(lab.hosts().left().ipv4(), near));
-      lab.await(() -> kept[0] != Datagram.NOT_RETAINED, "a frame to keep");
-      long at = near.reserve(20);
+      MemorySegment segment = xdpPort.sendSegment();
+      XdpLab.send(peerPort, "keep me", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
+      lab.await(() -> retainedFrames[0] != Datagram.NOT_RETAINED, "a frame to keep");
+      long at = xdpPort.reserve(20);
       lab.hosts().cut();
       lab.await(() -> !lab.xdp().report().toText().startsWith("AF_XDP"), "the device is gone");
       lab.hosts().join();
       lab.await(() -> lab.xdp().report().toText().startsWith("AF_XDP"), "the device is back");
-      assertEquals(segment.address(), near.sendSegment().address());
+      assertEquals(segment.address(), xdpPort.sendSegment().address());
       segment.setString(at, "across");
-      near.commit(
-          6, far.localEndpoint().high(), far.localEndpoint().low(), far.localEndpoint().port());
+      xdpPort.commit(
+          6,
+          peerPort.localEndpoint().high(),
+          peerPort.localEndpoint().low(),
+          peerPort.localEndpoint().port());
       lab.await(() -> lab.received().contains("across"), "what was reserved before");
-      byte[] bytes = segment.asSlice(kept[1], kept[2]).toArray(ValueLayout.JAVA_BYTE);
+      byte[] bytes =
+          segment.asSlice(retainedFrames[1], retainedFrames[2]).toArray(ValueLayout.JAVA_BYTE);
       assertEquals("keep me", new String(bytes, java.nio.charset.StandardCharsets.US_ASCII));
-      lab.xdp().release(kept[0]);
+      lab.xdp().release(retainedFrames[0]);
     }
     assertEquals(0, lab.xdp().memory().outstanding());
   }
@@ -147,15 +151,15 @@ final class XdpFrameTest {
             VirtualHosts.Options.standard().withMtu(9000),
             options -> options.withMode(DeviceMode.GENERIC),
             large)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
-      lab.warmUp(near, far.localEndpoint());
-      long sent = XdpLab.socketCounters(near).sent();
-      lab.exchange(near, "l".repeat(3500), far.localEndpoint());
-      lab.exchange(far, "m".repeat(3500), to);
-      assertEquals(sent, XdpLab.socketCounters(near).sent());
-      assertEquals(0, XdpLab.socketCounters(near).received());
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
+      lab.warmUp(xdpPort, peerPort.localEndpoint());
+      long sent = XdpLab.socketCounters(xdpPort).sent();
+      lab.exchange(xdpPort, "l".repeat(3500), peerPort.localEndpoint());
+      lab.exchange(peerPort, "m".repeat(3500), to);
+      assertEquals(sent, XdpLab.socketCounters(xdpPort).sent());
+      assertEquals(0, XdpLab.socketCounters(xdpPort).received());
       // A packet that exceeds the frame size goes to the kernel socket, which counts it as
       // truncated.
       try (BatchEngine jumbo =
@@ -166,7 +170,7 @@ final class XdpFrameTest {
             XdpLab.in(lab.hosts().right(), () -> lab.open(jumbo, lab.hosts().right().ipv4(), 0));
         XdpLab.send(sender, "n".repeat(8000), to);
         lab.await(
-            () -> near.counters().dropped(DropReason.RECEIVE_TRUNCATED) == 1, "one too large");
+            () -> xdpPort.counters().dropped(DropReason.RECEIVE_TRUNCATED) == 1, "one too large");
       }
     }
   }
@@ -176,31 +180,31 @@ final class XdpFrameTest {
     var bean = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long thread = Thread.currentThread().threadId();
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      var seen = new long[1];
-      PacketPort near =
+      var receivedBytes = new long[1];
+      PacketPort xdpPort =
           XdpLab.in(
               lab.hosts().left(),
               () ->
                   lab.xdp()
                       .open(
                           PortOptions.bind(XdpLab.endpoint("0.0.0.0", 0)),
-                          (_, datagram) -> seen[0] += datagram.length()));
-      PacketPort far =
+                          (_, datagram) -> receivedBytes[0] += datagram.length()));
+      PacketPort peerPort =
           XdpLab.in(
               lab.hosts().right(),
               () ->
                   lab.peer()
                       .open(
                           PortOptions.bind(XdpLab.endpoint(lab.hosts().right().ipv4(), 0)),
-                          (_, datagram) -> seen[0] += datagram.length()));
-      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), near);
+                          (_, datagram) -> receivedBytes[0] += datagram.length()));
+      Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
       long allocated = Long.MAX_VALUE;
       // Native calls allocate until they are JIT-compiled, so repeat until that has happened.
       for (int round = 0; round < 300 && allocated > 5_000; round++) {
         long before = bean.getThreadAllocatedBytes(thread);
         for (int burst = 0; burst < 500; burst++) {
-          sendBurst(lab, near, far.localEndpoint());
-          sendBurst(lab, far, to);
+          sendBurst(lab, xdpPort, peerPort.localEndpoint());
+          sendBurst(lab, peerPort, to);
         }
         allocated = bean.getThreadAllocatedBytes(thread) - before;
       }

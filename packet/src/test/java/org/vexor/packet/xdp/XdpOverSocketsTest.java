@@ -17,11 +17,11 @@ import org.vexor.testkit.net.VirtualHosts;
 final class XdpOverSocketsTest extends SocketEngineContract {
   private final VirtualHosts hosts =
       VirtualHosts.create("packet-xdp", VirtualHosts.Options.standard().withQueues(2));
-  private int engines;
+  private int engineCount;
 
   /// Removes the hosts. It is an extension rather than an `@AfterEach` method, because it must run
   /// after the engines are closed.
-  @RegisterExtension final AfterEachCallback removal = _ -> hosts.close();
+  @RegisterExtension final AfterEachCallback hostCleanup = _ -> hosts.close();
 
   @Override
   protected PacketEngine engine(EngineOptions options) {
@@ -29,7 +29,7 @@ final class XdpOverSocketsTest extends SocketEngineContract {
       XdpOptions xdp =
           XdpOptions.on("v0")
               .withMode(DeviceMode.NATIVE)
-              .withQueues(java.util.List.of(engines++ % 2))
+              .withQueues(java.util.List.of(engineCount++ % 2))
               .withRings(64, 64, 64);
       PacketEngine engine = XdpEngine.open(xdp, new BatchEngine(options), options);
       return new NamespacedEngine(engine, hosts.left().path());

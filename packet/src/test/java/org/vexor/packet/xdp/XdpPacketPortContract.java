@@ -31,7 +31,7 @@ abstract class XdpPacketPortContract extends PacketPortContract {
 
   /// Removes the hosts. It is an extension rather than an `@AfterEach` method, because it must run
   /// after the superclass has closed its engines.
-  @RegisterExtension final AfterEachCallback removal = _ -> hosts.close();
+  @RegisterExtension final AfterEachCallback hostCleanup = _ -> hosts.close();
 
   @Override
   protected PacketEngine nearEngine(EngineOptions options) {

@@ -36,19 +36,19 @@ final class XdpQueuesTest {
     var link = VirtualHosts.Options.standard().withQueues(4);
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp", link)) {
       hosts.left().run("ethtool", "-L", "v0", "rx", "1", "tx", "1");
-      try (PacketEngine near = engine(hosts)) {
-        assertEquals(List.of(0), near.report().device().orElseThrow().queues());
+      try (PacketEngine underTest = engine(hosts)) {
+        assertEquals(List.of(0), underTest.report().device().orElseThrow().queues());
         hosts.left().run("ethtool", "-L", "v0", "rx", "4", "tx", "4");
         long deadline = System.nanoTime() + TIMEOUT_NS;
         List<Integer> all = List.of(0, 1, 2, 3);
         boolean usesAll = false;
         while (!usesAll && System.nanoTime() - deadline < 0) {
-          int _ = near.doWork();
+          int _ = underTest.doWork();
           usesAll =
-              near.report().backend() == Backend.AF_XDP
-                  && near.report().device().orElseThrow().queues().equals(all);
+              underTest.report().backend() == Backend.AF_XDP
+                  && underTest.report().device().orElseThrow().queues().equals(all);
         }
-        assertTrue(usesAll, () -> near.report().toText());
+        assertTrue(usesAll, () -> underTest.report().toText());
       }
     }
   }
@@ -77,10 +77,10 @@ final class XdpQueuesTest {
     try (var lab =
         new XdpLab(
             VirtualHosts.Options.standard().withMtu(9000), options -> options, XdpLab.FRAMES)) {
-      PacketPort near = lab.openXdpPort("10.77.0.1", 0);
-      lab.exchange(lab.openPeerPort("10.77.0.2", 0), "x".repeat(1228), near.localEndpoint());
+      PacketPort underTest = lab.openXdpPort("10.77.0.1", 0);
+      lab.exchange(lab.openPeerPort("10.77.0.2", 0), "x".repeat(1228), underTest.localEndpoint());
       assertEquals("native, copy", lab.xdp().report().mode());
-      assertEquals(0, XdpLab.socketCounters(near).received());
+      assertEquals(0, XdpLab.socketCounters(underTest).received());
     }
   }
 
@@ -89,12 +89,12 @@ final class XdpQueuesTest {
     try (var lab =
         new XdpLab(
             VirtualHosts.Options.standard().withQueues(4), options -> options, XdpLab.FRAMES)) {
-      PacketPort near = lab.openXdpPort("10.77.0.1", 0);
-      assertTrue(near.requireShreds(1));
+      PacketPort underTest = lab.openXdpPort("10.77.0.1", 0);
+      assertTrue(underTest.requireShreds(1));
       for (int flow = 0; flow < 16; flow++) {
-        XdpLab.send(lab.openPeerPort("10.77.0.2", 0), "short", near.localEndpoint());
+        XdpLab.send(lab.openPeerPort("10.77.0.2", 0), "short", underTest.localEndpoint());
       }
-      lab.await(() -> near.counters().filteredTooShort() == 16, "all are counted");
+      lab.await(() -> underTest.counters().filteredTooShort() == 16, "all are counted");
       assertEquals(List.of(), lab.received());
     }
   }

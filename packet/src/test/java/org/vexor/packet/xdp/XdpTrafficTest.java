@@ -23,42 +23,42 @@ final class XdpTrafficTest {
   @CsvSource({"NATIVE, false", "NATIVE, true", "GENERIC, false", "GENERIC, true"})
   void resolvedNeighboursBypassKernelInBothDirections(DeviceMode mode, boolean ipv6) {
     try (XdpLab lab = new XdpLab(mode)) {
-      PacketPort near = lab.openXdpPort(ipv6 ? "::" : "0.0.0.0", 0);
-      PacketPort far =
+      PacketPort xdpPort = lab.openXdpPort(ipv6 ? "::" : "0.0.0.0", 0);
+      PacketPort peerPort =
           lab.openPeerPort(ipv6 ? lab.hosts().right().ipv6() : lab.hosts().right().ipv4(), 0);
-      Endpoint nearAddress =
-          lab.endpointOf(ipv6 ? lab.hosts().left().ipv6() : lab.hosts().left().ipv4(), near);
+      Endpoint xdpAddress =
+          lab.endpointOf(ipv6 ? lab.hosts().left().ipv6() : lab.hosts().left().ipv4(), xdpPort);
       // The first datagram uses the kernel socket, which resolves the neighbor.
-      lab.warmUp(near, far.localEndpoint());
+      lab.warmUp(xdpPort, peerPort.localEndpoint());
       long viaSocket = lab.socketEngine().counters().sent();
       for (int i = 0; i < 200; i++) {
-        lab.exchange(near, "forth " + "x".repeat(i * 7) + i, far.localEndpoint());
-        lab.exchange(far, "back " + "y".repeat(i * 7) + i, nearAddress);
+        lab.exchange(xdpPort, "forth " + "x".repeat(i * 7) + i, peerPort.localEndpoint());
+        lab.exchange(peerPort, "back " + "y".repeat(i * 7) + i, xdpAddress);
       }
       assertEquals(viaSocket, lab.socketEngine().counters().sent(), "datagrams sent by the kernel");
       assertEquals(0, lab.socketEngine().counters().received(), "datagrams received by the kernel");
-      assertEquals(200, near.counters().received());
+      assertEquals(200, xdpPort.counters().received());
     }
   }
 
   @Test
   void packetOnRxRingEndsAwait() throws InterruptedException {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
       // Loop, because a device state change also ends the wait.
-      Thread sleeping =
+      Thread waitingThread =
           new Thread(
               () -> {
                 do {
                   lab.xdp().await(60_000_000_000L);
                 } while (lab.xdp().doWork() == 0);
               });
-      sleeping.start();
-      XdpLab.send(far, "wake", lab.endpointOf(lab.hosts().left().ipv4(), near));
-      assertEquals(1, far.flush());
-      sleeping.join(10_000);
-      assertFalse(sleeping.isAlive(), "still asleep");
+      waitingThread.start();
+      XdpLab.send(peerPort, "wake", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
+      assertEquals(1, peerPort.flush());
+      waitingThread.join(10_000);
+      assertFalse(waitingThread.isAlive(), "still asleep");
       assertTrue(lab.received().contains("wake"), () -> "what woke it: " + lab.received());
     }
   }
@@ -70,45 +70,48 @@ final class XdpTrafficTest {
             VirtualHosts.Options.standard(),
             options -> options.withMode(DeviceMode.NATIVE).withBusyPoll(20),
             XdpLab.FRAMES)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
-      PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-      lab.warmUp(near, far.localEndpoint());
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+      lab.warmUp(xdpPort, peerPort.localEndpoint());
       for (int i = 0; i < 50; i++) {
-        lab.exchange(near, "forth " + i, far.localEndpoint());
-        lab.exchange(far, "back " + i, lab.endpointOf(lab.hosts().left().ipv4(), near));
+        lab.exchange(xdpPort, "forth " + i, peerPort.localEndpoint());
+        lab.exchange(peerPort, "back " + i, lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
       }
-      assertEquals(0, XdpLab.socketCounters(near).received());
+      assertEquals(0, XdpLab.socketCounters(xdpPort).received());
     }
   }
 
   @Test
   void fallsBackToSocketForLocalMulticastUnresolvedAndOversized() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
-      PacketPort near = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort xdpPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort bound = lab.openXdpPort(lab.hosts().left().ipv4(), 0);
       PacketPort loopback = lab.openXdpPort("127.0.0.1", 0);
-      PacketPort far = lab.openPeerPort("0.0.0.0", 0);
-      lab.warmUp(near, lab.endpointOf(lab.hosts().right().ipv4(), far));
-      lab.exchange(bound, "rings", lab.endpointOf(lab.hosts().right().ipv4(), far));
+      PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
+      lab.warmUp(xdpPort, lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
+      lab.exchange(bound, "rings", lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
       assertEquals(0, XdpLab.socketCounters(bound).sent());
-      long before = XdpLab.socketCounters(near).sent();
-      lab.exchange(near, "to an own address", bound.localEndpoint());
-      lab.exchange(near, "to the loopback", loopback.localEndpoint());
+      long before = XdpLab.socketCounters(xdpPort).sent();
+      lab.exchange(xdpPort, "to an own address", bound.localEndpoint());
+      lab.exchange(xdpPort, "to the loopback", loopback.localEndpoint());
       lab.exchange(loopback, "from the loopback", loopback.localEndpoint());
-      assertEquals(before + 2, XdpLab.socketCounters(near).sent());
+      assertEquals(before + 2, XdpLab.socketCounters(xdpPort).sent());
       lab.hosts().left().ip("route", "add", "224.0.0.0/4", "dev", "v0");
-      XdpLab.send(near, "multicast", XdpLab.endpoint("224.0.0.251", 5353));
-      XdpLab.send(near, "nobody", XdpLab.endpoint("10.77.0.99", 9));
+      XdpLab.send(xdpPort, "multicast", XdpLab.endpoint("224.0.0.251", 5353));
+      XdpLab.send(xdpPort, "nobody", XdpLab.endpoint("10.77.0.99", 9));
       lab.await(
-          () -> XdpLab.socketCounters(near).sent() == before + 4, "multicast and a dead address");
+          () -> XdpLab.socketCounters(xdpPort).sent() == before + 4,
+          "multicast and a dead address");
       // A datagram above the MTU goes to the kernel, which fragments it.
       lab.hosts().left().ip("link", "set", "v0", "mtu", "600");
       lab.await(
           () -> {
-            long sent = XdpLab.socketCounters(near).sent();
+            long sent = XdpLab.socketCounters(xdpPort).sent();
             lab.exchange(
-                near, "w".repeat(1000) + sent, lab.endpointOf(lab.hosts().right().ipv4(), far));
-            return XdpLab.socketCounters(near).sent() > sent;
+                xdpPort,
+                "w".repeat(1000) + sent,
+                lab.endpointOf(lab.hosts().right().ipv4(), peerPort));
+            return XdpLab.socketCounters(xdpPort).sent() > sent;
           },
           "what is too large for a frame");
     }
@@ -119,24 +122,32 @@ final class XdpTrafficTest {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       String first = lab.hosts().left().ipv4();
       String second = "10.77.0.9";
-      PacketPort any = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort wildcardPort = lab.openXdpPort("0.0.0.0", 0);
       PacketPort bound = lab.openXdpPort(first, 7000);
-      PacketPort far = lab.openPeerPort("0.0.0.0", 0);
-      lab.exchange(far, "any by first", lab.endpointOf(first, any));
-      lab.exchange(far, "bound by first", lab.endpointOf(first, bound));
+      PacketPort peerPort = lab.openPeerPort("0.0.0.0", 0);
+      lab.exchange(peerPort, "any by first", lab.endpointOf(first, wildcardPort));
+      lab.exchange(peerPort, "bound by first", lab.endpointOf(first, bound));
       lab.hosts().left().ip("addr", "add", second + "/24", "dev", "v0");
       try (BatchEngine other =
           lab.register(XdpLab.in(lab.hosts().left(), () -> new BatchEngine(XdpLab.FRAMES)))) {
         // A datagram to the same port number on another address must reach the socket that is bound
         // there.
-        PacketPort others = XdpLab.in(lab.hosts().left(), () -> lab.open(other, second, 7000));
-        lab.exchange(far, "others by second", lab.endpointOf(second, others));
-        assertEquals(1, others.counters().received());
+        PacketPort otherEnginePort =
+            XdpLab.in(lab.hosts().left(), () -> lab.open(other, second, 7000));
+        lab.exchange(peerPort, "others by second", lab.endpointOf(second, otherEnginePort));
+        assertEquals(1, otherEnginePort.counters().received());
         lab.await(
             () -> {
-              long viaXdp = any.counters().received() - XdpLab.socketCounters(any).received();
-              lab.exchange(far, "any by second " + System.nanoTime(), lab.endpointOf(second, any));
-              return any.counters().received() - XdpLab.socketCounters(any).received() > viaXdp;
+              long viaXdp =
+                  wildcardPort.counters().received()
+                      - XdpLab.socketCounters(wildcardPort).received();
+              lab.exchange(
+                  peerPort,
+                  "any by second " + System.nanoTime(),
+                  lab.endpointOf(second, wildcardPort));
+              return wildcardPort.counters().received()
+                      - XdpLab.socketCounters(wildcardPort).received()
+                  > viaXdp;
             },
             "the new address is taken");
         assertEquals(0, XdpLab.socketCounters(bound).received());
@@ -147,20 +158,20 @@ final class XdpTrafficTest {
   @Test
   void servesSeveralQueuesAndPorts() {
     try (XdpLab lab = queues(List.of(0, 1))) {
-      PacketPort[] near = new PacketPort[4];
-      for (int i = 0; i < near.length; i++) {
-        near[i] = lab.openXdpPort("0.0.0.0", 0);
+      PacketPort[] xdpPort = new PacketPort[4];
+      for (int i = 0; i < xdpPort.length; i++) {
+        xdpPort[i] = lab.openXdpPort("0.0.0.0", 0);
       }
       for (int flow = 0; flow < 16; flow++) {
-        PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-        for (int i = 0; i < near.length; i++) {
+        PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+        for (int i = 0; i < xdpPort.length; i++) {
           String text = "flow " + flow + " to " + i;
-          lab.exchange(far, text, lab.endpointOf(lab.hosts().left().ipv4(), near[i]));
-          lab.exchange(near[i], "answer to " + text, far.localEndpoint());
+          lab.exchange(peerPort, text, lab.endpointOf(lab.hosts().left().ipv4(), xdpPort[i]));
+          lab.exchange(xdpPort[i], "answer to " + text, peerPort.localEndpoint());
         }
       }
       assertEquals(0, lab.socketEngine().counters().received(), "datagrams received by the kernel");
-      for (PacketPort port : near) {
+      for (PacketPort port : xdpPort) {
         assertEquals(16, port.counters().received());
       }
     }
@@ -178,27 +189,33 @@ final class XdpTrafficTest {
                           XdpLab.rings().withMode(DeviceMode.NATIVE).withQueues(List.of(1)),
                           new BatchEngine(XdpLab.FRAMES),
                           XdpLab.FRAMES)));
-      PacketPort a = lab.openSharedXdpPort(lab.xdp(), "0.0.0.0", 7100);
-      PacketPort b = lab.openSharedXdpPort(second, "0.0.0.0", 7100);
-      PacketPort alone = lab.openXdpPort("0.0.0.0", 7200);
+      PacketPort firstSharedPort = lab.openSharedXdpPort(lab.xdp(), "0.0.0.0", 7100);
+      PacketPort secondSharedPort = lab.openSharedXdpPort(second, "0.0.0.0", 7100);
+      PacketPort unsharedPort = lab.openXdpPort("0.0.0.0", 7200);
       int flows = 24;
       for (int flow = 0; flow < flows; flow++) {
-        PacketPort far = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
-        lab.exchange(far, "shared " + flow, lab.endpointOf(lab.hosts().left().ipv4(), a));
-        lab.exchange(far, "alone " + flow, lab.endpointOf(lab.hosts().left().ipv4(), alone));
+        PacketPort peerPort = lab.openPeerPort(lab.hosts().right().ipv4(), 0);
+        lab.exchange(
+            peerPort, "shared " + flow, lab.endpointOf(lab.hosts().left().ipv4(), firstSharedPort));
+        lab.exchange(
+            peerPort, "alone " + flow, lab.endpointOf(lab.hosts().left().ipv4(), unsharedPort));
       }
-      assertEquals(flows, a.counters().received() + b.counters().received());
-      assertEquals(0, XdpLab.socketCounters(a).received() + XdpLab.socketCounters(b).received());
-      assertEquals(flows, alone.counters().received());
+      assertEquals(
+          flows, firstSharedPort.counters().received() + secondSharedPort.counters().received());
+      assertEquals(
+          0,
+          XdpLab.socketCounters(firstSharedPort).received()
+              + XdpLab.socketCounters(secondSharedPort).received());
+      assertEquals(flows, unsharedPort.counters().received());
       // These datagrams arrived on the second engine's queue. That engine does not have the port,
       // so they were passed to the kernel socket.
-      long viaSocket = XdpLab.socketCounters(alone).received();
+      long viaSocket = XdpLab.socketCounters(unsharedPort).received();
       assertTrue(viaSocket > 0 && viaSocket < flows, viaSocket + " of " + flows + " by the kernel");
       second.close();
       lab.exchange(
           lab.openPeerPort(lab.hosts().right().ipv4(), 0),
           "after",
-          lab.endpointOf(lab.hosts().left().ipv4(), a));
+          lab.endpointOf(lab.hosts().left().ipv4(), firstSharedPort));
       assertTrue(lab.xdp().report().toText().startsWith("AF_XDP"));
     }
   }

@@ -30,13 +30,13 @@ import org.vexor.packet.xdp.device.DeviceMode;
 final class XdpZeroCopyTest extends PacketPortContract {
   private static final long TIMEOUT_NS = 60_000_000_000L;
 
-  private final String[] setup = System.getProperty("vexor.nic", "").split(",", -1);
-  private final Path peer = Path.of("/run/netns", setup[2]);
+  private final String[] nicProperties = System.getProperty("vexor.nic", "").split(",", -1);
+  private final Path peerNamespace = Path.of("/run/netns", nicProperties[2]);
 
   @Override
   protected PacketEngine nearEngine(EngineOptions options) {
-    try (var _ = NetworkNamespace.enter(peer)) {
-      return new NamespacedEngine(new BatchEngine(options), peer);
+    try (var _ = NetworkNamespace.enter(peerNamespace)) {
+      return new NamespacedEngine(new BatchEngine(options), peerNamespace);
     }
   }
 
@@ -46,7 +46,7 @@ final class XdpZeroCopyTest extends PacketPortContract {
         PacketEngines.open(
             Selection.automatic(farAddress())
                 .withWanted(Wanted.AF_XDP)
-                .withInterface(setup[0])
+                .withInterface(nicProperties[0])
                 .withXdpMode(DeviceMode.ZERO_COPY)
                 .withQueues(new QueueChoice.All())
                 .withEngine(options));
@@ -77,12 +77,12 @@ final class XdpZeroCopyTest extends PacketPortContract {
 
   @Override
   protected Endpoint nearAddress() {
-    return XdpLab.endpoint(setup[3], 0);
+    return XdpLab.endpoint(nicProperties[3], 0);
   }
 
   @Override
   protected Endpoint farAddress() {
-    return XdpLab.endpoint(setup[1], 0);
+    return XdpLab.endpoint(nicProperties[1], 0);
   }
 
   /// The backend of the peer, which sends through kernel sockets.

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 /// A single lock is fast enough, because it is taken only a few times per connection.
 public final class AdmissionControl {
   private final ConnectionLimits limits;
-  private final Map<ClientNetwork, Load> loads = new HashMap<>();
-  private final Load total = new Load();
+  private final Map<ClientNetwork, Usage> usageByNetwork = new HashMap<>();
+  private final Usage total = new Usage();
   private final Map<AdmissionOutcome, LongAdder> outcomes = new EnumMap<>(AdmissionOutcome.class);
 
   private final ArrivalRates rates;
@@ -62,22 +62,22 @@ public final class AdmissionControl {
   }
 
   /// Returns the limit that a new connection from `client` would exceed, if any.
-  synchronized Optional<AdmissionOutcome> refusal(InetAddress client) {
+  synchronized Optional<AdmissionOutcome> exceededLimit(InetAddress client) {
     var network = ClientNetwork.of(client);
-    Load ofClient = loads.getOrDefault(network, Load.NONE);
+    Usage clientUsage = usageByNetwork.getOrDefault(network, Usage.NONE);
     if (!rates.allow(network)) {
       return Optional.of(AdmissionOutcome.TOO_OFTEN);
     }
     if (total.connections >= limits.connections()) {
       return Optional.of(AdmissionOutcome.TOO_MANY_CONNECTIONS);
     }
-    if (ofClient.connections >= limits.connectionsPerAddress()) {
+    if (clientUsage.connections >= limits.connectionsPerAddress()) {
       return Optional.of(AdmissionOutcome.TOO_MANY_CONNECTIONS_OF_ADDRESS);
     }
     if (total.handshakes >= limits.handshakes()) {
       return Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES);
     }
-    return ofClient.handshakes >= limits.handshakesPerAddress()
+    return clientUsage.handshakes >= limits.handshakesPerAddress()
         ? Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES_OF_ADDRESS)
         : Optional.empty();
   }
@@ -85,20 +85,20 @@ public final class AdmissionControl {
   /// Starts counting a handshake for `client` and returns its ticket, or returns empty if that
   /// would exceed a limit.
   synchronized Optional<Ticket> admit(InetAddress client) {
-    if (refusal(client).isPresent()) {
+    if (exceededLimit(client).isPresent()) {
       return Optional.empty();
     }
     var network = ClientNetwork.of(client);
     rates.add(network);
     total.handshakes++;
-    loads.computeIfAbsent(network, _ -> new Load()).handshakes++;
+    usageByNetwork.computeIfAbsent(network, _ -> new Usage()).handshakes++;
     add(AdmissionOutcome.ADMITTED);
     return Optional.of(new Ticket(network));
   }
 
   /// The numbers of handshakes and connections of one client network, or of all clients.
-  private static final class Load {
-    private static final Load NONE = new Load();
+  private static final class Usage {
+    private static final Usage NONE = new Usage();
 
     private int handshakes;
     private int connections;
@@ -124,20 +124,20 @@ public final class AdmissionControl {
         if (established || released) {
           return established;
         }
-        Load ofClient = load();
+        Usage clientUsage = usage();
         if (total.connections >= limits.connections()
-            || ofClient.connections >= limits.connectionsPerAddress()) {
+            || clientUsage.connections >= limits.connectionsPerAddress()) {
           add(
-              ofClient.connections >= limits.connectionsPerAddress()
+              clientUsage.connections >= limits.connectionsPerAddress()
                   ? AdmissionOutcome.TOO_MANY_CONNECTIONS_OF_ADDRESS
                   : AdmissionOutcome.TOO_MANY_CONNECTIONS);
           return false;
         }
         established = true;
         total.handshakes--;
-        ofClient.handshakes--;
+        clientUsage.handshakes--;
         total.connections++;
-        ofClient.connections++;
+        clientUsage.connections++;
         add(AdmissionOutcome.ESTABLISHED);
         return true;
       }
@@ -145,37 +145,37 @@ public final class AdmissionControl {
 
     /// Releases the ticket when the connection closes or fails. Idempotent.
     public void giveBack() {
-      giveBack(AdmissionOutcome.HANDSHAKE_FAILED);
+      release(AdmissionOutcome.HANDSHAKE_FAILED);
     }
 
     /// Releases the ticket after a handshake timeout.
     public void giveBackTimedOut() {
-      giveBack(AdmissionOutcome.HANDSHAKE_TIMED_OUT);
+      release(AdmissionOutcome.HANDSHAKE_TIMED_OUT);
     }
 
-    private void giveBack(AdmissionOutcome ifUnfinished) {
+    private void release(AdmissionOutcome outcomeIfUnfinished) {
       synchronized (AdmissionControl.this) {
         if (released) {
           return;
         }
         released = true;
-        Load ofClient = load();
+        Usage clientUsage = usage();
         if (established) {
           total.connections--;
-          ofClient.connections--;
+          clientUsage.connections--;
         } else {
           total.handshakes--;
-          ofClient.handshakes--;
-          add(ifUnfinished);
+          clientUsage.handshakes--;
+          add(outcomeIfUnfinished);
         }
-        if (ofClient.handshakes == 0 && ofClient.connections == 0) {
-          loads.remove(network);
+        if (clientUsage.handshakes == 0 && clientUsage.connections == 0) {
+          usageByNetwork.remove(network);
         }
       }
     }
 
-    private Load load() {
-      return loads.computeIfAbsent(network, _ -> new Load());
+    private Usage usage() {
+      return usageByNetwork.computeIfAbsent(network, _ -> new Usage());
     }
   }
 }

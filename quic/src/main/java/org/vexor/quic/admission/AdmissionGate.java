@@ -21,15 +21,15 @@ public final class AdmissionGate implements QuicTokenHandler {
 
   private final AdmissionControl control;
   private final RetryTokens tokens;
-  private final UsedTokens used;
+  private final UsedTokens usedTokens;
   private final int connectionIdBytes;
   private Optional<AdmissionControl.Ticket> unclaimed = Optional.empty();
 
   private AdmissionGate(
-      AdmissionControl control, RetryTokens tokens, UsedTokens used, int connectionIdBytes) {
+      AdmissionControl control, RetryTokens tokens, UsedTokens usedTokens, int connectionIdBytes) {
     this.control = control;
     this.tokens = tokens;
-    this.used = used;
+    this.usedTokens = usedTokens;
     this.connectionIdBytes = connectionIdBytes;
   }
 
@@ -38,10 +38,10 @@ public final class AdmissionGate implements QuicTokenHandler {
   public static final class Maker {
     /// The capacity of the table of used tokens, per allowed connection. It is greater than 1
     /// because many clients can connect and disconnect within a token's lifetime.
-    private static final int USED_PER_CONNECTION = 8;
+    private static final int USED_TOKENS_PER_CONNECTION = 8;
 
     private final AdmissionControl control;
-    private final UsedTokens used;
+    private final UsedTokens usedTokens;
     private final byte[] key = new byte[RetryTokens.KEY_LENGTH_BYTES];
     private final LongSupplier clockMs;
 
@@ -51,7 +51,8 @@ public final class AdmissionGate implements QuicTokenHandler {
     public Maker(AdmissionControl control, SecureRandom random, LongSupplier clockMs) {
       this.control = control;
       this.clockMs = clockMs;
-      this.used = new UsedTokens(USED_PER_CONNECTION * control.limits().connections(), clockMs);
+      this.usedTokens =
+          new UsedTokens(USED_TOKENS_PER_CONNECTION * control.limits().connections(), clockMs);
       random.nextBytes(key);
     }
 
@@ -60,7 +61,7 @@ public final class AdmissionGate implements QuicTokenHandler {
     /// @param connectionIdBytes the length of the connection IDs that the channel's codec issues
     public AdmissionGate gate(int connectionIdBytes) {
       var tokens = new RetryTokens(key, control.limits().tokenLifetime().toMillis(), clockMs);
-      return new AdmissionGate(control, tokens, used, connectionIdBytes);
+      return new AdmissionGate(control, tokens, usedTokens, connectionIdBytes);
     }
   }
 
@@ -91,7 +92,7 @@ public final class AdmissionGate implements QuicTokenHandler {
   private boolean needsRetry(InetSocketAddress address) {
     return control.limits().retry() == RetryPolicy.ALWAYS
         || control.underLoad()
-        || control.refusal(address.getAddress()).isPresent();
+        || control.exceededLimit(address.getAddress()).isPresent();
   }
 
   @Override
@@ -137,14 +138,14 @@ public final class AdmissionGate implements QuicTokenHandler {
       case EXPIRED -> Optional.of(AdmissionOutcome.TOKEN_EXPIRED);
       case VALID -> {
         long tag = RetryTokens.tag(token);
-        if (used.contains(tag)) {
+        if (usedTokens.contains(tag)) {
           yield Optional.of(AdmissionOutcome.TOKEN_REPLAYED);
         }
-        Optional<AdmissionOutcome> full = control.refusal(address.getAddress());
-        if (full.isPresent()) {
-          yield full;
+        Optional<AdmissionOutcome> limitOutcome = control.exceededLimit(address.getAddress());
+        if (limitOutcome.isPresent()) {
+          yield limitOutcome;
         }
-        yield used.add(tag, RetryTokens.expiryMs(token))
+        yield usedTokens.add(tag, RetryTokens.expiryMs(token))
             ? Optional.empty()
             : Optional.of(AdmissionOutcome.TOKEN_MEMORY_FULL);
       }

@@ -19,46 +19,46 @@ final class ArrivalRates {
 
   private final ConnectionLimits limits;
   private final LongSupplier clockNs;
-  private final Map<ClientNetwork, FixedWindow> addresses = new HashMap<>();
-  private final FixedWindow all;
+  private final Map<ClientNetwork, FixedWindow> windowsByAddress = new HashMap<>();
+  private final FixedWindow totalWindow;
 
   ArrivalRates(ConnectionLimits limits, LongSupplier clockNs) {
     this.limits = limits;
     this.clockNs = clockNs;
-    this.all = new FixedWindow(SECOND_NS, clockNs.getAsLong());
+    this.totalWindow = new FixedWindow(SECOND_NS, clockNs.getAsLong());
   }
 
   /// Returns whether another handshake is within the limits.
   boolean allow(ClientNetwork client) {
     long nowNs = clockNs.getAsLong();
-    if (all.used(nowNs) >= limits.newPerSecond()) {
+    if (totalWindow.used(nowNs) >= limits.newPerSecond()) {
       return false;
     }
-    if (!perAddress()) {
+    if (!hasPerAddressLimit()) {
       return true;
     }
-    FixedWindow window = addresses.get(client);
+    FixedWindow window = windowsByAddress.get(client);
     return window == null
-        ? addresses.size() < MAX_ADDRESSES || evictExpired(nowNs)
+        ? windowsByAddress.size() < MAX_ADDRESSES || evictExpired(nowNs)
         : window.used(nowNs) < limits.newPerMinutePerAddress();
   }
 
   /// Counts a handshake.
   void add(ClientNetwork client) {
     long nowNs = clockNs.getAsLong();
-    all.tryAdd(1, Long.MAX_VALUE, nowNs);
-    if (perAddress()) {
+    totalWindow.tryAdd(1, Long.MAX_VALUE, nowNs);
+    if (hasPerAddressLimit()) {
       FixedWindow window =
-          addresses.computeIfAbsent(client, _ -> new FixedWindow(MINUTE_NS, nowNs));
+          windowsByAddress.computeIfAbsent(client, _ -> new FixedWindow(MINUTE_NS, nowNs));
       window.tryAdd(1, Long.MAX_VALUE, nowNs);
     }
   }
 
-  private boolean perAddress() {
+  private boolean hasPerAddressLimit() {
     return limits.newPerMinutePerAddress() < Integer.MAX_VALUE;
   }
 
   private boolean evictExpired(long nowNs) {
-    return addresses.values().removeIf(window -> window.remainingNs(nowNs) == 0);
+    return windowsByAddress.values().removeIf(window -> window.remainingNs(nowNs) == 0);
   }
 }

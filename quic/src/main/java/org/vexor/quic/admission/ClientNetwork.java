@@ -12,8 +12,8 @@ record ClientNetwork(long prefix, boolean ipv4) {
     byte[] bytes = address.getAddress();
     boolean ipv4 = bytes.length == 4;
     long prefix = 0;
-    for (byte each : Arrays.copyOf(bytes, ipv4 ? 4 : 8)) {
-      prefix = prefix << 8 | (each & 0xff);
+    for (byte octet : Arrays.copyOf(bytes, ipv4 ? 4 : 8)) {
+      prefix = prefix << 8 | (octet & 0xff);
     }
     return new ClientNetwork(prefix, ipv4);
   }

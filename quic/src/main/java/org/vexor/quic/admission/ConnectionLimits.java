@@ -59,8 +59,8 @@ public record ConnectionLimits(
 
   /// Returns a copy that limits concurrent handshakes to as many as fit into `bytes` of memory.
   public ConnectionLimits withHandshakeMemory(long bytes) {
-    int fitting = Math.toIntExact(Math.max(1, bytes / HANDSHAKE_BYTES));
-    return withHandshakes(fitting, Math.min(handshakesPerAddress, fitting));
+    int maxHandshakes = Math.toIntExact(Math.max(1, bytes / HANDSHAKE_BYTES));
+    return withHandshakes(maxHandshakes, Math.min(handshakesPerAddress, maxHandshakes));
   }
 
   public ConnectionLimits withHandshakes(int inTotal, int perAddress) {
@@ -90,14 +90,14 @@ public record ConnectionLimits(
   }
 
   /// Returns a copy with new rate limits for new handshakes.
-  public ConnectionLimits withRates(int perMinuteAndAddress, int inTotalPerSecond) {
+  public ConnectionLimits withRates(int perMinutePerAddress, int inTotalPerSecond) {
     return new ConnectionLimits(
         connections,
         connectionsPerAddress,
         handshakes,
         handshakesPerAddress,
         handshakeTimeout,
-        perMinuteAndAddress,
+        perMinutePerAddress,
         inTotalPerSecond,
         retry,
         tokenLifetime);

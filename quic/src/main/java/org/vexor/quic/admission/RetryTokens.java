@@ -68,9 +68,9 @@ final class RetryTokens {
       return TokenVerdict.MALFORMED;
     }
     long expiryMs = expiryMs(token);
-    byte[] claimed = Arrays.copyOfRange(token, MAC_OFFSET, CONNECTION_ID_OFFSET);
+    byte[] receivedMac = Arrays.copyOfRange(token, MAC_OFFSET, CONNECTION_ID_OFFSET);
     byte[] connectionId = Arrays.copyOfRange(token, CONNECTION_ID_OFFSET, token.length);
-    if (!MessageDigest.isEqual(computeMac(expiryMs, address, connectionId), claimed)) {
+    if (!MessageDigest.isEqual(computeMac(expiryMs, address, connectionId), receivedMac)) {
       return TokenVerdict.BAD_MAC;
     }
     return clockMs.getAsLong() > expiryMs ? TokenVerdict.EXPIRED : TokenVerdict.VALID;

@@ -9,7 +9,7 @@ import org.vexor.base.ExponentialBackoff;
 /// failed together do not retry together.
 public final class Backoff {
 
-  private final long firstNs;
+  private final long initialNs;
 
   private final long maxNs;
   private final RandomGenerator random;
@@ -18,9 +18,9 @@ public final class Backoff {
   ///
   /// @param initialDelay the upper bound of the delay after the first failure
   /// @param maxDelay the upper bound of the delay after any number of failures
-  public Backoff(Duration first, Duration longest, RandomGenerator random) {
-    this.firstNs = first.toNanos();
-    this.maxNs = longest.toNanos();
+  public Backoff(Duration initialDelay, Duration maxDelay, RandomGenerator random) {
+    this.initialNs = initialDelay.toNanos();
+    this.maxNs = maxDelay.toNanos();
     this.random = random;
   }
 
@@ -28,7 +28,7 @@ public final class Backoff {
   ///
   /// @param failures the number of consecutive failures, which must be at least 1
   public Duration pause(int failures) {
-    long delayNs = ExponentialBackoff.delay(firstNs, maxNs, failures - 1);
+    long delayNs = ExponentialBackoff.delay(initialNs, maxNs, failures - 1);
     long halfNs = delayNs / 2;
     return Duration.ofNanos(halfNs + random.nextLong(delayNs - halfNs + 1));
   }

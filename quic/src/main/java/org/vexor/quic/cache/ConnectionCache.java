@@ -25,7 +25,7 @@ import org.vexor.quic.path.Timer;
 /// Keeps connections to many peers, reconnects lost ones, and closes unused ones. Thread-safe; the
 /// lock is never held while waiting for the network.
 public final class ConnectionCache implements AutoCloseable {
-  private static final int CLOSED_BY_CACHE = 0;
+  private static final int CLOSE_CODE = 0;
 
   /// How long a replaced connection stays open, so that its data can be acknowledged.
   private static final Duration HANDOVER_GRACE = Duration.ofSeconds(2);
@@ -34,7 +34,7 @@ public final class ConnectionCache implements AutoCloseable {
   private final Function<Target, Application> applications;
   private final KeepAlive keepAlive;
   private final CacheOptions options;
-  private final PauseRule pauses;
+  private final PauseRule minBackoffRule;
   private final Timer timer;
   private final Backoff backoff;
   private final CacheObserver observer;
@@ -55,7 +55,7 @@ public final class ConnectionCache implements AutoCloseable {
       Function<Target, Application> applications,
       KeepAlive keepAlive,
       CacheOptions options,
-      PauseRule pauses,
+      PauseRule minBackoffRule,
       Timer timer,
       RandomGenerator random,
       CacheObserver observer) {
@@ -63,7 +63,7 @@ public final class ConnectionCache implements AutoCloseable {
     this.applications = applications;
     this.keepAlive = keepAlive;
     this.options = options;
-    this.pauses = pauses;
+    this.minBackoffRule = minBackoffRule;
     this.timer = timer;
     this.backoff = new Backoff(options.firstPause(), options.longestPause(), random);
     this.observer = observer;
@@ -83,7 +83,7 @@ public final class ConnectionCache implements AutoCloseable {
       }
       entry = entries.get(target);
       if (entry != null) {
-        entry.usedNs = timer.nowNs();
+        entry.lastUsedNs = timer.nowNs();
         record(entry.isOpen() ? CacheEvent.HIT : CacheEvent.MISS, target, "");
         return entry.lookup();
       }
@@ -92,7 +92,7 @@ public final class ConnectionCache implements AutoCloseable {
       entries.put(target, entry);
       evicted = evict();
     }
-    evicted.forEach(each -> each.close(CLOSED_BY_CACHE, "evicted"));
+    evicted.forEach(each -> each.close(CLOSE_CODE, "evicted"));
     entry.connect();
     synchronized (this) {
       return entry.lookup();
@@ -106,7 +106,7 @@ public final class ConnectionCache implements AutoCloseable {
       Entry entry = oldest.next();
       oldest.remove();
       record(CacheEvent.EVICTED, entry.target, "");
-      evicted.addAll(entry.abandon());
+      evicted.addAll(entry.markRemoved());
     }
     return evicted;
   }
@@ -114,7 +114,7 @@ public final class ConnectionCache implements AutoCloseable {
   /// Sends keep-alives, closes unused entries and tries better routes. Reschedules itself.
   private void maintain() {
     var alive = new ArrayList<QuicConnection>();
-    var improvable = new ArrayList<Entry>();
+    var openEntries = new ArrayList<Entry>();
     var unused = new ArrayList<QuicConnection>();
     synchronized (this) {
       if (closed) {
@@ -124,20 +124,20 @@ public final class ConnectionCache implements AutoCloseable {
       Iterator<Entry> all = entries.values().iterator();
       while (all.hasNext()) {
         Entry entry = all.next();
-        if (nowNs - entry.usedNs > options.unusedAfter().toNanos()) {
+        if (nowNs - entry.lastUsedNs > options.unusedAfter().toNanos()) {
           all.remove();
           record(CacheEvent.UNUSED, entry.target, "");
-          unused.addAll(entry.abandon());
+          unused.addAll(entry.markRemoved());
         } else if (entry.isOpen()) {
           record(CacheEvent.KEPT_ALIVE, entry.target, "");
           alive.addAll(entry.open);
-          improvable.add(entry);
+          openEntries.add(entry);
         }
       }
     }
-    unused.forEach(each -> each.close(CLOSED_BY_CACHE, "unused"));
+    unused.forEach(each -> each.close(CLOSE_CODE, "unused"));
     alive.forEach(keepAlive::send);
-    improvable.forEach(Entry::tryBetterRoute);
+    openEntries.forEach(Entry::tryBetterRoute);
     timer.after(options.keepAliveInterval(), this::maintain);
   }
 
@@ -164,23 +164,23 @@ public final class ConnectionCache implements AutoCloseable {
     var open = new ArrayList<QuicConnection>();
     synchronized (this) {
       closed = true;
-      entries.values().forEach(entry -> open.addAll(entry.abandon()));
+      entries.values().forEach(entry -> open.addAll(entry.markRemoved()));
       entries.clear();
     }
-    open.forEach(each -> each.close(CLOSED_BY_CACHE, "cache closed"));
+    open.forEach(each -> each.close(CLOSE_CODE, "cache closed"));
   }
 
   /// The state of one target, guarded by the cache's lock.
   private final class Entry {
     private final Target target;
-    private long usedNs;
+    private long lastUsedNs;
     private long openedNs;
-    private long pausedUntilNs;
+    private long backoffUntilNs;
     private String lastFailure = "";
     private int failures;
     private boolean connecting = true;
     private boolean tryingBetterRoute;
-    private boolean abandoned;
+    private boolean removed;
     private CompletableFuture<QuicConnection> pendingConnection = new CompletableFuture<>();
 
     /// The open connection, or an empty list. `decision` likewise holds that connection's route.
@@ -190,7 +190,7 @@ public final class ConnectionCache implements AutoCloseable {
 
     private Entry(Target target, long nowNs) {
       this.target = target;
-      this.usedNs = nowNs;
+      this.lastUsedNs = nowNs;
     }
 
     private boolean isOpen() {
@@ -204,12 +204,12 @@ public final class ConnectionCache implements AutoCloseable {
       return connecting
           ? new Lookup.Connecting(pendingConnection.minimalCompletionStage())
           : new Lookup.BackedOff(
-              Duration.ofNanos(Math.max(0, pausedUntilNs - timer.nowNs())), lastFailure);
+              Duration.ofNanos(Math.max(0, backoffUntilNs - timer.nowNs())), lastFailure);
     }
 
     /// Marks the entry as removed, and returns its connection for the caller to close.
-    private List<QuicConnection> abandon() {
-      abandoned = true;
+    private List<QuicConnection> markRemoved() {
+      removed = true;
       List<QuicConnection> previous = open;
       open = List.of();
       decision = List.of();
@@ -218,7 +218,7 @@ public final class ConnectionCache implements AutoCloseable {
 
     private void connect() {
       synchronized (ConnectionCache.this) {
-        if (abandoned) {
+        if (removed) {
           return;
         }
         connecting = true;
@@ -256,7 +256,7 @@ public final class ConnectionCache implements AutoCloseable {
     private void tryBetterRoute() {
       RouteDecision current;
       synchronized (ConnectionCache.this) {
-        if (abandoned || tryingBetterRoute || !isOpen()) {
+        if (removed || tryingBetterRoute || !isOpen()) {
           return;
         }
         tryingBetterRoute = true;
@@ -288,10 +288,10 @@ public final class ConnectionCache implements AutoCloseable {
     private void replaced(RoutedConnection routed) {
       boolean isAccepted;
       synchronized (ConnectionCache.this) {
-        isAccepted = !abandoned && isOpen();
+        isAccepted = !removed && isOpen();
         // Schedule the old connection's close before the observer is notified. If the entry is no
         // longer open, close the new connection instead.
-        retire(
+        closeLater(
             isAccepted ? open : List.of(routed.connection()),
             isAccepted ? HANDOVER_GRACE : Duration.ZERO);
         if (isAccepted) {
@@ -302,24 +302,23 @@ public final class ConnectionCache implements AutoCloseable {
         }
       }
       if (isAccepted) {
-        var _ = routed.connection().closed().thenAccept(why -> lost(routed.connection(), why));
+        var _ = routed.connection().closed().thenAccept(cause -> lost(routed.connection(), cause));
       }
     }
 
-    private void retire(List<QuicConnection> connection, Duration after) {
+    private void closeLater(List<QuicConnection> connection, Duration delay) {
       timer.after(
-          after,
-          () ->
-              connection.forEach(each -> each.close(CLOSED_BY_CACHE, "a better route is in use")));
+          delay,
+          () -> connection.forEach(each -> each.close(CLOSE_CODE, "a better route is in use")));
     }
 
     private void connected(RoutedConnection routed) {
       CompletableFuture<QuicConnection> waiting;
-      boolean wasAbandoned;
+      boolean wasRemoved;
       synchronized (ConnectionCache.this) {
-        wasAbandoned = abandoned;
+        wasRemoved = removed;
         waiting = pendingConnection;
-        if (!wasAbandoned) {
+        if (!wasRemoved) {
           connecting = false;
           openedNs = timer.nowNs();
           open = List.of(routed.connection());
@@ -327,13 +326,13 @@ public final class ConnectionCache implements AutoCloseable {
           record(CacheEvent.CONNECTED, target, routed.decision().toString());
         }
       }
-      if (wasAbandoned) {
-        routed.connection().close(CLOSED_BY_CACHE, "cancelled");
+      if (wasRemoved) {
+        routed.connection().close(CLOSE_CODE, "cancelled");
         waiting.completeExceptionally(new IllegalStateException(target.remote() + ": evicted"));
         return;
       }
       waiting.complete(routed.connection());
-      var _ = routed.connection().closed().thenAccept(why -> lost(routed.connection(), why));
+      var _ = routed.connection().closed().thenAccept(cause -> lost(routed.connection(), cause));
     }
 
     /// Handles a closed connection. The backoff is reset only if the connection was long-lived,
@@ -347,31 +346,31 @@ public final class ConnectionCache implements AutoCloseable {
           failures = 0;
         }
       }
-      failed(CacheEvent.LOST, reason.toString(), pauses.atLeast(reason));
+      failed(CacheEvent.LOST, reason.toString(), minBackoffRule.atLeast(reason));
     }
 
-    private void failed(CacheEvent event, String why, Duration minBackoff) {
+    private void failed(CacheEvent event, String cause, Duration minBackoff) {
       CompletableFuture<QuicConnection> waiting;
-      Duration pause;
+      Duration retryDelay;
       boolean retry;
       synchronized (ConnectionCache.this) {
         waiting = pendingConnection;
-        retry = !abandoned;
+        retry = !removed;
         open = List.of();
         decision = List.of();
         connecting = false;
         if (retry) {
-          lastFailure = why;
+          lastFailure = cause;
           failures++;
-          record(event, target, why);
+          record(event, target, cause);
         }
         Duration backoffDelay = backoff.pause(Math.max(1, failures));
-        pause = backoffDelay.compareTo(minBackoff) > 0 ? backoffDelay : minBackoff;
-        pausedUntilNs = timer.nowNs() + pause.toNanos();
+        retryDelay = backoffDelay.compareTo(minBackoff) > 0 ? backoffDelay : minBackoff;
+        backoffUntilNs = timer.nowNs() + retryDelay.toNanos();
       }
-      waiting.completeExceptionally(new IllegalStateException(target.remote() + ": " + why));
+      waiting.completeExceptionally(new IllegalStateException(target.remote() + ": " + cause));
       if (retry) {
-        timer.after(pause, this::connect);
+        timer.after(retryDelay, this::connect);
       }
     }
   }

@@ -19,7 +19,7 @@ public interface Connector {
   /// @param current the route decision of the open connection
   /// @return empty if no attempt is due; otherwise a stage that fails if no better route works
   default Optional<CompletionStage<RoutedConnection>> better(
-      RouteDecision present, ConnectRequest request) {
+      RouteDecision current, ConnectRequest request) {
     return Optional.empty();
   }
 }

@@ -40,11 +40,11 @@ public final class DirectConnection {
 
   /// Bytes 0 to 7 of the `sockaddr` to which quiche addressed the last packet. This and the next
   /// three fields let [PacketOutlet] detect a new destination without decoding the address.
-  long destinationStart;
+  long sockaddrWord0;
 
-  long destinationMiddle;
-  long destinationNext;
-  int destinationEnd;
+  long sockaddrWord1;
+  long sockaddrWord2;
+  int sockaddrWord3;
 
   /// The decoded destination of the last packet, or empty if it must be decoded again.
   Optional<Endpoint> destination = Optional.empty();
@@ -87,36 +87,36 @@ public final class DirectConnection {
 
   /// Records the peer's new address after a migration, or null if the peer is back at its initial
   /// address. See [MovedPeers].
-  void moved(@Nullable InetSocketAddress to) {
-    migratedAddress = to;
+  void setMigratedAddress(@Nullable InetSocketAddress newAddress) {
+    migratedAddress = newAddress;
     destination = Optional.empty();
   }
 
   /// Returns the peer's address if it has migrated. Thread-safe.
-  Optional<InetSocketAddress> movedTo() {
+  Optional<InetSocketAddress> migratedAddress() {
     return Optional.ofNullable(migratedAddress);
   }
 
   /// Maps a packet's source to the address by which quiche knows the peer. For a migrated peer,
   /// that is still the initial address.
-  InetSocketAddress toQuicheAddress(InetSocketAddress sender) {
-    InetSocketAddress toWireAddress = migratedAddress;
-    if (toWireAddress == null) {
+  InetSocketAddress quicheAddress(InetSocketAddress sender) {
+    InetSocketAddress wireAddress = migratedAddress;
+    if (wireAddress == null) {
       return sender;
     }
     if (sender.equals(initialAddress)) {
       // The peer has migrated back.
-      moved(null);
+      setMigratedAddress(null);
     }
-    return sender.equals(toWireAddress) ? initialAddress : sender;
+    return sender.equals(wireAddress) ? initialAddress : sender;
   }
 
   /// Maps a destination chosen by quiche to the peer's actual address.
-  InetSocketAddress toWireAddress(InetSocketAddress toQuicheAddress) {
-    InetSocketAddress toWireAddress = migratedAddress;
-    return toWireAddress != null && toQuicheAddress.equals(initialAddress)
-        ? toWireAddress
-        : toQuicheAddress;
+  InetSocketAddress wireAddress(InetSocketAddress quicheAddress) {
+    InetSocketAddress wireAddress = migratedAddress;
+    return wireAddress != null && quicheAddress.equals(initialAddress)
+        ? wireAddress
+        : quicheAddress;
   }
 
   /// Marks the connection as having unsent data. Called after data was passed to quiche.

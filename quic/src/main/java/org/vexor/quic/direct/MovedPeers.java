@@ -29,10 +29,10 @@ public final class MovedPeers {
   public void moved(QuicChannel peer) {
     DirectConnection direct = peer.attr(DirectConnection.KEY).get();
     if (direct != null
-        && peer.remoteSocketAddress() instanceof InetSocketAddress now
-        && !now.equals(direct.initialAddress())) {
-      direct.moved(now);
-      if (redirects.put(direct.initialAddress(), now) == null) {
+        && peer.remoteSocketAddress() instanceof InetSocketAddress currentAddress
+        && !currentAddress.equals(direct.initialAddress())) {
+      direct.setMigratedAddress(currentAddress);
+      if (redirects.put(direct.initialAddress(), currentAddress) == null) {
         var _ = peer.closeFuture().addListener(_ -> redirects.remove(direct.initialAddress()));
       }
     }
@@ -42,19 +42,21 @@ public final class MovedPeers {
   /// Thread-safe.
   ///
   /// @param initialAddress the peer's address during the handshake
-  public static InetSocketAddress placeOf(QuicChannel peer, InetSocketAddress first) {
+  public static InetSocketAddress placeOf(QuicChannel peer, InetSocketAddress initialAddress) {
     DirectConnection direct = peer.attr(DirectConnection.KEY).get();
-    if (direct != null && direct.movedTo().isPresent()) {
-      return direct.movedTo().get();
+    if (direct != null && direct.migratedAddress().isPresent()) {
+      return direct.migratedAddress().get();
     }
-    return peer.remoteSocketAddress() instanceof InetSocketAddress now ? now : first;
+    return peer.remoteSocketAddress() instanceof InetSocketAddress currentAddress
+        ? currentAddress
+        : initialAddress;
   }
 
   /// Records that a packet has arrived from `sender`. If that is the initial address of a migrated
   /// peer, the address is in use again, so packets to it are no longer redirected.
-  public void heard(InetSocketAddress from) {
+  public void heard(InetSocketAddress sender) {
     if (!redirects.isEmpty()) {
-      redirects.remove(from);
+      redirects.remove(sender);
     }
   }
 
@@ -64,13 +66,13 @@ public final class MovedPeers {
     if (redirects.isEmpty() || !(message instanceof DatagramPacket packet)) {
       return message;
     }
-    InetSocketAddress now = redirects.get(packet.recipient());
-    if (now == null) {
+    InetSocketAddress currentAddress = redirects.get(packet.recipient());
+    if (currentAddress == null) {
       return message;
     }
     return packet instanceof SegmentedDatagramPacket segmented
         ? new SegmentedDatagramPacket(
-            segmented.content(), segmented.segmentSize(), now, segmented.sender())
-        : new DatagramPacket(packet.content(), now, packet.sender());
+            segmented.content(), segmented.segmentSize(), currentAddress, segmented.sender())
+        : new DatagramPacket(packet.content(), currentAddress, packet.sender());
   }
 }

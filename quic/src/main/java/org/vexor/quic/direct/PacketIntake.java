@@ -30,22 +30,22 @@ public final class PacketIntake {
   private static final int ID_OFFSET = 1;
 
   /// An upper bound for the size of a datagram.
-  private static final int DATAGRAM_BYTES = 64 * 1024;
+  private static final int MAX_DATAGRAM_BYTES = 64 * 1024;
 
   /// A cache of connections, keyed by the last eight bytes of the connection ID, which are random.
   /// Netty's own table needs an allocation and a slow hash for each lookup.
-  private final LongObjectHashMap<KnownId> knownIds = new LongObjectHashMap<>();
+  private final LongObjectHashMap<CacheEntry> idCache = new LongObjectHashMap<>();
 
   /// The connections that have received packets in the current read batch.
-  private final List<DirectConnection> touched = new ArrayList<>();
+  private final List<DirectConnection> batchConnections = new ArrayList<>();
 
-  private final MemorySegment memory = Arena.ofAuto().allocate(DATAGRAM_BYTES);
+  private final MemorySegment memory = Arena.ofAuto().allocate(MAX_DATAGRAM_BYTES);
   private final ByteBuf datagram = Unpooled.wrappedBuffer(memory.asByteBuffer());
 
   /// An entry of the connection ID cache.
   ///
   /// @param prefix the first two bytes of the connection ID, which are not part of the key
-  private record KnownId(short prefix, DirectConnection connection) {}
+  private record CacheEntry(short prefix, DirectConnection connection) {}
 
   /// Consumes a packet if it has a short header and belongs to an established connection.
   ///
@@ -63,12 +63,12 @@ public final class PacketIntake {
         || bytes.getByte(from) < 0) {
       return false;
     }
-    DirectConnection known = find(bytes, from + ID_OFFSET, codec);
-    if (known == null || known.address() == -1) {
+    DirectConnection match = find(bytes, from + ID_OFFSET, codec);
+    if (match == null || match.address() == -1) {
       return false;
     }
     try {
-      receive(known, codec, address(bytes), length, packet);
+      receive(match, codec, address(bytes), length, packet);
     } finally {
       boolean _ = packet.release();
     }
@@ -82,38 +82,43 @@ public final class PacketIntake {
         : ChannelCalls.address(bytes.internalNioBuffer(from, bytes.readableBytes()));
   }
 
-  private @Nullable DirectConnection find(ByteBuf bytes, int at, ChannelHandler codec) {
-    short prefix = bytes.getShort(at);
-    long key = bytes.getLong(at + Short.BYTES);
-    KnownId known = knownIds.get(key);
-    if (known != null && known.prefix() == prefix) {
-      return known.connection();
+  private @Nullable DirectConnection find(ByteBuf bytes, int idOffset, ChannelHandler codec) {
+    short prefix = bytes.getShort(idOffset);
+    long key = bytes.getLong(idOffset + Short.BYTES);
+    CacheEntry match = idCache.get(key);
+    if (match != null && match.prefix() == prefix) {
+      return match.connection();
     }
-    QuicChannel channel = ChannelCalls.byId(codec, bytes.nioBuffer(at, ID_BYTES));
+    QuicChannel channel = ChannelCalls.byId(codec, bytes.nioBuffer(idOffset, ID_BYTES));
     DirectConnection connection = channel == null ? null : channel.attr(DirectConnection.KEY).get();
     // Cache only open connections, because the entry of a closed one would never be removed.
-    if (known == null && connection != null && connection.channel().isOpen()) {
-      knownIds.put(key, new KnownId(prefix, connection));
+    if (match == null && connection != null && connection.channel().isOpen()) {
+      idCache.put(key, new CacheEntry(prefix, connection));
       connection.idKeys.add(key);
     }
     return connection;
   }
 
   private void receive(
-      DirectConnection to, ChannelHandler codec, long address, int length, DatagramPacket packet) {
-    if (!to.receivedPackets) {
-      to.receivedPackets = true;
-      touched.add(to);
-      ChannelCalls.touch(codec, to.channel());
+      DirectConnection target,
+      ChannelHandler codec,
+      long address,
+      int length,
+      DatagramPacket packet) {
+    if (!target.receivedPackets) {
+      target.receivedPackets = true;
+      batchConnections.add(target);
+      ChannelCalls.touch(codec, target.channel());
     }
-    InetSocketAddress sender = to.toQuicheAddress(packet.sender());
-    ChannelCalls.travelled(to.channel(), to.receiveInfo(), sender, packet.recipient());
-    int result = QuicheCalls.receivePacket(to.address(), address, length, to.receiveInfoAddress());
+    InetSocketAddress sender = target.quicheAddress(packet.sender());
+    ChannelCalls.travelled(target.channel(), target.receiveInfo(), sender, packet.recipient());
+    int result =
+        QuicheCalls.receivePacket(target.address(), address, length, target.receiveInfoAddress());
     if (result < 0 && result != QuicheCalls.DONE) {
-      failed(to, result);
+      failed(target, result);
     }
-    if (to.sink().isPresent()) {
-      deliver(to, to.sink().get());
+    if (target.sink().isPresent()) {
+      deliver(target, target.sink().get());
     }
   }
 
@@ -133,7 +138,7 @@ public final class PacketIntake {
     // The sink may close the connection, so the address is read again after each datagram.
     long address = from.address();
     while (address != -1) {
-      int length = QuicheCalls.receiveDatagram(address, memory.address(), DATAGRAM_BYTES);
+      int length = QuicheCalls.receiveDatagram(address, memory.address(), MAX_DATAGRAM_BYTES);
       if (length < 0) {
         return;
       }
@@ -146,40 +151,40 @@ public final class PacketIntake {
   /// Ends a read batch: lets Netty process the events and streams of each connection that received
   /// packets.
   public void turnOver(ChannelHandler codec) {
-    for (int i = 0; i < touched.size(); i++) {
-      DirectConnection next = touched.get(i);
-      if (next.address() != -1) {
-        ChannelCalls.process(next.channel(), next.connection());
+    for (int i = 0; i < batchConnections.size(); i++) {
+      DirectConnection current = batchConnections.get(i);
+      if (current.address() != -1) {
+        ChannelCalls.process(current.channel(), current.connection());
       }
-      if (next.address() != -1 && ChannelCalls.renewIds(codec, next.channel())) {
-        forget(next);
+      if (current.address() != -1 && ChannelCalls.renewIds(codec, current.channel())) {
+        forget(current);
       }
-      if (next.receivedDatagrams && next.sink().isPresent()) {
-        next.receivedDatagrams = false;
-        next.sink().get().datagramsRead();
+      if (current.receivedDatagrams && current.sink().isPresent()) {
+        current.receivedDatagrams = false;
+        current.sink().get().datagramsRead();
       }
     }
   }
 
   /// Sends the pending packets of each connection that received packets in this batch.
   public void send(Optional<PacketOutlet> outlet) {
-    for (int i = 0; i < touched.size(); i++) {
-      DirectConnection next = touched.get(i);
-      next.receivedPackets = false;
+    for (int i = 0; i < batchConnections.size(); i++) {
+      DirectConnection current = batchConnections.get(i);
+      current.receivedPackets = false;
       if (outlet.isPresent()) {
-        outlet.get().send(next);
+        outlet.get().send(current);
       }
       // Netty sends any remaining packets at the end of its read batch.
-      next.sent();
+      current.sent();
     }
-    touched.clear();
+    batchConnections.clear();
   }
 
   /// Removes a connection's IDs from the cache. Called when the connection has closed, or has
   /// retired some of its IDs.
   public void forget(DirectConnection connection) {
     for (long key : connection.idKeys) {
-      knownIds.remove(key);
+      idCache.remove(key);
     }
     connection.idKeys.clear();
   }

@@ -19,13 +19,13 @@ public final class PacketOutlet {
 
   /// The offsets of the second to fourth words of a `sockaddr_in6`. A packet's destination is
   /// compared with the previous destination word by word.
-  private static final int MIDDLE = 8;
+  private static final int WORD_1_OFFSET = 8;
 
-  private static final int NEXT = 16;
-  private static final int END = 24;
+  private static final int WORD_2_OFFSET = 16;
+  private static final int WORD_3_OFFSET = 24;
 
   private final PortWriter port;
-  private final MemorySegment info =
+  private final MemorySegment sendInfo =
       Arena.ofAuto().allocate(ChannelCalls.sendInfoBytes(), Long.BYTES);
   private final long destinationOffset = ChannelCalls.sendInfoDestination();
 
@@ -36,8 +36,8 @@ public final class PacketOutlet {
   /// Sends the packets that quiche has ready for a connection, until the port's send buffers are
   /// full. The caller must then flush the connection through Netty, which sends any remaining
   /// packets and sets the connection's timers.
-  public void send(DirectConnection from) {
-    long address = from.address();
+  public void send(DirectConnection connection) {
+    long address = connection.address();
     int capacity = address == -1 ? 0 : QuicheCalls.maxPacketBytes(address);
     if (capacity == 0 || !port.begin(capacity)) {
       return;
@@ -47,36 +47,40 @@ public final class PacketOutlet {
       if (buffer == PortWriter.FULL) {
         break;
       }
-      int length = QuicheCalls.sendPacket(address, buffer, capacity, info.address());
+      int length = QuicheCalls.sendPacket(address, buffer, capacity, sendInfo.address());
       if (length <= 0) {
         port.cancel();
         break;
       }
-      port.commit(length, destination(from));
+      port.commit(length, destination(connection));
     }
     port.end();
   }
 
   /// Returns the destination of the packet that quiche has just generated. The address is decoded
   /// only if it differs from that of the connection's previous packet.
-  private Endpoint destination(DirectConnection from) {
-    long start = info.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset);
-    boolean ipv4 = Sockaddr.isIpv4(info, destinationOffset);
-    long middle = ipv4 ? 0 : info.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset + MIDDLE);
-    long next = ipv4 ? 0 : info.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset + NEXT);
-    int end = ipv4 ? 0 : info.get(ValueLayout.JAVA_INT_UNALIGNED, destinationOffset + END);
-    if (from.destination.isEmpty()
-        || from.destinationStart != start
-        || from.destinationMiddle != middle
-        || from.destinationNext != next
-        || from.destinationEnd != end) {
-      from.destinationStart = start;
-      from.destinationMiddle = middle;
-      from.destinationNext = next;
-      from.destinationEnd = end;
-      from.destination =
-          Optional.of(Endpoint.of(from.toWireAddress(Sockaddr.read(info, destinationOffset))));
+  private Endpoint destination(DirectConnection connection) {
+    long word0 = sendInfo.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset);
+    boolean ipv4 = Sockaddr.isIpv4(sendInfo, destinationOffset);
+    long word1 =
+        ipv4 ? 0 : sendInfo.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset + WORD_1_OFFSET);
+    long word2 =
+        ipv4 ? 0 : sendInfo.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset + WORD_2_OFFSET);
+    int word3 =
+        ipv4 ? 0 : sendInfo.get(ValueLayout.JAVA_INT_UNALIGNED, destinationOffset + WORD_3_OFFSET);
+    if (connection.destination.isEmpty()
+        || connection.sockaddrWord0 != word0
+        || connection.sockaddrWord1 != word1
+        || connection.sockaddrWord2 != word2
+        || connection.sockaddrWord3 != word3) {
+      connection.sockaddrWord0 = word0;
+      connection.sockaddrWord1 = word1;
+      connection.sockaddrWord2 = word2;
+      connection.sockaddrWord3 = word3;
+      connection.destination =
+          Optional.of(
+              Endpoint.of(connection.wireAddress(Sockaddr.read(sendInfo, destinationOffset))));
     }
-    return from.destination.get();
+    return connection.destination.get();
   }
 }

@@ -19,7 +19,7 @@ public final class MessageReceiver {
   private final int maxBytes;
   private final long timeoutNs;
   private final MessageSink sink;
-  private final LongObjectHashMap<PartialMessage> unfinished = new LongObjectHashMap<>(4);
+  private final LongObjectHashMap<PartialMessage> partialMessages = new LongObjectHashMap<>(4);
 
   /// Creates a receiver. Must be called on the channel's event loop.
   ///
@@ -46,12 +46,12 @@ public final class MessageReceiver {
   ///
   /// @return whether reading stopped at that limit, in which case more streams may be readable
   public boolean read(long nowNs) {
-    int left = sink.allowance();
+    int remaining = sink.allowance();
     long address = QuicheCalls.address(connection);
     if (address == -1) {
       return false;
     }
-    if (left <= 0) {
+    if (remaining <= 0) {
       return true;
     }
     long iterator = QuicheCalls.readable(address);
@@ -59,7 +59,7 @@ public final class MessageReceiver {
       return false;
     }
     try {
-      return read(iterator, left, nowNs);
+      return read(iterator, remaining, nowNs);
     } finally {
       QuicheCalls.free(iterator);
     }
@@ -67,14 +67,14 @@ public final class MessageReceiver {
 
   private boolean read(long iterator, int allowance, long nowNs) {
     long[] streams = scratch.streams();
-    int left = allowance;
+    int remaining = allowance;
     int count;
     do {
       count = QuicheCalls.next(iterator, streams);
       for (int i = 0; i < count; i++) {
         // The sink may have closed the connection, in which case the address is -1.
         long address = QuicheCalls.address(connection);
-        if (left-- == 0 || address == -1) {
+        if (remaining-- == 0 || address == -1) {
           return address != -1;
         }
         readStream(address, streams[i], nowNs);
@@ -98,7 +98,7 @@ public final class MessageReceiver {
         return;
       }
       if (count < 0) {
-        unfinished.remove(stream);
+        partialMessages.remove(stream);
         sink.refused(MessageSink.Refusal.RESET);
         return;
       }
@@ -110,31 +110,31 @@ public final class MessageReceiver {
   ///
   /// @param fin whether these are the last bytes of the stream
   /// @return whether the stream needs no more reading
-  private boolean consume(long address, long stream, int count, boolean ended, long nowNs) {
-    PartialMessage before = unfinished.isEmpty() ? null : unfinished.get(stream);
-    int length = count + (before == null ? 0 : before.length());
+  private boolean consume(long address, long stream, int count, boolean fin, long nowNs) {
+    PartialMessage partial = partialMessages.isEmpty() ? null : partialMessages.get(stream);
+    int length = count + (partial == null ? 0 : partial.length());
     if (length > maxBytes) {
-      unfinished.remove(stream);
-      if (!ended) {
+      partialMessages.remove(stream);
+      if (!fin) {
         int _ = QuicheCalls.shutdown(address, stream, QuicheCalls.SHUTDOWN_READ, STOP_SENDING_CODE);
       }
       sink.refused(MessageSink.Refusal.TOO_LARGE);
       return true;
     }
-    if (!ended) {
-      PartialMessage now = before == null ? new PartialMessage(count, nowNs) : before;
-      now.add(scratch, count);
-      unfinished.put(stream, now);
+    if (!fin) {
+      PartialMessage updated = partial == null ? new PartialMessage(count, nowNs) : partial;
+      updated.add(scratch, count);
+      partialMessages.put(stream, updated);
       return false;
     }
     if (length == 0) {
       sink.refused(MessageSink.Refusal.EMPTY);
-    } else if (before == null) {
+    } else if (partial == null) {
       sink.message(scratch.lend(count));
     } else {
-      unfinished.remove(stream);
-      before.add(scratch, count);
-      sink.message(before.toBuffer());
+      partialMessages.remove(stream);
+      partial.add(scratch, count);
+      sink.message(partial.toBuffer());
     }
     return true;
   }
@@ -143,18 +143,18 @@ public final class MessageReceiver {
   /// streams.
   public void expire(long nowNs) {
     long address = QuicheCalls.address(connection);
-    if (address == -1 || unfinished.isEmpty()) {
+    if (address == -1 || partialMessages.isEmpty()) {
       return;
     }
     int expired = 0;
-    Iterator<PrimitiveEntry<PartialMessage>> all = unfinished.entries().iterator();
-    while (all.hasNext()) {
-      PrimitiveEntry<PartialMessage> entry = all.next();
-      if (nowNs - entry.value().sinceNs() > timeoutNs) {
+    Iterator<PrimitiveEntry<PartialMessage>> entries = partialMessages.entries().iterator();
+    while (entries.hasNext()) {
+      PrimitiveEntry<PartialMessage> entry = entries.next();
+      if (nowNs - entry.value().firstArrivalNs() > timeoutNs) {
         int _ =
             QuicheCalls.shutdown(
                 address, entry.key(), QuicheCalls.SHUTDOWN_READ, STOP_SENDING_CODE);
-        all.remove();
+        entries.remove();
         expired++;
       }
     }
@@ -165,7 +165,7 @@ public final class MessageReceiver {
 
   /// Returns the number of incomplete messages.
   public int unfinished() {
-    return unfinished.size();
+    return partialMessages.size();
   }
 
   /// Sends the flow control updates that result from reading. This is needed only if [#read] was

@@ -31,10 +31,10 @@ public final class MessageSender<T> {
     /// Called when the peer has acknowledged the whole message.
     ///
     /// @param offeredNs the time that was passed to [MessageSender#offer]
-    void acknowledged(T message, long takenNs);
+    void acknowledged(T message, long offeredNs);
 
     /// Called when the peer has refused the message with STOP_SENDING.
-    void stopped(T message, long takenNs);
+    void stopped(T message, long offeredNs);
   }
 
   /// The initial capacity of the ring buffer of unacknowledged messages, which is enough for most
@@ -49,7 +49,7 @@ public final class MessageSender<T> {
   private final Runnable sendPackets;
   private Object[] messages = new Object[INITIAL_SLOTS];
   private long[] streams = new long[INITIAL_SLOTS];
-  private long[] takenNs = new long[INITIAL_SLOTS];
+  private long[] offeredNs = new long[INITIAL_SLOTS];
   private int mask = INITIAL_SLOTS - 1;
   private long head;
   private long tail;
@@ -63,8 +63,8 @@ public final class MessageSender<T> {
   /// Creates a sender that flushes through Netty's pipeline.
   ///
   /// @param maxInFlight the maximum number of unacknowledged messages
-  public MessageSender(QuicChannel channel, int underWay, Outcome<T> outcome) {
-    this(channel, underWay, outcome, () -> QuicheCalls.sendAndFlush(channel));
+  public MessageSender(QuicChannel channel, int maxInFlight, Outcome<T> outcome) {
+    this(channel, maxInFlight, outcome, () -> QuicheCalls.sendAndFlush(channel));
   }
 
   /// Creates a sender that flushes by calling `sendPackets`.
@@ -112,7 +112,7 @@ public final class MessageSender<T> {
     // packets. The result is ignored, because the write below would fail with the same error.
     int _ = QuicheCalls.openSequential(address, streams[slot]);
     messages[slot] = message;
-    takenNs[slot] = nowNs;
+    offeredNs[slot] = nowNs;
     tail++;
     remainder = bytes;
     remainderOffset = 0;
@@ -122,19 +122,19 @@ public final class MessageSender<T> {
 
   private void grow() {
     int slots = 2 * (mask + 1);
-    var moreMessages = new Object[slots];
-    var moreStreams = new long[slots];
-    var moreTakenNs = new long[slots];
+    var newMessages = new Object[slots];
+    var newStreams = new long[slots];
+    var newOfferedNs = new long[slots];
     for (long i = head; i < tail; i++) {
       int from = (int) i & mask;
       int to = (int) i & (slots - 1);
-      moreMessages[to] = messages[from];
-      moreStreams[to] = streams[from];
-      moreTakenNs[to] = takenNs[from];
+      newMessages[to] = messages[from];
+      newStreams[to] = streams[from];
+      newOfferedNs[to] = offeredNs[from];
     }
-    messages = moreMessages;
-    streams = moreStreams;
-    takenNs = moreTakenNs;
+    messages = newMessages;
+    streams = newStreams;
+    offeredNs = newOfferedNs;
     mask = slots - 1;
   }
 
@@ -146,10 +146,10 @@ public final class MessageSender<T> {
     int length = remainder.length - remainderOffset;
     scratch.fill(remainder, remainderOffset, length);
     long stream = streams[(int) (tail - 1) & mask];
-    int taken = QuicheCalls.send(address, stream, scratch.address(), length, true);
-    if (taken >= 0) {
-      remainderOffset += taken;
-    } else if (taken != QuicheCalls.DONE) {
+    int written = QuicheCalls.send(address, stream, scratch.address(), length, true);
+    if (written >= 0) {
+      remainderOffset += written;
+    } else if (written != QuicheCalls.DONE) {
       // The peer stopped the stream, which settle() will report, or the connection is closing.
       remainderOffset = remainder.length;
     }
@@ -164,20 +164,20 @@ public final class MessageSender<T> {
       if (address == -1) {
         return;
       }
-      boolean whole = head + 1 != tail || writeRemainder(address);
+      boolean fullyWritten = head + 1 != tail || writeRemainder(address);
       int slot = (int) head & mask;
-      long capacity = whole ? QuicheCalls.capacity(address, streams[slot]) : 0;
+      long capacity = fullyWritten ? QuicheCalls.capacity(address, streams[slot]) : 0;
       if (capacity >= 0) {
         // The oldest message is still in flight, but the newest may have bytes left to write.
         boolean _ = writeRemainder(address);
         return;
       }
-      long beganNs = takenNs[slot];
+      long offerTimeNs = offeredNs[slot];
       T message = removeOldest();
       if (capacity == QuicheCalls.STREAM_STOPPED) {
-        outcome.stopped(message, beganNs);
+        outcome.stopped(message, offerTimeNs);
       } else {
-        outcome.acknowledged(message, beganNs);
+        outcome.acknowledged(message, offerTimeNs);
       }
     }
   }

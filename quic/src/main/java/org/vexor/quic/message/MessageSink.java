@@ -28,5 +28,5 @@ public interface MessageSink {
   void message(ByteBuffer bytes);
 
   /// Called for a stream that yielded no message.
-  void refused(Refusal why);
+  void refused(Refusal reason);
 }

@@ -8,18 +8,18 @@ import org.vexor.quic.quiche.Scratch;
 final class PartialMessage {
   private static final int MIN_CAPACITY = 64;
 
-  private final long sinceNs;
+  private final long firstArrivalNs;
   private byte[] bytes;
   private int length;
 
-  PartialMessage(int firstBytes, long nowNs) {
-    bytes = new byte[Math.max(firstBytes, MIN_CAPACITY)];
-    sinceNs = nowNs;
+  PartialMessage(int firstChunkLength, long nowNs) {
+    bytes = new byte[Math.max(firstChunkLength, MIN_CAPACITY)];
+    firstArrivalNs = nowNs;
   }
 
   /// Returns the arrival time of the first bytes.
-  long sinceNs() {
-    return sinceNs;
+  long firstArrivalNs() {
+    return firstArrivalNs;
   }
 
   int length() {

@@ -20,8 +20,8 @@ public interface TurnListener {
   ///
   /// @param codec Netty's QUIC codec, which owns the connections
   static void tellAll(ChannelHandler codec) {
-    for (Object touched : CodecCalls.touched(codec)) {
-      TurnListener listener = ((QuicChannel) touched).attr(KEY).get();
+    for (Object channel : CodecCalls.touched(codec)) {
+      TurnListener listener = ((QuicChannel) channel).attr(KEY).get();
       if (listener != null) {
         listener.packetsCame();
       }

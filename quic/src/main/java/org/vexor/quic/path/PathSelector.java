@@ -25,10 +25,10 @@ public final class PathSelector {
   private final PathOptions options;
   private final Timer timer;
   private final Consumer<RouteDecision> observer;
-  private final RecentFailures failures;
+  private final ExpiringAddressSet recentlyFailed;
 
   /// The peers for which the direct route failed or was retried within the retry interval.
-  private final RecentFailures recentlyTried;
+  private final ExpiringAddressSet recentlyTried;
 
   private final AtomicInteger consecutiveTunnelOnlyPeers = new AtomicInteger();
 
@@ -51,35 +51,37 @@ public final class PathSelector {
     this.options = options;
     this.timer = timer;
     this.observer = observer;
-    this.failures = new RecentFailures(options.failureMemory(), options.rememberedPeers());
-    this.recentlyTried = new RecentFailures(options.returnInterval(), options.rememberedPeers());
+    this.recentlyFailed =
+        new ExpiringAddressSet(options.failureMemory(), options.rememberedPeers());
+    this.recentlyTried =
+        new ExpiringAddressSet(options.returnInterval(), options.rememberedPeers());
   }
 
   /// Connects over a route that the policy allows. The stage fails with [NoRouteException] if no
   /// such route reaches the peer.
   public CompletionStage<RoutedConnection> connect(ConnectRequest request) {
-    RoutePolicy rule = policy.apply(request.remote());
-    Optional<Route> other = tunnel.get();
-    var selection = new RouteSelection(request, rule, timer, observer);
-    switch (rule) {
-      case DIRECT_ONLY -> selection.only(direct);
-      case TUNNEL_ONLY -> selection.only(other);
+    RoutePolicy peerPolicy = policy.apply(request.remote());
+    Optional<Route> tunnelRoute = tunnel.get();
+    var selection = new RouteSelection(request, peerPolicy, timer, observer);
+    switch (peerPolicy) {
+      case DIRECT_ONLY -> selection.connectOnlyOver(direct);
+      case TUNNEL_ONLY -> selection.connectOnlyOver(tunnelRoute);
       case TUNNEL_IF_DIRECT_FAILS -> {
-        if (other.isEmpty()) {
-          selection.preferred(direct);
-        } else if (failures.contains(request.remote(), timer.nowNs())) {
-          selection.skipDirect(other.get(), Reason.DIRECT_FAILED_RECENTLY);
+        if (tunnelRoute.isEmpty()) {
+          selection.connectWithoutFallback(direct);
+        } else if (recentlyFailed.contains(request.remote(), timer.nowNs())) {
+          selection.skipDirect(tunnelRoute.get(), Reason.DIRECT_FAILED_RECENTLY);
         } else if (consecutiveTunnelOnlyPeers.get() >= BLOCKED_AFTER_PEERS) {
-          selection.skipDirect(other.get(), Reason.DIRECT_DOWN);
+          selection.skipDirect(tunnelRoute.get(), Reason.DIRECT_DOWN);
         } else {
-          selection.withFallback(direct, other.get(), options.directTimeout());
+          selection.withFallback(direct, tunnelRoute.get(), options.directTimeout());
         }
       }
       case RACE -> {
-        if (other.isEmpty()) {
-          selection.preferred(direct);
+        if (tunnelRoute.isEmpty()) {
+          selection.connectWithoutFallback(direct);
         } else {
-          selection.race(direct, other.get(), options.headStart());
+          selection.race(direct, tunnelRoute.get(), options.headStart());
         }
       }
     }
@@ -94,18 +96,20 @@ public final class PathSelector {
   /// @param current the route decision of the open connection
   /// @return the stage of the new connection, or empty if no attempt is due
   public Optional<CompletionStage<RoutedConnection>> better(
-      RouteDecision present, ConnectRequest request) {
-    RoutePolicy rule = policy.apply(request.remote());
-    boolean isDirect = present.route().equals(Optional.of(direct.name()));
-    boolean mayReturn = rule == RoutePolicy.TUNNEL_IF_DIRECT_FAILS || rule == RoutePolicy.RACE;
+      RouteDecision current, ConnectRequest request) {
+    RoutePolicy peerPolicy = policy.apply(request.remote());
+    boolean isDirect = current.route().equals(Optional.of(direct.name()));
+    boolean prefersDirect =
+        peerPolicy == RoutePolicy.TUNNEL_IF_DIRECT_FAILS || peerPolicy == RoutePolicy.RACE;
     long nowNs = timer.nowNs();
-    if (isDirect || !mayReturn || recentlyTried.contains(request.remote(), nowNs)) {
+    if (isDirect || !prefersDirect || recentlyTried.contains(request.remote(), nowNs)) {
       return Optional.empty();
     }
     recentlyTried.add(request.remote(), nowNs);
     // Allow the direct route as much time as it had before the tunnel was tried.
-    Duration limit = rule == RoutePolicy.RACE ? options.headStart() : options.directTimeout();
-    var selection = new RouteSelection(request.withTimeout(limit), rule, timer, observer);
+    Duration timeout =
+        peerPolicy == RoutePolicy.RACE ? options.headStart() : options.directTimeout();
+    var selection = new RouteSelection(request.withTimeout(timeout), peerPolicy, timer, observer);
     selection.retryDirect(direct);
     CompletableFuture<RoutedConnection> result = selection.result();
     var _ = result.whenComplete((_, _) -> recordOutcome(selection));
@@ -118,14 +122,14 @@ public final class PathSelector {
       if (attempt.route().equals(direct.name())) {
         switch (attempt.outcome()) {
           case CONNECTED -> {
-            failures.remove(remote);
+            recentlyFailed.remove(remote);
             consecutiveTunnelOnlyPeers.set(0);
           }
           case FAILED -> {
-            if (isReached(selection)) {
+            if (anyRouteConnected(selection)) {
               consecutiveTunnelOnlyPeers.incrementAndGet();
             }
-            failures.add(remote, timer.nowNs());
+            recentlyFailed.add(remote, timer.nowNs());
             recentlyTried.add(remote, timer.nowNs());
           }
           case OVERTAKEN -> {
@@ -136,7 +140,7 @@ public final class PathSelector {
     }
   }
 
-  private static boolean isReached(RouteSelection selection) {
+  private static boolean anyRouteConnected(RouteSelection selection) {
     return selection.attempts().stream()
         .anyMatch(attempt -> attempt.outcome() == RouteAttempt.Outcome.CONNECTED);
   }

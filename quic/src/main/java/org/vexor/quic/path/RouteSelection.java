@@ -17,7 +17,7 @@ import org.vexor.quic.path.RouteDecision.Reason;
 /// succeeds. Attempts may complete on different threads. Thread-safe.
 final class RouteSelection {
   /// The reason phrase for closing a connection that lost the race.
-  private static final String OVERTAKEN = "another route was faster";
+  private static final String RACE_LOST_PHRASE = "another route was faster";
 
   private final ConnectRequest request;
   private final RoutePolicy policy;
@@ -25,7 +25,7 @@ final class RouteSelection {
   private final Consumer<RouteDecision> observer;
   private final CompletableFuture<RoutedConnection> result = new CompletableFuture<>();
   private final List<RouteAttempt> attempts = new ArrayList<>();
-  private final List<Running> running = new ArrayList<>();
+  private final List<RunningAttempt> running = new ArrayList<>();
   private boolean decided;
 
   RouteSelection(
@@ -36,9 +36,9 @@ final class RouteSelection {
     this.observer = observer;
   }
 
-  private record Running(Route route, long startedNs) {}
+  private record RunningAttempt(Route route, long startedNs) {}
 
-  private interface Next {
+  private interface FailureAction {
     void run();
   }
 
@@ -55,27 +55,27 @@ final class RouteSelection {
   }
 
   /// Tries the only route that the policy allows.
-  void only(Route route) {
+  void connectOnlyOver(Route route) {
     attempt(route, request, Reason.POLICY, this::failIfExhausted);
   }
 
   /// Tries the tunnel that the policy requires, or fails at once if none is available.
-  void only(Optional<Route> route) {
+  void connectOnlyOver(Optional<Route> route) {
     if (route.isPresent()) {
-      only(route.get());
+      connectOnlyOver(route.get());
     } else {
       fail(Reason.NO_TUNNEL);
     }
   }
 
   /// Tries the direct route alone, because no tunnel is available as a fallback.
-  void preferred(Route route) {
+  void connectWithoutFallback(Route route) {
     attempt(route, request, Reason.DIRECT_PREFERRED, () -> fail(Reason.NO_TUNNEL));
   }
 
-  /// Tries the tunnel without trying the direct route, and reports `why` as the reason.
-  void skipDirect(Route tunnel, Reason why) {
-    attempt(tunnel, request, why, this::failIfExhausted);
+  /// Tries the tunnel without trying the direct route, and reports `reason` as the reason.
+  void skipDirect(Route tunnel, Reason reason) {
+    attempt(tunnel, request, reason, this::failIfExhausted);
   }
 
   /// Tries the direct route while a tunnelled connection is open. A failure is not reported to the
@@ -136,8 +136,8 @@ final class RouteSelection {
   }
 
   private void attempt(
-      Route route, ConnectRequest attemptRequest, Reason ifConnected, Next ifFailed) {
-    var started = new Running(route, timer.nowNs());
+      Route route, ConnectRequest attemptRequest, Reason ifConnected, FailureAction ifFailed) {
+    var started = new RunningAttempt(route, timer.nowNs());
     synchronized (this) {
       running.add(started);
     }
@@ -154,15 +154,15 @@ final class RouteSelection {
                 });
   }
 
-  private void connected(Running winner, QuicConnection connection, Reason reason) {
+  private void connected(RunningAttempt winner, QuicConnection connection, Reason reason) {
     synchronized (this) {
       running.remove(winner);
       if (!decided) {
-        ended(winner, Outcome.CONNECTED, "");
-        running.forEach(other -> ended(other, Outcome.OVERTAKEN, ""));
+        recordAttempt(winner, Outcome.CONNECTED, "");
+        running.forEach(other -> recordAttempt(other, Outcome.OVERTAKEN, ""));
         decided = true;
       } else {
-        connection.close(0, OVERTAKEN);
+        connection.close(0, RACE_LOST_PHRASE);
         return;
       }
     }
@@ -171,9 +171,9 @@ final class RouteSelection {
     result.complete(new RoutedConnection(connection, decision));
   }
 
-  private void failed(Running loser, Throwable failure, Next next) {
+  private void failed(RunningAttempt failedAttempt, Throwable failure, FailureAction onFailure) {
     synchronized (this) {
-      running.remove(loser);
+      running.remove(failedAttempt);
       if (decided) {
         return;
       }
@@ -181,14 +181,14 @@ final class RouteSelection {
           failure instanceof CompletionException && failure.getCause() != null
               ? failure.getCause()
               : failure;
-      ended(loser, Outcome.FAILED, String.valueOf(cause.getMessage()));
+      recordAttempt(failedAttempt, Outcome.FAILED, String.valueOf(cause.getMessage()));
     }
-    next.run();
+    onFailure.run();
   }
 
-  private void ended(Running attempt, Outcome outcome, String detail) {
-    Duration took = Duration.ofNanos(timer.nowNs() - attempt.startedNs());
-    attempts.add(new RouteAttempt(attempt.route().name(), outcome, took, detail));
+  private void recordAttempt(RunningAttempt attempt, Outcome outcome, String detail) {
+    Duration duration = Duration.ofNanos(timer.nowNs() - attempt.startedNs());
+    attempts.add(new RouteAttempt(attempt.route().name(), outcome, duration, detail));
   }
 
   private void failIfExhausted() {

@@ -29,8 +29,8 @@ public final class ChannelCalls {
   private static final MethodHandle SET_REMOTE;
   private static final MethodHandle LOCAL;
   private static final MethodHandle SET_LOCAL;
-  private static final MethodHandle GUARD;
-  private static final MethodHandle SET_GUARD;
+  private static final MethodHandle REENTRANCE_GUARD;
+  private static final MethodHandle SET_REENTRANCE_GUARD;
   private static final MethodHandle PROCESS;
   private static final MethodHandle RECEIVE_INFO;
   private static final MethodHandle FILL_RECEIVE_INFO;
@@ -55,7 +55,8 @@ public final class ChannelCalls {
       MethodType getAddress = MethodType.methodType(address, QuicChannel.class);
       MethodType setAddress = MethodType.methodType(void.class, QuicChannel.class, address);
 
-      MARK_TOUCHED = of(inChannel, channel, "markInFireChannelReadCompleteQueue", boolean.class);
+      MARK_TOUCHED =
+          channelMethod(inChannel, channel, "markInFireChannelReadCompleteQueue", boolean.class);
       BY_ID =
           inCodec
               .findVirtual(codec, "getChannel", MethodType.methodType(channel, ByteBuffer.class))
@@ -67,18 +68,18 @@ public final class ChannelCalls {
               void.class, ChannelHandler.class, QuicChannel.class, ByteBuffer.class);
       ADD_ID = inCodec.findVirtual(codec, "addMapping", mapping).asType(mappingOfCodec);
       REMOVE_ID = inCodec.findVirtual(codec, "removeMapping", mapping).asType(mappingOfCodec);
-      RETIRED_IDS = of(inChannel, channel, "retiredSourceConnectionId", List.class);
-      NEW_IDS = of(inChannel, channel, "newSourceConnectionIds", List.class);
+      RETIRED_IDS = channelMethod(inChannel, channel, "retiredSourceConnectionId", List.class);
+      NEW_IDS = channelMethod(inChannel, channel, "newSourceConnectionIds", List.class);
 
       REMOTE = inChannel.findGetter(channel, "remote", address).asType(getAddress);
       SET_REMOTE = inChannel.findSetter(channel, "remote", address).asType(setAddress);
       LOCAL = inChannel.findGetter(channel, "local", address).asType(getAddress);
       SET_LOCAL = inChannel.findSetter(channel, "local", address).asType(setAddress);
-      GUARD =
+      REENTRANCE_GUARD =
           inChannel
               .findGetter(channel, "reantranceGuard", int.class)
               .asType(MethodType.methodType(int.class, QuicChannel.class));
-      SET_GUARD =
+      SET_REENTRANCE_GUARD =
           inChannel
               .findSetter(channel, "reantranceGuard", int.class)
               .asType(MethodType.methodType(void.class, QuicChannel.class, int.class));
@@ -118,7 +119,8 @@ public final class ChannelCalls {
 
   private ChannelCalls() {}
 
-  private static MethodHandle of(Lookup lookup, Class<?> channel, String name, Class<?> result)
+  private static MethodHandle channelMethod(
+      Lookup lookup, Class<?> channel, String name, Class<?> result)
       throws ReflectiveOperationException {
     return lookup
         .findVirtual(channel, name, MethodType.methodType(result))
@@ -201,8 +203,9 @@ public final class ChannelCalls {
   /// addresses and its `quiche_recv_info` are updated together, so only the same object proves that
   /// the `quiche_recv_info` is current.
   @SuppressWarnings("ReferenceEquality")
-  private static boolean hasChanged(@Nullable InetSocketAddress previous, InetSocketAddress now) {
-    return previous != now;
+  private static boolean hasChanged(
+      @Nullable InetSocketAddress previous, InetSocketAddress current) {
+    return previous != current;
   }
 
   /// Returns the `quiche_recv_info` of a connection, which is the same for its lifetime.
@@ -229,12 +232,13 @@ public final class ChannelCalls {
   /// @param connection the object that [QuicheCalls#connection] returns for the channel
   public static void process(QuicChannel channel, Object connection) {
     try {
-      int guard = (int) GUARD.invokeExact(channel);
-      SET_GUARD.invokeExact(channel, guard | IN_RECEIVE);
+      int guard = (int) REENTRANCE_GUARD.invokeExact(channel);
+      SET_REENTRANCE_GUARD.invokeExact(channel, guard | IN_RECEIVE);
       try {
         PROCESS.invokeExact(channel.unsafe(), connection);
       } finally {
-        SET_GUARD.invokeExact(channel, (int) GUARD.invokeExact(channel) & ~IN_RECEIVE);
+        SET_REENTRANCE_GUARD.invokeExact(
+            channel, (int) REENTRANCE_GUARD.invokeExact(channel) & ~IN_RECEIVE);
       }
     } catch (Throwable e) {
       throw Bindings.unexpected(e);

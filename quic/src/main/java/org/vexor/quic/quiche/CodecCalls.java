@@ -18,8 +18,8 @@ import java.util.function.BiPredicate;
 
 /// Calls private members of Netty's QUIC codec that have no public equivalent. Event loop only.
 public final class CodecCalls {
-  private static final MethodHandle TOUCHED;
-  private static final MethodHandle FORGET_STREAM;
+  private static final MethodHandle READ_COMPLETE_QUEUE;
+  private static final MethodHandle STREAM_CLOSED;
   private static final VarHandle HEADER_PROCESSOR;
 
   static {
@@ -27,11 +27,11 @@ public final class CodecCalls {
       Class<?> codec = Bindings.type("QuicheQuicCodec");
       Class<?> channel = Bindings.type("QuicheQuicChannel");
       Lookup lookup = MethodHandles.privateLookupIn(codec, MethodHandles.lookup());
-      TOUCHED =
+      READ_COMPLETE_QUEUE =
           lookup
               .findGetter(codec, "needsFireChannelReadComplete", Queue.class)
               .asType(MethodType.methodType(Queue.class, ChannelHandler.class));
-      FORGET_STREAM =
+      STREAM_CLOSED =
           lookup
               .findVirtual(channel, "streamClosed", MethodType.methodType(void.class, long.class))
               .asType(MethodType.methodType(void.class, QuicChannel.class, long.class));
@@ -48,7 +48,7 @@ public final class CodecCalls {
   @SuppressWarnings("unchecked")
   public static Queue<Object> touched(ChannelHandler codec) {
     try {
-      return (Queue<Object>) (Queue) TOUCHED.invokeExact(codec);
+      return (Queue<Object>) (Queue) READ_COMPLETE_QUEUE.invokeExact(codec);
     } catch (Throwable e) {
       throw Bindings.unexpected(e);
     }
@@ -57,7 +57,7 @@ public final class CodecCalls {
   /// Removes a closed stream from the channel's table of streams.
   public static void forgetStream(QuicChannel channel, long stream) {
     try {
-      FORGET_STREAM.invokeExact(channel, stream);
+      STREAM_CLOSED.invokeExact(channel, stream);
     } catch (Throwable e) {
       throw Bindings.unexpected(e);
     }
@@ -69,12 +69,14 @@ public final class CodecCalls {
   /// @param codec a server codec that has already been added to its pipeline
   /// @param shouldIgnore takes a packet's token and sender, and returns whether to ignore the token
   public static void ignoreTokens(
-      ChannelHandler codec, BiPredicate<ByteBuf, InetSocketAddress> ignored) {
+      ChannelHandler codec, BiPredicate<ByteBuf, InetSocketAddress> shouldIgnore) {
     var next = Objects.requireNonNull((QuicHeaderProcessor) HEADER_PROCESSOR.get(codec));
     QuicHeaderProcessor filter =
         (sender, recipient, packet, type, version, scid, dcid, token) -> {
           boolean ignore =
-              type == QuicPacketType.INITIAL && token.isReadable() && ignored.test(token, sender);
+              type == QuicPacketType.INITIAL
+                  && token.isReadable()
+                  && shouldIgnore.test(token, sender);
           next.process(
               sender,
               recipient,

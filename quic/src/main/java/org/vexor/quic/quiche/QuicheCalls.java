@@ -35,7 +35,7 @@ public final class QuicheCalls {
   private static final MethodHandle CONNECTION;
   private static final MethodHandle IS_FREED;
   private static final MethodHandle ADDRESS;
-  private static final MethodHandle IDS;
+  private static final MethodHandle ID_GENERATOR;
   private static final MethodHandle NEXT_ID;
   private static final MethodHandle SEND_AND_FLUSH;
   private static final MethodHandle PACKET_RECEIVE;
@@ -48,8 +48,8 @@ public final class QuicheCalls {
   private static final MethodHandle STREAM_RECEIVE;
   private static final MethodHandle STREAM_SHUTDOWN;
   private static final MethodHandle STREAM_CAPACITY;
-  private static final MethodHandle STREAMS_LEFT;
-  private static final MethodHandle REQUESTS_LEFT;
+  private static final MethodHandle UNI_STREAMS_LEFT;
+  private static final MethodHandle BIDI_STREAMS_LEFT;
   private static final MethodHandle READABLE;
   private static final MethodHandle ITERATOR_NEXT;
   private static final MethodHandle ITERATOR_FREE;
@@ -62,7 +62,7 @@ public final class QuicheCalls {
       Lookup lookup = MethodHandles.privateLookupIn(channel, MethodHandles.lookup());
       MethodType ofChannel = MethodType.methodType(Object.class, QuicChannel.class);
       CONNECTION = lookup.findGetter(channel, "connection", connection).asType(ofChannel);
-      IDS = lookup.findGetter(channel, "idGenerator", ids).asType(ofChannel);
+      ID_GENERATOR = lookup.findGetter(channel, "idGenerator", ids).asType(ofChannel);
       SEND_AND_FLUSH =
           lookup
               .findVirtual(channel, "connectionSendAndFlush", MethodType.methodType(void.class))
@@ -70,24 +70,69 @@ public final class QuicheCalls {
       ADDRESS = method(lookup, connection, "address", long.class);
       IS_FREED = method(lookup, connection, "isFreed", boolean.class);
       NEXT_ID = method(lookup, ids, "nextStreamId", long.class, boolean.class);
-      Class<?> l = long.class;
-      Class<?> i = int.class;
-      PACKET_RECEIVE = call(lookup, "quiche_conn_recv", i, l, l, i, l);
-      PACKET_SEND = call(lookup, "quiche_conn_send", i, l, l, i, l);
-      MAX_PACKET = call(lookup, "quiche_conn_max_send_udp_payload_size", i, l);
-      DATAGRAM_RECEIVE = call(lookup, "quiche_conn_dgram_recv", i, l, l, i);
-      DATAGRAM_SEND = call(lookup, "quiche_conn_dgram_send", i, l, l, i);
-      STREAM_SEND = call(lookup, "quiche_conn_stream_send", i, l, l, l, i, boolean.class);
+      Class<?> longType = long.class;
+      Class<?> intType = int.class;
+      PACKET_RECEIVE =
+          nativeFunction(
+              lookup, "quiche_conn_recv", intType, longType, longType, intType, longType);
+      PACKET_SEND =
+          nativeFunction(
+              lookup, "quiche_conn_send", intType, longType, longType, intType, longType);
+      MAX_PACKET =
+          nativeFunction(lookup, "quiche_conn_max_send_udp_payload_size", intType, longType);
+      DATAGRAM_RECEIVE =
+          nativeFunction(lookup, "quiche_conn_dgram_recv", intType, longType, longType, intType);
+      DATAGRAM_SEND =
+          nativeFunction(lookup, "quiche_conn_dgram_send", intType, longType, longType, intType);
+      STREAM_SEND =
+          nativeFunction(
+              lookup,
+              "quiche_conn_stream_send",
+              intType,
+              longType,
+              longType,
+              longType,
+              intType,
+              boolean.class);
       STREAM_PRIORITY =
-          call(lookup, "quiche_conn_stream_priority", i, l, l, byte.class, boolean.class);
-      STREAM_RECEIVE = call(lookup, "quiche_conn_stream_recv", i, l, l, l, i, l, l);
-      STREAM_SHUTDOWN = call(lookup, "quiche_conn_stream_shutdown", i, l, l, i, l);
-      STREAM_CAPACITY = call(lookup, "quiche_conn_stream_capacity", l, l, l);
-      STREAMS_LEFT = call(lookup, "quiche_conn_peer_streams_left_uni", l, l);
-      REQUESTS_LEFT = call(lookup, "quiche_conn_peer_streams_left_bidi", l, l);
-      READABLE = call(lookup, "quiche_conn_readable", l, l);
-      ITERATOR_NEXT = call(lookup, "quiche_stream_iter_next", i, l, long[].class);
-      ITERATOR_FREE = call(lookup, "quiche_stream_iter_free", void.class, l);
+          nativeFunction(
+              lookup,
+              "quiche_conn_stream_priority",
+              intType,
+              longType,
+              longType,
+              byte.class,
+              boolean.class);
+      STREAM_RECEIVE =
+          nativeFunction(
+              lookup,
+              "quiche_conn_stream_recv",
+              intType,
+              longType,
+              longType,
+              longType,
+              intType,
+              longType,
+              longType);
+      STREAM_SHUTDOWN =
+          nativeFunction(
+              lookup,
+              "quiche_conn_stream_shutdown",
+              intType,
+              longType,
+              longType,
+              intType,
+              longType);
+      STREAM_CAPACITY =
+          nativeFunction(lookup, "quiche_conn_stream_capacity", longType, longType, longType);
+      UNI_STREAMS_LEFT =
+          nativeFunction(lookup, "quiche_conn_peer_streams_left_uni", longType, longType);
+      BIDI_STREAMS_LEFT =
+          nativeFunction(lookup, "quiche_conn_peer_streams_left_bidi", longType, longType);
+      READABLE = nativeFunction(lookup, "quiche_conn_readable", longType, longType);
+      ITERATOR_NEXT =
+          nativeFunction(lookup, "quiche_stream_iter_next", intType, longType, long[].class);
+      ITERATOR_FREE = nativeFunction(lookup, "quiche_stream_iter_free", void.class, longType);
     } catch (ReflectiveOperationException e) {
       throw Bindings.missing(e);
     }
@@ -102,7 +147,7 @@ public final class QuicheCalls {
     return lookup.findVirtual(owner, name, type).asType(type.insertParameterTypes(0, Object.class));
   }
 
-  private static MethodHandle call(
+  private static MethodHandle nativeFunction(
       Lookup lookup, String name, Class<?> result, Class<?>... arguments)
       throws ReflectiveOperationException {
     return lookup.findStatic(
@@ -132,7 +177,7 @@ public final class QuicheCalls {
   /// Allocates the ID of the next locally initiated unidirectional stream.
   public static long nextStream(QuicChannel channel) {
     try {
-      return (long) NEXT_ID.invokeExact((Object) IDS.invokeExact(channel), false);
+      return (long) NEXT_ID.invokeExact((Object) ID_GENERATOR.invokeExact(channel), false);
     } catch (Throwable e) {
       throw Bindings.unexpected(e);
     }
@@ -209,9 +254,9 @@ public final class QuicheCalls {
   ///
   /// @param fin whether these are the last bytes of the stream
   /// @return the number of bytes accepted, or a negative error code
-  public static int send(long connection, long stream, long address, int length, boolean end) {
+  public static int send(long connection, long stream, long address, int length, boolean fin) {
     try {
-      return (int) STREAM_SEND.invokeExact(connection, stream, address, length, end);
+      return (int) STREAM_SEND.invokeExact(connection, stream, address, length, fin);
     } catch (Throwable e) {
       throw Bindings.unexpected(e);
     }
@@ -269,7 +314,7 @@ public final class QuicheCalls {
   /// Returns how many more unidirectional streams the peer allows.
   public static long streamsLeft(long connection) {
     try {
-      return (long) STREAMS_LEFT.invokeExact(connection);
+      return (long) UNI_STREAMS_LEFT.invokeExact(connection);
     } catch (Throwable e) {
       throw Bindings.unexpected(e);
     }
@@ -278,7 +323,7 @@ public final class QuicheCalls {
   /// Returns how many more bidirectional streams the peer allows.
   public static long bidirectionalStreamsLeft(long connection) {
     try {
-      return (long) REQUESTS_LEFT.invokeExact(connection);
+      return (long) BIDI_STREAMS_LEFT.invokeExact(connection);
     } catch (Throwable e) {
       throw Bindings.unexpected(e);
     }

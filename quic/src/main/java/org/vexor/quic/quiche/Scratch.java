@@ -18,10 +18,10 @@ public final class Scratch {
   /// The number of stream IDs that are fetched from quiche in one call.
   private static final int STREAM_ID_BATCH = 128;
 
-  private static final int FLAGS_BYTES = 16;
+  private static final int READ_OUTPUTS_BYTES = 16;
   private static final int RESET_CODE_OFFSET = 8;
 
-  private static final FastThreadLocal<Scratch> OF_THREAD =
+  private static final FastThreadLocal<Scratch> THREAD_INSTANCE =
       new FastThreadLocal<>() {
         @Override
         protected Scratch initialValue() {
@@ -30,21 +30,21 @@ public final class Scratch {
       };
 
   private final MemorySegment memory;
-  private final MemorySegment flags;
+  private final MemorySegment readOutputs;
   private final ByteBuffer bytes;
   private final ByteBuf buffer;
   private final long[] streams = new long[STREAM_ID_BATCH];
 
   private Scratch() {
     memory = Arena.ofAuto().allocate(CAPACITY_BYTES);
-    flags = Arena.ofAuto().allocate(FLAGS_BYTES, Long.BYTES);
+    readOutputs = Arena.ofAuto().allocate(READ_OUTPUTS_BYTES, Long.BYTES);
     bytes = memory.asByteBuffer();
     buffer = Unpooled.wrappedBuffer(memory.asByteBuffer());
   }
 
   /// Returns the instance of the calling thread.
   public static Scratch ofThread() {
-    return OF_THREAD.get();
+    return THREAD_INSTANCE.get();
   }
 
   /// Returns the reusable array for a batch of stream IDs.
@@ -59,18 +59,18 @@ public final class Scratch {
 
   /// Returns the address to which quiche writes a stream read's FIN flag.
   public long endFlagAddress() {
-    return flags.address();
+    return readOutputs.address();
   }
 
   /// Returns the address to which quiche writes the error code if a stream read finds the stream
   /// reset.
   public long resetCodeAddress() {
-    return flags.address() + RESET_CODE_OFFSET;
+    return readOutputs.address() + RESET_CODE_OFFSET;
   }
 
   /// Returns whether the last stream read set the FIN flag.
   public boolean ended() {
-    return flags.get(ValueLayout.JAVA_BYTE, 0) != 0;
+    return readOutputs.get(ValueLayout.JAVA_BYTE, 0) != 0;
   }
 
   /// Copies `length` bytes from `source` to the start of the data buffer.

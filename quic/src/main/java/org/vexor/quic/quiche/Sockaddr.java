@@ -24,7 +24,7 @@ public final class Sockaddr {
   private static final int IPV4_BYTES = 4;
   private static final int IPV6_OFFSET = 8;
   private static final int IPV6_BYTES = 16;
-  private static final int STORAGE_BYTES = 128;
+  private static final int SOCKADDR_STORAGE_BYTES = 128;
   private static final int PROBE_PORT = 0x1234;
   private static final ByteOrder PORT_ORDER = detectPortOrder();
 
@@ -65,7 +65,7 @@ public final class Sockaddr {
 
   private static boolean roundTrips(String literal, ByteOrder order) {
     var address = new InetSocketAddress(InetAddress.ofLiteral(literal), PROBE_PORT);
-    MemorySegment memory = Arena.ofAuto().allocate(STORAGE_BYTES, Long.BYTES);
+    MemorySegment memory = Arena.ofAuto().allocate(SOCKADDR_STORAGE_BYTES, Long.BYTES);
     try {
       Class<?> encoder = Bindings.type("SockaddrIn");
       int _ =

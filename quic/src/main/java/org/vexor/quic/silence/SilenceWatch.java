@@ -29,7 +29,7 @@ public final class SilenceWatch {
   /// The peers with an outstanding probe, by the peer's connection ID. The address would not do as
   /// a key, because thousands of connections may share an address, and an ICMP error concerns only
   /// one of them.
-  private final Map<QuicConnectionAddress, SilentPeer> probed = new HashMap<>();
+  private final Map<QuicConnectionAddress, SilentPeer> probedPeers = new HashMap<>();
 
   private Optional<Future<?>> pollTask = Optional.empty();
 
@@ -72,8 +72,8 @@ public final class SilenceWatch {
   }
 
   private void removeProbe(SilentPeer peer) {
-    peer.id.ifPresent(id -> probed.remove(id, peer));
-    peer.id = Optional.empty();
+    peer.connectionId.ifPresent(id -> probedPeers.remove(id, peer));
+    peer.connectionId = Optional.empty();
   }
 
   /// Lets each peer send a probe or time out, and updates the table of probed peers.
@@ -83,15 +83,15 @@ public final class SilenceWatch {
     // peer, which has already been visited.
     for (int i = peers.size() - 1; i >= 0; i--) {
       SilentPeer peer = peers.get(i);
-      if (peer.hasMoved()) {
+      if (peer.hasAddressChanged()) {
         peer.updateAddress();
       }
       peer.poll(nowNs);
       if (!peer.isProbing()) {
         removeProbe(peer);
-      } else if (peer.id.isEmpty() && peer.index >= 0) {
-        peer.id = peer.connection.peerId();
-        peer.id.ifPresent(id -> probed.put(id, peer));
+      } else if (peer.connectionId.isEmpty() && peer.index >= 0) {
+        peer.connectionId = peer.connection.peerId();
+        peer.connectionId.ifPresent(id -> probedPeers.put(id, peer));
       }
     }
   }
@@ -100,21 +100,21 @@ public final class SilenceWatch {
   ///
   /// @param destination the packet's destination
   /// @param quoted the start of the packet, as quoted in the ICMP error
-  public void undelivered(InetSocketAddress to, ByteBuffer quoted) {
+  public void undelivered(InetSocketAddress destination, ByteBuffer quoted) {
     Map<QuicConnectionAddress, byte[]> ids = QuotedIds.of(quoted);
     for (QuicConnectionAddress id : ids.keySet()) {
-      SilentPeer peer = probed.get(id);
+      SilentPeer peer = probedPeers.get(id);
       if (peer != null) {
-        peer.undelivered(to);
+        peer.onPortUnreachable(destination);
         return;
       }
     }
     for (int i = peers.size() - 1; i >= 0; i--) {
       SilentPeer peer = peers.get(i);
       if (peer.isProbing()
-          && peer.id.isEmpty()
+          && peer.connectionId.isEmpty()
           && ids.values().stream().anyMatch(peer.connection::isPeerId)) {
-        peer.undelivered(to);
+        peer.onPortUnreachable(destination);
       }
     }
   }

@@ -13,37 +13,37 @@ public final class SilentPeer {
   /// peer is considered dead. These probes span 2 s. If the cause is only a NAT rebinding, a packet
   /// from the peer's new port arrives within that time, because Vexor's clients send every 500 ms.
   /// The limit is a count and not a duration, so that a pause of this process cannot exhaust it.
-  private static final int MAX_REFUSALS = 9;
+  private static final int MAX_UNREACHABLE_ERRORS = 9;
 
-  private static final long REFUSAL_INTERVAL_NS = 250_000_000;
+  private static final long UNREACHABLE_RETRY_NS = 250_000_000;
 
   /// This peer's index in the list of [SilenceWatch], or a negative value after its removal.
   int index;
 
   /// The peer's connection ID, under which [SilenceWatch] finds it while a probe is outstanding.
-  Optional<QuicConnectionAddress> id = Optional.empty();
+  Optional<QuicConnectionAddress> connectionId = Optional.empty();
 
   final Connection connection;
   private final SilenceTimes times;
   private InetSocketAddress address;
-  private boolean heard;
+  private boolean packetReceived;
   private long lastPacketNs;
   private long probeSentNs;
   private long probeIntervalNs;
   private boolean probing;
 
   /// Whether the last probe caused a port unreachable error.
-  private boolean refused;
+  private boolean portUnreachable;
 
-  private int refusals;
+  private int unreachableErrors;
 
   /// The operations that dead peer detection needs on a connection.
   public interface Connection {
     /// Returns the peer's current address.
     InetSocketAddress address();
 
-    /// Returns whether `id` is the destination connection ID of packets to the peer.
-    boolean isPeerId(byte[] id);
+    /// Returns whether `connectionId` is the destination connection ID of packets to the peer.
+    boolean isPeerId(byte[] connectionId);
 
     /// Returns the destination connection ID of packets to the peer, or empty if the implementation
     /// supports only [#isPeerId].
@@ -55,7 +55,7 @@ public final class SilentPeer {
     void ask();
 
     /// Closes the connection because the peer is dead.
-    void gone(String why);
+    void gone(String reason);
   }
 
   SilentPeer(Connection connection, SilenceTimes times, long nowNs) {
@@ -66,25 +66,25 @@ public final class SilentPeer {
     probeIntervalNs = times.first().toNanos();
   }
 
-  boolean hasMoved() {
+  boolean hasAddressChanged() {
     return !connection.address().equals(address);
   }
 
   void updateAddress() {
     address = connection.address();
-    refusals = 0;
+    unreachableErrors = 0;
   }
 
   /// Records that a packet has arrived from the peer. One call per batch of packets is enough.
   public void heard() {
-    heard = true;
-    refusals = 0;
+    packetReceived = true;
+    unreachableErrors = 0;
   }
 
   /// Sends a probe if one is due, or closes the connection if the peer has timed out.
   void poll(long nowNs) {
-    if (heard) {
-      heard = false;
+    if (packetReceived) {
+      packetReceived = false;
       lastPacketNs = nowNs;
       // If the peer only responded to a probe, double the interval. Other traffic resets it.
       probeIntervalNs =
@@ -98,15 +98,15 @@ public final class SilentPeer {
     if (probing && silentNs >= times.lost().toNanos()) {
       connection.gone("no response for " + Duration.ofNanos(silentNs).toSeconds() + " s");
     } else if (probing
-        ? refused && nowNs - probeSentNs >= REFUSAL_INTERVAL_NS
+        ? portUnreachable && nowNs - probeSentNs >= UNREACHABLE_RETRY_NS
         : silentNs >= probeIntervalNs) {
-      ask(nowNs);
+      sendProbe(nowNs);
     }
   }
 
-  private void ask(long nowNs) {
+  private void sendProbe(long nowNs) {
     probing = true;
-    refused = false;
+    portUnreachable = false;
     probeSentNs = nowNs;
     connection.ask();
   }
@@ -116,11 +116,11 @@ public final class SilentPeer {
   }
 
   /// Handles a port unreachable error for a packet to this peer.
-  void undelivered(InetSocketAddress to) {
-    if (probing && !heard && !refused && address.equals(to)) {
-      refused = true;
-      refusals++;
-      if (refusals == MAX_REFUSALS) {
+  void onPortUnreachable(InetSocketAddress destination) {
+    if (probing && !packetReceived && !portUnreachable && address.equals(destination)) {
+      portUnreachable = true;
+      unreachableErrors++;
+      if (unreachableErrors == MAX_UNREACHABLE_ERRORS) {
         connection.gone("the peer's port is closed");
       }
     }

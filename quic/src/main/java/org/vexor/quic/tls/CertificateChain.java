@@ -12,7 +12,8 @@ import java.util.Optional;
 /// Orders certificates as TLS expects: the leaf first, each followed by its issuer (RFC 8446
 /// §4.4.2).
 final class CertificateChain {
-  private static final byte[] PROBE = "which of these is it?".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] TEST_MESSAGE =
+      "which of these is it?".getBytes(StandardCharsets.US_ASCII);
 
   private CertificateChain() {}
 
@@ -21,25 +22,28 @@ final class CertificateChain {
   /// @param key the private key of the leaf certificate
   /// @param certificates the certificates in any order; those that are not part of the chain are
   ///   appended to the result
-  static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> given) {
-    Optional<X509Certificate> leaf = given.stream().filter(each -> matches(key, each)).findFirst();
+  static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> certificates) {
+    Optional<X509Certificate> leaf =
+        certificates.stream().filter(each -> matches(key, each)).findFirst();
     if (leaf.isEmpty()) {
       return Optional.empty();
     }
-    var rest = new ArrayList<>(given);
+    var remaining = new ArrayList<>(certificates);
     var chain = new ArrayList<X509Certificate>();
-    for (Optional<X509Certificate> next = leaf; next.isPresent(); next = issuer(chain, rest)) {
+    for (Optional<X509Certificate> next = leaf; next.isPresent(); next = issuer(chain, remaining)) {
       chain.add(next.get());
-      boolean _ = rest.remove(next.get());
+      boolean _ = remaining.remove(next.get());
     }
-    chain.addAll(rest);
+    chain.addAll(remaining);
     return Optional.of(chain);
   }
 
   private static Optional<X509Certificate> issuer(
-      List<X509Certificate> chain, List<X509Certificate> rest) {
-    var wanted = chain.getLast().getIssuerX500Principal();
-    return rest.stream().filter(each -> each.getSubjectX500Principal().equals(wanted)).findFirst();
+      List<X509Certificate> chain, List<X509Certificate> remaining) {
+    var issuerName = chain.getLast().getIssuerX500Principal();
+    return remaining.stream()
+        .filter(each -> each.getSubjectX500Principal().equals(issuerName))
+        .findFirst();
   }
 
   /// Returns whether `key` belongs to the certificate, by signing and verifying a test message.
@@ -53,10 +57,10 @@ final class CertificateChain {
     try {
       Signature signature = Signature.getInstance(algorithm);
       signature.initSign(key);
-      signature.update(PROBE);
+      signature.update(TEST_MESSAGE);
       byte[] signed = signature.sign();
       signature.initVerify(certificate.getPublicKey());
-      signature.update(PROBE);
+      signature.update(TEST_MESSAGE);
       return signature.verify(signed);
     } catch (GeneralSecurityException _) {
       return false; // The certificate has another type of key.

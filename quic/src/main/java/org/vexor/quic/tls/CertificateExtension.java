@@ -14,21 +14,21 @@ import java.util.Collection;
 /// include Apple's operating systems, OpenSSL with `-x509_strict`, and Python 3.13 and later, which
 /// enables that mode.
 final class CertificateExtension {
-  private static final byte[] SUBJECT_KEY = Der.oid(0x55, 0x1d, 0x0e);
-  private static final byte[] AUTHORITY_KEY = Der.oid(0x55, 0x1d, 0x23);
+  private static final byte[] SUBJECT_KEY_IDENTIFIER = Der.oid(0x55, 0x1d, 0x0e);
+  private static final byte[] AUTHORITY_KEY_IDENTIFIER = Der.oid(0x55, 0x1d, 0x23);
   private static final byte[] KEY_USAGE = Der.oid(0x55, 0x1d, 0x0f);
   private static final byte[] EXTENDED_KEY_USAGE = Der.oid(0x55, 0x1d, 0x25);
   private static final byte[] ALTERNATIVE_NAMES = Der.oid(0x55, 0x1d, 0x11);
   private static final byte[] BASIC_CONSTRAINTS = Der.oid(0x55, 0x1d, 0x13);
-  private static final byte[] SERVER = Der.oid(0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x01);
+  private static final byte[] SERVER_AUTH = Der.oid(0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x01);
   private static final byte[] TRUE = {Der.BOOLEAN, 1, (byte) 0xff};
 
   /// The key usage of a CA, keyCertSign and cRLSign (RFC 5280 §4.2.1.3). As in every DER bit
   /// string, the first byte is the number of unused bits.
-  private static final byte[] SIGNS_CERTIFICATES = {1, 0x06};
+  private static final byte[] CA_KEY_USAGE = {1, 0x06};
 
   /// The key usage of a server, digitalSignature.
-  private static final byte[] SIGNS_HANDSHAKES = {7, (byte) 0x80};
+  private static final byte[] SERVER_KEY_USAGE = {7, (byte) 0x80};
 
   /// The size of the elliptic curve point, which is the public key itself, at the end of a P-256
   /// SubjectPublicKeyInfo.
@@ -40,27 +40,29 @@ final class CertificateExtension {
   static byte[][] ofAuthority(PublicKey subjectKey) {
     return new byte[][] {
       critical(BASIC_CONSTRAINTS, value(Der.SEQUENCE, TRUE)),
-      critical(KEY_USAGE, value(Der.BIT_STRING, SIGNS_CERTIFICATES)),
-      nonCritical(SUBJECT_KEY, value(Der.OCTET_STRING, identifier(subjectKey)))
+      critical(KEY_USAGE, value(Der.BIT_STRING, CA_KEY_USAGE)),
+      nonCritical(SUBJECT_KEY_IDENTIFIER, value(Der.OCTET_STRING, identifier(subjectKey)))
     };
   }
 
   /// Returns the extensions of a server certificate.
   static byte[][] ofServer(
       PublicKey subjectKey,
-      PublicKey authority,
+      PublicKey authorityKey,
       Collection<String> names,
       Collection<InetAddress> addresses) {
-    var all = new ArrayList<byte[]>();
-    names.forEach(name -> all.add(text(Der.CONTEXT_2_PRIMITIVE, name)));
-    addresses.forEach(each -> all.add(value(Der.CONTEXT_7_PRIMITIVE, each.getAddress())));
+    var alternativeNames = new ArrayList<byte[]>();
+    names.forEach(name -> alternativeNames.add(text(Der.CONTEXT_2_PRIMITIVE, name)));
+    addresses.forEach(
+        each -> alternativeNames.add(value(Der.CONTEXT_7_PRIMITIVE, each.getAddress())));
     return new byte[][] {
-      critical(KEY_USAGE, value(Der.BIT_STRING, SIGNS_HANDSHAKES)),
-      nonCritical(EXTENDED_KEY_USAGE, value(Der.SEQUENCE, SERVER)),
-      nonCritical(ALTERNATIVE_NAMES, value(Der.SEQUENCE, all.toArray(byte[][]::new))),
-      nonCritical(SUBJECT_KEY, value(Der.OCTET_STRING, identifier(subjectKey))),
+      critical(KEY_USAGE, value(Der.BIT_STRING, SERVER_KEY_USAGE)),
+      nonCritical(EXTENDED_KEY_USAGE, value(Der.SEQUENCE, SERVER_AUTH)),
+      nonCritical(ALTERNATIVE_NAMES, value(Der.SEQUENCE, alternativeNames.toArray(byte[][]::new))),
+      nonCritical(SUBJECT_KEY_IDENTIFIER, value(Der.OCTET_STRING, identifier(subjectKey))),
       nonCritical(
-          AUTHORITY_KEY, value(Der.SEQUENCE, value(Der.CONTEXT_0_PRIMITIVE, identifier(authority))))
+          AUTHORITY_KEY_IDENTIFIER,
+          value(Der.SEQUENCE, value(Der.CONTEXT_0_PRIMITIVE, identifier(authorityKey))))
     };
   }
 

@@ -16,23 +16,23 @@ import java.util.stream.Stream;
 /// @param names the DNS names in lower case; a wildcard, as in `*.example.com`, matches one label
 /// @param addresses the IP addresses
 public record CertificateNames(Set<String> names, Set<InetAddress> addresses) {
-  private static final int DNS = 2;
-  private static final int ADDRESS = 7;
+  private static final int DNS_NAME_TYPE = 2;
+  private static final int IP_ADDRESS_TYPE = 7;
 
   static CertificateNames of(X509Certificate certificate) {
     var names = new LinkedHashSet<String>();
     var addresses = new LinkedHashSet<InetAddress>();
-    for (List<?> each : alternatives(certificate)) {
-      if (each.get(0).equals(DNS)) {
-        names.add(each.get(1).toString().toLowerCase(Locale.ROOT));
-      } else if (each.get(0).equals(ADDRESS)) {
-        addresses.add(InetAddress.ofLiteral(each.get(1).toString()));
+    for (List<?> entry : subjectAlternativeNames(certificate)) {
+      if (entry.get(0).equals(DNS_NAME_TYPE)) {
+        names.add(entry.get(1).toString().toLowerCase(Locale.ROOT));
+      } else if (entry.get(0).equals(IP_ADDRESS_TYPE)) {
+        addresses.add(InetAddress.ofLiteral(entry.get(1).toString()));
       }
     }
     return new CertificateNames(names, addresses);
   }
 
-  private static Collection<List<?>> alternatives(X509Certificate certificate) {
+  private static Collection<List<?>> subjectAlternativeNames(X509Certificate certificate) {
     try {
       Collection<List<?>> all = certificate.getSubjectAlternativeNames();
       return all == null ? List.of() : all;

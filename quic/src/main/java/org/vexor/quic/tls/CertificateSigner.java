@@ -43,7 +43,7 @@ record CertificateSigner(X500Principal issuer, PrivateKey key, SecureRandom rand
       Duration validity,
       byte[]... extensions)
       throws GeneralSecurityException {
-    byte[] content =
+    byte[] toBeSigned =
         value(
             Der.SEQUENCE,
             value(Der.CONTEXT_0, VERSION_3),
@@ -51,21 +51,21 @@ record CertificateSigner(X500Principal issuer, PrivateKey key, SecureRandom rand
                 Der.INTEGER, new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE).toByteArray()),
             ECDSA_WITH_SHA256,
             issuer.getEncoded(),
-            value(Der.SEQUENCE, time(now.minus(BACKDATED)), time(now.plus(validity))),
+            value(Der.SEQUENCE, encodeTime(now.minus(BACKDATED)), encodeTime(now.plus(validity))),
             subject.getEncoded(),
             subjectKey.getEncoded(),
             value(Der.CONTEXT_3, value(Der.SEQUENCE, extensions)));
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(key, random);
-    signature.update(content);
+    signature.update(toBeSigned);
     byte[] certificate =
-        value(Der.SEQUENCE, content, ECDSA_WITH_SHA256, Der.bits(signature.sign()));
+        value(Der.SEQUENCE, toBeSigned, ECDSA_WITH_SHA256, Der.bits(signature.sign()));
     return (X509Certificate)
         CertificateFactory.getInstance("X.509")
             .generateCertificate(new ByteArrayInputStream(certificate));
   }
 
-  private static byte[] time(Instant instant) {
+  private static byte[] encodeTime(Instant instant) {
     boolean generalized = !instant.isBefore(GENERALIZED_TIME_FROM);
     String pattern = generalized ? "yyyyMMddHHmmss'Z'" : "yyMMddHHmmss'Z'";
     String text = DateTimeFormatter.ofPattern(pattern).withZone(ZoneOffset.UTC).format(instant);

@@ -15,13 +15,13 @@ public enum ClientCertificate {
   /// succeed, and the connection then closes with the alert certificate_required (116).
   REQUIRED(ClientAuth.REQUIRE);
 
-  private final ClientAuth netty;
+  private final ClientAuth nettyClientAuth;
 
-  ClientCertificate(ClientAuth netty) {
-    this.netty = netty;
+  ClientCertificate(ClientAuth nettyClientAuth) {
+    this.nettyClientAuth = nettyClientAuth;
   }
 
-  ClientAuth netty() {
-    return netty;
+  ClientAuth nettyClientAuth() {
+    return nettyClientAuth;
   }
 }

@@ -25,7 +25,7 @@ final class Der {
   static final int CONTEXT_0 = 0xa0;
   static final int CONTEXT_3 = 0xa3;
 
-  private static final int MAX_SHORT_FORM = 0x7f;
+  private static final int MAX_SHORT_FORM_LENGTH = 0x7f;
   private static final int ONE_LENGTH_BYTE = 0x81;
   private static final int TWO_LENGTH_BYTES = 0x82;
 
@@ -45,7 +45,7 @@ final class Der {
     if (length > 0xff) {
       bytes.write(TWO_LENGTH_BYTES);
       bytes.write(length >>> Byte.SIZE);
-    } else if (length > MAX_SHORT_FORM) {
+    } else if (length > MAX_SHORT_FORM_LENGTH) {
       bytes.write(ONE_LENGTH_BYTE);
     }
     bytes.write(length);
@@ -72,20 +72,20 @@ final class Der {
   /// Returns the content of the next value, and advances `source` past it.
   ///
   /// @throws IllegalArgumentException if the value has another tag or is truncated
-  static ByteBuffer read(ByteBuffer from, int tag) {
+  static ByteBuffer read(ByteBuffer source, int tag) {
     try {
-      int found = from.get() & 0xff;
-      int length = from.get() & 0xff;
-      if (length > MAX_SHORT_FORM) {
-        int bytes = length & MAX_SHORT_FORM;
+      int actualTag = source.get() & 0xff;
+      int length = source.get() & 0xff;
+      if (length > MAX_SHORT_FORM_LENGTH) {
+        int bytes = length & MAX_SHORT_FORM_LENGTH;
         length = 0;
         for (int i = 0; i < bytes; i++) {
-          length = Math.addExact(Math.multiplyExact(length, 1 << Byte.SIZE), from.get() & 0xff);
+          length = Math.addExact(Math.multiplyExact(length, 1 << Byte.SIZE), source.get() & 0xff);
         }
       }
-      if (found == tag) {
-        ByteBuffer content = from.slice(from.position(), length);
-        from.position(from.position() + length);
+      if (actualTag == tag) {
+        ByteBuffer content = source.slice(source.position(), length);
+        source.position(source.position() + length);
         return content;
       }
     } catch (BufferUnderflowException | IndexOutOfBoundsException | ArithmeticException _) {

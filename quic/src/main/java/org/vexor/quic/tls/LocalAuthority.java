@@ -28,7 +28,7 @@ import org.vexor.base.DurableFile;
 /// name. Clients trust the CA certificate, `ca.pem`, which stays valid when the server certificate
 /// is renewed. The keys are ECDSA P-256, which every TLS library supports.
 public final class LocalAuthority {
-  private static final X500Principal SERVER = new X500Principal("CN=Vexor proxy");
+  private static final X500Principal SERVER_SUBJECT = new X500Principal("CN=Vexor proxy");
   private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3_650);
 
   /// The validity of a server certificate. Apple's operating systems reject server certificates
@@ -43,11 +43,11 @@ public final class LocalAuthority {
   /// handshake carries them, and temporary IPv6 addresses would otherwise accumulate.
   private static final int MAX_NAMES = 16;
 
-  private static final int LINE_CHARACTERS = 64;
-  private static final String AUTHORITY = "ca.pem";
-  private static final String AUTHORITY_KEY = "ca-key.pem";
-  private static final String CERTIFICATE = "cert.pem";
-  private static final String KEY = "key.pem";
+  private static final int PEM_LINE_LENGTH = 64;
+  private static final String CA_CERTIFICATE_FILE = "ca.pem";
+  private static final String CA_KEY_FILE = "ca-key.pem";
+  private static final String SERVER_CERTIFICATE_FILE = "cert.pem";
+  private static final String SERVER_KEY_FILE = "key.pem";
 
   private final X509Certificate authority;
   private final Optional<PrivateKey> authorityKey;
@@ -70,30 +70,31 @@ public final class LocalAuthority {
       Instant now,
       SecureRandom random) {
     try {
-      KeyPair root = keys(random);
+      KeyPair caKeys = generateKeyPair(random);
       var name =
           new X500Principal("CN=Vexor local authority " + Long.toHexString(random.nextLong()));
-      X509Certificate top =
-          new CertificateSigner(name, root.getPrivate(), random)
+      X509Certificate caCertificate =
+          new CertificateSigner(name, caKeys.getPrivate(), random)
               .sign(
                   name,
-                  root.getPublic(),
+                  caKeys.getPublic(),
                   now,
                   AUTHORITY_VALIDITY,
-                  CertificateExtension.ofAuthority(root.getPublic()));
-      return of(top, root.getPrivate(), names, addresses, now, random);
+                  CertificateExtension.ofAuthority(caKeys.getPublic()));
+      return issueServerCertificate(
+          caCertificate, caKeys.getPrivate(), names, addresses, now, random);
     } catch (GeneralSecurityException e) {
       throw new AssertionError("cannot sign with ECDSA", e);
     }
   }
 
-  private static KeyPair keys(SecureRandom random) throws GeneralSecurityException {
+  private static KeyPair generateKeyPair(SecureRandom random) throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"), random);
     return generator.generateKeyPair();
   }
 
-  private static LocalAuthority of(
+  private static LocalAuthority issueServerCertificate(
       X509Certificate authority,
       PrivateKey key,
       Collection<String> names,
@@ -101,27 +102,27 @@ public final class LocalAuthority {
       Instant now,
       SecureRandom random)
       throws GeneralSecurityException {
-    KeyPair own = keys(random);
+    KeyPair serverKeys = generateKeyPair(random);
     X509Certificate server =
         new CertificateSigner(authority.getSubjectX500Principal(), key, random)
             .sign(
-                SERVER,
-                own.getPublic(),
+                SERVER_SUBJECT,
+                serverKeys.getPublic(),
                 now,
                 SERVER_VALIDITY,
                 CertificateExtension.ofServer(
-                    own.getPublic(), authority.getPublicKey(), names, addresses));
+                    serverKeys.getPublic(), authority.getPublicKey(), names, addresses));
     return new LocalAuthority(
-        authority, Optional.of(key), new TlsIdentity(own.getPrivate(), List.of(server)));
+        authority, Optional.of(key), new TlsIdentity(serverKeys.getPrivate(), List.of(server)));
   }
 
   /// Returns whether the server certificate covers these names and addresses, and is not due for
   /// renewal.
   public boolean isGoodFor(
       Collection<String> names, Collection<InetAddress> addresses, Instant now) {
-    CertificateNames known = server.names();
-    return known.names().containsAll(names)
-        && known.addresses().containsAll(addresses)
+    CertificateNames covered = server.names();
+    return covered.names().containsAll(names)
+        && covered.addresses().containsAll(addresses)
         && now.plus(RENEWAL_MARGIN).isBefore(server.validUntil());
   }
 
@@ -140,15 +141,17 @@ public final class LocalAuthority {
     Set<String> allNames = merged(names, server.names().names());
     Set<InetAddress> allAddresses = merged(addresses, server.names().addresses());
     try {
-      return Optional.of(of(authority, authorityKey.get(), allNames, allAddresses, now, random));
+      return Optional.of(
+          issueServerCertificate(
+              authority, authorityKey.get(), allNames, allAddresses, now, random));
     } catch (GeneralSecurityException e) {
       throw new AssertionError("cannot sign with ECDSA", e);
     }
   }
 
-  private static <T> Set<T> merged(Collection<T> wanted, Collection<T> before) {
-    var all = new LinkedHashSet<>(wanted);
-    before.stream().limit(Math.max(0, MAX_NAMES - all.size())).forEach(all::add);
+  private static <T> Set<T> merged(Collection<T> required, Collection<T> previous) {
+    var all = new LinkedHashSet<>(required);
+    previous.stream().limit(Math.max(0, MAX_NAMES - all.size())).forEach(all::add);
     return all;
   }
 
@@ -168,15 +171,16 @@ public final class LocalAuthority {
   /// @return empty if the directory has no `cert.pem`
   /// @throws IllegalArgumentException if the files are corrupt
   public static Optional<LocalAuthority> load(Path directory) {
-    if (!Files.exists(directory.resolve(CERTIFICATE))) {
+    if (!Files.exists(directory.resolve(SERVER_CERTIFICATE_FILE))) {
       return Optional.empty();
     }
-    Path key = directory.resolve(AUTHORITY_KEY);
+    Path key = directory.resolve(CA_KEY_FILE);
     return Optional.of(
         new LocalAuthority(
-            PemFiles.certificates(directory.resolve(AUTHORITY)).getFirst(),
+            PemFiles.certificates(directory.resolve(CA_CERTIFICATE_FILE)).getFirst(),
             Files.exists(key) ? Optional.of(PemFiles.privateKey(key)) : Optional.empty(),
-            TlsIdentity.fromPem(directory.resolve(CERTIFICATE), directory.resolve(KEY))));
+            TlsIdentity.fromPem(
+                directory.resolve(SERVER_CERTIFICATE_FILE), directory.resolve(SERVER_KEY_FILE))));
   }
 
   /// Issues a new server certificate from the CA files in a directory, without reading `cert.pem`
@@ -190,15 +194,16 @@ public final class LocalAuthority {
       Collection<InetAddress> addresses,
       Instant now,
       SecureRandom random) {
-    Path certificate = directory.resolve(AUTHORITY);
-    Path key = directory.resolve(AUTHORITY_KEY);
+    Path certificate = directory.resolve(CA_CERTIFICATE_FILE);
+    Path key = directory.resolve(CA_KEY_FILE);
     if (!Files.exists(certificate) || !Files.exists(key)) {
       return Optional.empty();
     }
     TlsIdentity ca = TlsIdentity.fromPem(certificate, key);
     try {
       return Optional.of(
-          of(ca.certificates().getFirst(), ca.privateKey(), names, addresses, now, random));
+          issueServerCertificate(
+              ca.certificates().getFirst(), ca.privateKey(), names, addresses, now, random));
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("cannot sign with " + key + ": " + e.getMessage(), e);
     }
@@ -210,11 +215,15 @@ public final class LocalAuthority {
     try {
       DurableFile.createDirectories(directory);
       if (authorityKey.isPresent()) {
-        write(directory, AUTHORITY_KEY, "PRIVATE KEY", authorityKey.get().getEncoded());
+        write(directory, CA_KEY_FILE, "PRIVATE KEY", authorityKey.get().getEncoded());
       }
-      write(directory, AUTHORITY, "CERTIFICATE", authority.getEncoded());
-      write(directory, KEY, "PRIVATE KEY", server.privateKey().getEncoded());
-      write(directory, CERTIFICATE, "CERTIFICATE", server.certificates().getFirst().getEncoded());
+      write(directory, CA_CERTIFICATE_FILE, "CERTIFICATE", authority.getEncoded());
+      write(directory, SERVER_KEY_FILE, "PRIVATE KEY", server.privateKey().getEncoded());
+      write(
+          directory,
+          SERVER_CERTIFICATE_FILE,
+          "CERTIFICATE",
+          server.certificates().getFirst().getEncoded());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot encode the certificate", e);
     }
@@ -223,7 +232,7 @@ public final class LocalAuthority {
   private static void write(Path directory, String name, String label, byte[] encoded)
       throws IOException {
     String lines =
-        Base64.getMimeEncoder(LINE_CHARACTERS, "\n".getBytes(StandardCharsets.US_ASCII))
+        Base64.getMimeEncoder(PEM_LINE_LENGTH, "\n".getBytes(StandardCharsets.US_ASCII))
             .encodeToString(encoded);
     String pem = "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
     String permissions = label.endsWith("KEY") ? "rw-------" : "rw-r--r--";

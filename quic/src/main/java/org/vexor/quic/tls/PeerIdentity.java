@@ -24,9 +24,9 @@ public record PeerIdentity(List<X509Certificate> certificates, boolean untrusted
 
   /// Reads the identity of a completed handshake or a resumed session.
   static PeerIdentity of(SSLEngine engine) {
-    boolean requested =
+    boolean certificateRequested =
         engine.getUseClientMode() || engine.getNeedClientAuth() || engine.getWantClientAuth();
-    if (!requested) {
+    if (!certificateRequested) {
       return new PeerIdentity(List.of());
     }
     try {

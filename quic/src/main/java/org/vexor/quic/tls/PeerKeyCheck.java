@@ -33,14 +33,14 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
 
   PeerKeyCheck(PeerTrust trust) {
     issuers =
-        trust instanceof PeerTrust.Authorities named
-            ? Optional.of(pkix(named.roots()))
+        trust instanceof PeerTrust.Authorities authorities
+            ? Optional.of(pkixTrustManager(authorities.roots()))
             : Optional.empty();
     this.defaultPin =
         trust instanceof PeerTrust.PinnedKey pinned ? Optional.of(pinned.key()) : Optional.empty();
   }
 
-  private static X509TrustManager pkix(List<X509Certificate> roots) {
+  private static X509TrustManager pkixTrustManager(List<X509Certificate> roots) {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -70,7 +70,7 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   /// Returns the trust manager for a server that accepts keys, either alone or in addition to CAs.
   /// Returns empty if the server trusts only CAs.
   static Optional<PeerKeyCheck> ofServer(PeerTrust trust) {
-    return trust instanceof PeerTrust.Authorities named && named.orAnyClientKey()
+    return trust instanceof PeerTrust.Authorities authorities && authorities.orAnyClientKey()
         ? Optional.of(new PeerKeyCheck(trust))
         : of(trust);
   }
@@ -82,14 +82,14 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
 
   /// Returns the peer of a completed handshake, or empty if the peer does not have the pinned key.
   /// The key is checked again here, because a resumed session skips the trust manager.
-  static Optional<PeerIdentity> verify(Optional<PeerKeyCheck> keys, SSLEngine engine) {
+  static Optional<PeerIdentity> verify(Optional<PeerKeyCheck> keyCheck, SSLEngine engine) {
     PeerIdentity peer = PeerIdentity.of(engine);
-    if (keys.isPresent() && keys.get().issuers.isPresent()) {
+    if (keyCheck.isPresent() && keyCheck.get().issuers.isPresent()) {
       boolean trusted =
-          keys.get().hasTrustedIssuer(peer.certificates().toArray(X509Certificate[]::new));
+          keyCheck.get().hasTrustedIssuer(peer.certificates().toArray(X509Certificate[]::new));
       return Optional.of(new PeerIdentity(peer.certificates(), !trusted));
     }
-    Optional<Ed25519Key> pin = keys.flatMap(manager -> manager.pinOf(engine));
+    Optional<Ed25519Key> pin = keyCheck.flatMap(manager -> manager.pinOf(engine));
     boolean anonymous = !engine.getUseClientMode() && peer.certificates().isEmpty();
     boolean accepted = pin.isEmpty() || anonymous || pin.equals(peer.ed25519());
     return accepted ? Optional.of(peer) : Optional.empty();

@@ -13,7 +13,7 @@ import java.util.List;
 /// own reader is not used because it refuses Ed25519 keys.
 final class PemFiles {
   /// The three labels that OpenSSL accepts for a certificate.
-  private static final List<String> CERTIFICATES =
+  private static final List<String> CERTIFICATE_LABELS =
       List.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
 
   private PemFiles() {}
@@ -24,15 +24,15 @@ final class PemFiles {
   static List<X509Certificate> certificates(Path file) {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      byte[] content = PemSection.bytes(file);
+      byte[] content = PemSection.readFile(file);
       List<PemSection> sections = PemSection.parse(content);
       var certificates = new ArrayList<X509Certificate>();
       for (PemSection each : sections) {
-        if (CERTIFICATES.contains(each.label())) {
+        if (CERTIFICATE_LABELS.contains(each.label())) {
           certificates.add(certificate(factory, each));
         }
       }
-      if (certificates.isEmpty() && sections.stream().allMatch(PemFiles::isBundle)) {
+      if (certificates.isEmpty() && sections.stream().allMatch(PemFiles::isPkcs7)) {
         // The file is PKCS#7 or plain DER.
         factory.generateCertificates(new ByteArrayInputStream(content)).stream()
             .map(X509Certificate.class::cast)
@@ -57,7 +57,7 @@ final class PemFiles {
     }
   }
 
-  private static boolean isBundle(PemSection section) {
+  private static boolean isPkcs7(PemSection section) {
     return section.label().equals("PKCS7");
   }
 
@@ -67,7 +67,7 @@ final class PemFiles {
   /// @throws IllegalArgumentException if the file has no such key; the message says how to convert
   ///   it
   static PrivateKey privateKey(Path file) {
-    List<PemSection> sections = PemSection.parse(PemSection.bytes(file));
+    List<PemSection> sections = PemSection.parse(PemSection.readFile(file));
     try {
       return PrivateKeys.first(sections)
           .orElseThrow(

@@ -38,14 +38,14 @@ record PemSection(String label, boolean encrypted, String text) {
   /// Returns the blocks of a file's content in order, or an empty list if the content is not PEM.
   static List<PemSection> parse(byte[] content) {
     var sections = new ArrayList<PemSection>();
-    Matcher found = SECTION.matcher(UserFile.decodeLeniently(content));
-    while (found.find()) {
-      String label = found.group(1).strip();
-      Matcher headers = HEADERS.matcher(found.group(2));
-      boolean headed = headers.find();
+    Matcher block = SECTION.matcher(UserFile.decodeLeniently(content));
+    while (block.find()) {
+      String label = block.group(1).strip();
+      Matcher headers = HEADERS.matcher(block.group(2));
+      boolean hasHeaders = headers.find();
       boolean encrypted =
-          label.startsWith("ENCRYPTED") || (headed && headers.group().contains("ENCRYPTED"));
-      String body = headed ? found.group(2).substring(headers.end()) : found.group(2);
+          label.startsWith("ENCRYPTED") || (hasHeaders && headers.group().contains("ENCRYPTED"));
+      String body = hasHeaders ? block.group(2).substring(headers.end()) : block.group(2);
       sections.add(new PemSection(label, encrypted, body));
     }
     return sections;
@@ -55,7 +55,7 @@ record PemSection(String label, boolean encrypted, String text) {
   ///
   /// @throws IllegalArgumentException if the file is too large
   /// @throws UncheckedIOException if the file cannot be read
-  static byte[] bytes(Path file) {
+  static byte[] readFile(Path file) {
     try {
       return UserFile.PEM.bytes(file);
     } catch (IllegalArgumentException e) {

@@ -20,18 +20,19 @@ import java.util.Optional;
 /// The JDK reads only PKCS#8, so keys in the other formats are first wrapped in a PKCS#8 structure.
 final class PrivateKeys {
   private static final List<String> ALGORITHMS = List.of("Ed25519", "EC", "RSA");
-  private static final String PKCS8 = "PRIVATE KEY";
-  private static final String PKCS1 = "RSA PRIVATE KEY";
-  private static final String SEC1 = "EC PRIVATE KEY";
+  private static final String PKCS8_LABEL = "PRIVATE KEY";
+  private static final String PKCS1_LABEL = "RSA PRIVATE KEY";
+  private static final String SEC1_LABEL = "EC PRIVATE KEY";
 
   private static final byte[] VERSION_0 = {Der.INTEGER, 1, 0};
-  private static final byte[] NULL = {5, 0};
+  private static final byte[] DER_NULL = {5, 0};
 
   /// The object identifier rsaEncryption (RFC 8017 appendix A.1).
-  private static final byte[] RSA = Der.oid(0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01);
+  private static final byte[] RSA_OID =
+      Der.oid(0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01);
 
   /// The object identifier id-ecPublicKey (RFC 5480 §2.1.1).
-  private static final byte[] ELLIPTIC = Der.oid(0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01);
+  private static final byte[] EC_OID = Der.oid(0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01);
 
   private PrivateKeys() {}
 
@@ -41,21 +42,22 @@ final class PrivateKeys {
   ///   message never contains the key
   static Optional<PrivateKey> first(List<PemSection> sections) {
     for (PemSection each : sections) {
-      if (each.label().endsWith(PKCS8)) {
+      if (each.label().endsWith(PKCS8_LABEL)) {
         if (each.encrypted()) {
           throw new IllegalArgumentException("the private key is encrypted");
         }
-        return Optional.of(decode(pkcs8(each)));
+        return Optional.of(decode(toPkcs8(each)));
       }
     }
     return Optional.empty();
   }
 
-  private static byte[] pkcs8(PemSection section) {
+  private static byte[] toPkcs8(PemSection section) {
     return switch (section.label()) {
-      case PKCS8 -> section.content();
-      case PKCS1 -> wrap(value(Der.SEQUENCE, RSA, NULL), section.content());
-      case SEC1 -> wrap(value(Der.SEQUENCE, ELLIPTIC, curve(section.content())), section.content());
+      case PKCS8_LABEL -> section.content();
+      case PKCS1_LABEL -> wrap(value(Der.SEQUENCE, RSA_OID, DER_NULL), section.content());
+      case SEC1_LABEL ->
+          wrap(value(Der.SEQUENCE, EC_OID, curve(section.content())), section.content());
       default ->
           throw new IllegalArgumentException("unsupported key format '" + section.label() + "'");
     };
@@ -68,27 +70,28 @@ final class PrivateKeys {
   /// Extracts the curve's identifier from an ECPrivateKey (RFC 5915 §3), where it follows the
   /// version and the key.
   private static byte[] curve(byte[] encoded) {
-    ByteBuffer inside = Der.read(ByteBuffer.wrap(encoded), Der.SEQUENCE);
-    ByteBuffer _ = Der.read(inside, Der.INTEGER);
-    ByteBuffer _ = Der.read(inside, Der.OCTET_STRING);
-    ByteBuffer found = Der.read(inside, Der.CONTEXT_0);
-    byte[] curve = new byte[found.remaining()];
-    found.get(curve);
+    ByteBuffer fields = Der.read(ByteBuffer.wrap(encoded), Der.SEQUENCE);
+    ByteBuffer _ = Der.read(fields, Der.INTEGER);
+    ByteBuffer _ = Der.read(fields, Der.OCTET_STRING);
+    ByteBuffer parameters = Der.read(fields, Der.CONTEXT_0);
+    byte[] curve = new byte[parameters.remaining()];
+    parameters.get(curve);
     return curve;
   }
 
   private static PrivateKey decode(byte[] encoded) {
-    InvalidKeySpecException last = null;
-    for (String kind : ALGORITHMS) {
+    InvalidKeySpecException lastFailure = null;
+    for (String keyAlgorithm : ALGORITHMS) {
       try {
-        return KeyFactory.getInstance(kind).generatePrivate(new PKCS8EncodedKeySpec(encoded));
+        return KeyFactory.getInstance(keyAlgorithm)
+            .generatePrivate(new PKCS8EncodedKeySpec(encoded));
       } catch (InvalidKeySpecException e) {
-        last = e;
+        lastFailure = e;
       } catch (NoSuchAlgorithmException e) {
-        throw new AssertionError(kind + " keys are not available in this JDK", e);
+        throw new AssertionError(keyAlgorithm + " keys are not available in this JDK", e);
       }
     }
     throw new IllegalArgumentException(
-        "unsupported private key type; expected one of " + ALGORITHMS, last);
+        "unsupported private key type; expected one of " + ALGORITHMS, lastFailure);
   }
 }

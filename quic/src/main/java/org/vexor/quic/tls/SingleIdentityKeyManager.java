@@ -30,9 +30,9 @@ final class SingleIdentityKeyManager extends X509ExtendedKeyManager {
   }
 
   private String alias() {
-    TlsIdentity.Credentials now = identity.credentials();
-    String alias = "identity-" + System.identityHashCode(now);
-    byAlias.put(alias, now);
+    TlsIdentity.Credentials current = identity.credentials();
+    String alias = "identity-" + System.identityHashCode(current);
+    byAlias.put(alias, current);
     return alias;
   }
 

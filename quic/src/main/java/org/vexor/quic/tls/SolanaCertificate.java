@@ -14,10 +14,10 @@ import java.util.Arrays;
 /// node's Ed25519 identity key. The certificate's own signature is invalid; the signature in the
 /// TLS handshake proves the identity.
 final class SolanaCertificate {
-  private static final byte[] ED25519 = {0x2b, 0x65, 0x70};
-  private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};
-  private static final byte[] SUBJECT_ALTERNATIVE_NAME = {0x55, 0x1d, 0x11};
-  private static final byte[] BASIC_CONSTRAINTS = {0x55, 0x1d, 0x13};
+  private static final byte[] ED25519_OID = {0x2b, 0x65, 0x70};
+  private static final byte[] COMMON_NAME_OID = {0x55, 0x04, 0x03};
+  private static final byte[] SUBJECT_ALTERNATIVE_NAME_OID = {0x55, 0x1d, 0x11};
+  private static final byte[] BASIC_CONSTRAINTS_OID = {0x55, 0x1d, 0x13};
   private static final byte[] VERSION_3 = {2};
   private static final byte[] TRUE = {(byte) 0xff};
 
@@ -29,7 +29,7 @@ final class SolanaCertificate {
   /// @param publicKey the 32 bytes of an Ed25519 key
   static byte[] encode(byte[] publicKey) {
     byte[] serial = filled(8, 1);
-    byte[] algorithm = value(Der.SEQUENCE, value(Der.OBJECT_IDENTIFIER, ED25519));
+    byte[] algorithm = value(Der.SEQUENCE, value(Der.OBJECT_IDENTIFIER, ED25519_OID));
     byte[] issuer =
         value(
             Der.SEQUENCE,
@@ -37,7 +37,7 @@ final class SolanaCertificate {
                 Der.SET,
                 value(
                     Der.SEQUENCE,
-                    value(Der.OBJECT_IDENTIFIER, COMMON_NAME),
+                    value(Der.OBJECT_IDENTIFIER, COMMON_NAME_OID),
                     text(Der.UTF8_STRING, "Solana node"))));
     byte[] validity =
         value(
@@ -45,10 +45,10 @@ final class SolanaCertificate {
             text(Der.UTC_TIME, "700101000000Z"),
             text(Der.GENERALIZED_TIME, "40960101000000Z"));
     byte[] localhost =
-        extension(
-            SUBJECT_ALTERNATIVE_NAME,
+        criticalExtension(
+            SUBJECT_ALTERNATIVE_NAME_OID,
             value(Der.SEQUENCE, text(Der.CONTEXT_2_PRIMITIVE, "localhost")));
-    byte[] noAuthority = extension(BASIC_CONSTRAINTS, value(Der.SEQUENCE));
+    byte[] notCaConstraint = criticalExtension(BASIC_CONSTRAINTS_OID, value(Der.SEQUENCE));
     byte[] toBeSigned =
         value(
             Der.SEQUENCE,
@@ -59,7 +59,7 @@ final class SolanaCertificate {
             validity,
             value(Der.SEQUENCE),
             value(Der.SEQUENCE, algorithm, bits(publicKey)),
-            value(Der.CONTEXT_3, value(Der.SEQUENCE, localhost, noAuthority)));
+            value(Der.CONTEXT_3, value(Der.SEQUENCE, localhost, notCaConstraint)));
     return value(Der.SEQUENCE, toBeSigned, algorithm, bits(filled(64, 0xff)));
   }
 
@@ -73,7 +73,7 @@ final class SolanaCertificate {
     }
   }
 
-  private static byte[] extension(byte[] identifier, byte[] content) {
+  private static byte[] criticalExtension(byte[] identifier, byte[] content) {
     return value(
         Der.SEQUENCE,
         value(Der.OBJECT_IDENTIFIER, identifier),
@@ -81,9 +81,9 @@ final class SolanaCertificate {
         value(Der.OCTET_STRING, content));
   }
 
-  private static byte[] filled(int length, int with) {
+  private static byte[] filled(int length, int fillByte) {
     var bytes = new byte[length];
-    Arrays.fill(bytes, (byte) with);
+    Arrays.fill(bytes, (byte) fillByte);
     return bytes;
   }
 }

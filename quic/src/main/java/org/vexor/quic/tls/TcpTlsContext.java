@@ -20,28 +20,28 @@ import javax.net.ssl.TrustManagerFactory;
 /// key logs. Thread-safe.
 public final class TcpTlsContext {
   private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
-  private static final String CHECK_HOST_NAME = "HTTPS";
+  private static final String HOST_NAME_VERIFICATION = "HTTPS";
 
   private final SslContext context;
-  private final Optional<PeerKeyCheck> keys;
+  private final Optional<PeerKeyCheck> keyCheck;
 
-  private TcpTlsContext(SslContext context, Optional<PeerKeyCheck> keys) {
+  private TcpTlsContext(SslContext context, Optional<PeerKeyCheck> keyCheck) {
     this.context = context;
-    this.keys = keys;
+    this.keyCheck = keyCheck;
   }
 
   /// Creates a client context.
   ///
   /// @throws IllegalArgumentException if the options are not supported
   public static TcpTlsContext client(TlsOptions options) {
-    Optional<PeerKeyCheck> keys = PeerKeyCheck.of(options.trust());
+    Optional<PeerKeyCheck> keyCheck = PeerKeyCheck.of(options.trust());
     SslContextBuilder builder =
         SslContextBuilder.forClient()
-            .endpointIdentificationAlgorithm(keys.isPresent() ? null : CHECK_HOST_NAME);
+            .endpointIdentificationAlgorithm(keyCheck.isPresent() ? null : HOST_NAME_VERIFICATION);
     options
         .identity()
         .ifPresent(identity -> builder.keyManager(new SingleIdentityKeyManager(identity)));
-    return build(builder, options, keys);
+    return build(builder, options, keyCheck);
   }
 
   /// Creates a server context.
@@ -57,19 +57,21 @@ public final class TcpTlsContext {
                         "a TLS server needs a TLS identity (certificate and key)"));
     return build(
         SslContextBuilder.forServer(new SingleIdentityKeyManager(identity))
-            .clientAuth(options.clientCertificate().netty()),
+            .clientAuth(options.clientCertificate().nettyClientAuth()),
         options,
         PeerKeyCheck.ofServer(options.trust()));
   }
 
   private static TcpTlsContext build(
-      SslContextBuilder builder, TlsOptions options, Optional<PeerKeyCheck> keys) {
+      SslContextBuilder builder, TlsOptions options, Optional<PeerKeyCheck> keyCheck) {
     switch (options.trust()) {
       case PeerTrust.SystemAuthorities _ -> builder.trustManager((TrustManagerFactory) null);
-      case PeerTrust.Authorities _ when keys.isPresent() -> builder.trustManager(keys.get());
-      case PeerTrust.Authorities named ->
-          builder.trustManager(named.roots().toArray(X509Certificate[]::new));
-      case PeerTrust.PinnedKey _, PeerTrust.AnyKey _ -> builder.trustManager(keys.orElseThrow());
+      case PeerTrust.Authorities _ when keyCheck.isPresent() ->
+          builder.trustManager(keyCheck.get());
+      case PeerTrust.Authorities authorities ->
+          builder.trustManager(authorities.roots().toArray(X509Certificate[]::new));
+      case PeerTrust.PinnedKey _, PeerTrust.AnyKey _ ->
+          builder.trustManager(keyCheck.orElseThrow());
     }
     try {
       SslContext context =
@@ -83,7 +85,7 @@ public final class TcpTlsContext {
                       SelectedListenerFailureBehavior.ACCEPT,
                       options.applicationProtocols()))
               .build();
-      return new TcpTlsContext(context, keys);
+      return new TcpTlsContext(context, keyCheck);
     } catch (SSLException e) {
       throw new IllegalArgumentException("cannot create the TLS context: " + e, e);
     }
@@ -103,6 +105,6 @@ public final class TcpTlsContext {
 
   /// Returns the peer of a completed handshake, or empty if it does not have the pinned key.
   public Optional<PeerIdentity> verify(SSLEngine engine) {
-    return PeerKeyCheck.verify(keys, engine);
+    return PeerKeyCheck.verify(keyCheck, engine);
   }
 }

@@ -35,7 +35,7 @@ public final class TlsContext {
   /// share would split the ClientHello over two packets.
   private static final String[] SOLANA_GROUPS = {"x25519", "secp256r1", "secp384r1", "secp521r1"};
 
-  private static final String CHECK_HOST_NAME = "HTTPS";
+  private static final String HOST_NAME_VERIFICATION = "HTTPS";
   private static final int SESSION_CACHE_ENTRIES = 4_096;
 
   /// How many hexadecimal digits of a pinned key [#sessionHost] uses. They are enough to be unique,
@@ -43,26 +43,26 @@ public final class TlsContext {
   private static final int KEY_LABEL_DIGITS = 32;
 
   private final QuicSslContext context;
-  private final Optional<PeerKeyCheck> keys;
+  private final Optional<PeerKeyCheck> keyCheck;
 
-  private TlsContext(QuicSslContext context, Optional<PeerKeyCheck> keys) {
+  private TlsContext(QuicSslContext context, Optional<PeerKeyCheck> keyCheck) {
     this.context = context;
-    this.keys = keys;
+    this.keyCheck = keyCheck;
   }
 
   /// Creates a client context.
   ///
   /// @throws IllegalArgumentException if the options are not supported
   public static TlsContext client(TlsOptions options) {
-    Optional<PeerKeyCheck> keys = PeerKeyCheck.of(options.trust());
+    Optional<PeerKeyCheck> keyCheck = PeerKeyCheck.of(options.trust());
     QuicSslContextBuilder builder =
         QuicSslContextBuilder.forClient()
-            .endpointIdentificationAlgorithm(keys.isPresent() ? "" : CHECK_HOST_NAME)
+            .endpointIdentificationAlgorithm(keyCheck.isPresent() ? "" : HOST_NAME_VERIFICATION)
             .sessionCacheSize(options.resumption() ? SESSION_CACHE_ENTRIES : 0);
     options
         .identity()
         .ifPresent(identity -> builder.keyManager(new SingleIdentityKeyManager(identity), null));
-    return build(builder, options, keys);
+    return build(builder, options, keyCheck);
   }
 
   /// Creates a server context.
@@ -76,21 +76,23 @@ public final class TlsContext {
                 () ->
                     new IllegalArgumentException(
                         "a QUIC server needs a TLS identity (certificate and key)"));
-    Optional<PeerKeyCheck> keys = PeerKeyCheck.ofServer(options.trust());
+    Optional<PeerKeyCheck> keyCheck = PeerKeyCheck.ofServer(options.trust());
     QuicSslContextBuilder builder =
         QuicSslContextBuilder.forServer(new SingleIdentityKeyManager(identity), null)
-            .clientAuth(options.clientCertificate().netty());
-    return build(builder, options, keys);
+            .clientAuth(options.clientCertificate().nettyClientAuth());
+    return build(builder, options, keyCheck);
   }
 
   private static TlsContext build(
-      QuicSslContextBuilder builder, TlsOptions options, Optional<PeerKeyCheck> keys) {
+      QuicSslContextBuilder builder, TlsOptions options, Optional<PeerKeyCheck> keyCheck) {
     switch (options.trust()) {
       case PeerTrust.SystemAuthorities _ -> builder.trustManager((TrustManagerFactory) null);
-      case PeerTrust.Authorities _ when keys.isPresent() -> builder.trustManager(keys.get());
-      case PeerTrust.Authorities named ->
-          builder.trustManager(named.roots().toArray(X509Certificate[]::new));
-      case PeerTrust.PinnedKey _, PeerTrust.AnyKey _ -> builder.trustManager(keys.orElseThrow());
+      case PeerTrust.Authorities _ when keyCheck.isPresent() ->
+          builder.trustManager(keyCheck.get());
+      case PeerTrust.Authorities authorities ->
+          builder.trustManager(authorities.roots().toArray(X509Certificate[]::new));
+      case PeerTrust.PinnedKey _, PeerTrust.AnyKey _ ->
+          builder.trustManager(keyCheck.orElseThrow());
     }
     if (options.applicationProtocols().contains(TlsOptions.SOLANA_TPU)
         || options.applicationProtocols().contains(TlsOptions.SOLANA_VOTOR)) {
@@ -103,7 +105,7 @@ public final class TlsContext {
             .applicationProtocols(options.applicationProtocols().toArray(String[]::new))
             .earlyData(options.earlyData())
             .build();
-    return new TlsContext(context, keys);
+    return new TlsContext(context, keyCheck);
   }
 
   /// Creates the TLS engine for an accepted connection.
@@ -122,7 +124,7 @@ public final class TlsContext {
       return context.newEngine(allocator, host, port);
     }
     PeerKeyCheck manager =
-        keys.orElseThrow(
+        keyCheck.orElseThrow(
             () ->
                 new IllegalArgumentException(
                     "cannot pin key "
@@ -143,6 +145,6 @@ public final class TlsContext {
   /// Returns the peer of a completed handshake, or empty if it does not have the pinned key. This
   /// also covers resumed sessions.
   public Optional<PeerIdentity> verify(SSLEngine engine) {
-    return PeerKeyCheck.verify(keys, engine);
+    return PeerKeyCheck.verify(keyCheck, engine);
   }
 }

@@ -62,8 +62,8 @@ public final class TlsIdentity {
   /// can be rotated while endpoints are running.
   ///
   /// @param current called for each handshake; must be fast and thread-safe
-  public static TlsIdentity following(Supplier<TlsIdentity> now) {
-    return new TlsIdentity(() -> now.get().credentials());
+  public static TlsIdentity following(Supplier<TlsIdentity> current) {
+    return new TlsIdentity(() -> current.get().credentials());
   }
 
   /// Returns the current key and chain as one consistent snapshot.

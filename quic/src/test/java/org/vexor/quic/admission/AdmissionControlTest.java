@@ -30,19 +30,19 @@ final class AdmissionControlTest {
     admit("10.0.0.1");
     assertEquals(
         Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES_OF_ADDRESS),
-        control.refusal(host("10.0.0.1")));
-    AdmissionControl.Ticket other = admit("10.0.0.2");
+        control.exceededLimit(host("10.0.0.1")));
+    AdmissionControl.Ticket secondClientTicket = admit("10.0.0.2");
     assertEquals(
-        Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES), control.refusal(host("10.0.0.3")));
-    other.giveBack();
-    other.giveBack();
+        Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES), control.exceededLimit(host("10.0.0.3")));
+    secondClientTicket.giveBack();
+    secondClientTicket.giveBack();
     assertEquals(2, control.handshakes());
-    assertEquals(Optional.empty(), control.refusal(host("10.0.0.3")));
+    assertEquals(Optional.empty(), control.exceededLimit(host("10.0.0.3")));
     assertEquals(1, control.count(AdmissionOutcome.HANDSHAKE_FAILED));
   }
 
   @Test
-  void connectionsAreLimitedWhenTheHandshakeIsDone() throws Exception {
+  void enforcesConnectionLimitsWhenAHandshakeCompletes() throws Exception {
     AdmissionControl.Ticket first = admit("10.0.0.1");
     AdmissionControl.Ticket second = admit("10.0.0.1");
     assertTrue(first.establish());
@@ -64,8 +64,8 @@ final class AdmissionControlTest {
     admit("2001:db8::ffff:1");
     assertEquals(
         Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES_OF_ADDRESS),
-        control.refusal(host("2001:db8::2")));
-    assertEquals(Optional.empty(), control.refusal(host("2001:db8:0:1::2")));
+        control.exceededLimit(host("2001:db8::2")));
+    assertEquals(Optional.empty(), control.exceededLimit(host("2001:db8:0:1::2")));
   }
 
   @Test

@@ -16,12 +16,12 @@ final class ArrivalRatesTest {
   private final AdmissionControl control =
       new AdmissionControl(ConnectionLimits.DEFAULT.withRates(2, 3), nowNs::get);
 
-  private static InetAddress address(int last) throws Exception {
-    return InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) last});
+  private static InetAddress address(int lastOctet) throws Exception {
+    return InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) lastOctet});
   }
 
-  private boolean isAdmitted(int last) throws Exception {
-    var ticket = control.admit(address(last));
+  private boolean isAdmitted(int lastOctet) throws Exception {
+    var ticket = control.admit(address(lastOctet));
     ticket.ifPresent(AdmissionControl.Ticket::giveBack);
     return ticket.isPresent();
   }
@@ -30,7 +30,7 @@ final class ArrivalRatesTest {
   void perAddressLimitResetsAfterAMinute() throws Exception {
     assertTrue(isAdmitted(1));
     assertTrue(isAdmitted(1));
-    assertEquals(Optional.of(AdmissionOutcome.TOO_OFTEN), control.refusal(address(1)));
+    assertEquals(Optional.of(AdmissionOutcome.TOO_OFTEN), control.exceededLimit(address(1)));
     assertTrue(isAdmitted(2), "others may");
     nowNs.addAndGet(TimeUnit.MINUTES.toNanos(1));
     assertTrue(isAdmitted(1));
@@ -39,7 +39,7 @@ final class ArrivalRatesTest {
   @Test
   void totalLimitResetsAfterASecond() throws Exception {
     assertTrue(isAdmitted(1) && isAdmitted(2) && isAdmitted(3));
-    assertEquals(Optional.of(AdmissionOutcome.TOO_OFTEN), control.refusal(address(4)));
+    assertEquals(Optional.of(AdmissionOutcome.TOO_OFTEN), control.exceededLimit(address(4)));
     nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
     assertTrue(isAdmitted(4));
   }

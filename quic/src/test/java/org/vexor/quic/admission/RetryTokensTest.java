@@ -26,10 +26,10 @@ final class RetryTokensTest {
   private final AtomicLong nowMs = new AtomicLong(1_000_000);
   private final RetryTokens tokens = new RetryTokens(KEY, LIFETIME_MS, nowMs::get);
 
-  private static InetSocketAddress address(int last, int port) {
+  private static InetSocketAddress address(int lastOctet, int port) {
     try {
       return new InetSocketAddress(
-          InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) last}), port);
+          InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) lastOctet}), port);
     } catch (UnknownHostException e) {
       throw new AssertionError(e);
     }
@@ -47,23 +47,23 @@ final class RetryTokensTest {
   }
 
   @Property(tries = 500)
-  void aChangedTokenIsRefused(
+  void rejectsAModifiedToken(
       @ForAll @Size(20) byte[] connectionId,
-      @ForAll @IntRange(max = 60) int at,
+      @ForAll @IntRange(max = 60) int byteIndex,
       @ForAll @IntRange(max = 7) int bit) {
     byte[] token = tokens.issue(address(1, 1), connectionId);
-    token[at] ^= (byte) (1 << bit);
+    token[byteIndex] ^= (byte) (1 << bit);
     assertNotEquals(TokenVerdict.VALID, tokens.check(token, address(1, 1)));
   }
 
   @Property(tries = 50)
-  void aShortenedTokenIsRefused(@ForAll @IntRange(max = 60) int length) {
+  void rejectsATruncatedToken(@ForAll @IntRange(max = 60) int length) {
     byte[] token = tokens.issue(address(1, 1), new byte[20]);
     assertNotEquals(TokenVerdict.VALID, tokens.check(Arrays.copyOf(token, length), address(1, 1)));
   }
 
   @Test
-  void aTokenOfAnotherKeyIsRefused() {
+  void rejectsATokenIssuedWithAnotherKey() {
     byte[] key = KEY.clone();
     key[31] = 1;
     byte[] token = new RetryTokens(key, LIFETIME_MS, nowMs::get).issue(address(1, 1), new byte[8]);
@@ -81,16 +81,16 @@ final class RetryTokensTest {
 
   @Test
   void usedTokensAreRememberedUntilTheyExpireAndNoLonger() {
-    var used = new UsedTokens(2, nowMs::get);
-    assertTrue(used.add(1, nowMs.get() + 10));
-    assertTrue(used.add(2, nowMs.get() + 20));
-    assertFalse(used.add(3, nowMs.get() + 30), "full");
-    assertTrue(used.contains(1));
+    var usedTokens = new UsedTokens(2, nowMs::get);
+    assertTrue(usedTokens.add(1, nowMs.get() + 10));
+    assertTrue(usedTokens.add(2, nowMs.get() + 20));
+    assertFalse(usedTokens.add(3, nowMs.get() + 30), "full");
+    assertTrue(usedTokens.contains(1));
     nowMs.addAndGet(11);
-    assertTrue(used.add(3, nowMs.get() + 30));
-    assertFalse(used.contains(1));
-    assertTrue(used.contains(2));
-    assertEquals(2, used.size());
+    assertTrue(usedTokens.add(3, nowMs.get() + 30));
+    assertFalse(usedTokens.contains(1));
+    assertTrue(usedTokens.contains(2));
+    assertEquals(2, usedTokens.size());
   }
 
   @FuzzTest

@@ -47,7 +47,7 @@ final class ConnectionCacheTest {
   private final QuicClient client =
       lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT);
   private boolean reachable = true;
-  private boolean improvable;
+  private boolean betterRouteAvailable;
 
   private final ConnectionCache cache =
       new ConnectionCache(
@@ -74,8 +74,10 @@ final class ConnectionCacheTest {
 
     @Override
     public Optional<CompletionStage<RoutedConnection>> better(
-        RouteDecision present, ConnectRequest request) {
-      return improvable ? Optional.of(ConnectionCacheTest.this.connect(request)) : Optional.empty();
+        RouteDecision current, ConnectRequest request) {
+      return betterRouteAvailable
+          ? Optional.of(ConnectionCacheTest.this.connect(request))
+          : Optional.empty();
     }
   }
 
@@ -106,7 +108,7 @@ final class ConnectionCacheTest {
     return switch (cache.find(target)) {
       case Lookup.Open open -> open.connection();
       case Lookup.Connecting connecting -> Lab.await(connecting.connection());
-      case Lookup.BackedOff paused -> throw new AssertionError(paused);
+      case Lookup.BackedOff backedOff -> throw new AssertionError(backedOff);
       case Lookup.Closed closed -> throw new AssertionError(closed);
     };
   }
@@ -115,9 +117,9 @@ final class ConnectionCacheTest {
   void reusesAnOpenConnection() throws Exception {
     Target target = target();
     QuicConnection first = open(target);
-    Lookup.Open again = assertInstanceOf(Lookup.Open.class, cache.find(target));
-    assertSame(first, again.connection());
-    assertEquals(Optional.of("direct"), again.decision().route());
+    Lookup.Open secondLookup = assertInstanceOf(Lookup.Open.class, cache.find(target));
+    assertSame(first, secondLookup.connection());
+    assertEquals(Optional.of("direct"), secondLookup.decision().route());
     assertEquals(1, requests.size());
     assertEquals(Optional.of(Lab.serverKey()), requests.getFirst().pin());
     assertEquals(1, cache.count(CacheEvent.HIT));
@@ -128,13 +130,13 @@ final class ConnectionCacheTest {
   void evictsTheLeastRecentlyUsed() throws Exception {
     Target first = target();
     Target second = target();
-    QuicConnection used = open(first);
-    QuicConnection unused = open(second);
+    QuicConnection recentlyUsed = open(first);
+    QuicConnection leastRecentlyUsed = open(second);
     cache.find(first);
     open(target());
     assertEquals(2, cache.size());
-    assertEquals(CloseReason.Kind.LOCAL, Lab.await(unused.closed()).kind());
-    assertTrue(used.isOpen());
+    assertEquals(CloseReason.Kind.LOCAL, Lab.await(leastRecentlyUsed.closed()).kind());
+    assertTrue(recentlyUsed.isOpen());
     assertEquals(1, cache.count(CacheEvent.EVICTED));
   }
 
@@ -143,17 +145,17 @@ final class ConnectionCacheTest {
     reachable = false;
     Target target = target();
     cache.find(target);
-    var pauses = new ArrayList<Duration>();
+    var backoffs = new ArrayList<Duration>();
     for (int i = 0; i < 5; i++) {
-      Lookup.BackedOff paused = assertInstanceOf(Lookup.BackedOff.class, cache.find(target));
-      assertTrue(paused.why().contains("unreachable"));
-      pauses.add(paused.pause());
-      timer.advance(paused.pause());
+      Lookup.BackedOff backedOff = assertInstanceOf(Lookup.BackedOff.class, cache.find(target));
+      assertTrue(backedOff.why().contains("unreachable"));
+      backoffs.add(backedOff.pause());
+      timer.advance(backedOff.pause());
     }
-    for (int i = 0; i < pauses.size(); i++) {
+    for (int i = 0; i < backoffs.size(); i++) {
       long maxMs = 100L << i;
-      long pauseMs = pauses.get(i).toMillis();
-      assertTrue(pauseMs >= maxMs / 2 && pauseMs <= maxMs, () -> "pauses " + pauses);
+      long backoffMs = backoffs.get(i).toMillis();
+      assertTrue(backoffMs >= maxMs / 2 && backoffMs <= maxMs, () -> "pauses " + backoffs);
     }
     reachable = true;
     timer.advance(Duration.ofSeconds(10));
@@ -174,8 +176,7 @@ final class ConnectionCacheTest {
     Lab.await(
         "open again",
         () -> {
-          timer.advance(
-              OPTIONS.firstPause()); // The backoff may not have started yet.
+          timer.advance(OPTIONS.firstPause()); // The backoff may not have started yet.
           return cache.find(target) instanceof Lookup.Open;
         });
     assertEquals(2, cache.count(CacheEvent.CONNECTED));
@@ -185,10 +186,10 @@ final class ConnectionCacheTest {
   void keepsAReplacedConnectionOpenForAGracePeriod() throws Exception {
     Target target = target();
     QuicConnection first = open(target);
-    improvable = true;
+    betterRouteAvailable = true;
     timer.advance(OPTIONS.keepAliveInterval());
     Lab.await("replaced", () -> cache.count(CacheEvent.REPLACED) == 1);
-    improvable = false;
+    betterRouteAvailable = false;
     QuicConnection second = open(target);
     assertNotSame(first, second);
     assertTrue(first.isOpen());
@@ -226,10 +227,10 @@ final class ConnectionCacheTest {
   void backoffStaysWithinItsBounds(@ForAll @IntRange(min = 1, max = 1_000) int failures) {
     var backoff =
         new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10), new SplittableRandom(failures));
-    long pauseMs = backoff.pause(failures).toMillis();
-    assertTrue(pauseMs >= 50 && pauseMs <= 10_000);
+    long backoffMs = backoff.pause(failures).toMillis();
+    assertTrue(backoffMs >= 50 && backoffMs <= 10_000);
     if (failures > 7) {
-      assertTrue(pauseMs >= 5_000);
+      assertTrue(backoffMs >= 5_000);
     }
   }
 }

@@ -11,7 +11,7 @@ public final class ManualTimer implements Timer {
   private final List<Task> tasks = new ArrayList<>();
   private long nowNs;
 
-  private record Task(long dueNs, Runnable run) {}
+  private record Task(long dueNs, Runnable action) {}
 
   @Override
   public synchronized long nowNs() {
@@ -24,30 +24,30 @@ public final class ManualTimer implements Timer {
   }
 
   /// Advances the clock by `duration`, and runs the tasks that become due, in order.
-  public void advance(Duration time) {
+  public void advance(Duration duration) {
     long untilNs;
     synchronized (this) {
-      untilNs = nowNs + time.toNanos();
+      untilNs = nowNs + duration.toNanos();
     }
-    for (Task due = next(untilNs); due != null; due = next(untilNs)) {
-      due.run().run();
+    for (Task due = pollDueTask(untilNs); due != null; due = pollDueTask(untilNs)) {
+      due.action().run();
     }
     synchronized (this) {
       nowNs = untilNs;
     }
   }
 
-  private synchronized @Nullable Task next(long untilNs) {
-    Task first =
+  private synchronized @Nullable Task pollDueTask(long untilNs) {
+    Task earliest =
         tasks.stream()
             .filter(task -> task.dueNs() <= untilNs)
             .min(Comparator.comparingLong(Task::dueNs))
             .orElse(null);
-    if (first != null) {
-      tasks.remove(first);
-      nowNs = Math.max(nowNs, first.dueNs());
+    if (earliest != null) {
+      tasks.remove(earliest);
+      nowNs = Math.max(nowNs, earliest.dueNs());
     }
-    return first;
+    return earliest;
   }
 
   /// Returns the time until the next task is due.

@@ -34,18 +34,18 @@ final class PathSelectorTest {
   private final Lab lab = Lab.nio();
   private final ManualTimer timer = new ManualTimer();
   private final List<RouteDecision> decisions = new ArrayList<>();
-  private final GatedRoute direct = new GatedRoute("direct");
-  private final GatedRoute tunnel = new GatedRoute("tunnel");
+  private final ManualRoute direct = new ManualRoute("direct");
+  private final ManualRoute tunnel = new ManualRoute("tunnel");
   private QuicClient client;
   private ConnectRequest request;
 
   /// A route whose connection attempts stay pending until the test completes or fails them.
-  private static final class GatedRoute implements Route {
+  private static final class ManualRoute implements Route {
     private final String name;
     private final List<CompletableFuture<QuicConnection>> attempts = new ArrayList<>();
     private final List<ConnectRequest> requests = new ArrayList<>();
 
-    private GatedRoute(String name) {
+    private ManualRoute(String name) {
       this.name = name;
     }
 
@@ -67,7 +67,7 @@ final class PathSelectorTest {
   }
 
   @BeforeEach
-  void serve() {
+  void startServerAndClient() {
     QuicServer server =
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY),
@@ -92,13 +92,13 @@ final class PathSelectorTest {
         decisions::add);
   }
 
-  private QuicConnection succeed(GatedRoute route) throws Exception {
+  private QuicConnection succeed(ManualRoute route) throws Exception {
     QuicConnection connection = Lab.await(client.connect(request));
     route.attempts.getLast().complete(connection);
     return connection;
   }
 
-  private RouteDecision refused(CompletionStage<RoutedConnection> stage) {
+  private RouteDecision expectNoRoute(CompletionStage<RoutedConnection> stage) {
     var failure = assertThrows(ExecutionException.class, () -> Lab.await(stage));
     return assertInstanceOf(NoRouteException.class, failure.getCause()).decision();
   }
@@ -117,7 +117,8 @@ final class PathSelectorTest {
 
   @Test
   void reportsAMissingTunnel() {
-    RouteDecision decision = refused(selector(RoutePolicy.TUNNEL_ONLY, false).connect(request));
+    RouteDecision decision =
+        expectNoRoute(selector(RoutePolicy.TUNNEL_ONLY, false).connect(request));
     assertEquals(Reason.NO_TUNNEL, decision.reason());
     assertEquals(Optional.empty(), decision.route());
   }
@@ -160,8 +161,8 @@ final class PathSelectorTest {
     assertEquals(
         List.of(Outcome.CONNECTED, Outcome.OVERTAKEN),
         decision.attempts().stream().map(RouteAttempt::outcome).toList());
-    QuicConnection late = succeed(direct);
-    assertEquals(CloseReason.Kind.LOCAL, Lab.await(late.closed()).kind());
+    QuicConnection loser = succeed(direct);
+    assertEquals(CloseReason.Kind.LOCAL, Lab.await(loser.closed()).kind());
     assertTrue(winner.isOpen());
   }
 
@@ -175,7 +176,7 @@ final class PathSelectorTest {
   }
 
   @Test
-  void theOtherRacerStartsEarlyWhenTheFirstFails() throws Exception {
+  void startsTheTunnelEarlyWhenDirectFailsInARace() throws Exception {
     var stage = selector(RoutePolicy.RACE, true).connect(request);
     direct.fail();
     assertEquals(1, tunnel.attempts.size());
@@ -183,36 +184,38 @@ final class PathSelectorTest {
     assertEquals(1, tunnel.attempts.size());
     assertFalse(stage.toCompletableFuture().isDone());
     tunnel.fail();
-    RouteDecision decision = refused(stage);
+    RouteDecision decision = expectNoRoute(stage);
     assertEquals(Reason.NOTHING_CAME_THROUGH, decision.reason());
     assertEquals(2, decision.attempts().size());
     assertEquals(List.of(decision), decisions);
   }
 
   @Test
-  void retriesDirectPeriodicallyBesideATunnel() throws Exception {
+  void retriesDirectPeriodicallyWhileTunnelled() throws Exception {
     PathSelector selector = selector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
     var first = selector.connect(request);
     direct.fail();
     succeed(tunnel);
-    RouteDecision present = Lab.await(first).decision();
-    assertEquals(Optional.empty(), selector.better(present, request), "it has failed just now");
+    RouteDecision tunnelDecision = Lab.await(first).decision();
+    assertEquals(
+        Optional.empty(), selector.better(tunnelDecision, request), "it has failed just now");
 
     timer.advance(PathOptions.DEFAULT.returnInterval());
-    var blocked = selector.better(present, request).orElseThrow();
+    var failedRetry = selector.better(tunnelDecision, request).orElseThrow();
     direct.fail();
-    refused(blocked);
-    assertEquals(List.of(present), decisions, "nothing has changed");
-    assertEquals(Optional.empty(), selector.better(present, request));
+    expectNoRoute(failedRetry);
+    assertEquals(List.of(tunnelDecision), decisions, "nothing has changed");
+    assertEquals(Optional.empty(), selector.better(tunnelDecision, request));
 
     timer.advance(PathOptions.DEFAULT.returnInterval());
-    var free = selector.better(present, request).orElseThrow();
+    var successfulRetry = selector.better(tunnelDecision, request).orElseThrow();
     succeed(direct);
-    RouteDecision back = Lab.await(free).decision();
-    assertEquals(Reason.DIRECT_AGAIN, back.reason());
-    assertEquals(List.of(present, back), decisions);
+    RouteDecision directDecision = Lab.await(successfulRetry).decision();
+    assertEquals(Reason.DIRECT_AGAIN, directDecision.reason());
+    assertEquals(List.of(tunnelDecision, directDecision), decisions);
     timer.advance(PathOptions.DEFAULT.returnInterval());
-    assertEquals(Optional.empty(), selector.better(back, request), "there is nothing better");
+    assertEquals(
+        Optional.empty(), selector.better(directDecision, request), "there is nothing better");
     assertEquals(1, tunnel.attempts.size());
   }
 
@@ -221,9 +224,9 @@ final class PathSelectorTest {
     PathSelector selector = selector(RoutePolicy.TUNNEL_ONLY, true);
     var stage = selector.connect(request);
     succeed(tunnel);
-    RouteDecision present = Lab.await(stage).decision();
+    RouteDecision tunnelDecision = Lab.await(stage).decision();
     timer.advance(PathOptions.DEFAULT.failureMemory());
-    assertEquals(Optional.empty(), selector.better(present, request));
+    assertEquals(Optional.empty(), selector.better(tunnelDecision, request));
     assertEquals(0, direct.attempts.size());
   }
 
@@ -231,25 +234,25 @@ final class PathSelectorTest {
   void skipsDirectForNewPeersWhileItIsBlocked() throws Exception {
     PathSelector selector = selector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
     for (int i = 0; i < 3; i++) {
-      var stage = selector.connect(peer(i));
+      var stage = selector.connect(requestForPeer(i));
       direct.fail();
       succeed(tunnel);
       assertEquals(Reason.DIRECT_FAILED, Lab.await(stage).decision().reason());
     }
-    var next = selector.connect(peer(3));
+    var next = selector.connect(requestForPeer(3));
     succeed(tunnel);
     assertEquals(Reason.DIRECT_DOWN, Lab.await(next).decision().reason());
     assertEquals(3, direct.attempts.size());
     timer.advance(PathOptions.DEFAULT.returnInterval());
-    var free = selector.better(decisions.get(2), peer(2)).orElseThrow();
+    var successfulRetry = selector.better(decisions.get(2), requestForPeer(2)).orElseThrow();
     succeed(direct);
-    Lab.await(free);
-    var after = selector.connect(peer(4));
+    Lab.await(successfulRetry);
+    var afterRecovery = selector.connect(requestForPeer(4));
     succeed(direct);
-    assertEquals(Reason.DIRECT_PREFERRED, Lab.await(after).decision().reason());
+    assertEquals(Reason.DIRECT_PREFERRED, Lab.await(afterRecovery).decision().reason());
   }
 
-  private ConnectRequest peer(int number) {
+  private ConnectRequest requestForPeer(int number) {
     var remote = new InetSocketAddress("127.0.0." + (10 + number), 9);
     return ConnectRequest.pinned(remote, Lab.serverKey(), Application.sendOnly());
   }

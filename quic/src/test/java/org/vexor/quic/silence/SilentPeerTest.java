@@ -29,21 +29,21 @@ final class SilentPeerTest {
   /// is scheduled there; they advance a simulated clock and call `poll` themselves.
   private final EventLoop loop = new DefaultEventLoop();
 
-  private final Recorded connection = new Recorded();
+  private final FakeConnection connection = new FakeConnection();
   private long nowNs;
   private final SilenceWatch watch = new SilenceWatch(() -> nowNs);
   private final SilentPeer peer = watch.add(loop, connection, TIMES);
 
   /// A connection that counts the probes sent on it, and records why it was closed.
-  private static final class Recorded implements SilentPeer.Connection {
+  private static final class FakeConnection implements SilentPeer.Connection {
     private InetSocketAddress address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_000);
     private byte[] id = ID;
-    private boolean known = true;
+    private boolean exposesId = true;
     private int probes;
 
     /// The reason for which the connection was closed, or empty while it is open.
-    private Optional<String> gone = Optional.empty();
+    private Optional<String> closeReason = Optional.empty();
 
     @Override
     public InetSocketAddress address() {
@@ -51,13 +51,13 @@ final class SilentPeerTest {
     }
 
     @Override
-    public boolean isPeerId(byte[] wanted) {
-      return Arrays.equals(id, wanted);
+    public boolean isPeerId(byte[] candidateId) {
+      return Arrays.equals(id, candidateId);
     }
 
     @Override
     public Optional<QuicConnectionAddress> peerId() {
-      return known ? Optional.of(new QuicConnectionAddress(id)) : Optional.empty();
+      return exposesId ? Optional.of(new QuicConnectionAddress(id)) : Optional.empty();
     }
 
     @Override
@@ -66,13 +66,13 @@ final class SilentPeerTest {
     }
 
     @Override
-    public void gone(String why) {
-      gone = Optional.of(why);
+    public void gone(String reason) {
+      closeReason = Optional.of(reason);
     }
   }
 
   @AfterEach
-  void endLoop() {
+  void shutDownEventLoop() {
     var _ = loop.shutdownGracefully();
   }
 
@@ -87,7 +87,7 @@ final class SilentPeerTest {
     return ByteBuffer.allocate(64).put((byte) firstByte).put(id).put(new byte[40]).flip();
   }
 
-  private void refuse(byte[] id) {
+  private void reportPortUnreachable(byte[] id) {
     watch.undelivered(connection.address, packet(0x40, id));
   }
 
@@ -122,10 +122,10 @@ final class SilentPeerTest {
 
   /// Answers this many probes with ICMP port unreachable errors. Each error is reported twice, and
   /// must be counted only once.
-  private void refusedFor(int probeCount) {
+  private void failProbes(int probeCount) {
     for (int i = 0; i < probeCount; i++) {
-      refuse(connection.id);
-      refuse(connection.id);
+      reportPortUnreachable(connection.id);
+      reportPortUnreachable(connection.id);
       advance(250);
     }
   }
@@ -133,58 +133,58 @@ final class SilentPeerTest {
   @Test
   void closesAPeerWhosePortStaysUnreachable() {
     advance(600);
-    refusedFor(8);
+    failProbes(8);
     assertEquals(9, connection.probes);
-    assertEquals(Optional.empty(), connection.gone, "a router may have given it another port");
-    refuse(ID);
-    assertEquals(Optional.of("the peer's port is closed"), connection.gone);
+    assertEquals(Optional.empty(), connection.closeReason, "a router may have given it another port");
+    reportPortUnreachable(ID);
+    assertEquals(Optional.of("the peer's port is closed"), connection.closeReason);
   }
 
   @Test
   void matchesAPeerThatDoesNotExposeItsId() {
-    connection.known = false;
+    connection.exposesId = false;
     advance(600);
-    refusedFor(9);
-    assertEquals(Optional.of("the peer's port is closed"), connection.gone);
+    failProbes(9);
+    assertEquals(Optional.of("the peer's port is closed"), connection.closeReason);
   }
 
   @Test
-  void aPacketResetsTheRefusalCount() {
+  void aPacketResetsTheIcmpErrorCount() {
     advance(600);
-    refusedFor(8);
+    failProbes(8);
     peer.heard();
-    refuse(ID);
+    reportPortUnreachable(ID);
     advance(0);
     advance(1_200);
-    refusedFor(8);
-    assertEquals(Optional.empty(), connection.gone, "it begins anew");
+    failProbes(8);
+    assertEquals(Optional.empty(), connection.closeReason, "it begins anew");
   }
 
   @Test
-  void aLocalPauseDoesNotCountAsRefusals() {
+  void aLocalPauseDoesNotCloseThePeer() {
     advance(600);
-    refuse(ID);
+    reportPortUnreachable(ID);
     advance(5_000);
-    refuse(ID);
-    assertEquals(Optional.empty(), connection.gone);
+    reportPortUnreachable(ID);
+    assertEquals(Optional.empty(), connection.closeReason);
   }
 
   @Test
   void ignoresErrorsThatDoNotQuoteTheId() {
-    byte[] guess = ID.clone();
-    guess[8]++;
+    byte[] wrongId = ID.clone();
+    wrongId[8]++;
     advance(600);
     for (int i = 0; i < 10; i++) {
-      refuse(guess);
-      refuse(new byte[0]);
-      refuse(Arrays.copyOf(ID, 8));
+      reportPortUnreachable(wrongId);
+      reportPortUnreachable(new byte[0]);
+      reportPortUnreachable(Arrays.copyOf(ID, 8));
       watch.undelivered(connection.address, packet(0xc0, ID));
       watch.undelivered(connection.address, ByteBuffer.allocate(0));
       watch.undelivered(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_001), packet(0x40, ID));
       advance(250);
     }
-    assertEquals(Optional.empty(), connection.gone);
+    assertEquals(Optional.empty(), connection.closeReason);
   }
 
   @ParameterizedTest
@@ -192,23 +192,23 @@ final class SilentPeerTest {
   void ignoresErrorsForShortIds(int length) {
     connection.id = Arrays.copyOf(ID, length);
     advance(600);
-    refusedFor(10);
-    assertEquals(Optional.empty(), connection.gone);
+    failProbes(10);
+    assertEquals(Optional.empty(), connection.closeReason);
     advance(6_900);
-    assertEquals(Optional.of("no response for 10 s"), connection.gone);
+    assertEquals(Optional.of("no response for 10 s"), connection.closeReason);
   }
 
   @Test
   void ignoresErrorsForAFormerAddress() {
-    InetSocketAddress before = connection.address;
+    InetSocketAddress formerAddress = connection.address;
     connection.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2_000);
     advance(600);
-    watch.undelivered(before, packet(0x40, ID));
+    watch.undelivered(formerAddress, packet(0x40, ID));
     advance(2_000);
-    watch.undelivered(before, packet(0x40, ID));
-    assertEquals(Optional.empty(), connection.gone);
-    refusedFor(9);
-    assertEquals(Optional.of("the peer's port is closed"), connection.gone);
+    watch.undelivered(formerAddress, packet(0x40, ID));
+    assertEquals(Optional.empty(), connection.closeReason);
+    failProbes(9);
+    assertEquals(Optional.of("the peer's port is closed"), connection.closeReason);
   }
 
   @Test
@@ -216,17 +216,17 @@ final class SilentPeerTest {
     watch.remove(peer);
     watch.remove(peer);
     advance(20_000);
-    refusedFor(10);
+    failProbes(10);
     assertEquals(0, connection.probes);
-    assertEquals(Optional.empty(), connection.gone);
+    assertEquals(Optional.empty(), connection.closeReason);
   }
 
   @Test
   void removingPeersKeepsTheOthers() {
-    var others = new ArrayList<Recorded>();
+    var others = new ArrayList<FakeConnection>();
     var watched = new ArrayList<SilentPeer>();
     for (int i = 0; i < 5; i++) {
-      others.add(new Recorded());
+      others.add(new FakeConnection());
       watched.add(watch.add(loop, others.getLast(), TIMES));
     }
     watch.remove(watched.get(1));

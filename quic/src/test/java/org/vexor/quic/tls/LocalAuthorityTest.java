@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests creating, renewing, saving and loading a local CA and its server certificate.
 final class LocalAuthorityTest {
-  private static final int BASIC_CONSTRAINT_NONE = -1;
+  private static final int NOT_A_CA = -1;
 
   @TempDir private Path directory;
 
@@ -39,7 +39,7 @@ final class LocalAuthorityTest {
     created.authority().verify(created.authority().getPublicKey());
     server.checkValidity();
     assertEquals(created.authority().getSubjectX500Principal(), server.getIssuerX500Principal());
-    assertEquals(BASIC_CONSTRAINT_NONE, server.getBasicConstraints());
+    assertEquals(NOT_A_CA, server.getBasicConstraints());
     assertTrue(created.authority().getBasicConstraints() >= 0);
     List<Object> names =
         server.getSubjectAlternativeNames().stream().<Object>map(each -> each.get(1)).toList();
@@ -59,33 +59,38 @@ final class LocalAuthorityTest {
         Duration.between(server.getNotBefore().toInstant(), server.getNotAfter().toInstant())
                 .toDays()
             <= 825);
-    String own = "2.5.29.14";
-    String issuer = "2.5.29.35";
-    byte[] authority = created.authority().getExtensionValue(own);
-    byte[] named = server.getExtensionValue(issuer);
+    String subjectKeyIdOid = "2.5.29.14";
+    String authorityKeyIdOid = "2.5.29.35";
+    byte[] caSubjectKeyId = created.authority().getExtensionValue(subjectKeyIdOid);
+    byte[] serverAuthorityKeyId = server.getExtensionValue(authorityKeyIdOid);
     assertArrayEquals(
-        Arrays.copyOfRange(authority, authority.length - 20, authority.length),
-        Arrays.copyOfRange(named, named.length - 20, named.length));
-    assertTrue(server.getNonCriticalExtensionOIDs().containsAll(Set.of(own, issuer)));
+        Arrays.copyOfRange(caSubjectKeyId, caSubjectKeyId.length - 20, caSubjectKeyId.length),
+        Arrays.copyOfRange(
+            serverAuthorityKeyId, serverAuthorityKeyId.length - 20, serverAuthorityKeyId.length));
+    assertTrue(
+        server
+            .getNonCriticalExtensionOIDs()
+            .containsAll(Set.of(subjectKeyIdOid, authorityKeyIdOid)));
   }
 
   @Test
-  void aRenewedCertificateIsOfTheSameAuthority() throws Exception {
+  void renewalKeepsTheSameCa() throws Exception {
     Instant now = Instant.now();
     var random = new SecureRandom();
-    InetAddress here = InetAddress.ofLiteral("192.0.2.7");
+    InetAddress newAddress = InetAddress.ofLiteral("192.0.2.7");
     LocalAuthority.create(List.of("a"), List.of(), now, random).save(directory);
-    LocalAuthority known = LocalAuthority.load(directory).orElseThrow();
-    assertTrue(known.isGoodFor(List.of("a"), List.of(), now));
-    assertFalse(known.isGoodFor(List.of("a"), List.of(here), now));
-    assertFalse(known.isGoodFor(List.of("a"), List.of(), now.plus(Duration.ofDays(800))));
-    LocalAuthority renewed = known.renewed(List.of("b"), List.of(here), now, random).orElseThrow();
-    assertTrue(renewed.isGoodFor(List.of("a", "b"), List.of(here), now));
-    renewed.server().certificates().getFirst().verify(known.authority().getPublicKey());
+    LocalAuthority loaded = LocalAuthority.load(directory).orElseThrow();
+    assertTrue(loaded.isGoodFor(List.of("a"), List.of(), now));
+    assertFalse(loaded.isGoodFor(List.of("a"), List.of(newAddress), now));
+    assertFalse(loaded.isGoodFor(List.of("a"), List.of(), now.plus(Duration.ofDays(800))));
+    LocalAuthority renewed =
+        loaded.renewed(List.of("b"), List.of(newAddress), now, random).orElseThrow();
+    assertTrue(renewed.isGoodFor(List.of("a", "b"), List.of(newAddress), now));
+    renewed.server().certificates().getFirst().verify(loaded.authority().getPublicKey());
 
     Files.delete(directory.resolve("ca-key.pem"));
-    LocalAuthority older = LocalAuthority.load(directory).orElseThrow();
-    assertEquals(Optional.empty(), older.renewed(List.of(), List.of(), now, random));
+    LocalAuthority withoutCaKey = LocalAuthority.load(directory).orElseThrow();
+    assertEquals(Optional.empty(), withoutCaKey.renewed(List.of(), List.of(), now, random));
   }
 
   @Test
@@ -94,9 +99,9 @@ final class LocalAuthorityTest {
     LocalAuthority created =
         LocalAuthority.create(List.of("a"), List.of(), Instant.now(), new SecureRandom());
     created.save(directory);
-    LocalAuthority again = LocalAuthority.load(directory).orElseThrow();
-    assertEquals(created.authority(), again.authority());
-    assertEquals(created.server().certificates(), again.server().certificates());
+    LocalAuthority loaded = LocalAuthority.load(directory).orElseThrow();
+    assertEquals(created.authority(), loaded.authority());
+    assertEquals(created.server().certificates(), loaded.server().certificates());
     assertEquals(
         "rw-------",
         PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("key.pem"))));

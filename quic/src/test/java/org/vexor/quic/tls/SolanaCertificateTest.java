@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class SolanaCertificateTest {
   /// The certificate that the Agave validator generates has 249 bytes.
   @Property(tries = 100)
-  void isOfAgavesSizeAndHoldsTheKey(@ForAll @Size(32) byte[] key) {
+  void matchesAgaveSizeAndContainsTheKey(@ForAll @Size(32) byte[] key) {
     byte[] encoded = SolanaCertificate.encode(key);
     assertEquals(249, encoded.length);
     X509Certificate certificate = SolanaCertificate.of(key);

@@ -31,7 +31,7 @@ final class TlsIdentityTest {
     }
   }
 
-  private static String refused(Path certificates, Path key) {
+  private static String loadErrorMessage(Path certificates, Path key) {
     return String.valueOf(
         assertThrows(IllegalArgumentException.class, () -> TlsIdentity.fromPem(certificates, key))
             .getMessage());
@@ -40,15 +40,15 @@ final class TlsIdentityTest {
   /// The file contains EC parameters and a key as OpenSSL writes them, then the intermediate CA
   /// certificate, and then the leaf certificate.
   @Test
-  void oneFileMayHoldAllInAnyOrder() {
+  void readsKeyAndUnorderedChainFromOneFile() {
     Path file = resource("one-file.pem");
     TlsIdentity identity = TlsIdentity.fromPem(file, file);
-    List<String> order =
+    List<String> subjects =
         identity.certificates().stream()
             .map(X509Certificate::getSubjectX500Principal)
             .map(Object::toString)
             .toList();
-    assertEquals(List.of("CN=test leaf", "CN=test int"), order);
+    assertEquals(List.of("CN=test leaf", "CN=test int"), subjects);
     assertEquals(Set.of("node.example"), identity.names().names());
     assertEquals(Set.of(InetAddress.ofLiteral("127.0.0.1")), identity.names().addresses());
   }
@@ -71,13 +71,13 @@ final class TlsIdentityTest {
 
   @Test
   void explainsMismatchedFiles() {
-    String message = refused(resource("ec.pem"), resource("ed25519.key"));
+    String message = loadErrorMessage(resource("ec.pem"), resource("ed25519.key"));
     assertTrue(message.contains("does not match any certificate"), message);
-    message = refused(resource("ec.pem"), resource("encrypted.key"));
+    message = loadErrorMessage(resource("ec.pem"), resource("encrypted.key"));
     assertTrue(message.contains("encrypted") && message.contains("openssl pkey -in"), message);
-    message = refused(resource("ec.pem"), resource("ec.pem"));
+    message = loadErrorMessage(resource("ec.pem"), resource("ec.pem"));
     assertTrue(message.contains("no private key"), message);
-    message = refused(resource("ec.key"), resource("ec.key"));
+    message = loadErrorMessage(resource("ec.key"), resource("ec.key"));
     assertTrue(message.contains("contains no PEM certificate"), message);
   }
 
@@ -85,22 +85,23 @@ final class TlsIdentityTest {
   void rotationNeverMixesKeyAndChain() {
     TlsIdentity first = TlsIdentity.solanaEphemeral(new SecureRandom());
     TlsIdentity second = TlsIdentity.solanaEphemeral(new SecureRandom());
-    var renewed = new AtomicBoolean();
+    var rotated = new AtomicBoolean();
     var keyManager =
-        new SingleIdentityKeyManager(TlsIdentity.following(() -> renewed.get() ? second : first));
-    String before = keyManager.chooseEngineServerAlias("any", null, null);
-    renewed.set(true);
-    assertSame(first.privateKey(), keyManager.getPrivateKey(before));
-    assertEquals(first.certificates().getFirst(), keyManager.getCertificateChain(before)[0]);
-    String after = keyManager.chooseEngineServerAlias("any", null, null);
-    assertSame(second.privateKey(), keyManager.getPrivateKey(after));
+        new SingleIdentityKeyManager(TlsIdentity.following(() -> rotated.get() ? second : first));
+    String aliasBeforeRotation = keyManager.chooseEngineServerAlias("any", null, null);
+    rotated.set(true);
+    assertSame(first.privateKey(), keyManager.getPrivateKey(aliasBeforeRotation));
+    assertEquals(
+        first.certificates().getFirst(), keyManager.getCertificateChain(aliasBeforeRotation)[0]);
+    String aliasAfterRotation = keyManager.chooseEngineServerAlias("any", null, null);
+    assertSame(second.privateKey(), keyManager.getPrivateKey(aliasAfterRotation));
   }
 
   @FuzzTest
   void anyBytesAreReadOrRefused(byte[] bytes) throws Exception {
     Path file = Files.write(directory.resolve("any"), bytes);
     try {
-      List<PemSection> _ = PemSection.parse(PemSection.bytes(file));
+      List<PemSection> _ = PemSection.parse(PemSection.readFile(file));
       TlsIdentity _ = TlsIdentity.fromPem(file, file);
     } catch (IllegalArgumentException _) {
       // Invalid input may cause this exception, but no other.

@@ -50,8 +50,10 @@ public final class Aggregator {
   /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {
     HttpSite site =
-        PageSite.on(MetricsSite.on(new HttpSite(), this::metrics, Optional::empty), new Readers())
-            .socket(Uplink.PATH, new Reporters());
+        PageSite.on(
+                MetricsSite.on(new HttpSite(), this::metrics, Optional::empty),
+                new DashboardEvents())
+            .socket(Uplink.PATH, new ReportListener());
     return authenticator.map(site::guard).orElse(site);
   }
 
@@ -90,26 +92,26 @@ public final class Aggregator {
 
   /// Subscribes each dashboard client to the events of the node that its query names, or otherwise
   /// to the overview of all nodes.
-  private final class Readers implements EventSource {
-    private final Map<SocketClient, NodeView> viewed = new ConcurrentHashMap<>();
+  private final class DashboardEvents implements EventSource {
+    private final Map<SocketClient, NodeView> nodeByViewer = new ConcurrentHashMap<>();
 
     @Override
     public void joined(HttpCall call, SocketClient reader) {
       Optional<NodeView> node = parameter(call, "node").map(nodes::get);
-      node.ifPresent(chosen -> viewed.put(reader, chosen));
-      node.ifPresentOrElse(chosen -> chosen.join(reader), () -> overview.join(reader));
+      node.ifPresent(view -> nodeByViewer.put(reader, view));
+      node.ifPresentOrElse(view -> view.join(reader), () -> overview.join(reader));
     }
 
     @Override
     public void left(SocketClient reader) {
-      Optional.ofNullable(viewed.remove(reader))
+      Optional.ofNullable(nodeByViewer.remove(reader))
           .ifPresentOrElse(node -> node.leave(reader), () -> overview.left(reader));
     }
   }
 
   /// Handles the WebSocket connections on which nodes send their reports.
-  private final class Reporters implements SocketListener {
-    private final Map<SocketClient, NodeView> reporting = new ConcurrentHashMap<>();
+  private final class ReportListener implements SocketListener {
+    private final Map<SocketClient, NodeView> nodeByConnection = new ConcurrentHashMap<>();
 
     @Override
     public int maxMessageBytes() {
@@ -126,7 +128,7 @@ public final class Aggregator {
         return;
       }
       NodeView node = registry.register(name);
-      reporting.put(client, node);
+      nodeByConnection.put(client, node);
       node.connected(client, parameter(call, "run").orElse(""));
     }
 
@@ -137,8 +139,8 @@ public final class Aggregator {
       if (!NodeRegistry.NAME.matcher(name).matches()) {
         return Optional.of("--report-as takes 1 to 64 letters, digits, spaces or .:@_-");
       }
-      NodeView known = nodes.get(name);
-      if (known != null && known.isTaken(parameter(call, "run").orElse(""))) {
+      NodeView existing = nodes.get(name);
+      if (existing != null && existing.isUsedByOtherProcess(parameter(call, "run").orElse(""))) {
         return Optional.of("another node reports as " + name + "; set a unique --report-as NAME");
       }
       if (nodes.size() >= NodeRegistry.MAX_NODES && !nodes.containsKey(name)) {
@@ -153,7 +155,7 @@ public final class Aggregator {
     /// Handles one report, which has the format of a server-sent event with JSON data.
     @Override
     public void received(SocketClient client, String event) {
-      NodeView node = reporting.get(client);
+      NodeView node = nodeByConnection.get(client);
       String[] lines = event.split("\n", -1);
       if (node == null || lines.length < 2 || !lines[0].matches("event: [a-z]{1,20}")) {
         client.close();
@@ -172,7 +174,8 @@ public final class Aggregator {
 
     @Override
     public void left(SocketClient client) {
-      Optional.ofNullable(reporting.remove(client)).ifPresent(node -> node.disconnected(client));
+      Optional.ofNullable(nodeByConnection.remove(client))
+          .ifPresent(node -> node.disconnected(client));
     }
   }
 }

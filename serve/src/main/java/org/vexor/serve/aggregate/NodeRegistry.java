@@ -39,8 +39,8 @@ public final class NodeRegistry implements ComponentSource {
   private final Optional<Path> file;
   private final NodeLog log;
   private final LongSupplier clockNs;
-  private final Set<String> live = new HashSet<>();
-  private List<String> saved = List.of();
+  private final Set<String> connectedNames = new HashSet<>();
+  private List<String> savedNames = List.of();
   private volatile String saveError = "";
 
   /// Creates a registry with the node names that are stored in `file`, if that exists.
@@ -52,8 +52,8 @@ public final class NodeRegistry implements ComponentSource {
     this.log = log.named("nodes");
     this.clockNs = clockNs;
     if (file.isPresent() && !Files.notExists(file.get())) {
-      saved = load(file.get());
-      saved.forEach(this::register);
+      savedNames = load(file.get());
+      savedNames.forEach(this::register);
     }
   }
 
@@ -90,16 +90,16 @@ public final class NodeRegistry implements ComponentSource {
   /// node names if they have changed. Call it once a second.
   public void tick() {
     for (NodeView node : nodes.values()) {
-      node.disconnectIfSilent(IDLE_TIMEOUT_NS);
-      if (node.isLive() && live.add(node.name())) {
+      node.disconnectIfIdle(IDLE_TIMEOUT_NS);
+      if (node.isLive() && connectedNames.add(node.name())) {
         log.info("node " + node.name() + " connected");
-      } else if (!node.isLive() && live.remove(node.name())) {
+      } else if (!node.isLive() && connectedNames.remove(node.name())) {
         log.warn("node " + node.name() + " stopped reporting");
       }
     }
-    live.retainAll(nodes.keySet());
+    connectedNames.retainAll(nodes.keySet());
     List<String> names = List.copyOf(nodes.keySet());
-    if (file.isPresent() && !names.equals(saved)) {
+    if (file.isPresent() && !names.equals(savedNames)) {
       save(file.get(), names);
     }
   }
@@ -108,7 +108,7 @@ public final class NodeRegistry implements ComponentSource {
     try {
       String lines = names.stream().map(name -> name + "\n").collect(Collectors.joining());
       DurableFile.replace(path, lines.getBytes(StandardCharsets.UTF_8));
-      saved = names;
+      savedNames = names;
       saveError = "";
     } catch (IOException e) {
       saveError = "cannot write " + path + ": " + FileFailure.why(e);
@@ -119,20 +119,20 @@ public final class NodeRegistry implements ComponentSource {
   public List<ComponentStatus> status() {
     List<String> down =
         nodes.values().stream().filter(node -> !node.isLive()).map(NodeView::name).toList();
-    String why = saveError;
-    String action = why.isEmpty() ? "" : "check the directory of --state";
+    String reason = saveError;
+    String action = reason.isEmpty() ? "" : "check the directory of --state";
     if (nodes.isEmpty()) {
-      why = "no node has reported yet";
+      reason = "no node has reported yet";
       action = "start nodes with --report-to URL";
-    } else if (!down.isEmpty() && why.isEmpty()) {
-      why = "not reporting: " + String.join(", ", down);
+    } else if (!down.isEmpty() && reason.isEmpty()) {
+      reason = "not reporting: " + String.join(", ", down);
       action = "check these nodes and their connection to the aggregator";
     }
     return List.of(
         new ComponentStatus(
             "nodes",
-            why.isEmpty() ? State.READY : State.DEGRADED,
-            why,
+            reason.isEmpty() ? State.READY : State.DEGRADED,
+            reason,
             "%d known, %d down".formatted(nodes.size(), down.size()),
             action,
             Map.of("known", nodes.size(), "down", down.size())));

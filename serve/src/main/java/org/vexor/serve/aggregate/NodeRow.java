@@ -22,15 +22,15 @@ final class NodeRow {
   private long finalizedSlot = -1;
   private long dropped;
   private long receivedPackets;
-  private long atMs;
-  private double inPerSecond;
+  private long lastTrafficMs;
+  private double receivedPerSecond;
 
   /// Updates the row from the latest value of a dashboard topic.
   void update(String topic, JsonNode state) {
     switch (topic) {
       case "about" -> {
-        program = shortened(state.path("program").asText());
-        version = shortened(state.path("version").asText());
+        program = truncate(state.path("program").asText());
+        version = truncate(state.path("version").asText());
       }
       case "parts" -> alerts = alerts(state);
       case "slots" -> {
@@ -38,22 +38,22 @@ final class NodeRow {
         slot = slots.path(slots.size() - 1).path(0).asLong(-1);
         finalizedSlot = state.path("final").asLong(-1);
       }
-      case "traffic" -> traffic(state);
+      case "traffic" -> updateTraffic(state);
       default -> {
         // Other topics appear only on the node's own page.
       }
     }
   }
 
-  private void traffic(JsonNode state) {
-    double seconds = (state.path("atMs").asLong() - atMs) / MS_PER_SECOND;
+  private void updateTraffic(JsonNode state) {
+    double seconds = (state.path("atMs").asLong() - lastTrafficMs) / MS_PER_SECOND;
     long totalReceived = state.path("in").asLong();
-    if (atMs > 0 && seconds > 0) {
-      inPerSecond = Math.max(0, (totalReceived - receivedPackets) / seconds);
+    if (lastTrafficMs > 0 && seconds > 0) {
+      receivedPerSecond = Math.max(0, (totalReceived - receivedPackets) / seconds);
     }
     receivedPackets = totalReceived;
-    backend = shortened(state.path("by").path("backend").asText());
-    atMs = state.path("atMs").asLong();
+    backend = truncate(state.path("by").path("backend").asText());
+    lastTrafficMs = state.path("atMs").asLong();
     dropped = 0;
     for (JsonNode count : state.path("drops")) {
       dropped += count.asLong();
@@ -66,14 +66,14 @@ final class NodeRow {
       if (part.path("now").asBoolean() && alerts.size() < MAX_ALERTS) {
         ObjectNode alert = alerts.addObject();
         for (String field : List.of("name", "state", "why", "action")) {
-          alert.put(field, shortened(part.path(field).asText()));
+          alert.put(field, truncate(part.path(field).asText()));
         }
       }
     }
     return alerts;
   }
 
-  private static String shortened(String text) {
+  private static String truncate(String text) {
     return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
   }
 
@@ -90,9 +90,9 @@ final class NodeRow {
         .put("backend", backend)
         .put("slot", slot)
         .put("final", finalizedSlot)
-        .put("inPerSecond", Math.round(inPerSecond))
+        .put("inPerSecond", Math.round(receivedPerSecond))
         .put("dropped", dropped)
-        .put("needs", shortened(alertSummary))
+        .put("needs", truncate(alertSummary))
         .set("alerts", alerts);
   }
 }

@@ -22,16 +22,16 @@ final class NodeView {
   private final String name;
   private final Broadcast broadcast = new Broadcast();
   private final NodeRow row = new NodeRow();
-  private final Map<String, Integer> lengths = new HashMap<>();
+  private final Map<String, Integer> lengthByTopic = new HashMap<>();
   private volatile String metrics = "";
   private volatile Optional<SocketClient> client = Optional.empty();
-  private volatile String run = "";
+  private volatile String currentRunId = "";
 
   /// When the node last connected or disconnected, in Unix milliseconds.
   private volatile long sinceMs;
 
   private final LongSupplier clockNs;
-  private long reportedNs;
+  private long lastReportNs;
 
   NodeView(String name, LongSupplier clockNs) {
     this.name = name;
@@ -39,12 +39,12 @@ final class NodeView {
     publishConnectionState();
   }
 
-  synchronized void disconnectIfSilent(long timeoutNs) {
-    if (clockNs.getAsLong() - reportedNs > timeoutNs) {
+  synchronized void disconnectIfIdle(long timeoutNs) {
+    if (clockNs.getAsLong() - lastReportNs > timeoutNs) {
       client.ifPresent(
-          silent -> {
-            disconnected(silent);
-            silent.close();
+          idleClient -> {
+            disconnected(idleClient);
+            idleClient.close();
           });
     }
   }
@@ -53,10 +53,10 @@ final class NodeView {
   ///
   /// @param runId identifies the reporting process, to detect two nodes with the same name
   synchronized void connected(SocketClient connection, String runId) {
-    reportedNs = clockNs.getAsLong();
+    lastReportNs = clockNs.getAsLong();
     client.ifPresent(SocketClient::close);
     client = Optional.of(connection);
-    run = runId;
+    currentRunId = runId;
     publishConnectionState();
     requestTopics();
   }
@@ -81,8 +81,8 @@ final class NodeView {
   }
 
   /// Whether a process with a different run ID is connected under this node's name.
-  boolean isTaken(String otherRunId) {
-    return isLive() && !run.equals(otherRunId);
+  boolean isUsedByOtherProcess(String otherRunId) {
+    return isLive() && !currentRunId.equals(otherRunId);
   }
 
   /// Stores the reported value of a topic and publishes it to the node's viewers.
@@ -90,11 +90,11 @@ final class NodeView {
   /// @return true if the report was rejected because the node exceeds [#MAX_TOPICS] or
   ///   [#MAX_CHARACTERS]
   synchronized boolean update(String topic, JsonNode state) {
-    reportedNs = clockNs.getAsLong();
+    lastReportNs = clockNs.getAsLong();
     String text = state.toString();
-    lengths.put(topic, text.length());
-    if (lengths.size() > MAX_TOPICS
-        || lengths.values().stream().mapToLong(Integer::longValue).sum() > MAX_CHARACTERS) {
+    lengthByTopic.put(topic, text.length());
+    if (lengthByTopic.size() > MAX_TOPICS
+        || lengthByTopic.values().stream().mapToLong(Integer::longValue).sum() > MAX_CHARACTERS) {
       return true;
     }
     if (topic.equals(Uplink.METRICS)) {

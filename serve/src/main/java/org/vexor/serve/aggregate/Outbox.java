@@ -9,18 +9,18 @@ import org.vexor.serve.http.SocketClient;
 /// The reports that a node has not yet sent to its aggregator. Only the latest event of each topic
 /// is kept, which bounds the queue. Thread-safe.
 final class Outbox implements SocketClient {
-  private final Map<String, String> waiting = new LinkedHashMap<>();
+  private final Map<String, String> pendingByTopic = new LinkedHashMap<>();
 
   /// Queues an event, whose first line names its topic.
   @Override
   public synchronized void send(String event) {
-    waiting.put(event.substring(0, event.indexOf('\n')), event);
+    pendingByTopic.put(event.substring(0, event.indexOf('\n')), event);
   }
 
   /// Removes and returns the pending events.
-  synchronized List<String> take() {
-    var events = new ArrayList<>(waiting.values());
-    waiting.clear();
+  synchronized List<String> drain() {
+    var events = new ArrayList<>(pendingByTopic.values());
+    pendingByTopic.clear();
     return events;
   }
 

@@ -56,14 +56,14 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private static final int MAX_BACKOFF_TICKS = 60;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
-  private final To to;
+  private final Destination destination;
   private final URI address;
   private final Watched program;
   private final NodeLog log;
   private final Connector connector;
   private final HttpClient http;
   private final Outbox outbox = new Outbox();
-  private final ScheduledExecutorService thread =
+  private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-report").factory());
 
@@ -72,14 +72,14 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private long ticks;
 
   private int backoffTicks;
-  private Optional<ReportLine> connection = Optional.empty();
+  private Optional<ReportConnection> connection = Optional.empty();
   private boolean isSubscribed;
   private String lastMessage = "";
 
   /// Why reports cannot be delivered; an empty string while the connection works.
   private volatile String failure = "not connected yet";
 
-  private final AtomicLong connections = new AtomicLong();
+  private final AtomicLong connectionCount = new AtomicLong();
 
   /// The aggregator and this node's identity there.
   ///
@@ -87,7 +87,8 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   /// @param name the node's name at the aggregator
   /// @param token the bearer token, if one is required
   /// @param proxy an HTTP proxy to connect through
-  public record To(URI aggregator, String name, Optional<String> token, Optional<HttpProxy> proxy) {
+  public record Destination(
+      URI aggregator, String name, Optional<String> token, Optional<HttpProxy> proxy) {
     /// Omits the token.
     @Override
     public String toString() {
@@ -105,23 +106,24 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     }
   }
 
-  private Uplink(To to, Watched program, NodeLog log) {
-    this.to = to;
-    this.address = to.address();
+  private Uplink(Destination destination, Watched program, NodeLog log) {
+    this.destination = destination;
+    this.address = destination.address();
     this.program = program;
     this.log = log;
-    connector = to.proxy().isPresent() ? Connector.of(_ -> to.proxy()) : Connector.SYSTEM;
+    connector =
+        destination.proxy().isPresent() ? Connector.of(_ -> destination.proxy()) : Connector.SYSTEM;
     http = connector.httpClient(address.getScheme().equals("wss"), CONNECT_TIMEOUT);
   }
 
   /// Starts reporting.
   ///
   /// @param log receives a line for each change of the connection
-  public static Uplink start(To to, Watched program, NodeLog log) {
-    var uplink = new Uplink(to, program, log);
+  public static Uplink start(Destination destination, Watched program, NodeLog log) {
+    var uplink = new Uplink(destination, program, log);
     program.feed().recordHistory();
     program.feed().addComponent(uplink);
-    var _ = uplink.thread.scheduleWithFixedDelay(uplink::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
+    var _ = uplink.executor.scheduleWithFixedDelay(uplink::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
     return uplink;
   }
 
@@ -140,14 +142,15 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   private void connect() {
     if (ticks++ >= backoffTicks) {
       ticks = 0;
-      connection = Optional.of(ReportLine.open(connector, http, address, to.token()));
+      connection =
+          Optional.of(ReportConnection.open(connector, http, address, destination.token()));
     }
   }
 
-  private void poll(ReportLine open) {
-    Optional<String> closeReason = open.closeReason();
+  private void poll(ReportConnection current) {
+    Optional<String> closeReason = current.closeReason();
     if (closeReason.isPresent()) {
-      open.abort();
+      current.abort();
       failure = closeReason.get();
       connection = Optional.empty();
       setSubscribed(false);
@@ -156,40 +159,41 @@ public final class Uplink implements ComponentSource, AutoCloseable {
       logChange(
           System.Logger.Level.WARNING,
           "cannot report to " + address.getAuthority() + ", retrying: " + closeReason.get());
-    } else if (open.isAccepted()) {
+    } else if (current.isAccepted()) {
       logChange(
-          System.Logger.Level.INFO, "reporting to " + address.getAuthority() + " as " + to.name());
+          System.Logger.Level.INFO,
+          "reporting to " + address.getAuthority() + " as " + destination.name());
       if (!failure.isEmpty()) {
         failure = "";
-        connections.incrementAndGet();
+        connectionCount.incrementAndGet();
       }
       backoffTicks = 0;
-      report(open);
+      report(current);
     }
   }
 
-  private void report(ReportLine open) {
-    setSubscribed(open.isViewed());
+  private void report(ReportConnection current) {
+    setSubscribed(current.isViewed());
     if (!isSubscribed && ticks % SUMMARY_TICKS == 0) {
       program.feed().publish(SUMMARY, outbox);
     }
     if (ticks % METRICS_TICKS == 0) {
       outbox.send("event: metrics\ndata: " + TextNode.valueOf(program.exposition()) + "\n\n");
     }
-    if (open.isIdle() && (isSubscribed || ticks % SUMMARY_TICKS == 1)) {
-      open.send(outbox.take());
+    if (current.isIdle() && (isSubscribed || ticks % SUMMARY_TICKS == 1)) {
+      current.send(outbox.drain());
     }
     ticks++;
   }
 
   /// Subscribes to all topics of the feed, or unsubscribes.
-  private void setSubscribed(boolean wanted) {
-    if (wanted && !isSubscribed) {
+  private void setSubscribed(boolean subscribe) {
+    if (subscribe && !isSubscribed) {
       program.feed().join(outbox);
-    } else if (!wanted && isSubscribed) {
+    } else if (!subscribe && isSubscribed) {
       program.feed().left(outbox);
     }
-    isSubscribed = wanted;
+    isSubscribed = subscribe;
   }
 
   private void logChange(System.Logger.Level level, String message) {
@@ -201,23 +205,23 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   @Override
   public List<ComponentStatus> status() {
-    String why = failure;
+    String reason = failure;
     String server = Target.of(address).authority();
     return List.of(
         new ComponentStatus(
             COMPONENT,
-            why.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            why.isEmpty()
-                ? "reporting to " + server + " as " + to.name()
-                : "cannot report to " + server + ": " + why,
+            reason.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+            reason.isEmpty()
+                ? "reporting to " + server + " as " + destination.name()
+                : "cannot report to " + server + ": " + reason,
             "",
-            why.isEmpty() ? "" : "check --report-to, the aggregator, and any proxy in between",
-            Map.of("connections", connections.get())));
+            reason.isEmpty() ? "" : "check --report-to, the aggregator, and any proxy in between",
+            Map.of("connections", connectionCount.get())));
   }
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    executor.shutdownNow();
     program.feed().left(outbox);
     http.shutdownNow();
   }

@@ -19,7 +19,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
   private final HttpCall call;
   private final EventSource source;
   private final BufferBudget.Account account;
-  private @Nullable SocketClient reader;
+  private @Nullable SocketClient client;
 
   EventConnection(HttpCall call, EventSource source, BufferBudget.Account account) {
     this.account = account;
@@ -38,12 +38,12 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
         .set("X-Accel-Buffering", "no")
         .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
     var _ = context.writeAndFlush(response);
-    reader =
+    client =
         new ChannelClient(
             context.channel(),
             account,
             text -> new DefaultHttpContent(ByteBufUtil.writeUtf8(context.alloc(), text)));
-    source.joined(call, reader);
+    source.joined(call, client);
   }
 
   /// Closes the connection, because no further request is allowed on an event stream.
@@ -62,9 +62,9 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (reader != null) {
-      source.left(reader);
-      reader = null;
+    if (client != null) {
+      source.left(client);
+      client = null;
     }
     context.fireChannelInactive();
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /// with status 503. The connection is closed after one second at the latest.
 public final class ExcessConnection extends ChannelInboundHandlerAdapter {
   /// Beyond this many excess connections, a server closes new ones without a response.
-  public static final int MAX = 64;
+  public static final int MAX_EXCESS_CONNECTIONS = 64;
 
   private final int limit;
 

@@ -37,31 +37,31 @@ public final class HttpAnswer {
   }
 
   /// A 200 response with a text body and a content type such as `text/plain`.
-  public static HttpAnswer of(String type, String text) {
-    return of(type, text.getBytes(StandardCharsets.UTF_8));
+  public static HttpAnswer of(String contentType, String text) {
+    return of(contentType, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /// A 200 response with a binary body. The caller must not modify the array afterwards.
-  public static HttpAnswer of(String type, byte[] body) {
-    return new HttpAnswer(200, Map.of("Content-Type", type), body);
+  public static HttpAnswer of(String contentType, byte[] body) {
+    return new HttpAnswer(200, Map.of("Content-Type", contentType), body);
   }
 
   /// A 200 response with a body of unknown length. The server reads `body` as fast as the client
   /// receives it, and then closes it. Only a [Responder] may return such a response, and only once.
-  public static HttpAnswer streamed(String type, InputStream body) {
-    return new HttpAnswer(200, Map.of("Content-Type", type), new byte[0], Optional.of(body));
+  public static HttpAnswer streamed(String contentType, InputStream body) {
+    return new HttpAnswer(200, Map.of("Content-Type", contentType), new byte[0], Optional.of(body));
   }
 
   /// A copy with another status.
-  public HttpAnswer withStatus(int other) {
-    return new HttpAnswer(other, headers, body, stream);
+  public HttpAnswer withStatus(int newStatus) {
+    return new HttpAnswer(newStatus, headers, body, stream);
   }
 
   /// A copy with an additional header.
   public HttpAnswer with(String name, String value) {
-    var more = new LinkedHashMap<>(headers);
-    more.put(name, value);
-    return new HttpAnswer(status, more, body, stream);
+    var newHeaders = new LinkedHashMap<>(headers);
+    newHeaders.put(name, value);
+    return new HttpAnswer(status, newHeaders, body, stream);
   }
 
   int status() {

@@ -58,11 +58,11 @@ final class HttpConnection extends SerialHandler {
       send(context, refusal.get(), call);
       return;
     }
-    boolean upgrades =
+    boolean isUpgrade =
         call.header("Upgrade")
             .filter(HttpHeaderValues.WEBSOCKET::contentEqualsIgnoreCase)
             .isPresent();
-    Optional<SocketListener> socket = upgrades ? site.socket(call.path()) : Optional.empty();
+    Optional<SocketListener> socket = isUpgrade ? site.socket(call.path()) : Optional.empty();
     Optional<EventSource> events =
         call.method().equals("GET") ? site.events(call.path()) : Optional.empty();
     if (socket.isPresent()) {

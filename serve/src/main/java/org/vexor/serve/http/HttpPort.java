@@ -100,7 +100,7 @@ public final class HttpPort implements AutoCloseable {
     if (excess > 0) {
       site.refusals().add(Refusals.Limit.CONNECTIONS);
     }
-    if (excess > ExcessConnection.MAX) {
+    if (excess > ExcessConnection.MAX_EXCESS_CONNECTIONS) {
       var _ = connection.close();
       return;
     }

@@ -11,7 +11,7 @@ import java.util.Deque;
 /// finish a message on another thread; reading from the network is paused until it calls [#done].
 abstract class SerialHandler extends ChannelInboundHandlerAdapter {
   /// Messages that were already decoded when reading was paused, and wait to be processed.
-  private final Deque<Object> waiting = new ArrayDeque<>();
+  private final Deque<Object> pending = new ArrayDeque<>();
 
   private boolean isBusy;
 
@@ -25,14 +25,14 @@ abstract class SerialHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public final void channelRead(ChannelHandlerContext context, Object message) {
-    waiting.add(message);
+    pending.add(message);
     if (!isBusy) {
       processNext(context);
     }
   }
 
   private void processNext(ChannelHandlerContext context) {
-    Object next = waiting.poll();
+    Object next = pending.poll();
     isBusy = next != null;
     context.channel().config().setAutoRead(!isBusy);
     if (next != null) {
@@ -60,8 +60,8 @@ abstract class SerialHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
-    waiting.forEach(ReferenceCountUtil::release);
-    waiting.clear();
+    pending.forEach(ReferenceCountUtil::release);
+    pending.clear();
     context.channel().config().setAutoRead(true);
   }
 }

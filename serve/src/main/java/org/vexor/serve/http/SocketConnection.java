@@ -74,8 +74,8 @@ final class SocketConnection extends SerialHandler {
 
   @Override
   void process(ChannelHandlerContext context, Object frame) {
-    SocketClient from = client;
-    if (from == null || !(frame instanceof TextWebSocketFrame message)) {
+    SocketClient sender = client;
+    if (sender == null || !(frame instanceof TextWebSocketFrame message)) {
       done(context);
       return;
     }
@@ -85,7 +85,7 @@ final class SocketConnection extends SerialHandler {
         .start(
             () -> {
               try {
-                listener.received(from, text);
+                listener.received(sender, text);
               } finally {
                 done(context);
               }

@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 /// Rejects a request that [HttpLimits#codec] could not decode, and closes the connection. If the
 /// request exceeds a size limit, the response states that limit.
 public final class UndecodableRequests extends ChannelInboundHandlerAdapter {
-  private final Consumer<Refusals.Limit> counter;
+  private final Consumer<Refusals.Limit> onLimitExceeded;
   private boolean isRejected;
 
-  /// @param counter called with each exceeded limit
-  public UndecodableRequests(Consumer<Refusals.Limit> counter) {
-    this.counter = counter;
+  /// @param onLimitExceeded called with each exceeded limit
+  public UndecodableRequests(Consumer<Refusals.Limit> onLimitExceeded) {
+    this.onLimitExceeded = onLimitExceeded;
   }
 
   @Override
@@ -39,13 +39,13 @@ public final class UndecodableRequests extends ChannelInboundHandlerAdapter {
 
   private FullHttpResponse rejection(Throwable cause) {
     if (cause instanceof TooLongHttpLineException) {
-      counter.accept(Refusals.Limit.URL_LENGTH);
+      onLimitExceeded.accept(Refusals.Limit.URL_LENGTH);
       return HttpLimits.rejection(
           414,
           "the request line exceeds the limit of " + HttpLimits.MAX_REQUEST_LINE_BYTES + " bytes");
     }
     if (cause instanceof TooLongHttpHeaderException) {
-      counter.accept(Refusals.Limit.HEADER_SIZE);
+      onLimitExceeded.accept(Refusals.Limit.HEADER_SIZE);
       return HttpLimits.rejection(
           431, "the request headers exceed the limit of " + HttpLimits.MAX_HEADER_BYTES + " bytes");
     }

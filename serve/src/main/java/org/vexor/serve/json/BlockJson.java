@@ -32,7 +32,7 @@ public final class BlockJson {
     json.put("shreds", block.shreds());
     putText(json, "leader", leader);
     ArrayNode sets = json.putArray("fec_sets");
-    block.fecSets().forEach(set -> sets.add(set(set)));
+    block.fecSets().forEach(fecSetJson -> sets.add(fecSetJson(fecSetJson)));
     json.put("chained", block.chained());
     if (block.parentSlot().isPresent()) {
       json.put("parent_slot", block.parentSlot().getAsLong());
@@ -55,15 +55,15 @@ public final class BlockJson {
     return json;
   }
 
-  private static ObjectNode set(SetSummary set) {
+  private static ObjectNode fecSetJson(SetSummary fecSetJson) {
     ObjectNode json = NODES.objectNode();
-    json.put("fec_set_index", set.fecSetIndex());
-    json.put("merkle_root", set.merkleRoot().toString());
-    putText(json, "chained_root", set.chainedRoot());
-    json.put("data", set.data());
-    json.put("code", set.code());
-    json.put("resigned", set.resigned());
-    if (set.discarded()) {
+    json.put("fec_set_index", fecSetJson.fecSetIndex());
+    json.put("merkle_root", fecSetJson.merkleRoot().toString());
+    putText(json, "chained_root", fecSetJson.chainedRoot());
+    json.put("data", fecSetJson.data());
+    json.put("code", fecSetJson.code());
+    json.put("resigned", fecSetJson.resigned());
+    if (fecSetJson.discarded()) {
       json.put("discarded", true);
     }
     return json;

@@ -36,10 +36,10 @@ public final class DiagnosisJson {
   /// Converts findings without a backend selection.
   ///
   /// @param root how this user runs a command as root, such as with `sudo`
-  public static ObjectNode of(List<Finding> found, AsRoot root) {
+  public static ObjectNode of(List<Finding> results, AsRoot root) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode findings = json.putArray("findings");
-    found.forEach(finding -> findings.add(FindingJson.of(finding, "interface", root)));
+    results.forEach(finding -> findings.add(FindingJson.of(finding, "interface", root)));
     return json;
   }
 

@@ -13,13 +13,15 @@ public final class FindingJson {
 
   /// Converts a finding.
   ///
-  /// @param subject the name of the JSON field that holds the finding's subject, such as
+  /// @param subjectField the name of the JSON field that holds the finding's subject, such as
   ///   `interface`
   /// @param root how this user runs a command as root, such as with `sudo`
-  public static ObjectNode of(Finding finding, String subject, AsRoot root) {
+  public static ObjectNode of(Finding finding, String subjectField, AsRoot root) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("topic", finding.topic());
-    finding.subject().ifPresentOrElse(name -> json.put(subject, name), () -> json.putNull(subject));
+    finding
+        .subject()
+        .ifPresentOrElse(name -> json.put(subjectField, name), () -> json.putNull(subjectField));
     json.put("state", finding.state().word());
     json.put("fact", finding.fact());
     json.put("meaning", finding.meaning());

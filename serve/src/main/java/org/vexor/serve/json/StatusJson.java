@@ -51,23 +51,23 @@ public final class StatusJson {
     json.put("since", report.since().toString());
     if (report.device().isPresent()) {
       BackendReport.Device device = report.device().get();
-      ObjectNode on = json.putObject("device");
-      on.put("interface", device.networkInterface());
-      on.put("driver", device.driver());
-      ArrayNode queues = on.putArray("queues");
+      ObjectNode deviceJson = json.putObject("device");
+      deviceJson.put("interface", device.networkInterface());
+      deviceJson.put("driver", device.driver());
+      ArrayNode queues = deviceJson.putArray("queues");
       device.queues().forEach(queues::add);
-      on.put("mode_asked", device.modeAsked());
-      on.put("mode_obtained", device.modeObtained());
+      deviceJson.put("mode_asked", device.modeAsked());
+      deviceJson.put("mode_obtained", device.modeObtained());
     } else {
       json.putNull("device");
     }
     ArrayNode attempts = json.putArray("attempts");
     for (Attempt attempt : report.attempts()) {
-      ObjectNode tried = attempts.addObject();
-      tried.put("backend", attempt.backend().label());
-      tried.put("in_use", attempt.isInUse());
-      tried.put("outcome", attempt.outcome());
-      tried.put("remedy", attempt.remedy());
+      ObjectNode attemptJson = attempts.addObject();
+      attemptJson.put("backend", attempt.backend().label());
+      attemptJson.put("in_use", attempt.isInUse());
+      attemptJson.put("outcome", attempt.outcome());
+      attemptJson.put("remedy", attempt.remedy());
     }
     ArrayNode notes = json.putArray("notes");
     for (BackendReport.Note note : report.notes()) {

@@ -41,15 +41,15 @@ public final class Broadcast implements AutoCloseable {
 
   /// Discovery of the voters ends when no new one has appeared for this long. A short time suffices
   /// because every voter votes in every slot.
-  private static final long SETTLED_NS = 1_500_000_000L;
+  private static final long QUIET_PERIOD_NS = 1_500_000_000L;
 
   /// Without votes, discovery ends when no new node with a TPU port has appeared for this long.
-  private static final long SETTLED_WITHOUT_VOTES_NS = 4_000_000_000L;
+  private static final long QUIET_PERIOD_WITHOUT_VOTES_NS = 4_000_000_000L;
 
   /// The minimum discovery time without a leader schedule. Every node pushes its contact info
   /// within 7.5 s; until then this node may know only the entrypoint, and would mistake it for the
   /// only leader.
-  private static final long DISCOVERY_NS = 9_000_000_000L;
+  private static final long MIN_DISCOVERY_NS = 9_000_000_000L;
 
   private static final long POLL_INTERVAL_NS = 20_000_000;
 
@@ -69,13 +69,13 @@ public final class Broadcast implements AutoCloseable {
   /// @param leaders the configured leader schedule, if any
   /// @param maxTargets the maximum number of targets per transaction
   /// @param local the address to send from
-  /// @param way the route to the leaders: direct or through a proxy
+  /// @param egress the route to the leaders: direct or through a proxy
   public record Wiring(
       ClusterLink link,
       Optional<SlotLeaders> leaders,
       int maxTargets,
       InetSocketAddress local,
-      Egress way,
+      Egress egress,
       Keypair identity,
       HistoryListener listener) {
     /// Copies the public key of the slot's leader into `target`. Without a leader schedule, a sole
@@ -101,7 +101,7 @@ public final class Broadcast implements AutoCloseable {
 
   /// Forwards complete blocks to the broadcast, and discards those that arrive before the broadcast
   /// is constructed.
-  private static final class LateListener implements ClusterFeed.CompleteBlocks {
+  private static final class DeferredListener implements ClusterFeed.CompleteBlocks {
     private volatile ClusterFeed.CompleteBlocks listener = (slot, all) -> {};
 
     @Override
@@ -123,7 +123,7 @@ public final class Broadcast implements AutoCloseable {
             slot -> Optional.empty(),
             wiring.listener());
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-    routes = wiring.way().leaders(loops, wiring.local(), 1, wiring.identity());
+    routes = wiring.egress().leaders(loops, wiring.local(), 1, wiring.identity());
     SenderOptions options = SenderOptions.DEFAULT;
     sender =
         QuicSender.start(
@@ -141,10 +141,10 @@ public final class Broadcast implements AutoCloseable {
   /// @throws org.vexor.packet.PortException if the link cannot bind a port
   /// @throws IllegalStateException if the local address cannot be bound
   public static Broadcast join(Wiring wiring, Duration timeout) {
-    var blocks = new LateListener();
+    var blocks = new DeferredListener();
     try {
       wiring.link().start(wiring::leader, blocks);
-      awaitVoters(wiring.link(), wiring.leaders().isPresent() ? 0 : DISCOVERY_NS, timeout);
+      awaitVoters(wiring.link(), wiring.leaders().isPresent() ? 0 : MIN_DISCOVERY_NS, timeout);
       var broadcast = new Broadcast(wiring);
       blocks.listener = broadcast::complete;
       return broadcast;
@@ -159,18 +159,18 @@ public final class Broadcast implements AutoCloseable {
   private static void awaitVoters(ClusterLink link, long minimumNs, Duration timeout) {
     long startNs = System.nanoTime();
     long changedNs = startNs;
-    int known = 0;
+    int previousCount = 0;
     boolean hasVoters = false;
     while (System.nanoTime() - startNs < timeout.toNanos()
-        && (known == 0
+        && (previousCount == 0
             || System.nanoTime() - startNs < minimumNs
             || System.nanoTime() - changedNs
-                < (hasVoters ? SETTLED_NS : SETTLED_WITHOUT_VOTES_NS))) {
+                < (hasVoters ? QUIET_PERIOD_NS : QUIET_PERIOD_WITHOUT_VOTES_NS))) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
       hasVoters = !link.voters().all().isEmpty();
-      int now = hasVoters ? link.voters().all().size() : link.tpuNodes().size();
-      if (now != known) {
-        known = now;
+      int current = hasVoters ? link.voters().all().size() : link.tpuNodes().size();
+      if (current != previousCount) {
+        previousCount = current;
         changedNs = System.nanoTime();
       }
     }
@@ -249,9 +249,9 @@ public final class Broadcast implements AutoCloseable {
   ///
   /// @return whether there are targets, and all are connected
   public boolean connect() {
-    List<TpuTarget> now = targets();
-    sender.warm(now);
-    return !now.isEmpty() && now.stream().allMatch(sender::isConnected);
+    List<TpuTarget> current = targets();
+    sender.warm(current);
+    return !current.isEmpty() && current.stream().allMatch(sender::isConnected);
   }
 
   /// Whether this sender receives blocks and so can tell when a transaction has landed. If it does,
@@ -282,7 +282,7 @@ public final class Broadcast implements AutoCloseable {
   }
 
   /// The number of pending transactions.
-  public int open() {
+  public int pendingCount() {
     return sender.pending();
   }
 

@@ -91,7 +91,7 @@ public final class ClusterLink implements ClusterFeed {
     membership
         .orElseThrow()
         .sockets()
-        .forEach((key, at) -> messages.println("  %-13s %s".formatted(key.text(), at)));
+        .forEach((key, address) -> messages.println("  %-13s %s".formatted(key.text(), address)));
     messages.flush();
   }
 
@@ -138,7 +138,7 @@ public final class ClusterLink implements ClusterFeed {
             node ->
                 node.socket(key)
                     .filter(this::mayContact)
-                    .ifPresent(at -> sockets.put(node.owner(), at.toSocketAddress())));
+                    .ifPresent(address -> sockets.put(node.owner(), address.toSocketAddress())));
     return sockets;
   }
 

@@ -19,7 +19,7 @@ public final class GossipVoters {
 
   private final Map<Pubkey, Long> lastSlots = new ConcurrentHashMap<>();
   private final TransactionView view = new TransactionView();
-  private volatile long newest = -1;
+  private volatile long highestSlot = -1;
 
   /// Records a vote from gossip. The caller has already verified the signature of the gossip value.
   public void onVote(CrdsData.Vote vote) {
@@ -32,7 +32,7 @@ public final class GossipVoters {
     }
     long slot = read.vote().tower().lockouts().getLast().slot();
     long last = lastSlots.merge(vote.owner(), slot, Math::max);
-    newest = Math.max(newest, last);
+    highestSlot = Math.max(highestSlot, last);
   }
 
   /// All voters, ordered by their last voted slot, highest first.
@@ -46,6 +46,6 @@ public final class GossipVoters {
   /// The highest slot voted for; negative before the first vote. The value is not trustworthy,
   /// because any voter can claim any slot.
   public long newestSlot() {
-    return newest;
+    return highestSlot;
   }
 }

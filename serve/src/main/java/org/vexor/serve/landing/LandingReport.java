@@ -90,7 +90,7 @@ public final class LandingReport {
                   .put("via", seen.via().name().toLowerCase(Locale.ROOT))
                   .put("ms", (seen.atNs() - story.acceptedNs()) / NS_PER_MS);
               seen.error().ifPresent(error -> json.put("error", error));
-              LandedAfter.slots(story).ifPresent(slots -> json.put("slots", slots));
+              LandingLatency.slots(story).ifPresent(slots -> json.put("slots", slots));
             });
     if (!story.commitment().isEmpty()) {
       json.put("commitment", story.commitment());
@@ -106,15 +106,16 @@ public final class LandingReport {
     }
     var attempts = json.putArray("attempts");
     for (Attempt attempt : story.attempts()) {
-      ObjectNode one =
+      ObjectNode attemptJson =
           attempts
               .addObject()
               .put("leader", attempt.target().identity().toString())
               .put("slot", attempt.slot());
       attempt
           .acknowledgedNs()
-          .ifPresent(ns -> one.put("acknowledged_ms", (ns - attempt.queuedNs()) / NS_PER_MS));
-      attempt.lost().ifPresent(why -> one.put("lost", why));
+          .ifPresent(
+              ns -> attemptJson.put("acknowledged_ms", (ns - attempt.queuedNs()) / NS_PER_MS));
+      attempt.lost().ifPresent(reason -> attemptJson.put("lost", reason));
     }
     return json;
   }
@@ -122,8 +123,8 @@ public final class LandingReport {
   /// Prints a summary: counts by stage, the slots, and statistics by leader.
   public void text(PrintWriter out) {
     Map<Stage, Integer> stages = new EnumMap<>(Stage.class);
-    long first = Long.MAX_VALUE;
-    long last = 0;
+    long firstSlot = Long.MAX_VALUE;
+    long lastSlot = 0;
     int failed = 0;
     int duplicates = 0;
     int unconfirmed = 0;
@@ -140,8 +141,8 @@ public final class LandingReport {
       story.ifPresent(found -> stages.merge(found.stage(), 1, Integer::sum));
       var seen = story.flatMap(TransactionStory::seen);
       if (seen.isPresent()) {
-        first = Math.min(first, seen.get().slot());
-        last = Math.max(last, seen.get().slot());
+        firstSlot = Math.min(firstSlot, seen.get().slot());
+        lastSlot = Math.max(lastSlot, seen.get().slot());
         failed += seen.get().error().isPresent() ? 1 : 0;
         unconfirmed += isCommitted.test(story.get().commitment()) ? 0 : 1;
       }
@@ -152,7 +153,7 @@ public final class LandingReport {
         "%d transactions: %d landed%s%s%n",
         signatures.size(),
         landed,
-        landed == 0 ? "" : " in slots " + first + " to " + last,
+        landed == 0 ? "" : " in slots " + firstSlot + " to " + lastSlot,
         failed == 0 ? "" : ", " + failed + " of them with an execution error");
     if (unconfirmed > 0) {
       out.println(
@@ -177,7 +178,7 @@ public final class LandingReport {
             out.println("  " + count + " " + stage.name().toLowerCase(Locale.ROOT));
           }
         });
-    LandedAfter.text(signatures.stream().distinct().map(history::find).toList())
+    LandingLatency.text(signatures.stream().distinct().map(history::find).toList())
         .ifPresent(out::println);
     for (LeaderStatistics leader : history.leaders()) {
       out.printf(

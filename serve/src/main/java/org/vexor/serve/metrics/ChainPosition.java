@@ -49,6 +49,6 @@ public record ChainPosition(NodeContext node) {
             finalizedSlot().map(Object::toString).orElse("none"),
             node.receiver().finishedBlocks(),
             node.receiver().abandonedSlots(),
-            node.notReadyReason().map(why -> "not ready: " + why).orElse("ready"));
+            node.notReadyReason().map(reason -> "not ready: " + reason).orElse("ready"));
   }
 }

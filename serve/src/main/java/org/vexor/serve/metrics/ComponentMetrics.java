@@ -14,7 +14,7 @@ import org.vexor.serve.version.BuildInfo;
 public final class ComponentMetrics {
   /// The kinds of component that can have several instances, named like `source NAME`. The
   /// instances of a kind share their metrics, and a label such as `source="NAME"` tells them apart.
-  private static final List<String> LABELLED = List.of("source", "output", "token");
+  private static final List<String> LABELLED_KINDS = List.of("source", "output", "token");
 
   private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]+");
 
@@ -52,14 +52,14 @@ public final class ComponentMetrics {
     for (ComponentStatus row : rows) {
       String kind = kind(row);
       Map<String, String> labels =
-          LABELLED.contains(kind)
+          LABELLED_KINDS.contains(kind)
               ? Map.of(kind, row.component().substring(kind.length()).strip())
               : Map.of();
       List<Metric> declared = MetricCatalog.ofComponent(kind);
       row.figures()
           .forEach(
-              (figure, value) -> {
-                Metric metric = MetricCatalog.find(declared, identifier(figure));
+              (field, value) -> {
+                Metric metric = MetricCatalog.find(declared, identifier(field));
                 families
                     .computeIfAbsent(
                         metric.componentName(kind), _ -> new Family(metric, new LinkedHashMap<>()))
@@ -84,7 +84,7 @@ public final class ComponentMetrics {
   /// The identifier of a component in metric names and log-level settings, such as `serve_repair`.
   /// For a row named `source NAME` it is `source`.
   public static String kind(ComponentStatus row) {
-    return LABELLED.stream()
+    return LABELLED_KINDS.stream()
         .filter(kind -> row.component().startsWith(kind + " "))
         .findFirst()
         .orElseGet(() -> identifier(row.component()));

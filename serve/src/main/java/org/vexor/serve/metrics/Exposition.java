@@ -64,9 +64,9 @@ final class Exposition {
   }
 
   private void bucket(String name, String bound, long count, Map<String, String> labels) {
-    var more = new LinkedHashMap<>(labels);
-    more.put("le", bound);
-    sample(name + "_bucket", count, more);
+    var bucketLabels = new LinkedHashMap<>(labels);
+    bucketLabels.put("le", bound);
+    sample(name + "_bucket", count, bucketLabels);
   }
 
   private Exposition sample(String name, String value, Map<String, String> labels) {

@@ -51,7 +51,7 @@ public record Metric(String figure, Type type, String help) {
   }
 
   /// A copy for a concrete field name that [#matches] this declaration.
-  Metric of(String name) {
+  Metric withName(String name) {
     return new Metric(name, type, help);
   }
 

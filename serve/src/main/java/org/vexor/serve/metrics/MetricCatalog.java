@@ -317,7 +317,7 @@ public final class MetricCatalog {
     return declared.stream()
         .filter(metric -> metric.matches(figure))
         .findFirst()
-        .map(metric -> metric.of(figure))
+        .map(metric -> metric.withName(figure))
         .orElseGet(
             () ->
                 figure.endsWith("_now") ? gauge(figure, UNDECLARED) : counter(figure, UNDECLARED));

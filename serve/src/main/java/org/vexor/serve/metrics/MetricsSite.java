@@ -30,7 +30,7 @@ public final class MetricsSite {
             _ ->
                 notReadyReason
                     .get()
-                    .map(why -> HttpAnswer.of(TEXT, why + "\n").withStatus(503))
+                    .map(reason -> HttpAnswer.of(TEXT, reason + "\n").withStatus(503))
                     .orElseGet(() -> HttpAnswer.of(TEXT, "ok\n")));
   }
 }

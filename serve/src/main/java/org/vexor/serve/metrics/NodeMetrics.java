@@ -63,9 +63,9 @@ public final class NodeMetrics implements Supplier<String> {
     var out = new Exposition();
 
     engine(out, engine.get());
-    tvu(out, receiver.counters());
+    writeTvu(out, receiver.counters());
     if (!receiver.standings().isEmpty()) {
-      standings(out, receiver.standings());
+      writeSourceStats(out, receiver.standings());
     }
     sources.forEach(source -> source.write(out));
     return out.text();
@@ -78,22 +78,22 @@ public final class NodeMetrics implements Supplier<String> {
             "vexor_backend_since_seconds",
             report.since().getEpochSecond(),
             Map.of("backend", report.backend().label()));
-    count(
+    writeCounter(
         out,
         "vexor_received_packets",
         "Packets received on the TVU port",
         status.totals().received());
-    count(
+    writeCounter(
         out,
         "vexor_received_bytes",
         "Payload bytes received on the TVU port",
         status.totals().receivedBytes());
-    count(
+    writeCounter(
         out,
         "vexor_sent_packets",
         "Packets sent from the TVU port; forwarding, retransmit and repair have their own metrics",
         status.totals().sent());
-    count(
+    writeCounter(
         out,
         "vexor_sent_bytes",
         "Payload bytes sent from the TVU port",
@@ -113,12 +113,12 @@ public final class NodeMetrics implements Supplier<String> {
         .forEach((name, value) -> out.sample(kernel, value, Map.of("name", name)));
   }
 
-  private void tvu(Exposition out, IntakeCounters counters) {
-    count(
+  private void writeTvu(Exposition out, IntakeCounters counters) {
+    writeCounter(
         out, "vexor_tvu_datagrams", "Packets that reached the shred filter", counters.datagrams());
-    count(out, "vexor_tvu_kept", "Shreds accepted", counters.kept());
-    count(out, "vexor_tvu_duplicates", "Duplicate shreds", counters.duplicates());
-    count(
+    writeCounter(out, "vexor_tvu_kept", "Shreds accepted", counters.kept());
+    writeCounter(out, "vexor_tvu_duplicates", "Duplicate shreds", counters.duplicates());
+    writeCounter(
         out,
         "vexor_tvu_surplus",
         "Shreds that arrived after their slot was complete",
@@ -127,19 +127,22 @@ public final class NodeMetrics implements Supplier<String> {
     out.counter(
         dropped, "Packets dropped by the shred filter or signature verification, by reason");
     counters.drops().forEach((name, value) -> out.sample(dropped, value, Map.of("reason", name)));
-    count(out, "vexor_tvu_blocks_complete", "Blocks completed", receiver.finishedBlocks());
-    count(out, "vexor_tvu_slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
+    writeCounter(out, "vexor_tvu_blocks_complete", "Blocks completed", receiver.finishedBlocks());
+    writeCounter(out, "vexor_tvu_slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
   }
 
-  private static void standings(Exposition out, List<Standing> all) {
-    counterBySource(out, "shreds", "Distinct shreds by source", all, Standing::shreds);
-    counterBySource(out, "first", "Shreds that this source delivered first", all, Standing::first);
-    counterBySource(out, "lost", "Packets dropped because the queue was full", all, Standing::lost);
+  private static void writeSourceStats(Exposition out, List<Standing> sourceStats) {
+    counterBySource(out, "shreds", "Distinct shreds by source", sourceStats, Standing::shreds);
+    counterBySource(
+        out, "first", "Shreds that this source delivered first", sourceStats, Standing::first);
+    counterBySource(
+        out, "lost", "Packets dropped because the queue was full", sourceStats, Standing::lost);
     String ahead = "vexor_source_ahead_seconds";
     out.gauge(ahead, "Median lead over the next source");
-    for (Standing one : all) {
-      one.medianLeadNs()
-          .ifPresent(ns -> out.sample(ahead, ns / NS_PER_SECOND, Map.of("source", one.name())));
+    for (Standing source : sourceStats) {
+      source
+          .medianLeadNs()
+          .ifPresent(ns -> out.sample(ahead, ns / NS_PER_SECOND, Map.of("source", source.name())));
     }
   }
 
@@ -147,16 +150,16 @@ public final class NodeMetrics implements Supplier<String> {
       Exposition out,
       String suffix,
       String help,
-      List<Standing> all,
+      List<Standing> sourceStats,
       ToLongFunction<Standing> getter) {
     String name = "vexor_source_" + suffix + "_total";
     out.counter(name, help);
-    for (Standing one : all) {
-      out.sample(name, getter.applyAsLong(one), Map.of("source", one.name()));
+    for (Standing source : sourceStats) {
+      out.sample(name, getter.applyAsLong(source), Map.of("source", source.name()));
     }
   }
 
-  private static void count(Exposition out, String name, String help, long value) {
+  private static void writeCounter(Exposition out, String name, String help, long value) {
     String total = name + "_total";
     out.counter(total, help).sample(total, value, Map.of());
   }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /// CPU, memory and JVM metrics, with the names that the standard Prometheus client libraries use.
 public final class ProcessMetrics implements MetricsSource {
-  private static final Path SELF = Path.of("/proc/self");
+  private static final Path PROC_SELF = Path.of("/proc/self");
   private static final int KIB = 1_024;
 
   /// The current values. Thread-safe.
@@ -27,16 +27,18 @@ public final class ProcessMetrics implements MetricsSource {
     ProcessHandle.Info info = ProcessHandle.current().info();
     String cpu = "process_cpu_seconds_total";
     out.counter(cpu, "User and system CPU time");
-    info.totalCpuDuration().ifPresent(spent -> out.sample(cpu, spent.toMillis() / 1e3, Map.of()));
+    info.totalCpuDuration()
+        .ifPresent(cpuTime -> out.sample(cpu, cpuTime.toMillis() / 1e3, Map.of()));
     String start = "process_start_time_seconds";
     out.gauge(start, "Process start time as Unix time");
-    info.startInstant().ifPresent(at -> out.sample(start, at.getEpochSecond(), Map.of()));
+    info.startInstant()
+        .ifPresent(startTime -> out.sample(start, startTime.getEpochSecond(), Map.of()));
     String resident = "process_resident_memory_bytes";
     out.gauge(resident, "Resident memory, heap and native");
     residentBytes().ifPresent(bytes -> out.sample(resident, bytes, Map.of()));
     String files = "process_open_fds";
     out.gauge(files, "Open file descriptors");
-    descriptors().ifPresent(count -> out.sample(files, count, Map.of()));
+    openDescriptorCount().ifPresent(count -> out.sample(files, count, Map.of()));
     String heap = "jvm_memory_used_bytes";
     Runtime jvm = Runtime.getRuntime();
     out.gauge(heap, "JVM memory in use, including garbage")
@@ -47,10 +49,10 @@ public final class ProcessMetrics implements MetricsSource {
         "jvm_threads_current",
         "Live platform threads",
         ManagementFactory.getThreadMXBean().getThreadCount());
-    collections(out);
+    writeGarbageCollections(out);
   }
 
-  private static void collections(Exposition out) {
+  private static void writeGarbageCollections(Exposition out) {
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
     String count = "jvm_gc_collections_total";
     out.counter(count, "Garbage collections or pauses, by collector");
@@ -64,7 +66,7 @@ public final class ProcessMetrics implements MetricsSource {
 
   /// The resident set size in bytes; empty on systems other than Linux.
   public static Optional<Long> residentBytes() {
-    try (Stream<String> lines = Files.lines(SELF.resolve("status"))) {
+    try (Stream<String> lines = Files.lines(PROC_SELF.resolve("status"))) {
       return lines
           .filter(line -> line.startsWith("VmRSS:"))
           .map(line -> Long.parseLong(line.replaceAll("\\D", "")) * KIB)
@@ -74,8 +76,8 @@ public final class ProcessMetrics implements MetricsSource {
     }
   }
 
-  private static Optional<Long> descriptors() {
-    try (Stream<Path> files = Files.list(SELF.resolve("fd"))) {
+  private static Optional<Long> openDescriptorCount() {
+    try (Stream<Path> files = Files.list(PROC_SELF.resolve("fd"))) {
       return Optional.of(files.count());
     } catch (IOException e) {
       return Optional.empty();

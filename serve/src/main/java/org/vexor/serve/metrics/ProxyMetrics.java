@@ -22,8 +22,8 @@ public final class ProxyMetrics implements Supplier<String> {
     counters
         .get()
         .forEach(
-            (figure, value) -> {
-              Metric metric = MetricCatalog.find(MetricCatalog.ofCommand(command), figure);
+            (field, value) -> {
+              Metric metric = MetricCatalog.find(MetricCatalog.ofCommand(command), field);
               String name = metric.commandName(command);
               (metric.type() == Metric.Type.COUNTER
                       ? out.counter(name, metric.help())

@@ -36,9 +36,9 @@ public final class TransactionMetrics implements MetricsSource, Supplier<String>
     }
     gauge(out, "vexor_transactions_open", "Pending transactions", counts.open());
     gauge(out, "vexor_transactions_kept", "Transactions in the status history", counts.kept());
-    String forgotten = "vexor_transactions_forgotten_total";
-    out.counter(forgotten, "Transactions evicted from the status history")
-        .sample(forgotten, counts.forgotten(), Map.of());
+    String evicted = "vexor_transactions_forgotten_total";
+    out.counter(evicted, "Transactions evicted from the status history")
+        .sample(evicted, counts.forgotten(), Map.of());
     leaders(out, history.leaders());
   }
 

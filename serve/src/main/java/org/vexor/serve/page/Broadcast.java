@@ -9,12 +9,12 @@ import org.vexor.serve.http.SocketClient;
 /// Publishes the values of dashboard topics to subscribers as server-sent events. A new subscriber
 /// first receives the latest value of each topic. Thread-safe.
 public final class Broadcast {
-  private final Map<String, String> last = new LinkedHashMap<>();
+  private final Map<String, String> latestByTopic = new LinkedHashMap<>();
   private final Set<SocketClient> subscribers = new LinkedHashSet<>();
 
   /// Adds a subscriber.
   public synchronized void join(SocketClient subscriber) {
-    last.forEach((topic, text) -> subscriber.send(event(topic, text)));
+    latestByTopic.forEach((topic, text) -> subscriber.send(event(topic, text)));
     subscribers.add(subscriber);
   }
 
@@ -25,14 +25,14 @@ public final class Broadcast {
 
   /// Discards the latest values, so that the next subscriber gets no stale ones.
   synchronized void clear() {
-    last.clear();
+    latestByTopic.clear();
   }
 
   /// Publishes a topic's value if it has changed.
   ///
   /// @param text the value, which must not contain a line break
   public synchronized void publish(String topic, String text) {
-    if (!text.equals(last.put(topic, text))) {
+    if (!text.equals(latestByTopic.put(topic, text))) {
       String event = event(topic, text);
       subscribers.forEach(subscriber -> subscriber.send(event));
     }
@@ -44,7 +44,7 @@ public final class Broadcast {
   }
 
   synchronized boolean hasValue(String topic) {
-    return last.containsKey(topic);
+    return latestByTopic.containsKey(topic);
   }
 
   /// Formats a server-sent event (HTML standard §9.2).

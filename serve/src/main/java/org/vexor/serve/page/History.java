@@ -12,39 +12,40 @@ import java.util.Map;
 /// array for each series. A JSON `null` marks an unknown value. Not thread-safe.
 final class History {
   static final int PERIOD_SECONDS = 2;
-  private static final int POINTS = 600 / PERIOD_SECONDS;
+  private static final int MAX_POINTS = 600 / PERIOD_SECONDS;
 
   private final ObjectNode series = JsonNodeFactory.instance.objectNode();
-  private final Map<String, JsonNode> totals = new HashMap<>();
-  private long lastMs;
+  private final Map<String, JsonNode> previousTotals = new HashMap<>();
+  private long lastSampleMs;
 
   /// Appends a point to each series, computed from the current values of the topics `traffic` and
   /// `chain`. Either value may be a missing node.
   void sample(long nowMs, JsonNode traffic, JsonNode chain) {
-    long elapsedMs = nowMs - lastMs;
-    lastMs = nowMs;
+    long elapsedMs = nowMs - lastSampleMs;
+    lastSampleMs = nowMs;
     if (elapsedMs <= 0) {
       series.removeAll();
-      totals.clear(); // the clock was set back
+      previousTotals.clear(); // the clock was set back
     }
     column("time").add(nowMs / 1_000);
     for (String name : List.of("in", "inBytes", "out")) {
-      rate(name, traffic.path(name), elapsedMs);
+      addRate(name, traffic.path(name), elapsedMs);
     }
-    rate(
+    addRate(
         "dropped",
         series.numberNode(traffic.path("drops").valueStream().mapToLong(JsonNode::asLong).sum()),
         elapsedMs);
     for (String name : List.of("transactions", "repair")) {
-      rate(name, chain.path(name), elapsedMs);
+      addRate(name, chain.path(name), elapsedMs);
     }
     column("lag").add(chain.get("lag"));
   }
 
-  private void rate(String name, JsonNode total, long elapsedMs) {
-    JsonNode before = totals.put(name, total);
-    if (before != null && before.isNumber() && total.isNumber()) {
-      column(name).add(Math.round(Math.max(0, total.asLong() - before.asLong()) * 1e3 / elapsedMs));
+  private void addRate(String name, JsonNode total, long elapsedMs) {
+    JsonNode previous = previousTotals.put(name, total);
+    if (previous != null && previous.isNumber() && total.isNumber()) {
+      column(name)
+          .add(Math.round(Math.max(0, total.asLong() - previous.asLong()) * 1e3 / elapsedMs));
     } else {
       column(name).addNull();
     }
@@ -53,7 +54,7 @@ final class History {
   /// Returns the array of a series, after removing its oldest point if it is full.
   private ArrayNode column(String name) {
     ArrayNode column = series.withArrayProperty(name);
-    if (column.size() == POINTS) {
+    if (column.size() == MAX_POINTS) {
       column.remove(0);
     }
     return column;

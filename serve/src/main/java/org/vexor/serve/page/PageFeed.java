@@ -31,7 +31,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   private final AtomicBoolean isRecording = new AtomicBoolean();
   private final Broadcast broadcast = new Broadcast();
   private final List<Topic> topics = new CopyOnWriteArrayList<>();
-  private final ScheduledExecutorService thread =
+  private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-page").factory());
 
@@ -40,7 +40,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
 
   private boolean isPolling;
 
-  private record Topic(String name, int ticks, Supplier<JsonNode> state) {}
+  private record Topic(String name, int intervalTicks, Supplier<JsonNode> state) {}
 
   /// Creates a feed with the topics that every program has.
   ///
@@ -83,7 +83,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
       var history = new History();
       add("history", 2 * History.PERIOD_SECONDS, history::json);
       var _ =
-          thread.scheduleWithFixedDelay(
+          executor.scheduleWithFixedDelay(
               () ->
                   history.sample(System.currentTimeMillis(), current("traffic"), current("chain")),
               History.PERIOD_SECONDS,
@@ -118,11 +118,11 @@ public final class PageFeed implements EventSource, AutoCloseable {
     }
     tick++;
     for (Topic topic : topics) {
-      if (tick % topic.ticks() == 0 || !broadcast.hasValue(topic.name())) {
+      if (tick % topic.intervalTicks() == 0 || !broadcast.hasValue(topic.name())) {
         publish(topic);
       }
     }
-    var _ = thread.schedule(this::poll, TICK_MS, TimeUnit.MILLISECONDS);
+    var _ = executor.schedule(this::poll, TICK_MS, TimeUnit.MILLISECONDS);
   }
 
   private void publish(Topic topic) {
@@ -144,7 +144,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
 
   /// Sends the current values of the named topics to one client, asynchronously.
   public void publish(Set<String> names, SocketClient reader) {
-    thread.execute(
+    executor.execute(
         () ->
             topics.stream()
                 .filter(topic -> names.contains(topic.name()))
@@ -162,7 +162,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   /// Adds a subscriber.
   public void join(SocketClient reader) {
     broadcast.join(reader);
-    thread.execute(
+    executor.execute(
         () -> {
           if (!isPolling) {
             poll();
@@ -177,6 +177,6 @@ public final class PageFeed implements EventSource, AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    executor.shutdownNow();
   }
 }

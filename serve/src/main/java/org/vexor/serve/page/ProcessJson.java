@@ -46,19 +46,19 @@ final class ProcessJson implements Supplier<JsonNode> {
   /// a percentage of one core.
   private void addThreads(ArrayNode rows, double elapsedNs) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    Map<Long, Long> now = new HashMap<>();
+    Map<Long, Long> currentCpuNs = new HashMap<>();
     for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
       // A thread that has just exited has no info, or a negative CPU time.
       long cpuNs = thread == null ? -1 : threads.getThreadCpuTime(thread.getThreadId());
       if (thread != null && cpuNs >= 0) {
-        now.put(thread.getThreadId(), cpuNs);
+        currentCpuNs.put(thread.getThreadId(), cpuNs);
         long spentNs = cpuNs - cpuNsByThread.getOrDefault(thread.getThreadId(), 0L);
         if (spentNs > 0) {
           rows.addArray().add(thread.getThreadName()).add(percent(spentNs, elapsedNs));
         }
       }
     }
-    cpuNsByThread = now;
+    cpuNsByThread = currentCpuNs;
   }
 
   private static double percent(long spentNs, double elapsedNs) {

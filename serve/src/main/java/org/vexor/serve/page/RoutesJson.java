@@ -10,9 +10,9 @@ import org.vexor.runtime.route.RouteBook.Turn;
 public final class RoutesJson {
   private RoutesJson() {}
 
-  public static ArrayNode of(List<Turn> turns) {
+  public static ArrayNode of(List<Turn> decisions) {
     ArrayNode json = JsonNodeFactory.instance.arrayNode();
-    turns.forEach(turn -> json.addArray().add(turn.atMs()).add(turn.line()));
+    decisions.forEach(decision -> json.addArray().add(decision.atMs()).add(decision.line()));
     return json;
   }
 }

@@ -16,20 +16,20 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// Supplies the JSON of the dashboard topic `slots`: the progress of recent slots, the last
 /// finalized slot, and the leaders of the recent and the next few leader windows.
 ///
-/// @param newestFinal supplies the last finalized slot, or a negative number if it is unknown
-public record SlotsJson(SlotProgress progress, LongSupplier newestFinal, SlotLeaders leaders)
+/// @param finalizedSlot supplies the last finalized slot, or a negative number if it is unknown
+public record SlotsJson(SlotProgress progress, LongSupplier finalizedSlot, SlotLeaders leaders)
     implements Supplier<com.fasterxml.jackson.databind.JsonNode> {
-  private static final int SHOWN = 64;
+  private static final int MAX_SLOTS = 64;
   private static final int WINDOWS_AHEAD = 6;
 
   @Override
   public ObjectNode get() {
     List<Slot> all = progress.slots();
-    List<Slot> last = all.subList(Math.max(0, all.size() - SHOWN), all.size());
+    List<Slot> recent = all.subList(Math.max(0, all.size() - MAX_SLOTS), all.size());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("final", newestFinal.getAsLong());
+    json.put("final", finalizedSlot.getAsLong());
     ArrayNode slots = json.putArray("slots");
-    for (Slot slot : last) {
+    for (Slot slot : recent) {
       slots
           .addArray()
           .add(slot.slot())
@@ -39,19 +39,21 @@ public record SlotsJson(SlotProgress progress, LongSupplier newestFinal, SlotLea
           .add(slot.state().ordinal())
           .add(TimeUnit.NANOSECONDS.toMillis(slot.tookNs()));
     }
-    if (!last.isEmpty()) {
-      leaders(json.putArray("leaders"), last.getFirst().slot(), last.getLast().slot());
+    if (!recent.isEmpty()) {
+      leaders(json.putArray("leaders"), recent.getFirst().slot(), recent.getLast().slot());
     }
     return json;
   }
 
   private void leaders(ArrayNode json, long first, long newest) {
-    int window = Epochs.LEADER_WINDOW_SLOTS;
+    int windowSlots = Epochs.LEADER_WINDOW_SLOTS;
     byte[] key = new byte[Pubkey.LENGTH];
-    long end = newest / window + WINDOWS_AHEAD;
-    for (long at = Math.max(first / window, newest / window - SHOWN); at <= end; at++) {
-      if (leaders.leader(at * window, key)) {
-        json.addArray().add(at * window).add(Pubkey.of(key).toString());
+    long lastWindow = newest / windowSlots + WINDOWS_AHEAD;
+    for (long windowIndex = Math.max(first / windowSlots, newest / windowSlots - MAX_SLOTS);
+        windowIndex <= lastWindow;
+        windowIndex++) {
+      if (leaders.leader(windowIndex * windowSlots, key)) {
+        json.addArray().add(windowIndex * windowSlots).add(Pubkey.of(key).toString());
       }
     }
   }

@@ -12,7 +12,7 @@ import org.vexor.turbine.tvu.IntakeCounters;
 /// Builds the JSON of the dashboard topic `traffic`: packet totals since start-up, by outcome and
 /// drop reason.
 public final class TrafficJson {
-  private static final String DROPPED = "dropped_";
+  private static final String DROPPED_PREFIX = "dropped_";
 
   private TrafficJson() {}
 
@@ -25,21 +25,25 @@ public final class TrafficJson {
     json.put("inBytes", engine.totals().receivedBytes());
     json.put("out", engine.totals().sent());
     json.put("outBytes", engine.totals().sentBytes());
-    ObjectNode by = json.putObject("by");
-    by.put("backend", report.backend().label());
-    by.put("mode", report.mode());
+    ObjectNode backend = json.putObject("by");
+    backend.put("backend", report.backend().label());
+    backend.put("mode", report.mode());
     engine
         .deviceInUse()
         .ifPresent(
             device ->
-                by.put("interface", device.networkInterface()).put("queues", device.queueRanges()));
-    by.put("port", String.join(", ", engine.ports().stream().map(Object::toString).toList()));
+                backend
+                    .put("interface", device.networkInterface())
+                    .put("queues", device.queueRanges()));
+    backend.put("port", String.join(", ", engine.ports().stream().map(Object::toString).toList()));
     json.putObject("became")
         .put("kept", intake.kept())
         .put("kept before", intake.duplicates())
         .put("of complete slots", intake.surplus());
     ObjectNode drops = json.putObject("drops");
-    engine.drops().forEach((why, count) -> drops.put(why.name().toLowerCase(Locale.ROOT), count));
+    engine
+        .drops()
+        .forEach((reason, count) -> drops.put(reason.name().toLowerCase(Locale.ROOT), count));
     intake.drops().forEach(drops::put);
     report.kernelCounters().entrySet().stream()
         .filter(counter -> counter.getValue() > 0 && counter.getKey().contains("drop"))
@@ -65,8 +69,8 @@ public final class TrafficJson {
     ObjectNode drops = json.putObject("drops");
     counters.forEach(
         (name, value) -> {
-          if (name.startsWith(DROPPED)) {
-            drops.put(name.substring(DROPPED.length()), value.longValue());
+          if (name.startsWith(DROPPED_PREFIX)) {
+            drops.put(name.substring(DROPPED_PREFIX.length()), value.longValue());
           } else if (!name.contains("bytes") && value.longValue() > 0) {
             outcomes.put(name, value.longValue());
           }

@@ -15,7 +15,7 @@ import org.vexor.tpu.history.TransactionStory;
 /// Builds the JSON of the dashboard topic `transactions`: the counts of sent transactions, and a
 /// list of recent ones with the slots in which they were sent and seen in a block.
 public final class TransactionsJson {
-  private static final int SHOWN = 24;
+  private static final int MAX_LISTED = 24;
 
   /// The maximum number of listed transactions that were first sent in the same slot. Without this
   /// limit, a busy sender's transactions would leave the list before they land.
@@ -34,12 +34,13 @@ public final class TransactionsJson {
       steps.put(step.name().toLowerCase(Locale.ROOT), counts.of(step));
     }
     json.put("open", counts.open());
-    ArrayNode last = json.putArray("last");
-    var inSlot = new HashMap<Long, Integer>();
+    ArrayNode recent = json.putArray("last");
+    var countBySlot = new HashMap<Long, Integer>();
     history.latest(SAMPLE_SIZE).stream()
-        .filter(story -> inSlot.merge(firstAttemptSlot(story), 1, Integer::sum) <= MAX_PER_SLOT)
-        .limit(SHOWN)
-        .forEach(story -> put(last.addObject(), story));
+        .filter(
+            story -> countBySlot.merge(firstAttemptSlot(story), 1, Integer::sum) <= MAX_PER_SLOT)
+        .limit(MAX_LISTED)
+        .forEach(story -> put(recent.addObject(), story));
     return json;
   }
 
@@ -65,7 +66,7 @@ public final class TransactionsJson {
             seen -> {
               json.put("seen", seen.slot());
               json.put("ms", TimeUnit.NANOSECONDS.toMillis(seen.atNs() - story.acceptedNs()));
-              seen.error().ifPresent(why -> json.put("error", why));
+              seen.error().ifPresent(error -> json.put("error", error));
             });
     json.put("reason", story.reason()).put("commitment", story.commitment());
   }

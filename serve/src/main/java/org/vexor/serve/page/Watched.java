@@ -11,12 +11,12 @@ import org.vexor.serve.metrics.ProcessMetrics;
 ///
 /// @param feed the dashboard's event stream; the code that created it closes it
 /// @param metrics supplies the program's own metrics in the Prometheus text format
-/// @param obstacle supplies the reason why the program is not ready; empty if it is ready
+/// @param notReadyReason supplies the reason why the program is not ready; empty if it is ready
 public record Watched(
-    PageFeed feed, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
+    PageFeed feed, Supplier<String> metrics, Supplier<Optional<String>> notReadyReason) {
   /// The content of `/metrics`: program, component and process metrics.
   public String exposition() {
-    return metrics.get() + feed.metrics(obstacle.get().isEmpty()) + ProcessMetrics.text();
+    return metrics.get() + feed.metrics(notReadyReason.get().isEmpty()) + ProcessMetrics.text();
   }
 
   /// Creates the routes of the dashboard, metrics and health checks.
@@ -24,6 +24,6 @@ public record Watched(
   /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {
     feed.recordHistory();
-    return PageSite.on(MetricsSite.on(new HttpSite(), this::exposition, obstacle), feed);
+    return PageSite.on(MetricsSite.on(new HttpSite(), this::exposition, notReadyReason), feed);
   }
 }

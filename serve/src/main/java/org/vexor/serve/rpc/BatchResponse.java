@@ -29,9 +29,9 @@ final class BatchResponse extends InputStream {
   private final List<@Nullable CompletableFuture<RpcAnswer>> started;
 
   private InputStream current = InputStream.nullInputStream();
-  private int next;
+  private int nextIndex;
   private boolean isEnded;
-  private int rateLimited;
+  private int rateLimitedCount;
   private long retryAfterSeconds;
 
   /// One call of the request.
@@ -49,7 +49,9 @@ final class BatchResponse extends InputStream {
   /// The `Retry-After` value in seconds if a rate limit refused every call; otherwise empty. Valid
   /// only after the stream has been read to its end.
   OptionalLong retryAfter() {
-    return rateLimited == calls.size() ? OptionalLong.of(retryAfterSeconds) : OptionalLong.empty();
+    return rateLimitedCount == calls.size()
+        ? OptionalLong.of(retryAfterSeconds)
+        : OptionalLong.empty();
   }
 
   @Override
@@ -73,11 +75,11 @@ final class BatchResponse extends InputStream {
   }
 
   private InputStream nextPart() {
-    if (next == calls.size()) {
+    if (nextIndex == calls.size()) {
       isEnded = true;
       return stream(isArray ? "]" : "");
     }
-    int index = next++;
+    int index = nextIndex++;
     for (int i = index + 1; i < Math.min(calls.size(), index + MAX_AHEAD); i++) {
       if (started.get(i) == null && calls.get(i).isConcurrent()) {
         started.set(
@@ -85,16 +87,19 @@ final class BatchResponse extends InputStream {
       }
     }
     Call call = calls.get(index);
-    CompletableFuture<RpcAnswer> ahead = started.set(index, null);
+    CompletableFuture<RpcAnswer> startedCall = started.set(index, null);
     RpcAnswer answer;
     try {
-      answer = ahead == null ? call.body().get() : ahead.join(); // each call has its own timeout
+      answer =
+          startedCall == null
+              ? call.body().get()
+              : startedCall.join(); // each call has its own timeout
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", e);
       answer = RpcAnswer.refused(RpcAnswer.INTERNAL, "Internal error");
     }
     if (answer.retryAfter().isPresent()) {
-      rateLimited++;
+      rateLimitedCount++;
       retryAfterSeconds = answer.retryAfter().getAsLong();
     }
     return new SequenceInputStream(
@@ -113,11 +118,11 @@ final class BatchResponse extends InputStream {
   public void close() {
     isEnded = true;
     discard(current);
-    for (int i = next; i < calls.size(); i++) {
-      CompletableFuture<RpcAnswer> ahead = started.set(i, null);
-      if (ahead != null) {
+    for (int i = nextIndex; i < calls.size(); i++) {
+      CompletableFuture<RpcAnswer> startedCall = started.set(i, null);
+      if (startedCall != null) {
         var _ =
-            ahead.thenAccept(
+            startedCall.thenAccept(
                 answer -> {
                   if (answer instanceof RpcAnswer.Streamed(InputStream body)) {
                     discard(body);

@@ -23,15 +23,15 @@ final class ErrorJson {
 
   /// Sets the field `err` to the parsed error, to the error as a string if it is not valid JSON, or
   /// to null if there is no error.
-  static void put(ObjectNode into, Optional<String> error) {
+  static void put(ObjectNode target, Optional<String> error) {
     if (error.isEmpty()) {
-      into.putNull("err");
+      target.putNull("err");
       return;
     }
     try {
-      into.set("err", MAPPER.readTree(error.get()));
+      target.set("err", MAPPER.readTree(error.get()));
     } catch (JsonProcessingException e) {
-      into.put("err", error.get());
+      target.put("err", error.get());
     }
   }
 }

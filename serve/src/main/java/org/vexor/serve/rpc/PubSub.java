@@ -35,7 +35,7 @@ final class PubSub implements SocketListener, Subscribers {
   private final RpcMethods methods;
   private final RpcDispatcher dispatcher;
   private final Refusals refusals;
-  private final AtomicLong ids = new AtomicLong();
+  private final AtomicLong lastSubscriptionId = new AtomicLong();
   private final AtomicLong newestSlot = new AtomicLong(-1);
   private final AtomicInteger subscriptionCount = new AtomicInteger();
   private final Map<SocketClient, PubSubClient> clients = new ConcurrentHashMap<>();
@@ -98,7 +98,7 @@ final class PubSub implements SocketListener, Subscribers {
           "too many subscriptions: the limit is %d per client and %d in total"
               .formatted(PubSubClient.MAX_SUBSCRIPTIONS, MAX_SUBSCRIPTIONS));
     }
-    long id = ids.incrementAndGet();
+    long id = lastSubscriptionId.incrementAndGet();
     client.holdNotifications(id);
     return switch (method) {
       case "signatureSubscribe" -> subscribeSignature(client, id, params);
@@ -147,7 +147,9 @@ final class PubSub implements SocketListener, Subscribers {
                 signatures.remove(id);
               }
             });
-    source.cachedStatus(subscription.signature()).ifPresent(seen -> onStatus(subscription, seen));
+    source
+        .cachedStatus(subscription.signature())
+        .ifPresent(status -> onStatus(subscription, status));
     return answer;
   }
 
@@ -180,7 +182,7 @@ final class PubSub implements SocketListener, Subscribers {
   }
 
   @Override
-  public boolean wantSlots() {
+  public boolean hasSlotSubscriptions() {
     return !slotSubscriptions.isEmpty();
   }
 
@@ -213,16 +215,16 @@ final class PubSub implements SocketListener, Subscribers {
               .each();
       for (int i = 0; i < batch.size(); i++) {
         SignatureSubscription subscription = batch.get(i);
-        statuses.get(i).ifPresent(seen -> onStatus(subscription, seen));
+        statuses.get(i).ifPresent(status -> onStatus(subscription, status));
       }
     }
   }
 
-  private static void onStatus(SignatureSubscription subscription, TransactionStatus seen) {
-    if (seen.commitment().compareTo(subscription.commitment()) >= 0
+  private static void onStatus(SignatureSubscription subscription, TransactionStatus status) {
+    if (status.commitment().compareTo(subscription.commitment()) >= 0
         && subscription.client().remove(subscription.id())) {
-      ObjectNode result = withContext(seen.slot());
-      ErrorJson.put(result.putObject("value"), seen.error());
+      ObjectNode result = withContext(status.slot());
+      ErrorJson.put(result.putObject("value"), status.error());
       send(subscription, result);
     }
   }

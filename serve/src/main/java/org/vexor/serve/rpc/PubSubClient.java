@@ -28,7 +28,7 @@ final class PubSubClient {
   /// `heldNotifications`.
   private final Set<Long> unannounced = new HashSet<>();
 
-  private final List<String> held = new ArrayList<>();
+  private final List<String> heldNotifications = new ArrayList<>();
   private long heldBytes;
   private boolean isClosed;
   private volatile boolean wasRefused;
@@ -84,7 +84,7 @@ final class PubSubClient {
     if (!unannounced.contains(id)) {
       socket.send(notification);
     } else if (heldBytes <= HttpLimits.DEFAULT.clientBufferBytes()) {
-      held.add(notification);
+      heldNotifications.add(notification);
       heldBytes += notification.length();
     } else {
       refusals.add(Refusals.Limit.CLIENT_BUFFER);
@@ -95,16 +95,16 @@ final class PubSubClient {
   /// Sends a response, if there is one, and then the notifications that were held for it.
   synchronized void respond(Optional<String> response) {
     response.ifPresent(socket::send);
-    held.forEach(socket::send);
-    held.clear();
+    heldNotifications.forEach(socket::send);
+    heldNotifications.clear();
     heldBytes = 0;
     unannounced.clear();
   }
 
   /// Records whether the client's latest attempt to subscribe at the upstream RPC node was refused;
   /// see [#throttle].
-  void setRefused(boolean value) {
-    wasRefused = value;
+  void setRefused(boolean isRefused) {
+    wasRefused = isRefused;
   }
 
   /// Blocks for a second if the previous subscription was refused, because client SDKs retry a

@@ -78,7 +78,7 @@ sealed interface RpcAnswer {
   default OptionalLong retryAfter() {
     return this instanceof Refused(int code, _, Optional<JsonNode> data)
             && code == TOO_MANY_REQUESTS
-        ? OptionalLong.of(data.map(more -> more.path("retryAfter").asLong(1)).orElse(1L))
+        ? OptionalLong.of(data.map(errorData -> errorData.path("retryAfter").asLong(1)).orElse(1L))
         : OptionalLong.empty();
   }
 
@@ -97,7 +97,7 @@ sealed interface RpcAnswer {
       case Streamed _ -> throw new IllegalStateException("a streamed response is not parsed");
       case Refused(int code, String message, Optional<JsonNode> data) -> {
         ObjectNode error = response.putObject("error").put("code", code).put("message", message);
-        data.ifPresent(more -> error.set("data", more));
+        data.ifPresent(errorData -> error.set("data", errorData));
       }
     }
     response.set("id", id);

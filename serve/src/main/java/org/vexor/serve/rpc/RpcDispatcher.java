@@ -57,8 +57,8 @@ final class RpcDispatcher {
           .build();
 
   private final Refusals refusals;
-  private final Semaphore calls = new Semaphore(MAX_CONCURRENT_CALLS);
-  private final Semaphore largeCalls = new Semaphore(MAX_LARGE_CALLS, true);
+  private final Semaphore callPermits = new Semaphore(MAX_CONCURRENT_CALLS);
+  private final Semaphore largeCallPermits = new Semaphore(MAX_LARGE_CALLS, true);
 
   /// The implementation of the JSON-RPC methods.
   @FunctionalInterface
@@ -197,7 +197,7 @@ final class RpcDispatcher {
       return call(method, params, methods);
     }
     boolean isLarge = LARGE_METHODS.contains(method);
-    Semaphore permits = isLarge ? largeCalls : calls;
+    Semaphore permits = isLarge ? largeCallPermits : callPermits;
     if (!acquire(permits, isLarge ? LARGE_CALL_WAIT_SECONDS : 0)) {
       refusals.add(Refusals.Limit.CONCURRENT_CALLS);
       return RpcAnswer.refused(

@@ -108,7 +108,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
   /// `minContextSlot` has been reached.
   private Commitment commitment(RpcParams params, int index) throws RpcParams.Invalid, IOException {
     Commitment commitment = params.commitment(index, DEFAULT_COMMITMENT);
-    params.requireReached(index, commitment, source);
+    params.checkMinContextSlot(index, commitment, source);
     return commitment;
   }
 
@@ -117,7 +117,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
       throw new RpcParams.Invalid(
           "Invalid params: need an array of at most " + MAX_SIGNATURES + " signatures");
     }
-    params.requireReached(1, Commitment.PROCESSED, source);
+    params.checkMinContextSlot(1, Commitment.PROCESSED, source);
     List<Signature> signatures = new ArrayList<>();
     for (var text : params.at(0)) {
       signatures.add(signature(text.asText()));
@@ -125,8 +125,8 @@ final class RpcMethods implements RpcDispatcher.Methods {
     boolean searchesHistory = params.options(1).path("searchTransactionHistory").asBoolean();
     ArrayNode statuses = JsonNodeFactory.instance.arrayNode();
     RpcSource.Statuses reported = source.statuses(signatures, searchesHistory);
-    for (Optional<TransactionStatus> seen : reported.each()) {
-      seen.ifPresentOrElse(found -> statuses.add(status(found)), statuses::addNull);
+    for (Optional<TransactionStatus> transactionStatus : reported.each()) {
+      transactionStatus.ifPresentOrElse(found -> statuses.add(status(found)), statuses::addNull);
     }
     return withContext(reported.slot(), statuses);
   }
@@ -139,21 +139,21 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
   }
 
-  private static ObjectNode status(TransactionStatus seen) {
-    ObjectNode status = object().put("slot", seen.slot());
-    if (seen.commitment() == Commitment.FINALIZED) {
+  private static ObjectNode status(TransactionStatus transactionStatus) {
+    ObjectNode status = object().put("slot", transactionStatus.slot());
+    if (transactionStatus.commitment() == Commitment.FINALIZED) {
       status.putNull("confirmations");
     } else {
-      status.put("confirmations", seen.confirmations());
+      status.put("confirmations", transactionStatus.confirmations());
     }
-    ErrorJson.put(status, seen.error());
+    ErrorJson.put(status, transactionStatus.error());
     ObjectNode outcome = status.putObject("status");
-    if (seen.error().isPresent()) {
+    if (transactionStatus.error().isPresent()) {
       outcome.set("Err", status.get("err"));
     } else {
       outcome.putNull("Ok");
     }
-    return status.put("confirmationStatus", seen.commitment().text());
+    return status.put("confirmationStatus", transactionStatus.commitment().text());
   }
 
   private RpcAnswer latestBlockhash(RpcParams params) throws RpcParams.Invalid, IOException {
@@ -180,7 +180,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
       // Prefer the upstream response, which has the context slot for which the result is valid.
       return upstream.get();
     }
-    params.requireReached(1, Commitment.PROCESSED, source);
+    params.checkMinContextSlot(1, Commitment.PROCESSED, source);
     Optional<Boolean> valid = source.isBlockhashValid(blockhash);
     return valid.isEmpty()
         ? RpcAnswer.unknown("whether this blockhash is valid")
@@ -209,15 +209,15 @@ final class RpcMethods implements RpcDispatcher.Methods {
       throw new RpcParams.Invalid(
           "Invalid params: need a start slot and a limit of 1 to " + MAX_LEADERS);
     }
-    List<Pubkey> known = source.leaders(first.getAsLong(), (int) count.getAsLong());
-    if (known.size() < count.getAsLong()) {
+    List<Pubkey> scheduled = source.leaders(first.getAsLong(), (int) count.getAsLong());
+    if (scheduled.size() < count.getAsLong()) {
       throw new RpcParams.Invalid(
           "Invalid slot range: leader schedule for epoch "
-              + source.epochs().epoch(first.getAsLong() + known.size())
+              + source.epochs().epoch(first.getAsLong() + scheduled.size())
               + " is unavailable");
     }
     ArrayNode leaders = JsonNodeFactory.instance.arrayNode();
-    known.forEach(leader -> leaders.add(leader.toString()));
+    scheduled.forEach(leader -> leaders.add(leader.toString()));
     return new RpcAnswer.Result(leaders);
   }
 
@@ -230,9 +230,9 @@ final class RpcMethods implements RpcDispatcher.Methods {
     if (options.path("keyByVoteAccount").asBoolean()) {
       return forwardOrRefuse("getLeaderSchedule", params);
     }
-    Optional<Pubkey> only = Optional.empty();
+    Optional<Pubkey> identityFilter = Optional.empty();
     if (options.hasNonNull("identity")) {
-      only = Optional.of(pubkey(options.path("identity").asText()));
+      identityFilter = Optional.of(pubkey(options.path("identity").asText()));
     }
     OptionalLong slot =
         params.number(0).isPresent() ? params.number(0) : source.slot(Commitment.PROCESSED);
@@ -245,7 +245,7 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
     Map<Pubkey, ArrayNode> indexes = new LinkedHashMap<>();
     for (int i = 0; i < leaders.size(); i++) {
-      if (only.isEmpty() || only.get().equals(leaders.get(i))) {
+      if (identityFilter.isEmpty() || identityFilter.get().equals(leaders.get(i))) {
         indexes
             .computeIfAbsent(leaders.get(i), leader -> JsonNodeFactory.instance.arrayNode())
             .add(i);
@@ -303,14 +303,14 @@ final class RpcMethods implements RpcDispatcher.Methods {
   /// Implements `getVersion`. It prefers the upstream node's version, because client SDKs use the
   /// version to decide which features they may use.
   private JsonNode version(RpcParams params) {
-    ObjectNode own = object().put("solana-core", version).put("feature-set", 0);
+    ObjectNode localVersion = object().put("solana-core", version).put("feature-set", 0);
     try {
       return source
           .call("getVersion", params.list())
           .filter(answer -> answer.has("solana-core"))
-          .orElse(own);
+          .orElse(localVersion);
     } catch (IOException e) {
-      return own;
+      return localVersion;
     }
   }
 

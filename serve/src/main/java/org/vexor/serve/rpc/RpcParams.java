@@ -61,7 +61,7 @@ record RpcParams(JsonNode list, JsonNode id) {
   /// one.
   ///
   /// @throws Invalid if the source's slot at `commitment` is lower
-  void requireReached(int index, Commitment commitment, RpcSource source)
+  void checkMinContextSlot(int index, Commitment commitment, RpcSource source)
       throws Invalid, IOException {
     JsonNode minimum = at(index).path("minContextSlot");
     if (!minimum.isIntegralNumber()) {
@@ -78,12 +78,12 @@ record RpcParams(JsonNode list, JsonNode id) {
   }
 
   /// The commitment in the options at `index`, or `defaultCommitment` if it is omitted.
-  Commitment commitment(int index, Commitment otherwise) throws Invalid {
-    JsonNode named = at(index).path("commitment");
-    if (named.isMissingNode() || named.isNull()) {
-      return otherwise;
+  Commitment commitment(int index, Commitment defaultCommitment) throws Invalid {
+    JsonNode commitmentNode = at(index).path("commitment");
+    if (commitmentNode.isMissingNode() || commitmentNode.isNull()) {
+      return defaultCommitment;
     }
-    return Commitment.of(named.asText())
-        .orElseThrow(() -> new Invalid("Invalid params: unknown commitment " + named));
+    return Commitment.of(commitmentNode.asText())
+        .orElseThrow(() -> new Invalid("Invalid params: unknown commitment " + commitmentNode));
   }
 }

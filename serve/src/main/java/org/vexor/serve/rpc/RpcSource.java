@@ -23,7 +23,7 @@ public interface RpcSource {
 
   /// Like [#slot(Commitment)], but a source whose own slot is below `minSlot` queries the upstream
   /// node.
-  default OptionalLong slot(Commitment commitment, long wanted) throws IOException {
+  default OptionalLong slot(Commitment commitment, long minSlot) throws IOException {
     return slot(commitment);
   }
 

@@ -6,5 +6,5 @@ public sealed interface Submitted {
   record Accepted() implements Submitted {}
 
   /// The transaction will not be sent.
-  record Refused(String why) implements Submitted {}
+  record Refused(String reason) implements Submitted {}
 }

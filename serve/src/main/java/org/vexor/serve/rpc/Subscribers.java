@@ -11,7 +11,7 @@ public interface Subscribers {
   void onSlot(SlotNotification slot);
 
   /// Whether any client has subscribed to slots.
-  boolean wantSlots();
+  boolean hasSlotSubscriptions();
 
   /// Reports the transactions of a block that has been received, but not executed. Each matching
   /// signature subscription with `enableReceivedNotification` is sent `receivedSignature`. Does not

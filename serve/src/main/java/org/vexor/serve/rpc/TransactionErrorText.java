@@ -6,7 +6,7 @@ import java.util.Map;
 /// Formats a transaction error with Agave's wording, which comes from the `Display` implementations
 /// in the Rust crates solana-transaction-error and solana-instruction-error.
 public final class TransactionErrorText {
-  private static final Map<String, String> TRANSACTION =
+  private static final Map<String, String> TRANSACTION_MESSAGES =
       Map.ofEntries(
           Map.entry(
               "AccountNotFound",
@@ -23,7 +23,7 @@ public final class TransactionErrorText {
               "InvalidProgramForExecution",
               "This program may not be used for executing instructions"));
 
-  private static final Map<String, String> INSTRUCTION =
+  private static final Map<String, String> INSTRUCTION_MESSAGES =
       Map.ofEntries(
           Map.entry("GenericError", "generic instruction error"),
           Map.entry("InvalidArgument", "invalid program argument"),
@@ -54,14 +54,14 @@ public final class TransactionErrorText {
       return "Transaction results in an account (%d) with insufficient funds for rent"
           .formatted(rent.path("account_index").asLong());
     }
-    return TRANSACTION.getOrDefault(error.asText(), text(error));
+    return TRANSACTION_MESSAGES.getOrDefault(error.asText(), text(error));
   }
 
   private static String ofInstruction(JsonNode error) {
     JsonNode custom = error.path("Custom");
     return custom.isIntegralNumber()
         ? "custom program error: 0x" + Long.toHexString(custom.longValue())
-        : INSTRUCTION.getOrDefault(error.asText(), text(error));
+        : INSTRUCTION_MESSAGES.getOrDefault(error.asText(), text(error));
   }
 
   private static String text(JsonNode error) {

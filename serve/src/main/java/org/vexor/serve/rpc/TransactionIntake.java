@@ -54,7 +54,7 @@ final class TransactionIntake {
           RpcAnswer.INVALID_PARAMS,
           "transaction too large: " + bytes.length + " bytes (max: " + MAX_BYTES_BEFORE_V1 + ")");
     }
-    params.requireReached(1, Commitment.PROCESSED, source);
+    params.checkMinContextSlot(1, Commitment.PROCESSED, source);
     if (!options.path("skipPreflight").asBoolean()) {
       Optional<RpcAnswer> failure = preflight(view, options);
       if (failure.isPresent()) {
@@ -69,8 +69,8 @@ final class TransactionIntake {
             : OptionalInt.empty();
     return switch (source.submit(signature, bytes, retries)) {
       case Submitted.Accepted() -> RpcAnswer.of(signature.toString());
-      case Submitted.Refused(String why) ->
-          RpcAnswer.refused(RpcAnswer.NODE_UNHEALTHY, "not sent: " + why);
+      case Submitted.Refused(String reason) ->
+          RpcAnswer.refused(RpcAnswer.NODE_UNHEALTHY, "not sent: " + reason);
     };
   }
 

@@ -20,10 +20,10 @@ final class CaptureFeed implements Feed, DatagramSink {
   private final Runnable wakeup;
   private final Thread thread;
   private volatile Condition condition;
-  private long datagrams;
+  private long datagramCount;
 
   /// The capture time of the first datagram, in nanoseconds since the Unix epoch.
-  private long firstNs = Long.MIN_VALUE;
+  private long firstCaptureNs = Long.MIN_VALUE;
 
   /// The value of `System.nanoTime()` when the first datagram was replayed.
   private long startNs;
@@ -48,7 +48,7 @@ final class CaptureFeed implements Feed, DatagramSink {
                     "replayed %s, %,d datagrams%s"
                         .formatted(
                             file,
-                            datagrams,
+                            datagramCount,
                             capture.endsShort().map(how -> "; truncated: " + how).orElse("")));
             case Capture.NotRecognised unrecognised ->
                 failed("not a shred capture: " + unrecognised.message());
@@ -58,21 +58,22 @@ final class CaptureFeed implements Feed, DatagramSink {
     }
   }
 
-  private Condition failed(String why) {
-    return new Condition(State.OFF, file + ": " + why, "use a file that 'vexor shreds' can read");
+  private Condition failed(String reason) {
+    return new Condition(
+        State.OFF, file + ": " + reason, "use a file that 'vexor shreds' can read");
   }
 
   @Override
   public void captured(long sinceEpochNs) {
-    if (firstNs == Long.MIN_VALUE) {
-      firstNs = sinceEpochNs;
+    if (firstCaptureNs == Long.MIN_VALUE) {
+      firstCaptureNs = sinceEpochNs;
       startNs = System.nanoTime();
     }
-    long dueNs = startNs + (sinceEpochNs - firstNs);
-    for (long left = dueNs - System.nanoTime();
-        left > 0 && !Thread.currentThread().isInterrupted();
-        left = dueNs - System.nanoTime()) {
-      LockSupport.parkNanos(left);
+    long dueNs = startNs + (sinceEpochNs - firstCaptureNs);
+    for (long remainingNs = dueNs - System.nanoTime();
+        remainingNs > 0 && !Thread.currentThread().isInterrupted();
+        remainingNs = dueNs - System.nanoTime()) {
+      LockSupport.parkNanos(remainingNs);
     }
   }
 
@@ -84,7 +85,7 @@ final class CaptureFeed implements Feed, DatagramSink {
       wakeup.run();
       LockSupport.parkNanos(FULL_QUEUE_PAUSE_NS);
     }
-    datagrams++;
+    datagramCount++;
     wakeup.run();
   }
 

@@ -6,11 +6,11 @@ import org.vexor.runtime.status.ComponentStatus.State;
 interface Feed extends AutoCloseable {
   /// A feed's status.
   ///
-  /// @param why where the shreds come from, or what the problem is
+  /// @param description where the shreds come from, or what the problem is
   /// @param action what the operator should do; empty if nothing
-  record Condition(State state, String why, String action) {
-    static Condition ready(String why) {
-      return new Condition(State.READY, why, "");
+  record Condition(State state, String description, String action) {
+    static Condition ready(String description) {
+      return new Condition(State.READY, description, "");
     }
   }
 

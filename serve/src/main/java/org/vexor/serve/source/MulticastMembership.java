@@ -23,10 +23,10 @@ import org.vexor.runtime.status.ComponentStatus;
 /// the old membership was still valid, that causes no IGMP traffic. Not thread-safe, except for
 /// [#condition].
 final class MulticastMembership {
-  private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// After this many consecutive checks without a packet, the feed is reported as degraded.
-  private static final int SILENT_CHECKS = 10;
+  private static final int MAX_IDLE_CHECKS = 10;
 
   private final PacketEngine engine;
   private final Endpoint group;
@@ -35,8 +35,8 @@ final class MulticastMembership {
   private Optional<PacketPort> port = Optional.empty();
   private volatile Feed.Condition condition = Feed.Condition.ready("");
   private int interfaceIndex;
-  private int silentChecks;
-  private long checkedNs;
+  private int idleChecks;
+  private long lastCheckNs;
 
   /// Joins the group. Any failure except that of binding is reported by [#condition] and retried.
   ///
@@ -53,30 +53,30 @@ final class MulticastMembership {
     this.group = group;
     this.interfaceName = interfaceName;
     this.handler = handler;
-    checkedNs = nowNs;
+    lastCheckNs = nowNs;
     try {
       rejoin();
     } catch (PortException e) {
       if (e.getCause() instanceof KernelException refused && refused.call().equals("bind")) {
         throw e;
       }
-      failed(e);
+      onJoinFailure(e);
     }
   }
 
   void tick(long nowNs) {
-    if (nowNs - checkedNs < CHECK_NS) {
+    if (nowNs - lastCheckNs < CHECK_INTERVAL_NS) {
       return;
     }
-    checkedNs = nowNs;
+    lastCheckNs = nowNs;
     try {
-      if (silentChecks++ > 0 || port.isEmpty()) {
+      if (idleChecks++ > 0 || port.isEmpty()) {
         rejoin();
       } else {
-        joined();
+        reportJoined();
       }
     } catch (PortException e) {
-      failed(e);
+      onJoinFailure(e);
     }
   }
 
@@ -94,7 +94,7 @@ final class MulticastMembership {
       }
       // Drain the datagrams that have just reached the old socket.
       int _ = engine.doWork();
-      joined();
+      reportJoined();
     } finally {
       old.ifPresent(PacketPort::close);
     }
@@ -122,18 +122,18 @@ final class MulticastMembership {
     }
   }
 
-  private void joined() {
-    String where = "joined " + group + interfaceName.map(name -> " on " + name).orElse("");
+  private void reportJoined() {
+    String description = "joined " + group + interfaceName.map(name -> " on " + name).orElse("");
     condition =
-        silentChecks <= SILENT_CHECKS
-            ? Feed.Condition.ready(where)
+        idleChecks <= MAX_IDLE_CHECKS
+            ? Feed.Condition.ready(description)
             : new Feed.Condition(
                 ComponentStatus.State.DEGRADED,
-                where + ", but no packets arrive",
+                description + ", but no packets arrive",
                 "check the feed and the group's route, or add ?interface=NAME to the source");
   }
 
-  private void failed(PortException e) {
+  private void onJoinFailure(PortException e) {
     port.ifPresent(PacketPort::close);
     port = Optional.empty();
     condition =
@@ -146,12 +146,12 @@ final class MulticastMembership {
   /// Filters by group and interface: a wildcard socket also receives unicast, and the traffic of
   /// groups that other sockets joined.
   private void onDatagram(PacketPort from, Datagram datagram) {
-    boolean isUnknown = (datagram.targetLow() | datagram.targetHigh()) == 0;
+    boolean isTargetUnknown = (datagram.targetLow() | datagram.targetHigh()) == 0;
     boolean isGroup = datagram.targetLow() == group.low() && datagram.targetHigh() == group.high();
     if (interfaceName.isEmpty()
-        || isUnknown
+        || isTargetUnknown
         || (isGroup && datagram.interfaceIndex() == interfaceIndex)) {
-      silentChecks = 0;
+      idleChecks = 0;
       handler.onDatagram(from, datagram);
     }
   }

@@ -17,7 +17,7 @@ final class ShredstreamFeed implements Feed {
 
   /// The feed reconnects after this long without shreds, because a restarted engine may accept
   /// heartbeats and send nothing.
-  private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   private final SourceAddress.Shredstream address;
   private final Ed25519Signer signer;
@@ -33,7 +33,7 @@ final class ShredstreamFeed implements Feed {
       SourceAddress.Shredstream address, Sources.Subscription subscription, UdpFeed port) {
     this.address = address;
     signer = new Ed25519Signer(subscription.key());
-    publicAddress = subscription.reached();
+    publicAddress = subscription.publicAddress();
     this.port = port;
     condition = new Condition(State.DEGRADED, "not authenticated yet", "");
     System.getLogger(ShredstreamFeed.class.getName())
@@ -65,13 +65,13 @@ final class ShredstreamFeed implements Feed {
 
   /// Sends heartbeats, and returns when shreds have stopped arriving.
   private void keepAlive(ShredstreamSession session) throws IOException, InterruptedException {
-    Endpoint to =
+    Endpoint destination =
         publicAddress.orElse(Endpoint.of(session.localAddress())).withPort(port.bound().port());
     long received = port.received();
     long lastShredNs = System.nanoTime();
-    while (System.nanoTime() - lastShredNs < SILENCE_TIMEOUT.toNanos()) {
-      Duration interval = session.heartbeat(to, address.regions()).dividedBy(3);
-      condition = Condition.ready("sent to " + to);
+    while (System.nanoTime() - lastShredNs < IDLE_TIMEOUT.toNanos()) {
+      Duration interval = session.heartbeat(destination, address.regions()).dividedBy(3);
+      condition = Condition.ready("sent to " + destination);
       Thread.sleep(
           interval.compareTo(MIN_HEARTBEAT_INTERVAL) < 0
               ? MIN_HEARTBEAT_INTERVAL
@@ -84,8 +84,8 @@ final class ShredstreamFeed implements Feed {
     condition =
         new Condition(
             State.DEGRADED,
-            "no shreds received on %s for %d s".formatted(to, SILENCE_TIMEOUT.toSeconds()),
-            "open UDP port %d in the firewall; NAT is not supported".formatted(to.port()));
+            "no shreds received on %s for %d s".formatted(destination, IDLE_TIMEOUT.toSeconds()),
+            "open UDP port %d in the firewall; NAT is not supported".formatted(destination.port()));
   }
 
   @Override

@@ -40,13 +40,13 @@ final class ShredstreamSession implements AutoCloseable {
 
   /// Creates a session with the engine at `serverAddress`. It uses TLS unless that is a loopback
   /// address.
-  ShredstreamSession(InetSocketAddress name, Ed25519Signer signer) {
+  ShredstreamSession(InetSocketAddress serverAddress, Ed25519Signer signer) {
     this.signer = signer;
-    server = new Target(name.getHostString(), name.getPort(), Target.Kind.STREAM);
+    server = new Target(serverAddress.getHostString(), serverAddress.getPort(), Target.Kind.STREAM);
 
     client =
         new GrpcClient(
-            name,
+            serverAddress,
             server.isLoopback()
                 ? InsecureChannelCredentials.create()
                 : TlsChannelCredentials.create(),
@@ -64,11 +64,14 @@ final class ShredstreamSession implements AutoCloseable {
 
   /// Sends a heartbeat, which requests shreds, and returns how long the request is valid.
   ///
-  /// @param to the destination for the shreds; the engine accepts only the source IP address of
-  ///   this connection
-  Duration heartbeat(Endpoint to, List<String> regions) throws IOException {
+  /// @param destination the destination for the shreds; the engine accepts only the source IP
+  ///   address of this connection
+  Duration heartbeat(Endpoint destination, List<String> regions) throws IOException {
     var request = ShredstreamProto.Heartbeat.newBuilder().addAllRegions(regions);
-    request.getSocketBuilder().setIp(to.address().getHostAddress()).setPort(to.port());
+    request
+        .getSocketBuilder()
+        .setIp(destination.address().getHostAddress())
+        .setPort(destination.port());
     try {
       if (Instant.now().getEpochSecond() + RENEWAL_SECONDS > token.getExpiresAtUtc().getSeconds()) {
         authenticate();

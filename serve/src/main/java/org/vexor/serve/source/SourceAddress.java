@@ -15,9 +15,9 @@ public sealed interface SourceAddress {
   /// A local UDP port or a multicast group.
   ///
   /// @param interfaceName the interface on which to join the group
-  record Udp(Endpoint at, Optional<String> interfaceName) implements SourceAddress {
-    public Udp(Endpoint at) {
-      this(at, Optional.empty());
+  record Udp(Endpoint endpoint, Optional<String> interfaceName) implements SourceAddress {
+    public Udp(Endpoint endpoint) {
+      this(endpoint, Optional.empty());
     }
   }
 
@@ -61,15 +61,15 @@ public sealed interface SourceAddress {
 
   private static SourceAddress udp(String text, String rest) {
     String[] parts = rest.split("\\?", 2);
-    Endpoint at = Endpoint.parse(parts[0]);
+    Endpoint endpoint = Endpoint.parse(parts[0]);
     if (parts.length == 1) {
-      return new Udp(at);
+      return new Udp(endpoint);
     }
-    if (!at.isMulticast() || !parts[1].matches("interface=[^\\s/&]{1,15}")) {
+    if (!endpoint.isMulticast() || !parts[1].matches("interface=[^\\s/&]{1,15}")) {
       throw new IllegalArgumentException(
           "'%s' is not udp://GROUP:PORT?interface=NAME with a multicast group".formatted(text));
     }
-    return new Udp(at, Optional.of(parts[1].substring("interface=".length())));
+    return new Udp(endpoint, Optional.of(parts[1].substring("interface=".length())));
   }
 
   private static String authority(String text, String rest) {

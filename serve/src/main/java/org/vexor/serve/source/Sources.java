@@ -40,8 +40,8 @@ public final class Sources implements Service {
   ///
   /// @param key the key to authenticate with
   /// @param bind the local address that receives the shreds
-  /// @param reached this host's public address, if known
-  public record Subscription(Keypair key, Endpoint bind, Optional<Endpoint> reached) {}
+  /// @param publicAddress this host's public address, if known
+  public record Subscription(Keypair key, Endpoint bind, Optional<Endpoint> publicAddress) {}
 
   /// Creates the service.
   ///
@@ -85,7 +85,7 @@ public final class Sources implements Service {
                   udp(
                       node,
                       new SourceAddress.Udp(
-                          udp.at(), udp.interfaceName().or(() -> defaultInterface)),
+                          udp.endpoint(), udp.interfaceName().or(() -> defaultInterface)),
                       source);
               case SourceAddress.Shredstream engine ->
                   new ShredstreamFeed(
@@ -103,13 +103,14 @@ public final class Sources implements Service {
     statistics = node.receiver()::standings;
   }
 
-  private UdpFeed udp(NodeContext node, SourceAddress.Udp at, ShredSource source) {
+  private UdpFeed udp(NodeContext node, SourceAddress.Udp address, ShredSource source) {
     PacketEngine engine =
         PacketEngines.local(
             EngineOptions.DEFAULT.withFrames(EngineOptions.DEFAULT.receiveFrames(), 1));
     try {
       var feed =
-          new UdpFeed(engine, at, source, node.receiver()::wakeup, node.environment()::nanoTime);
+          new UdpFeed(
+              engine, address, source, node.receiver()::wakeup, node.environment()::nanoTime);
       node.supervisor()
           .add(
               new Worker(feed, idle.forEngine(engine)::idle, engine::wakeup, Worker.Policy.RESUME));
@@ -123,31 +124,31 @@ public final class Sources implements Service {
   /// The status of turbine, of repair and of each configured source.
   @Override
   public List<ComponentStatus> status() {
-    List<Standing> standings = statistics.get();
-    int builtIn = standings.size() - feeds.size();
+    List<Standing> sourceStats = statistics.get();
+    int builtInCount = sourceStats.size() - feeds.size();
     List<ComponentStatus> rows = new ArrayList<>();
-    for (int i = 0; i < standings.size(); i++) {
+    for (int i = 0; i < sourceStats.size(); i++) {
       rows.add(
           row(
-              standings.get(i),
-              i < builtIn ? Condition.ready("") : feeds.get(i - builtIn).condition(),
-              i < builtIn ? 0 : feeds.get(i - builtIn).droppedByKernel()));
+              sourceStats.get(i),
+              i < builtInCount ? Condition.ready("") : feeds.get(i - builtInCount).condition(),
+              i < builtInCount ? 0 : feeds.get(i - builtInCount).droppedByKernel()));
     }
     return rows;
   }
 
-  private static ComponentStatus row(Standing standing, Condition condition, long droppedByKernel) {
+  private static ComponentStatus row(Standing stats, Condition condition, long droppedByKernel) {
     Map<String, Number> metrics = new LinkedHashMap<>();
-    metrics.put("shreds", standing.shreds());
-    metrics.put("first", standing.first());
-    standing.medianLeadNs().ifPresent(ns -> metrics.put("ahead_median_us", ns / NS_PER_US));
-    metrics.put("lost", standing.lost());
+    metrics.put("shreds", stats.shreds());
+    metrics.put("first", stats.first());
+    stats.medianLeadNs().ifPresent(ns -> metrics.put("ahead_median_us", ns / NS_PER_US));
+    metrics.put("lost", stats.lost());
     metrics.put("dropped_by_kernel", droppedByKernel);
     return new ComponentStatus(
-        "source " + standing.name(),
+        "source " + stats.name(),
         condition.state(),
-        condition.why(),
-        SourceText.of(standing),
+        condition.description(),
+        SourceText.of(stats),
         condition.action(),
         metrics);
   }

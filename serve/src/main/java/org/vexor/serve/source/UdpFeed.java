@@ -37,14 +37,14 @@ final class UdpFeed implements Feed, Agent {
     this.source = source;
     this.wakeup = wakeup;
     this.clockNs = clockNs;
-    if (address.at().isMulticast()) {
-      bound = address.at();
+    if (address.endpoint().isMulticast()) {
+      bound = address.endpoint();
       membership =
           Optional.of(
               new MulticastMembership(
                   engine, bound, address.interfaceName(), this::onDatagram, clockNs.getAsLong()));
     } else {
-      bound = engine.open(PortOptions.bind(address.at()), this::onDatagram).localEndpoint();
+      bound = engine.open(PortOptions.bind(address.endpoint()), this::onDatagram).localEndpoint();
       membership = Optional.empty();
     }
   }

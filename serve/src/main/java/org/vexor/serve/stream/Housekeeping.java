@@ -21,31 +21,34 @@ final class Housekeeping implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Housekeeping.class.getName());
   private static final int CLOSE_TIMEOUT_SECONDS = 5;
 
-  private final ScheduledExecutorService thread =
+  private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("stream-files").factory());
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
   /// Runs a task periodically.
   ///
-  /// @param what a verb phrase that completes the error message "cannot …", such as "reload the
-  ///   tokens"
-  void every(Duration period, String what, Task task) {
+  /// @param description a verb phrase that completes the error message "cannot …", such as "reload
+  ///   the tokens"
+  void every(Duration period, String description, Task task) {
     var _ =
-        thread.scheduleWithFixedDelay(
-            () -> run(what, task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+        executor.scheduleWithFixedDelay(
+            () -> run(description, task),
+            period.toMillis(),
+            period.toMillis(),
+            TimeUnit.MILLISECONDS);
   }
 
-  void once(String what, Task task) {
-    thread.execute(() -> run(what, task));
+  void once(String description, Task task) {
+    executor.execute(() -> run(description, task));
   }
 
-  private void run(String what, Task task) {
+  private void run(String description, Task task) {
     try {
       task.run();
-      failures.remove(what);
+      failures.remove(description);
     } catch (IOException | RuntimeException e) {
-      String message = "cannot " + what + ": " + e.getMessage();
-      if (!message.equals(failures.put(what, message))) {
+      String message = "cannot " + description + ": " + e.getMessage();
+      if (!message.equals(failures.put(description, message))) {
         LOG.log(Level.WARNING, message);
       }
     }
@@ -57,10 +60,10 @@ final class Housekeeping implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdown();
+    executor.shutdown();
     try {
-      if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        thread.shutdownNow();
+      if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        executor.shutdownNow();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

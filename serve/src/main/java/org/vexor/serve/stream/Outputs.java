@@ -70,8 +70,8 @@ final class Outputs implements ComponentSource {
   private final Optional<ShredstreamFeed> shredstream;
   private final Optional<GeyserService> geyser;
   private final EntryStream entries;
-  private final AtomicInteger degradedSeconds = new AtomicInteger();
-  private long seenDrops;
+  private final AtomicInteger degradedSecondsLeft = new AtomicInteger();
+  private long lastDropCount;
 
   /// Creates the outputs that `config` enables.
   ///
@@ -136,8 +136,8 @@ final class Outputs implements ComponentSource {
       }
 
       @Override
-      public void replaced(BlockRef by) {
-        entries.replaced(by);
+      public void replaced(BlockRef replacement) {
+        entries.replaced(replacement);
       }
     };
   }
@@ -178,9 +178,9 @@ final class Outputs implements ComponentSource {
     calls.everySecond();
     sse.ifPresent(SseFeed::everySecond);
     long drops = entries.dropped();
-    degradedSeconds.set(
-        drops == seenDrops ? Math.max(0, degradedSeconds.get() - 1) : DEGRADED_SECONDS);
-    seenDrops = drops;
+    degradedSecondsLeft.set(
+        drops == lastDropCount ? Math.max(0, degradedSecondsLeft.get() - 1) : DEGRADED_SECONDS);
+    lastDropCount = drops;
   }
 
   /// The status of each output component; `streams` comes first.
@@ -211,13 +211,16 @@ final class Outputs implements ComponentSource {
     geyser.ifPresent(service -> service.report(metrics));
     Optional<Problem> problem =
         problem()
-            .or(() -> fileFailure.map(why -> new Problem(why, "fix the file; the node retries")));
+            .or(
+                () ->
+                    fileFailure.map(
+                        reason -> new Problem(reason, "fix the file; the node retries")));
     List<ComponentStatus> rows = new ArrayList<>();
     rows.add(
         new ComponentStatus(
             "streams",
             problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            problem.map(Problem::why).orElse(""),
+            problem.map(Problem::reason).orElse(""),
             "%d subscribers, %,d shreds dropped, %,d gaps"
                 .formatted(subscribers, entries.dropped(), history.gaps().count()),
             problem.map(Problem::action).orElse(""),
@@ -228,7 +231,7 @@ final class Outputs implements ComponentSource {
     return rows;
   }
 
-  private record Problem(String why, String action) {}
+  private record Problem(String reason, String action) {}
 
   private Optional<Problem> problem() {
     String overload = "lower --stream-max-subscribers or give the node more CPU";
@@ -247,7 +250,7 @@ final class Outputs implements ComponentSource {
         .or(
             () ->
                 Optional.of(new Problem("the stream thread cannot keep up", overload))
-                    .filter(_ -> degradedSeconds.get() > 0));
+                    .filter(_ -> degradedSecondsLeft.get() > 0));
   }
 
   /// Delivers the entries that have already arrived, and ends all gRPC calls. Call it on the stream

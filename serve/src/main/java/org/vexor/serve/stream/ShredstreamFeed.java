@@ -84,7 +84,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   }
 
   @Override
-  public void deliver(List<Call> audience, StreamEvent event) {
+  public void deliver(List<Call> recipients, StreamEvent event) {
     if (event instanceof StreamEvent.Batch batch) {
       var message =
           Encoded.of(
@@ -92,9 +92,9 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
                   .setSlot(batch.slot())
                   .setEntries(UnsafeByteOperations.unsafeWrap(batch.bytes()))
                   .build());
-      audience.forEach(call -> call.outbox.send(message));
+      recipients.forEach(call -> call.outbox.send(message));
     } else if (event instanceof StreamEvent.Gap(var gap, boolean _)) {
-      for (Call call : audience) {
+      for (Call call : recipients) {
         if (gap.lastSlot() >= call.joinedSlot) {
           call.outbox.end(Disconnect.GAP, Status.UNAVAILABLE.withDescription(gap.describe()));
         }

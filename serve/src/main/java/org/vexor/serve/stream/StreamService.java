@@ -29,25 +29,27 @@ public final class StreamService implements Service {
 
   @Override
   public void prepare(NodeContext node) throws ConfigException {
-    Streams opened = open(node);
-    streams = Optional.of(opened);
-    opened.outputs.subscribe(node.subscribe());
-    node.supervisor().watch("streams", opened::execute);
-    node.supervisor().everySecond(() -> opened.setReady(node.notReadyReason().isEmpty()));
+    Streams newStreams = open(node);
+    streams = Optional.of(newStreams);
+    newStreams.outputs.subscribe(node.subscribe());
+    node.supervisor().watch("streams", newStreams::execute);
+    node.supervisor().everySecond(() -> newStreams.setReady(node.notReadyReason().isEmpty()));
     String scheme = config.grpc().flatMap(GrpcConfig::tls).isPresent() ? "https" : "http";
-    opened
+    newStreams
         .sseAddress()
         .map(Endpoint::of)
         .ifPresent(
-            at -> node.log().named("streams").info("  events        http://" + at + "/entries"));
-    opened
+            address ->
+                node.log().named("streams").info("  events        http://" + address + "/entries"));
+    newStreams
         .grpcAddress()
         .map(Endpoint::of)
         .ifPresent(
-            at -> node.log().named("streams").info("  gRPC          " + scheme + "://" + at));
+            address ->
+                node.log().named("streams").info("  gRPC          " + scheme + "://" + address));
     if (config.tokens().isEmpty()
-        && Stream.concat(opened.grpcAddress().stream(), opened.sseAddress().stream())
-            .anyMatch(at -> !at.getAddress().isLoopbackAddress())) {
+        && Stream.concat(newStreams.grpcAddress().stream(), newStreams.sseAddress().stream())
+            .anyMatch(address -> !address.getAddress().isLoopbackAddress())) {
       node.log()
           .named("streams")
           .warn("streams accept remote clients without authentication; set --stream-tokens");

@@ -44,9 +44,9 @@ final class Streams implements ComponentSource, AutoCloseable {
   /// The stream thread, which assembles and delivers all events. It is an event loop without
   /// channels, chosen for its lock-free task queue, because the thread that verifies shreds submits
   /// to it.
-  private final EventLoopGroup thread = loops("vexor-streams", 1);
+  private final EventLoopGroup streamThread = loops("vexor-streams", 1);
 
-  private final ExecutorService replay =
+  private final ExecutorService replayExecutor =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("vexor-replay").daemon().factory());
   private final EventLoopGroup grpcLoops =
@@ -78,7 +78,7 @@ final class Streams implements ComponentSource, AutoCloseable {
               new Outputs.Threads(
                   this::execute,
                   task -> submit(sseLoop, task),
-                  task -> submit(replay, task),
+                  task -> submit(replayExecutor, task),
                   Thread::startVirtualThread),
               config.nats().isPresent()
                   ? Optional.of(new NatsSession(config.nats().get()))
@@ -97,10 +97,11 @@ final class Streams implements ComponentSource, AutoCloseable {
         });
     housekeeping.every(RELOAD_PERIOD, "reload the tokens", outputs.access::reload);
     var _ =
-        thread.scheduleWithFixedDelay(
-            () -> guarded(outputs::tick), 0, Feed.TICK_MS, TimeUnit.MILLISECONDS);
+        streamThread.scheduleWithFixedDelay(
+            () -> runReportingFailure(outputs::tick), 0, Feed.TICK_MS, TimeUnit.MILLISECONDS);
     var _ =
-        thread.scheduleWithFixedDelay(() -> guarded(outputs::everySecond), 1, 1, TimeUnit.SECONDS);
+        streamThread.scheduleWithFixedDelay(
+            () -> runReportingFailure(outputs::everySecond), 1, 1, TimeUnit.SECONDS);
   }
 
   private static EventLoopGroup loops(String name, int threads) {
@@ -136,12 +137,12 @@ final class Streams implements ComponentSource, AutoCloseable {
 
   /// Runs a task on the stream thread.
   void execute(Runnable task) {
-    submit(thread, task);
+    submit(streamThread, task);
   }
 
   private void submit(ExecutorService executor, Runnable task) {
     try {
-      executor.execute(() -> guarded(task));
+      executor.execute(() -> runReportingFailure(task));
     } catch (RejectedExecutionException e) {
       if (!executor.isShutdown()) {
         throw e;
@@ -151,7 +152,7 @@ final class Streams implements ComponentSource, AutoCloseable {
 
   /// Runs a task and reports any exception to `onFailure`. Otherwise the executor would swallow the
   /// exception and continue, and subscribers would miss an event unnoticed.
-  private void guarded(Runnable task) {
+  private void runReportingFailure(Runnable task) {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
@@ -184,8 +185,8 @@ final class Streams implements ComponentSource, AutoCloseable {
   @Override
   public void close() {
     boolean _ =
-        thread
-            .submit(() -> guarded(outputs::shutdown))
+        streamThread
+            .submit(() -> runReportingFailure(outputs::shutdown))
             .awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     tableFile.ifPresent(file -> housekeeping.once(SAVE_TABLES, file::save));
     outputs.nats.ifPresent(
@@ -198,8 +199,8 @@ final class Streams implements ComponentSource, AutoCloseable {
 
   private void release() {
     grpc.ifPresent(GrpcServer::close);
-    replay.shutdownNow();
-    for (EventLoopGroup group : List.of(grpcLoops, sseLoop, thread)) {
+    replayExecutor.shutdownNow();
+    for (EventLoopGroup group : List.of(grpcLoops, sseLoop, streamThread)) {
       boolean _ =
           group
               .shutdownGracefully(0, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)

@@ -29,11 +29,11 @@ import org.vexor.serve.page.Watched;
 
 final class AggregatorTest {
   private static final String REPORT_TOKEN = "fedcba9876543210";
-  private static final String TOKEN = "0123456789abcdef";
+  private static final String READ_TOKEN = "0123456789abcdef";
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final PageFeed overview = new PageFeed("aggregate", "1.2.3", new Components());
-  private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> logLines = new LinkedBlockingQueue<>();
   private final HttpPort port;
   private final URI address;
 
@@ -42,14 +42,14 @@ final class AggregatorTest {
     address = URI.create("http://127.0.0.1:" + port.address().getPort());
   }
 
-  private HttpPort start(int at) throws Exception {
+  private HttpPort start(int bindPort) throws Exception {
     return HttpPort.start(
         new Aggregator(
-                Optional.of(new TokenAuthenticator(REPORT_TOKEN, TOKEN)),
+                Optional.of(new TokenAuthenticator(REPORT_TOKEN, READ_TOKEN)),
                 new NodeRegistry(Optional.empty(), (_, _) -> {}, System::nanoTime),
                 overview)
             .site(),
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), at));
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), bindPort));
   }
 
   @AfterEach
@@ -67,9 +67,9 @@ final class AggregatorTest {
         new Watched(
             feed, () -> "# HELP a_total x\n# TYPE a_total counter\na_total 3\n", Optional::empty);
     return Uplink.start(
-        new Uplink.To(address, name, Optional.of(token), proxy),
+        new Uplink.Destination(address, name, Optional.of(token), proxy),
         program,
-        (_, line) -> lines.add(line));
+        (_, line) -> logLines.add(line));
   }
 
   private Uplink report(String name) {
@@ -84,8 +84,8 @@ final class AggregatorTest {
   }
 
   /// Returns the first line of the event stream at `path` that satisfies `matches`.
-  private String event(String path, Predicate<String> matches) throws Exception {
-    try (Stream<String> events = get(path, "Bearer " + TOKEN, BodyHandlers.ofLines()).body()) {
+  private String awaitEvent(String path, Predicate<String> matches) throws Exception {
+    try (Stream<String> events = get(path, "Bearer " + READ_TOKEN, BodyHandlers.ofLines()).body()) {
       return events.filter(matches).findFirst().orElse("");
     }
   }
@@ -93,7 +93,7 @@ final class AggregatorTest {
   private String line(String text) throws InterruptedException {
     String line = "";
     while (line != null && !line.contains(text)) {
-      line = lines.poll(2, TimeUnit.MINUTES);
+      line = logLines.poll(2, TimeUnit.MINUTES);
     }
     assertTrue(line != null, "nothing was said of " + text);
     return line;
@@ -105,32 +105,34 @@ final class AggregatorTest {
         var _ = report("other");
         var _ = report("third")) {
       String rows =
-          event(
+          awaitEvent(
               "/events",
-              line -> Stream.of("one", "other", "third").allMatch(it -> line.contains(it)));
+              line ->
+                  Stream.of("one", "other", "third").allMatch(nodeName -> line.contains(nodeName)));
       assertTrue(rows.contains("\"live\":true"), rows);
       assertEquals(
-          "data: \"by other\"", event("/events?node=other", line -> line.contains("\"by ")));
+          "data: \"by other\"", awaitEvent("/events?node=other", line -> line.contains("\"by ")));
       String metrics = "";
       while (!Stream.of("one", "other", "third")
           .map("a_total{node=\"%s\"} 3\n"::formatted)
           .allMatch(metrics::contains)) {
-        metrics = get("/metrics", "Bearer " + TOKEN, BodyHandlers.ofString()).body();
+        metrics = get("/metrics", "Bearer " + READ_TOKEN, BodyHandlers.ofString()).body();
       }
       assertEquals(metrics.indexOf("# TYPE a_total"), metrics.lastIndexOf("# TYPE a_total"));
       assertTrue(metrics.contains("vexor_node_up{node=\"third\"} 1\n"), metrics);
       assertTrue(metrics.contains("\nprocess_open_fds{node=\"third\"} "), metrics);
     }
-    String gone = event("/events?node=one", line -> line.contains("\"live\":false"));
-    assertTrue(gone.contains("\"name\":\"one\""), gone);
+    String disconnectedEvent =
+        awaitEvent("/events?node=one", line -> line.contains("\"live\":false"));
+    assertTrue(disconnectedEvent.contains("\"name\":\"one\""), disconnectedEvent);
   }
 
   @Test
   void requiresTheRightToken() throws Exception {
-    try (var _ = report("one", TOKEN, Optional.empty())) {
+    try (var _ = report("one", READ_TOKEN, Optional.empty())) {
       line("--report-token");
     }
-    String name = Base64.getEncoder().encodeToString(("me:" + TOKEN).getBytes(UTF_8));
+    String name = Base64.getEncoder().encodeToString(("me:" + READ_TOKEN).getBytes(UTF_8));
     for (String path : new String[] {"/", "/metrics", "/events", "/nodes"}) {
       HttpResponse<String> refused = get(path, "Bearer guess", BodyHandlers.ofString());
       assertEquals(401, refused.statusCode(), path);
@@ -150,7 +152,7 @@ final class AggregatorTest {
       try (var _ = report("one")) {
         line("another node reports as one; set a unique --report-as NAME");
       }
-      assertTrue(lines.isEmpty(), lines.toString());
+      assertTrue(logLines.isEmpty(), logLines.toString());
     }
   }
 
@@ -160,11 +162,11 @@ final class AggregatorTest {
       line("reporting to");
       port.close();
       line("retrying");
-      HttpPort again = start(port.address().getPort());
+      HttpPort restarted = start(port.address().getPort());
       try {
         line("reporting to");
       } finally {
-        again.close();
+        restarted.close();
       }
     }
   }

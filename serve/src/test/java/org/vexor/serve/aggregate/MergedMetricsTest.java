@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 final class MergedMetricsTest {
   @Test
   void labelsEachSampleAndDescribesEachMetricOnce() {
-    String one = "# HELP a x\n# TYPE a gauge\na 1\na{b=\"c\"} 2\nno metric\n";
+    String nodeMetrics = "# HELP a x\n# TYPE a gauge\na 1\na{b=\"c\"} 2\nno metric\n";
     assertEquals(
         """
         # HELP a x
@@ -17,7 +17,7 @@ final class MergedMetricsTest {
         a{node="m \\"q\\""} 1
         a{node="m \\"q\\"",b="c"} 2
         """,
-        new MergedMetrics().add("n", one).add("m \"q\"", one).text());
+        new MergedMetrics().add("n", nodeMetrics).add("m \"q\"", nodeMetrics).text());
   }
 
   /// Invalid lines must be dropped, because a single one makes Prometheus reject the whole scrape,

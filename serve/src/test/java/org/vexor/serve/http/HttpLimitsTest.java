@@ -27,13 +27,13 @@ final class HttpLimitsTest {
   private static final int MIB = 1 << 20;
 
   /// The rest of a request after its path.
-  private static final String END = " HTTP/1.1\r\nConnection: close\r\n\r\n";
+  private static final String REQUEST_SUFFIX = " HTTP/1.1\r\nConnection: close\r\n\r\n";
 
   private final BlockingQueue<SocketClient> clients = new LinkedBlockingQueue<>();
   private final BlockingQueue<SocketClient> disconnected = new LinkedBlockingQueue<>();
   private final CountDownLatch bodyClosed = new CountDownLatch(1);
   private final AtomicLong bodyBytes = new AtomicLong();
-  private final List<AutoCloseable> opened = new ArrayList<>();
+  private final List<AutoCloseable> closeables = new ArrayList<>();
   private final HttpSite site =
       new HttpSite()
           .get("/", _ -> HttpAnswer.of("text/plain", "ok"))
@@ -84,7 +84,7 @@ final class HttpLimitsTest {
   private void start(HttpLimits limits) throws IOException {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     HttpPort started = HttpPort.start(site, Optional.empty(), limits, address);
-    opened.add(started);
+    closeables.add(started);
     port = started.address().getPort();
   }
 
@@ -94,14 +94,14 @@ final class HttpLimitsTest {
 
   @AfterEach
   void close() throws Exception {
-    for (AutoCloseable each : opened) {
+    for (AutoCloseable each : closeables) {
       each.close();
     }
   }
 
   private Socket connect(String request) throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    opened.add(socket);
+    closeables.add(socket);
     socket.setSoTimeout(60_000);
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     return socket;
@@ -176,7 +176,7 @@ final class HttpLimitsTest {
     start(limits(MIB, MIB, Duration.ofMinutes(1)));
     webSocket();
     webSocket();
-    String response = exchange("GET /" + END);
+    String response = exchange("GET /" + REQUEST_SUFFIX);
     assertTrue(response.matches("(?s)HTTP/1.1 503 .*limit of 2 connections.*"), response);
     assertEquals(1, site.refusals().count(Refusals.Limit.CONNECTIONS));
   }
@@ -184,7 +184,7 @@ final class HttpLimitsTest {
   @Test
   void streamsABodyLargerThanTheBudgetAlsoToHttp10() throws IOException {
     start(limits(MIB / 8, MIB / 8, Duration.ofMinutes(1)));
-    assertTrue(exchange("GET /long?whole" + END).endsWith("x\r\n0\r\n\r\n"));
+    assertTrue(exchange("GET /long?whole" + REQUEST_SUFFIX).endsWith("x\r\n0\r\n\r\n"));
     bodyBytes.set(0);
     assertTrue(exchange("GET /long?whole HTTP/1.0\r\n\r\n").endsWith("\r\n\r\n" + "x".repeat(MIB)));
   }
@@ -192,13 +192,13 @@ final class HttpLimitsTest {
   @Test
   void aBrokenBodyLacksItsLastChunk() throws IOException {
     start(HttpLimits.DEFAULT);
-    assertTrue(exchange("GET /long?broken" + END).endsWith("x\r\n"));
+    assertTrue(exchange("GET /long?broken" + REQUEST_SUFFIX).endsWith("x\r\n"));
   }
 
   @Test
   void aClientThatStopsReadingStopsAndReleasesTheSource() throws Exception {
     start(new HttpLimits(2, MIB, MIB, Duration.ofMillis(500), Duration.ofMinutes(1)));
-    connect("GET /long?endless" + END);
+    connect("GET /long?endless" + REQUEST_SUFFIX);
     assertTrue(bodyClosed.await(1, TimeUnit.MINUTES));
     assertEquals(1, site.refusals().count(Refusals.Limit.WRITE_TIMEOUT));
   }

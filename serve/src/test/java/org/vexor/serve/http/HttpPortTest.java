@@ -36,7 +36,7 @@ final class HttpPortTest {
                       throw new IOException("as planned");
                     })
                 .socket("/socket", new Echo())
-                .events("/events", new Reader()),
+                .events("/events", new RecordingEventSource()),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 
@@ -57,7 +57,7 @@ final class HttpPortTest {
     }
   }
 
-  private final class Reader implements EventSource {
+  private final class RecordingEventSource implements EventSource {
     @Override
     public void joined(HttpCall call, SocketClient reader) {
       clients.add(reader);
@@ -81,7 +81,7 @@ final class HttpPortTest {
     return socket;
   }
 
-  private String answerTo(String request) throws IOException {
+  private String exchange(String request) throws IOException {
     try (Socket socket = connect(request)) {
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
     }
@@ -89,19 +89,21 @@ final class HttpPortTest {
 
   @Test
   void answersRequestsOfAConnectionInTheirOrder() throws IOException {
-    String both =
-        answerTo("GET /one?x HTTP/1.1\r\n\r\nGET /two HTTP/1.1\r\nConnection: close\r\n\r\n");
-    assertTrue(both.matches("(?s)HTTP/1.1 200 .*\r\n\r\nfirstHTTP/1.1 200 .*\r\n\r\nsecond"), both);
+    String responses =
+        exchange("GET /one?x HTTP/1.1\r\n\r\nGET /two HTTP/1.1\r\nConnection: close\r\n\r\n");
+    assertTrue(
+        responses.matches("(?s)HTTP/1.1 200 .*\r\n\r\nfirstHTTP/1.1 200 .*\r\n\r\nsecond"),
+        responses);
   }
 
   @Test
   void respondsWithErrorStatuses() throws IOException {
-    String end = " HTTP/1.1\r\nConnection: close\r\n\r\n";
-    assertTrue(answerTo("GET /else" + end).startsWith("HTTP/1.1 404 "));
-    assertTrue(answerTo("DELETE /one" + end).startsWith("HTTP/1.1 405 "));
-    assertTrue(answerTo("GET /broken" + end).startsWith("HTTP/1.1 500 "));
-    assertTrue(answerTo("no request at all\r\n\r\n").startsWith("HTTP/1.1 400 "));
-    String head = answerTo("HEAD /one" + end);
+    String requestSuffix = " HTTP/1.1\r\nConnection: close\r\n\r\n";
+    assertTrue(exchange("GET /else" + requestSuffix).startsWith("HTTP/1.1 404 "));
+    assertTrue(exchange("DELETE /one" + requestSuffix).startsWith("HTTP/1.1 405 "));
+    assertTrue(exchange("GET /broken" + requestSuffix).startsWith("HTTP/1.1 500 "));
+    assertTrue(exchange("no request at all\r\n\r\n").startsWith("HTTP/1.1 400 "));
+    String head = exchange("HEAD /one" + requestSuffix);
     assertTrue(head.contains("content-length: 5") && head.endsWith("\r\n\r\n"), head);
   }
 
@@ -138,11 +140,11 @@ final class HttpPortTest {
       SocketClient reader = clients.poll(2, TimeUnit.MINUTES);
       assertTrue(reader != null, "nobody joined");
       reader.send("data: 1\n\n");
-      var seen = new StringBuilder();
-      while (seen.indexOf("data: 1\n\n") < 0) {
-        seen.append((char) socket.getInputStream().read());
+      var received = new StringBuilder();
+      while (received.indexOf("data: 1\n\n") < 0) {
+        received.append((char) socket.getInputStream().read());
       }
-      assertTrue(seen.toString().contains("text/event-stream"), seen.toString());
+      assertTrue(received.toString().contains("text/event-stream"), received.toString());
     }
     assertEquals("left", events.poll(2, TimeUnit.MINUTES));
   }

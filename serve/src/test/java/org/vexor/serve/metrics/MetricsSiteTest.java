@@ -30,16 +30,19 @@ final class MetricsSiteTest {
     HttpSite site = MetricsSite.on(new HttpSite(), () -> "x 1\n", notReadyReason::get);
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (var port = HttpPort.start(site, address)) {
-      HttpResponse<String> found = get(port, "/metrics");
-      assertEquals(200, found.statusCode());
-      assertTrue(found.body().startsWith("x 1\n# HELP vexor_http_refusals_total "), found.body());
+      HttpResponse<String> metricsResponse = get(port, "/metrics");
+      assertEquals(200, metricsResponse.statusCode());
+      assertTrue(
+          metricsResponse.body().startsWith("x 1\n# HELP vexor_http_refusals_total "),
+          metricsResponse.body());
       assertEquals(
-          "text/plain; version=0.0.4", found.headers().firstValue("Content-Type").orElse(""));
+          "text/plain; version=0.0.4",
+          metricsResponse.headers().firstValue("Content-Type").orElse(""));
       assertEquals(200, get(port, "/readyz").statusCode());
       notReadyReason.set(Optional.of("nobody sends shreds"));
-      HttpResponse<String> idle = get(port, "/readyz");
-      assertEquals(503, idle.statusCode());
-      assertEquals("nobody sends shreds\n", idle.body());
+      HttpResponse<String> notReadyResponse = get(port, "/readyz");
+      assertEquals(503, notReadyResponse.statusCode());
+      assertEquals("nobody sends shreds\n", notReadyResponse.body());
       assertEquals(200, get(port, "/livez").statusCode());
       assertEquals(404, get(port, "/else").statusCode());
     }

@@ -16,7 +16,7 @@ import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.send.TpuTarget;
 
 final class TransactionMetricsTest {
-  private static final long MS = 1_000_000;
+  private static final long NS_PER_MS = 1_000_000;
 
   private final AtomicLong nowNs = new AtomicLong(1);
   private final TpuTarget leader =
@@ -38,8 +38,8 @@ final class TransactionMetricsTest {
     history.accepted(signature);
     history.queued(signature, leader);
     history.sent(signature, leader, 0);
-    nowNs.addAndGet(20 * MS);
-    history.acknowledged(signature, leader, 20 * MS);
+    nowNs.addAndGet(20 * NS_PER_MS);
+    history.acknowledged(signature, leader, 20 * NS_PER_MS);
   }
 
   @Test
@@ -47,26 +47,26 @@ final class TransactionMetricsTest {
     for (int i = 0; i < 4; i++) {
       send(i);
     }
-    nowNs.addAndGet(700 * MS);
+    nowNs.addAndGet(700 * NS_PER_MS);
     history.seen(
         signature(3), new Sighting(5, Sighting.Via.TURBINE, nowNs.get(), Optional.empty()));
     List<String> lines = new TransactionMetrics(history).get().lines().toList();
-    String key = "leader=\"" + leader.identity() + "\"";
+    String leaderLabel = "leader=\"" + leader.identity() + "\"";
     for (String line :
         List.of(
             "vexor_transaction_steps_total{step=\"accepted\"} 4",
             "vexor_transaction_steps_total{step=\"seen\"} 1",
             "vexor_transactions_open 3",
-            "vexor_leader_transactions_total{" + key + ",what=\"sent\"} 4",
-            "vexor_leader_transactions_total{" + key + ",what=\"landed\"} 1",
-            "vexor_leader_landing_ratio{" + key + "} 0.25",
+            "vexor_leader_transactions_total{" + leaderLabel + ",what=\"sent\"} 4",
+            "vexor_leader_transactions_total{" + leaderLabel + ",what=\"landed\"} 1",
+            "vexor_leader_landing_ratio{" + leaderLabel + "} 0.25",
             "# TYPE vexor_leader_acknowledge_seconds histogram",
-            "vexor_leader_acknowledge_seconds_bucket{" + key + ",le=\"0.01\"} 0",
-            "vexor_leader_acknowledge_seconds_bucket{" + key + ",le=\"0.025\"} 4",
-            "vexor_leader_acknowledge_seconds_bucket{" + key + ",le=\"+Inf\"} 4",
-            "vexor_leader_acknowledge_seconds_count{" + key + "} 4",
-            "vexor_leader_landing_seconds_bucket{" + key + ",le=\"0.5\"} 0",
-            "vexor_leader_landing_seconds_bucket{" + key + ",le=\"1.0\"} 1")) {
+            "vexor_leader_acknowledge_seconds_bucket{" + leaderLabel + ",le=\"0.01\"} 0",
+            "vexor_leader_acknowledge_seconds_bucket{" + leaderLabel + ",le=\"0.025\"} 4",
+            "vexor_leader_acknowledge_seconds_bucket{" + leaderLabel + ",le=\"+Inf\"} 4",
+            "vexor_leader_acknowledge_seconds_count{" + leaderLabel + "} 4",
+            "vexor_leader_landing_seconds_bucket{" + leaderLabel + ",le=\"0.5\"} 0",
+            "vexor_leader_landing_seconds_bucket{" + leaderLabel + ",le=\"1.0\"} 1")) {
       assertTrue(lines.contains(line), () -> line + " is not in " + lines);
     }
   }

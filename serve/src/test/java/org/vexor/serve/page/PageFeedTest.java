@@ -61,17 +61,17 @@ final class PageFeedTest {
           return IntNode.valueOf(value.get());
         });
     assertEquals(0, polls.get());
-    var one = new Reader();
-    feed.join(one);
-    assertEquals("event: value\ndata: 1\n\n", one.next("value"));
-    var other = new Reader();
-    feed.join(other);
-    assertEquals("event: value\ndata: 1\n\n", other.next("value"));
+    var first = new Reader();
+    feed.join(first);
+    assertEquals("event: value\ndata: 1\n\n", first.next("value"));
+    var second = new Reader();
+    feed.join(second);
+    assertEquals("event: value\ndata: 1\n\n", second.next("value"));
     value.set(2);
-    assertEquals("event: value\ndata: 2\n\n", one.next("value"));
-    assertEquals("event: value\ndata: 2\n\n", other.next("value"));
-    feed.left(one);
-    assertFalse(other.events.stream().anyMatch(event -> event.startsWith("event: value")));
+    assertEquals("event: value\ndata: 2\n\n", first.next("value"));
+    assertEquals("event: value\ndata: 2\n\n", second.next("value"));
+    feed.left(first);
+    assertFalse(second.events.stream().anyMatch(event -> event.startsWith("event: value")));
   }
 
   @Test

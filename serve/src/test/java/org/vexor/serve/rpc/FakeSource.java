@@ -24,13 +24,13 @@ final class FakeSource implements RpcSource {
   static final Pubkey IDENTITY = Pubkey.fromBase58("9QzsJf7LPLj8GkXbYT3LFDKqsj2hHG7TA3xinJHu8epQ");
 
   /// The first slot after the known leader schedule, which covers two epochs.
-  static final long LAST_KNOWN = 2 * 432_000;
+  static final long SCHEDULE_END_SLOT = 2 * 432_000;
 
-  final Map<Signature, TransactionStatus> seen = new ConcurrentHashMap<>();
+  final Map<Signature, TransactionStatus> statusBySignature = new ConcurrentHashMap<>();
   final Map<Signature, byte[]> submitted = new ConcurrentHashMap<>();
   final AtomicInteger cancelledSubscriptions = new AtomicInteger();
   volatile Submitted result = new Submitted.Accepted();
-  volatile Optional<String> trouble = Optional.empty();
+  volatile Optional<String> unhealthyReason = Optional.empty();
   volatile JsonNode upstreamResult = MissingNode.getInstance();
   private volatile Optional<Subscribers> subscribers = Optional.empty();
 
@@ -67,7 +67,7 @@ final class FakeSource implements RpcSource {
 
   @Override
   public Optional<TransactionStatus> cachedStatus(Signature signature) {
-    return Optional.ofNullable(seen.get(signature));
+    return Optional.ofNullable(statusBySignature.get(signature));
   }
 
   @Override
@@ -85,7 +85,7 @@ final class FakeSource implements RpcSource {
 
   @Override
   public List<Pubkey> leaders(long firstSlot, int count) {
-    return Collections.nCopies(Math.clamp(LAST_KNOWN - firstSlot, 0, count), IDENTITY);
+    return Collections.nCopies(Math.clamp(SCHEDULE_END_SLOT - firstSlot, 0, count), IDENTITY);
   }
 
   @Override
@@ -95,7 +95,7 @@ final class FakeSource implements RpcSource {
 
   @Override
   public Optional<String> unhealthyReason() {
-    return trouble;
+    return unhealthyReason;
   }
 
   @Override

@@ -75,12 +75,12 @@ final class RpcMethodsTest {
     assertEquals("SignatureFailure", send(forged, "").at("/error/data/err").asText());
     byte[] other = new byte[Hash.LENGTH];
     other[0] = 1;
-    byte[] old = transfer(Hash.of(other)).toByteArray();
-    JsonNode answer = send(old, "");
+    byte[] expired = transfer(Hash.of(other)).toByteArray();
+    JsonNode answer = send(expired, "");
     assertEquals(RpcAnswer.PREFLIGHT_FAILURE, answer.at("/error/code").asInt());
     assertEquals("BlockhashNotFound", answer.at("/error/data/err").asText());
     assertEquals(0, source.submitted.size());
-    assertTrue(send(old, ",\"skipPreflight\":true").has("result"), "unless told to skip it");
+    assertTrue(send(expired, ",\"skipPreflight\":true").has("result"), "unless told to skip it");
   }
 
   @Test
@@ -118,8 +118,9 @@ final class RpcMethodsTest {
     Signature landed = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     Signature failed = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
     Signature unknown = transfer(FakeSource.BLOCKHASH).signatures().getFirst();
-    source.seen.put(landed, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
-    source.seen.put(
+    source.statusBySignature.put(
+        landed, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
+    source.statusBySignature.put(
         failed,
         new TransactionStatus(
             38, Commitment.CONFIRMED, 2, Optional.of("{\"InstructionError\":[0,{\"Custom\":1}]}")));
@@ -144,7 +145,7 @@ final class RpcMethodsTest {
         FakeSource.IDENTITY.toString(), call("getSlotLeaders", "[40,4]").at("/result/0").asText());
     assertEquals("1.2.3", call("getVersion", "[]").at("/result/solana-core").asText());
     assertEquals("ok", call("getHealth", "[]").path("result").asText());
-    source.trouble = Optional.of("no shreds for 5 s");
+    source.unhealthyReason = Optional.of("no shreds for 5 s");
     JsonNode unhealthy = call("getHealth", "[]").path("error");
     assertEquals(RpcAnswer.NODE_UNHEALTHY, unhealthy.path("code").asInt());
     assertTrue(unhealthy.at("/data/numSlotsBehind").isNull(), unhealthy::toString);
@@ -170,10 +171,10 @@ final class RpcMethodsTest {
 
   @Test
   void boundsBatchesAndDepth() throws IOException {
-    String many = "{\"id\":1,\"method\":\"getSlot\"},".repeat(RpcDispatcher.MAX_BATCH_SIZE);
+    String fullBatch = "{\"id\":1,\"method\":\"getSlot\"},".repeat(RpcDispatcher.MAX_BATCH_SIZE);
     assertEquals(
         RpcAnswer.INVALID_REQUEST,
-        dispatch("[" + many + "{\"id\":1,\"method\":\"getSlot\"}]").at("/error/code").asInt());
+        dispatch("[" + fullBatch + "{\"id\":1,\"method\":\"getSlot\"}]").at("/error/code").asInt());
     assertEquals(RpcAnswer.PARSE_ERROR, dispatch("[".repeat(10_000)).at("/error/code").asInt());
     assertEquals(RpcAnswer.PARSE_ERROR, dispatch("{} {}").at("/error/code").asInt());
     assertEquals(RpcAnswer.INVALID_REQUEST, dispatch("[]").at("/error/code").asInt());

@@ -105,10 +105,10 @@ final class RpcServerTest {
             true)
         .join();
     long id = next().path("result").asLong();
-    source.seen.put(
+    source.statusBySignature.put(
         signature, new TransactionStatus(40, Commitment.PROCESSED, 0, Optional.empty()));
     source.notifySubscribers(40);
-    source.seen.put(
+    source.statusBySignature.put(
         signature, new TransactionStatus(40, Commitment.CONFIRMED, 1, Optional.empty()));
     source.notifySubscribers(41);
     JsonNode notification = next();
@@ -170,7 +170,7 @@ final class RpcServerTest {
   @Test
   void notifiesAKnownStatusAtOnce() throws Exception {
     Signature signature = RpcMethodsTest.transfer(FakeSource.BLOCKHASH).signatures().getFirst();
-    source.seen.put(
+    source.statusBySignature.put(
         signature, new TransactionStatus(9, Commitment.FINALIZED, 31, Optional.empty()));
     WebSocket socket = connect();
     socket
@@ -203,11 +203,11 @@ final class RpcServerTest {
 
   @Test
   void namesAPortThatIsInUse() {
-    InetSocketAddress taken = server.address();
+    InetSocketAddress boundAddress = server.address();
     IOException failure =
-        assertThrows(IOException.class, () -> RpcServer.start(source, taken, "1.2.3"));
+        assertThrows(IOException.class, () -> RpcServer.start(source, boundAddress, "1.2.3"));
     assertTrue(
-        String.valueOf(failure.getMessage()).contains(String.valueOf(taken.getPort())),
+        String.valueOf(failure.getMessage()).contains(String.valueOf(boundAddress.getPort())),
         failure.toString());
   }
 }

@@ -15,7 +15,7 @@ final class Consumers {
   private final ScriptedChain chain;
   private final FaultSchedule faults;
   private final SplittableRandom random;
-  private final Holdings nats;
+  private final ReceivedData natsConsumer;
   private final SimulatedBroker broker = new SimulatedBroker();
   private final List<Client> clients = new ArrayList<>();
   private SimulatedStreams streams = new SimulatedStreams(broker);
@@ -29,7 +29,7 @@ final class Consumers {
     this.chain = chain;
     this.faults = faults;
     this.random = random;
-    nats = new Holdings("NATS", chain, false, checkUnavoidable);
+    natsConsumer = new ReceivedData("NATS", chain, false, checkUnavoidable);
     for (GrpcSubscriber.Kind kind : GrpcSubscriber.Kind.values()) {
       clients.add(new GrpcSubscriber(kind, chain, checkUnavoidable));
     }
@@ -51,9 +51,9 @@ final class Consumers {
     if (isNewSlot && faults.has(FaultSchedule.Kind.NATS_ROLLBACK, slot)) {
       broker.rollBack(random.nextInt(100));
     }
-    ScriptedChain.Block loser = chain.losers.get(slot);
-    if (isNewSlot && loser != null && faults.has(FaultSchedule.Kind.NATS_RIVAL, slot)) {
-      broker.publishRival(loser);
+    ScriptedChain.Block losingBlock = chain.losingBlocks.get(slot);
+    if (isNewSlot && losingBlock != null && faults.has(FaultSchedule.Kind.NATS_RIVAL, slot)) {
+      broker.publishFromOtherNode(losingBlock);
     }
     if (faults.has(FaultSchedule.Kind.STREAM_THREAD_STALL, slot)) {
       return;
@@ -74,7 +74,7 @@ final class Consumers {
   /// Asserts that every consumer has received each block before `slot`, or a gap in its place.
   void checkCaughtUp(long slot) throws IOException {
     clients.forEach(client -> client.checkCaughtUp(slot));
-    broker.consume(nats);
-    nats.checkNoHoleBefore(slot);
+    broker.consume(natsConsumer);
+    natsConsumer.checkNoUnreportedGapBefore(slot);
   }
 }

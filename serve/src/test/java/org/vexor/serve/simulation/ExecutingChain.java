@@ -47,10 +47,10 @@ import org.vexor.turbine.shredder.ShredOutput;
 /// dead forks. It also responds to requests as an RPC node would at any given slot.
 final class ExecutingChain {
   /// The chain starts 30 slots before an epoch boundary, so that every run crosses one.
-  static final long FIRST = 8_192 - 30;
+  static final long FIRST_SLOT = 8_192 - 30;
 
   /// The number of blocks for which a blockhash stays valid.
-  static final int MAX_AGE = 150;
+  static final int MAX_BLOCKHASH_AGE = 150;
 
   static final Epochs EPOCHS = new Epochs(128, false);
   static final List<Keypair> LEADERS =
@@ -84,8 +84,10 @@ final class ExecutingChain {
       return ancestry().filter(block -> block.errors.containsKey(signature)).findFirst();
     }
 
-    boolean accepts(Hash recent) {
-      return ancestry().limit(MAX_AGE + 1).anyMatch(block -> block.blockhash.equals(recent));
+    boolean accepts(Hash recentBlockhash) {
+      return ancestry()
+          .limit(MAX_BLOCKHASH_AGE + 1)
+          .anyMatch(block -> block.blockhash.equals(recentBlockhash));
     }
   }
 
@@ -97,7 +99,7 @@ final class ExecutingChain {
   private final RandomGenerator random;
   private Block tip =
       new Block(
-          new BlockRef(FIRST - 9, Hash.ZERO),
+          new BlockRef(FIRST_SLOT - 9, Hash.ZERO),
           null,
           0,
           false,
@@ -128,8 +130,9 @@ final class ExecutingChain {
     Map<Signature, String> errors = new HashMap<>();
     for (Transaction each : candidates) {
       Signature signature = each.signatures().getFirst();
-      Hash recent = each.message().recentBlockhash();
-      if ((recent.equals(NONCE) || tip.accepts(recent)) && tip.find(signature).isEmpty()) {
+      Hash recentBlockhash = each.message().recentBlockhash();
+      if ((recentBlockhash.equals(NONCE) || tip.accepts(recentBlockhash))
+          && tip.find(signature).isEmpty()) {
         included.add(each);
         errors.put(signature, random.nextInt(3) == 0 ? "Failed" + slot : "");
       }
@@ -152,14 +155,14 @@ final class ExecutingChain {
     if (!included.isEmpty()) {
       shredder.entries(List.of(entries.record(1, included)), output);
     }
-    Optional<FinalCertificate> proof =
+    Optional<FinalCertificate> parentCertificate =
         slot % 3 == 0 && tip.parent() != null
             ? Optional.of(certificate(tip.ref()))
             : Optional.empty();
     Hash id =
         shredder.end(
             new BlockComponent.Footer(
-                Hash.ZERO, 0, "simulation", proof, Optional.empty(), Optional.empty()),
+                Hash.ZERO, 0, "simulation", parentCertificate, Optional.empty(), Optional.empty()),
             entries.tick(isDead ? 2 + slot % 64 : 1),
             output);
     var block =
@@ -198,15 +201,15 @@ final class ExecutingChain {
         .orElse(blocks.firstEntry().getValue());
   }
 
-  /// Responds as an RPC node that has replayed the blocks up to the slot `replayed`.
-  JsonNode call(String method, JsonNode params, long replayed) throws RpcException {
-    Block processed = newest(replayed, true);
-    Block confirmed = newest(replayed - 2, false);
+  /// Responds as an RPC node that has replayed the blocks up to the slot `replayedSlot`.
+  JsonNode call(String method, JsonNode params, long replayedSlot) throws RpcException {
+    Block processed = newest(replayedSlot, true);
+    Block confirmed = newest(replayedSlot - 2, false);
     long requestedSlot = params.path(0).asLong();
-    if (EPOCHS.epoch(requestedSlot) > EPOCHS.epoch(replayed) + 1) {
+    if (EPOCHS.epoch(requestedSlot) > EPOCHS.epoch(replayedSlot) + 1) {
       return JSON.nullNode();
     }
-    String first = LEADERS.getFirst().publicKey().toString();
+    String firstIdentity = LEADERS.getFirst().publicKey().toString();
     return JSON.valueToTree(
         switch (method) {
           case "getSlot" -> processed.slot();
@@ -222,9 +225,10 @@ final class ExecutingChain {
                   "delinquent",
                   List.of(),
                   "current",
-                  List.of(Map.of("nodePubkey", first, "activatedStake", 1)));
+                  List.of(Map.of("nodePubkey", firstIdentity, "activatedStake", 1)));
           case "getVatActiveSetRankMap" ->
-              Map.of("epoch", EPOCHS.epoch(requestedSlot), "validators", List.of(rank(first)));
+              Map.of(
+                  "epoch", EPOCHS.epoch(requestedSlot), "validators", List.of(rank(firstIdentity)));
           case "getClusterNodes" ->
               LEADERS.stream()
                   .map(
@@ -241,7 +245,7 @@ final class ExecutingChain {
               statuses.add(
                   processed
                       .find(signature)
-                      .map(in -> status(signature, in, replayed))
+                      .map(containingBlock -> status(signature, containingBlock, replayedSlot))
                       .orElse(JSON.nullNode()));
             }
             yield withContext(processed, statuses);
@@ -271,8 +275,8 @@ final class ExecutingChain {
         .encodeToString(ByteBuffer.allocate(80).put(4, (byte) 1).put(40, NONCE.bytes()).array());
   }
 
-  private static JsonNode status(Signature signature, Block block, long replayed) {
-    long age = block.isDead() ? 0 : replayed - block.slot();
+  private static JsonNode status(Signature signature, Block block, long replayedSlot) {
+    long age = block.isDead() ? 0 : replayedSlot - block.slot();
     String error = block.errors().getOrDefault(signature, "");
     return JSON.createObjectNode()
         .put("slot", block.slot())

@@ -65,7 +65,7 @@ record FaultSchedule(List<Fault> faults) {
       Kind kind = List.copyOf(kinds).get(random.nextInt(kinds.size()));
       int minSlots = kind == Kind.STREAM_THREAD_STALL ? kind.maxSlots / 2 : 1;
       int slots = minSlots + random.nextInt(kind.maxSlots - minSlots + 1);
-      long first = ScriptedChain.FIRST + random.nextInt(8, 58 - slots);
+      long first = ScriptedChain.FIRST_SLOT + random.nextInt(8, 58 - slots);
       faults.add(new Fault(kind, first, first + slots - 1));
     }
   }

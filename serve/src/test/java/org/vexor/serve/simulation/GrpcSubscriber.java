@@ -49,12 +49,12 @@ final class GrpcSubscriber implements Client {
   private static final Pattern GAP = Pattern.compile("gap in slots (\\d+) to (\\d+)");
 
   private final Kind kind;
-  private final Holdings holdings;
+  private final ReceivedData receivedData;
   private @Nullable Call call;
 
   GrpcSubscriber(Kind kind, ScriptedChain chain, Consumer<ChainEntry.Gap> checkUnavoidable) {
     this.kind = kind;
-    holdings = new Holdings(kind.name(), chain, kind != Kind.ENTRIES, checkUnavoidable);
+    receivedData = new ReceivedData(kind.name(), chain, kind != Kind.ENTRIES, checkUnavoidable);
   }
 
   private boolean resumes() {
@@ -69,13 +69,13 @@ final class GrpcSubscriber implements Client {
   @Override
   @SuppressWarnings("unchecked") // StreamingCalls binds every streaming method with these types
   public void connect(SimulatedStreams streams, long slot) {
-    holdings.restart(resumes() ? holdings.nextSlot() : slot + 1);
-    var opened = new Call();
-    call = opened;
+    receivedData.restart(resumes() ? receivedData.nextSlot() : slot + 1);
+    var newCall = new Call();
+    call = newCall;
     var handler = (ServerCallHandler<Supplier<?>, Encoded>) streams.handler(method());
-    ServerCall.Listener<Supplier<?>> listener = handler.startCall(opened, new Metadata());
-    opened.listener = listener;
-    streams.blocking(() -> listener.onMessage(this::request));
+    ServerCall.Listener<Supplier<?>> listener = handler.startCall(newCall, new Metadata());
+    newCall.listener = listener;
+    streams.runBlocking(() -> listener.onMessage(this::request));
   }
 
   private MethodDescriptor<?, ?> method() {
@@ -110,7 +110,7 @@ final class GrpcSubscriber implements Client {
                 SubscribeRequestFilterTransactions.newBuilder().addAccountInclude(watched).build())
             .setCommitment(
                 kind == Kind.FINALIZED ? CommitmentLevel.FINALIZED : CommitmentLevel.PROCESSED);
-    return (resumes() ? request.setFromSlot(holdings.nextSlot()) : request).build();
+    return (resumes() ? request.setFromSlot(receivedData.nextSlot()) : request).build();
   }
 
   @Override
@@ -134,12 +134,12 @@ final class GrpcSubscriber implements Client {
       current.listener.onReady();
     }
     if (current.status != null) {
-      ended(current.status);
+      onCallEnded(current.status);
       disconnect();
     }
   }
 
-  private void ended(Status status) {
+  private void onCallEnded(Status status) {
     Matcher gap = GAP.matcher(String.valueOf(status.getDescription()));
     boolean isExpected =
         gap.find()
@@ -147,20 +147,20 @@ final class GrpcSubscriber implements Client {
     assertTrue(isExpected, () -> kind + " ended with " + status);
     if (status.getCode() == Status.Code.OUT_OF_RANGE) {
       gap(gap);
-      holdings.skipTo(Long.parseLong(gap.group(2)) + 1);
+      receivedData.skipTo(Long.parseLong(gap.group(2)) + 1);
     }
   }
 
   private void gap(Matcher range) {
-    holdings.gap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
+    receivedData.gap(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
   }
 
   private void receive(byte[] message) throws InvalidProtocolBufferException {
     switch (kind) {
       case ENTRIES -> {
         var entry = ShredstreamProto.Entry.parseFrom(message);
-        Holdings.signatures(entry.getEntries().toByteArray())
-            .forEach(signature -> holdings.add(entry.getSlot(), signature));
+        ReceivedData.signatures(entry.getEntries().toByteArray())
+            .forEach(signature -> receivedData.add(entry.getSlot(), signature));
       }
       case DESHRED -> {
         var update = SubscribeUpdateDeshred.parseFrom(message);
@@ -179,7 +179,7 @@ final class GrpcSubscriber implements Client {
 
   private void add(long slot, ByteString signature) {
     if (!signature.isEmpty()) {
-      holdings.add(slot, Signature.of(signature.toByteArray()));
+      receivedData.add(slot, Signature.of(signature.toByteArray()));
     }
   }
 
@@ -188,18 +188,18 @@ final class GrpcSubscriber implements Client {
     if (gap.find()) {
       gap(gap);
     } else if (update.getStatus() == SlotStatus.SLOT_DEAD) {
-      holdings.discard(update.getSlot());
+      receivedData.discard(update.getSlot());
     } else if (update.getStatus() == SlotStatus.SLOT_FINALIZED) {
-      holdings.finalized(update.getSlot());
+      receivedData.finalized(update.getSlot());
     }
   }
 
   @Override
   public void checkCaughtUp(long slot) {
     if (kind == Kind.ENTRIES) {
-      holdings.checkContainsChainBefore(slot);
+      receivedData.checkContainsChainBefore(slot);
     } else {
-      holdings.checkNoHoleBefore(slot);
+      receivedData.checkNoUnreportedGapBefore(slot);
     }
   }
 
@@ -227,8 +227,8 @@ final class GrpcSubscriber implements Client {
     }
 
     @Override
-    public void close(Status end, Metadata trailers) {
-      status = end;
+    public void close(Status finalStatus, Metadata trailers) {
+      status = finalStatus;
     }
 
     @Override

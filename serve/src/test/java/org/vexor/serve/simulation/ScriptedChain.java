@@ -51,9 +51,9 @@ final class ScriptedChain {
   static final int SHRED_VERSION = 7;
 
   /// The chain starts 30 slots before an epoch boundary, so that every run crosses one.
-  static final long FIRST = 8_192 - 30;
+  static final long FIRST_SLOT = 8_192 - 30;
 
-  static final long LAST = FIRST + 110;
+  static final long LAST_SLOT = FIRST_SLOT + 110;
 
   /// The account that the subscribers' filters select. Every lookup table contains it.
   static final Pubkey WATCHED = key(4).publicKey();
@@ -87,10 +87,10 @@ final class ScriptedChain {
   final NavigableMap<Long, Block> blocks = new TreeMap<>();
 
   /// Blocks that leaders signed and validators did not finalize.
-  final Map<Long, Block> losers = new HashMap<>();
+  final Map<Long, Block> losingBlocks = new HashMap<>();
 
   /// A block that its leader sends long before its slot.
-  final Block premature;
+  final Block prematureBlock;
 
   private final Epochs epochs;
   private final long unreadableSlot;
@@ -99,10 +99,10 @@ final class ScriptedChain {
   ScriptedChain(int variant) {
     var random = new SplittableRandom(variant);
     epochs = new Epochs(variant % 2 == 0 ? 32 : 4_096, false);
-    unreadableSlot = variant % 4 == 1 ? FIRST + 20 + variant : -1;
+    unreadableSlot = variant % 4 == 1 ? FIRST_SLOT + 20 + variant : -1;
     Block parent =
         new Block(
-            new BlockRef(FIRST - 1, Hash.ZERO),
+            new BlockRef(FIRST_SLOT - 1, Hash.ZERO),
             0,
             Hash.ZERO,
             Hash.ZERO,
@@ -111,26 +111,30 @@ final class ScriptedChain {
             List.of(),
             new byte[0],
             true);
-    for (long slot = FIRST; slot <= LAST; slot++) {
-      boolean isIrregular = slot > FIRST + 8 && slot < LAST - 8;
+    for (long slot = FIRST_SLOT; slot <= LAST_SLOT; slot++) {
+      boolean isIrregular = slot > FIRST_SLOT + 8 && slot < LAST_SLOT - 8;
       if (isIrregular && random.nextInt(6) == 0) {
-        losers.put(slot, block(slot, parent, false, 1));
+        losingBlocks.put(slot, block(slot, parent, false, 1));
       }
-      if (!isIrregular || random.nextInt(losers.containsKey(slot) ? 2 : 12) != 0) {
+      if (!isIrregular || random.nextInt(losingBlocks.containsKey(slot) ? 2 : 12) != 0) {
         parent = block(slot, parent, !isIrregular || slot % 7 != 0, 0);
         blocks.put(slot, parent);
       }
     }
-    premature = block(LAST + 2_000, parent, false, 1);
+    prematureBlock = block(LAST_SLOT + 2_000, parent, false, 1);
   }
 
   static Keypair key(int number) {
     return Keypair.fromSeed(ByteBuffer.allocate(32).putInt(number).array());
   }
 
-  private static Signature signature(long slot, int version, int index) {
+  private static Signature signature(long slot, int blockVariant, int index) {
     return Signature.of(
-        ByteBuffer.allocate(Signature.LENGTH).putLong(slot).putInt(version).putInt(index).array());
+        ByteBuffer.allocate(Signature.LENGTH)
+            .putLong(slot)
+            .putInt(blockVariant)
+            .putInt(index)
+            .array());
   }
 
   private Keypair leader(long slot) {
@@ -139,14 +143,14 @@ final class ScriptedChain {
 
   /// The BLS key of the only voting validator in the epoch of `slot`. Each epoch has a different
   /// key.
-  private BlsSecretKey voter(long slot) {
+  private BlsSecretKey voterKey(long slot) {
     return BlsSecretKey.generate(ByteBuffer.allocate(32).putLong(epochs.epoch(slot)).array());
   }
 
-  private Block block(long slot, Block parent, boolean provesParent, int version) {
+  private Block block(long slot, Block parent, boolean hasParentCertificate, int blockVariant) {
     List<byte[]> shreds = new ArrayList<>();
     ShredOutput output =
-        (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length));
+        (bytes, offset, length) -> shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
     var shredder = new BlockShredder(new Ed25519Signer(leader(slot))::sign, SHRED_VERSION);
     var entries = new EntryChain(parent.lastEntry());
     Pubkey payer = leader(slot).publicKey();
@@ -155,10 +159,10 @@ final class ScriptedChain {
             table(slot / SLOTS_PER_TABLE), Octets.of(new byte[1]), Octets.of(new byte[0]));
     List<Transaction> transactions =
         List.of(
-            transaction(signature(slot, version, 0), 1, List.of(payer), List.of()),
-            transaction(signature(slot, version, 1), 1, List.of(payer), List.of(lookup)),
+            transaction(signature(slot, blockVariant, 0), 1, List.of(payer), List.of()),
+            transaction(signature(slot, blockVariant, 1), 1, List.of(payer), List.of(lookup)),
             transaction(
-                signature(slot, version, 2),
+                signature(slot, blockVariant, 2),
                 // The signature count is the message's first byte, where a value of 0x82 reads as
                 // the unknown version 2.
                 slot == unreadableSlot ? 0x82 : 1,
@@ -174,12 +178,12 @@ final class ScriptedChain {
         output);
     shredder.entries(firstBatch, output);
     shredder.entries(List.of(entries.record(1, transactions.subList(2, 3))), output);
-    Optional<FinalCertificate> proof =
-        provesParent ? Optional.of(certificate(parent.ref())) : Optional.empty();
+    Optional<FinalCertificate> parentCertificate =
+        hasParentCertificate ? Optional.of(certificate(parent.ref())) : Optional.empty();
     Hash id =
         shredder.end(
             new BlockComponent.Footer(
-                Hash.ZERO, 0, "simulation", proof, Optional.empty(), Optional.empty()),
+                Hash.ZERO, 0, "simulation", parentCertificate, Optional.empty(), Optional.empty()),
             entries.tick(1),
             output);
     return new Block(
@@ -220,16 +224,16 @@ final class ScriptedChain {
   }
 
   /// Responds to `getMultipleAccounts` as an RPC node at the slot `currentSlot` would.
-  JsonNode tables(JsonNode parameters, long now) {
+  JsonNode tables(JsonNode parameters, long currentSlot) {
     // A lookup table account: 56 bytes of metadata, followed by the addresses.
     byte[] data =
         ByteBuffer.allocate(56 + Pubkey.LENGTH).put((byte) 1).put(56, WATCHED.bytes()).array();
     var result = JSON.createObjectNode();
-    result.putObject("context").put("slot", now);
+    result.putObject("context").put("slot", currentSlot);
     var accounts = result.putArray("value");
     for (JsonNode key : parameters.path(0)) {
       long number = ByteBuffer.wrap(Pubkey.fromBase58(key.asText()).bytes()).getLong();
-      if (number == 0 || number * SLOTS_PER_TABLE - 1 > now) {
+      if (number == 0 || number * SLOTS_PER_TABLE - 1 > currentSlot) {
         accounts.addNull();
       } else {
         accounts
@@ -244,7 +248,7 @@ final class ScriptedChain {
 
   private FinalCertificate certificate(BlockRef block) {
     BlsSignature vote =
-        voter(block.slot())
+        voterKey(block.slot())
             .sign(Vote.of(VoteKind.NOTARIZE, block.slot(), block.id()).payload(SHRED_VERSION));
     return new FinalCertificate(
         block.slot(),
@@ -260,15 +264,15 @@ final class ScriptedChain {
   }
 
   /// Responds to an RPC request as Agave 4.5 does when the cluster is at the slot `currentSlot`.
-  JsonNode call(String method, JsonNode parameters, long now) throws RpcException {
+  JsonNode call(String method, JsonNode parameters, long currentSlot) throws RpcException {
     long slot = parameters.path(0).asLong();
-    if (epochs.epoch(slot) > epochs.epoch(now) + 1) {
+    if (epochs.epoch(slot) > epochs.epoch(currentSlot) + 1) {
       return JSON.nullNode();
     }
-    String first = leaders.getFirst().publicKey().toString();
+    String firstIdentity = leaders.getFirst().publicKey().toString();
     Object result =
         switch (method) {
-          case "getSlot" -> now;
+          case "getSlot" -> currentSlot;
           case "getEpochSchedule" -> Map.of("slotsPerEpoch", epochs.slotsPerEpoch());
           case "getAgGenesisCert" -> Map.of("block", Map.of("slot", 0));
           case "getLeaderSchedule" ->
@@ -299,11 +303,11 @@ final class ScriptedChain {
                           "rank",
                           0,
                           "votePubkey",
-                          first,
+                          firstIdentity,
                           "nodePubkey",
-                          first,
+                          firstIdentity,
                           "blsPubkeyCompressed",
-                          voter(slot).publicKey().toString(),
+                          voterKey(slot).publicKey().toString(),
                           "stake",
                           1)));
           default -> throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);

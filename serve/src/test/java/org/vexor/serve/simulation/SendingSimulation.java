@@ -88,9 +88,9 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   private final Set<Signature> expired = new HashSet<>();
   private Episode episode = Episode.HEALTHY;
   private boolean isLeaderDown;
-  private long replayed = ExecutingChain.FIRST;
+  private long replayedSlot = ExecutingChain.FIRST_SLOT;
   private long steps;
-  private long scheduled;
+  private long scheduledTaskCount;
 
   /// The fault that is active during a period of [#EPISODE_SLOTS] slots. The last ten slots of each
   /// period are always healthy.
@@ -169,7 +169,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   }
 
   private long slot() {
-    return ExecutingChain.FIRST + age();
+    return ExecutingChain.FIRST_SLOT + age();
   }
 
   private long age() {
@@ -208,7 +208,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       }
     }
     inbox.clear();
-    replayed = Math.max(replayed, slot() - (episode == Episode.RPC_LAG ? 25 : 0));
+    replayedSlot = Math.max(replayedSlot, slot() - (episode == Episode.RPC_LAG ? 25 : 0));
     submitted.keySet().forEach(this::checkStatus);
   }
 
@@ -240,7 +240,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     long height = (usesNonce ? chain.tip() : block).height();
     submitted.put(
         Signature.of(bytes),
-        new Submitted(transaction, steps, height + ExecutingChain.MAX_AGE, random.nextInt(4) == 0));
+        new Submitted(
+            transaction, steps, height + ExecutingChain.MAX_BLOCKHASH_AGE, random.nextInt(4) == 0));
     assertEquals(
         Submission.ACCEPTED,
         sending
@@ -346,7 +347,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   @Override
   public void after(Duration delay, Runnable task) {
-    tasks.add(new Task(nanoTime() + delay.toNanos(), scheduled++, task));
+    tasks.add(new Task(nanoTime() + delay.toNanos(), scheduledTaskCount++, task));
   }
 
   @Override
@@ -377,7 +378,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
           if (episode == Episode.RPC_OUTAGE) {
             throw new RpcException("connection refused", RpcException.NO_ANSWER);
           }
-          return chain.call(method, parameters, replayed);
+          return chain.call(method, parameters, replayedSlot);
         });
   }
 }

@@ -35,15 +35,15 @@ final class SimulatedBroker implements Broker {
   }
 
   /// Simulates another node that publishes a batch of a block which will not be finalized.
-  void publishRival(ScriptedChain.Block loser) {
-    long slot = loser.ref().slot();
+  void publishFromOtherNode(ScriptedChain.Block losingBlock) {
+    long slot = losingBlock.ref().slot();
     var _ =
         store(
             new Broker.Message(
                 "vexor.entries",
                 slot + ":32:rival",
                 Map.of("Vexor-Slot", Long.toString(slot)),
-                loser.firstBatch()));
+                losingBlock.firstBatch()));
   }
 
   private Ack store(Broker.Message message) {
@@ -101,13 +101,13 @@ final class SimulatedBroker implements Broker {
   }
 
   /// Reads the whole stream into `receivedData`, as a consumer that follows docs/streams.md would.
-  void consume(Holdings holdings) throws IOException {
+  void consume(ReceivedData receivedData) throws IOException {
     Map<Long, String> replacements = new HashMap<>();
     for (Broker.Message message : stream) {
       if (message.subject().equals("vexor.entries")) {
         long slot = Long.parseLong(message.headers().getOrDefault("Vexor-Slot", ""));
         if (Objects.equals(replacements.get(slot), message.headers().get("Vexor-Block"))) {
-          Holdings.signatures(message.data()).forEach(each -> holdings.add(slot, each));
+          ReceivedData.signatures(message.data()).forEach(each -> receivedData.add(slot, each));
         }
         continue;
       }
@@ -116,10 +116,10 @@ final class SimulatedBroker implements Broker {
       switch (status.path("status").asText()) {
         case "replaced" -> {
           replacements.put(slot, status.path("block_id").asText());
-          holdings.discard(slot);
+          receivedData.discard(slot);
         }
-        case "gap" -> holdings.gap(status.path("first_slot").asLong(), slot);
-        case "final" -> holdings.finalized(slot);
+        case "gap" -> receivedData.gap(status.path("first_slot").asLong(), slot);
+        case "final" -> receivedData.finalized(slot);
         default -> {}
       }
     }

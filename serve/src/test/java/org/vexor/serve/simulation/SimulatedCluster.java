@@ -106,15 +106,15 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   }
 
   long slot() {
-    return ScriptedChain.FIRST + steps / STEPS_PER_SLOT;
+    return ScriptedChain.FIRST_SLOT + steps / STEPS_PER_SLOT;
   }
 
   /// The number of repair requests that the validators have received.
-  long requests() {
+  long repairRequestCount() {
     return repair.stream().mapToLong(RepairServer::asked).sum();
   }
 
-  private boolean has(FaultSchedule.Kind kind) {
+  private boolean hasFault(FaultSchedule.Kind kind) {
     return faults.has(kind, slot());
   }
 
@@ -122,12 +122,12 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
   /// step.
   void step() {
     if (steps % STEPS_PER_SLOT == 0) {
-      double loss = has(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
+      double loss = hasFault(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
       network.impair(
           Impairment.NONE
               .withDelay(5_000_000, 40_000_000)
               .withDuplication(0.02)
-              .withLoss(has(FaultSchedule.Kind.PARTITION) ? 1 : loss));
+              .withLoss(hasFault(FaultSchedule.Kind.PARTITION) ? 1 : loss));
       produce();
     }
     gossip.forEach(
@@ -141,20 +141,20 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   private void produce() {
     ScriptedChain.Block block = chain.blocks.get(slot());
-    ScriptedChain.Block loser = chain.losers.get(slot());
-    if (has(FaultSchedule.Kind.PREMATURE_BLOCK)) {
-      broadcast(chain.premature);
+    ScriptedChain.Block losingBlock = chain.losingBlocks.get(slot());
+    if (hasFault(FaultSchedule.Kind.PREMATURE_BLOCK)) {
+      broadcast(chain.prematureBlock);
     }
-    if (loser != null
+    if (losingBlock != null
         && (block == null
-            || has(FaultSchedule.Kind.EQUIVOCATION)
-            || has(FaultSchedule.Kind.MIXED_EQUIVOCATION))) {
-      broadcast(loser);
+            || hasFault(FaultSchedule.Kind.EQUIVOCATION)
+            || hasFault(FaultSchedule.Kind.MIXED_EQUIVOCATION))) {
+      broadcast(losingBlock);
     }
-    if (block == null || has(FaultSchedule.Kind.WITHHELD)) {
+    if (block == null || hasFault(FaultSchedule.Kind.WITHHELD)) {
       return;
     }
-    if (loser == null || !has(FaultSchedule.Kind.EQUIVOCATION)) {
+    if (losingBlock == null || !hasFault(FaultSchedule.Kind.EQUIVOCATION)) {
       broadcast(block);
     }
     try {
@@ -171,14 +171,13 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   private void broadcast(ScriptedChain.Block block) {
     double loss =
-        has(FaultSchedule.Kind.HEAVY_LOSS) ? 0.67 : has(FaultSchedule.Kind.LOSS) ? 0.37 : 0;
+        hasFault(FaultSchedule.Kind.HEAVY_LOSS)
+            ? 0.67
+            : hasFault(FaultSchedule.Kind.LOSS) ? 0.37 : 0;
     for (byte[] shred : block.shreds()) {
       // Send coding shreds only when there is loss, because FEC recovery dominates the run time.
-      boolean isNeeded =
-          loss > 0
-              || shred.length
-                  == ShredLayout.DATA_SHRED_BYTES;
-      if (isNeeded && !has(FaultSchedule.Kind.TURBINE_OUTAGE) && random.nextDouble() >= loss) {
+      boolean isNeeded = loss > 0 || shred.length == ShredLayout.DATA_SHRED_BYTES;
+      if (isNeeded && !hasFault(FaultSchedule.Kind.TURBINE_OUTAGE) && random.nextDouble() >= loss) {
         turbine.send(MemorySegment.ofArray(shred), 0, shred.length, TVU);
       }
     }
@@ -217,7 +216,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
 
   @Override
   public void sleep(Duration duration) {
-    for (long left = duration.toNanos(); left > 0; left -= STEP_NS) {
+    for (long remainingNs = duration.toNanos(); remainingNs > 0; remainingNs -= STEP_NS) {
       step();
     }
   }
@@ -230,7 +229,7 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
             new EchoAnswer(IpAddress.of(TVU), OptionalInt.of(ScriptedChain.SHRED_VERSION)));
     return new Entrypoints.Survey(
         List.of(ENTRYPOINT),
-        has(FaultSchedule.Kind.PARTITION) ? List.of() : List.of(answer),
+        hasFault(FaultSchedule.Kind.PARTITION) ? List.of() : List.of(answer),
         List.of());
   }
 
@@ -239,11 +238,12 @@ final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
     return RpcClient.inProcess(
         RpcUrl.parse("localhost"),
         (method, parameters) -> {
-          if (has(FaultSchedule.Kind.RPC_OUTAGE) || has(FaultSchedule.Kind.PARTITION)) {
+          if (hasFault(FaultSchedule.Kind.RPC_OUTAGE) || hasFault(FaultSchedule.Kind.PARTITION)) {
             throw new RpcException("connection refused", RpcException.NO_ANSWER);
           }
           if (method.equals("getMultipleAccounts")) {
-            return chain.tables(parameters, slot() - (has(FaultSchedule.Kind.RPC_LAG) ? 25 : 0));
+            return chain.tables(
+                parameters, slot() - (hasFault(FaultSchedule.Kind.RPC_LAG) ? 25 : 0));
           }
           return chain.call(method, parameters, slot());
         });

@@ -53,13 +53,13 @@ final class Simulation implements NodeListener {
   private final Consumers consumers;
   private final Path directory;
   private final List<String> trace = new ArrayList<>();
-  private final Set<BlockRef> complete = new HashSet<>();
-  private final ArrayDeque<Signature> expected = new ArrayDeque<>();
+  private final Set<BlockRef> completedBlocks = new HashSet<>();
+  private final ArrayDeque<Signature> expectedTransactions = new ArrayDeque<>();
   private int restarts;
   private boolean isKilled;
   private boolean isResuming;
-  private long nextSlot = ScriptedChain.FIRST;
-  private long deliveredNs;
+  private long nextSlot = ScriptedChain.FIRST_SLOT;
+  private long lastDeliveryNs;
 
   private Simulation(long seed, Path directory) throws IOException {
     var random = new SplittableRandom(seed);
@@ -75,7 +75,7 @@ final class Simulation implements NodeListener {
   static List<String> run(long seed, Path directory) throws Exception {
     var simulation = new Simulation(seed, directory);
     try (var _ = simulation.cluster) {
-      simulation.follow();
+      simulation.runNode();
       return simulation.trace;
     } catch (AssertionError | CompletionException e) {
       System.err.println(String.join("\n", simulation.trace));
@@ -90,17 +90,17 @@ final class Simulation implements NodeListener {
     return directory.resolve("ledger-" + restart);
   }
 
-  private void follow() throws Exception {
+  private void runNode() throws Exception {
     for (; ; restarts++) {
       while (faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) {
         cluster.step();
       }
       try (VexorNode node = start()) {
-        while (cluster.slot() <= ScriptedChain.LAST
+        while (cluster.slot() <= ScriptedChain.LAST_SLOT
             && !faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) {
           step(node);
         }
-        if (cluster.slot() > ScriptedChain.LAST) {
+        if (cluster.slot() > ScriptedChain.LAST_SLOT) {
           checkCaughtUp(node);
           return;
         }
@@ -112,7 +112,7 @@ final class Simulation implements NodeListener {
   private VexorNode start() throws Exception {
     isKilled = false;
     isResuming = restarts > 0;
-    expected.clear();
+    expectedTransactions.clear();
     return VexorNode.startEmbedded(
         NodeConfig.builder()
             .environment(cluster)
@@ -128,7 +128,7 @@ final class Simulation implements NodeListener {
                 new FinalizedTransactions(
                     (transaction, _) ->
                         assertEquals(
-                            expected.poll(),
+                            expectedTransactions.poll(),
                             Signature.of(transaction.bytes(), transaction.signatureOffset(0))),
                     this::checkUnavoidable))
             .log(
@@ -158,26 +158,27 @@ final class Simulation implements NodeListener {
     consumers.step(cluster.slot(), cluster.nanoTime());
     if (node.notReadyReason().isEmpty()) {
       assertTrue(
-          cluster.nanoTime() - deliveredNs < 7_000_000_000L && cluster.slot() - nextSlot < 48,
+          cluster.nanoTime() - lastDeliveryNs < 7_000_000_000L && cluster.slot() - nextSlot < 48,
           "ready while behind");
     }
   }
 
   private void checkCaughtUp(VexorNode node) throws IOException {
     node.termination().getNow(null);
-    assertEquals(ScriptedChain.LAST, nextSlot, "did not catch up");
+    assertEquals(ScriptedChain.LAST_SLOT, nextSlot, "did not catch up");
     assertEquals(Optional.empty(), node.notReadyReason());
-    assertEquals(List.of(), List.copyOf(expected), "transactions not delivered");
+    assertEquals(List.of(), List.copyOf(expectedTransactions), "transactions not delivered");
     assertEquals(
         List.of(),
         node.context().receiver().progress().slots().stream()
             .filter(
                 slot ->
-                    slot.state() == SlotProgress.State.FILLING && slot.slot() <= ScriptedChain.LAST)
+                    slot.state() == SlotProgress.State.FILLING
+                        && slot.slot() <= ScriptedChain.LAST_SLOT)
             .toList(),
         "slots still held in memory");
     FinalityLog stored = StoreContent.open(ledger(restarts)).finality();
-    for (ScriptedChain.Block block : chain.blocks.headMap(ScriptedChain.LAST).values()) {
+    for (ScriptedChain.Block block : chain.blocks.headMap(ScriptedChain.LAST_SLOT).values()) {
       ChainEntry entry = stored.from(block.ref().slot()).orElseThrow();
       if (entry instanceof ChainEntry.Gap gap) {
         checkUnavoidable(gap);
@@ -185,8 +186,8 @@ final class Simulation implements NodeListener {
         assertEquals(new ChainEntry.Block(block.ref(), block.parentSlot()), entry);
       }
     }
-    consumers.checkCaughtUp(ScriptedChain.LAST - TABLE_DELAY_SLOTS);
-    addTrace("requests " + cluster.requests());
+    consumers.checkCaughtUp(ScriptedChain.LAST_SLOT - TABLE_DELAY_SLOTS);
+    addTrace("requests " + cluster.repairRequestCount());
   }
 
   /// Checks that a gap was unavoidable. Each of its blocks must be unreadable, or withheld by the
@@ -210,7 +211,7 @@ final class Simulation implements NodeListener {
     }
     isResuming = false;
     nextSlot = entry.lastSlot() + 1;
-    deliveredNs = cluster.nanoTime();
+    lastDeliveryNs = cluster.nanoTime();
   }
 
   private void addTrace(String event) {
@@ -220,7 +221,7 @@ final class Simulation implements NodeListener {
   @Override
   public void finished(BlockSummary block) {
     addTrace("complete " + block.slot());
-    complete.add(new BlockRef(block.slot(), block.blockId().orElseThrow()));
+    completedBlocks.add(new BlockRef(block.slot(), block.blockId().orElseThrow()));
   }
 
   @Override
@@ -228,10 +229,11 @@ final class Simulation implements NodeListener {
     if (isKilled) {
       return;
     }
-    ScriptedChain.Block truth = chain.blocks.get(block.block().slot());
-    assertEquals(truth.ref(), block.block());
-    assertTrue(complete.contains(truth.ref()), "finalized before its contents");
-    expected.addAll(truth.isReadable() ? truth.transactions() : List.of());
+    ScriptedChain.Block expectedBlock = chain.blocks.get(block.block().slot());
+    assertEquals(expectedBlock.ref(), block.block());
+    assertTrue(completedBlocks.contains(expectedBlock.ref()), "finalized before its contents");
+    expectedTransactions.addAll(
+        expectedBlock.isReadable() ? expectedBlock.transactions() : List.of());
     advance(new ChainEntry.Block(block.block(), block.parentSlot()));
   }
 

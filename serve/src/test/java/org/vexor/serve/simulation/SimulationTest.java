@@ -24,7 +24,8 @@ final class SimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void theNodeDeliversTheChainOrNamesItsGaps(long seed, @TempDir Path directory) throws Exception {
+  void theNodeDeliversTheChainOrReportsItsGaps(long seed, @TempDir Path directory)
+      throws Exception {
     Simulation.run(seed, directory);
   }
 
@@ -35,7 +36,8 @@ final class SimulationTest {
   }
 
   @Test
-  void aSeedReplaysExactly(@TempDir Path one, @TempDir Path other) throws Exception {
-    assertEquals(Simulation.run(3, one), Simulation.run(3, other));
+  void aSeedReplaysExactly(@TempDir Path firstDirectory, @TempDir Path secondDirectory)
+      throws Exception {
+    assertEquals(Simulation.run(3, firstDirectory), Simulation.run(3, secondDirectory));
   }
 }

@@ -25,12 +25,12 @@ final class SseReader implements Client {
       Pattern.compile("event: (\\w+)\ndata: (.*)(?:\nid: (\\d+))?");
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final Holdings holdings;
+  private final ReceivedData receivedData;
   private @Nullable EmbeddedChannel channel;
-  private long lastId = ScriptedChain.FIRST;
+  private long lastId = ScriptedChain.FIRST_SLOT;
 
   SseReader(ScriptedChain chain, Consumer<ChainEntry.Gap> checkUnavoidable) {
-    holdings = new Holdings("SSE", chain, false, checkUnavoidable);
+    receivedData = new ReceivedData("SSE", chain, false, checkUnavoidable);
   }
 
   @Override
@@ -40,13 +40,13 @@ final class SseReader implements Client {
 
   @Override
   public void connect(SimulatedStreams streams, long slot) {
-    holdings.restart(lastId);
-    var opened = new EmbeddedChannel();
-    opened.pipeline().addLast(streams.sse().connection(opened));
+    receivedData.restart(lastId);
+    var newChannel = new EmbeddedChannel();
+    newChannel.pipeline().addLast(streams.sse().connection(newChannel));
     var request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/entries");
     request.headers().set("Last-Event-ID", lastId);
-    opened.writeInbound(request);
-    channel = opened;
+    newChannel.writeInbound(request);
+    channel = newChannel;
   }
 
   @Override
@@ -59,14 +59,14 @@ final class SseReader implements Client {
 
   @Override
   public void step(boolean isStalled) {
-    EmbeddedChannel open = channel;
-    if (open == null) {
+    EmbeddedChannel current = channel;
+    if (current == null) {
       return;
     }
-    assertTrue(open.isActive(), "the SSE connection was closed");
-    open.unsafe().outboundBuffer().setUserDefinedWritability(1, !isStalled);
-    open.runPendingTasks();
-    for (Object next = open.readOutbound(); next != null; next = open.readOutbound()) {
+    assertTrue(current.isActive(), "the SSE connection was closed");
+    current.unsafe().outboundBuffer().setUserDefinedWritability(1, !isStalled);
+    current.runPendingTasks();
+    for (Object next = current.readOutbound(); next != null; next = current.readOutbound()) {
       if (next instanceof HttpContent content) {
         Matcher event = EVENT.matcher(content.content().toString(StandardCharsets.US_ASCII));
         content.release();
@@ -86,14 +86,14 @@ final class SseReader implements Client {
     }
     long slot = data.path("slot").asLong();
     for (JsonNode transaction : data.path("transactions")) {
-      holdings.add(slot, Signature.fromBase58(transaction.path("signature").asText()));
+      receivedData.add(slot, Signature.fromBase58(transaction.path("signature").asText()));
     }
     if (event.group(1).equals("taken_back")) {
-      holdings.discard(slot);
+      receivedData.discard(slot);
     } else if (event.group(1).equals("gap")) {
-      holdings.gap(data.path("first_slot").asLong(), data.path("last_slot").asLong());
+      receivedData.gap(data.path("first_slot").asLong(), data.path("last_slot").asLong());
     } else if (data.path("status").asText().equals("final")) {
-      holdings.finalized(slot);
+      receivedData.finalized(slot);
     }
     if (event.group(3) != null) {
       lastId = Long.parseLong(event.group(3));
@@ -102,6 +102,6 @@ final class SseReader implements Client {
 
   @Override
   public void checkCaughtUp(long slot) {
-    holdings.checkNoHoleBefore(slot);
+    receivedData.checkNoUnreportedGapBefore(slot);
   }
 }

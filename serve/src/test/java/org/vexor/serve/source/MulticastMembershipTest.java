@@ -37,12 +37,12 @@ final class MulticastMembershipTest {
               (_, _) -> received++,
               nowNs);
       for (int round = 1; round <= 2; round++) {
-        assertEquals(ComponentStatus.State.DEGRADED, after(membership, 2));
+        assertEquals(ComponentStatus.State.DEGRADED, stateAfterSeconds(membership, 2));
         hosts.join();
         if (!isNamed) {
           hosts.left().ip("route", "add", "233.252.0.1", "dev", "v0");
         }
-        assertEquals(ComponentStatus.State.READY, after(membership, 2));
+        assertEquals(ComponentStatus.State.READY, stateAfterSeconds(membership, 2));
         send(hosts.right());
         engine.await(10 * SECOND_NS);
         int _ = engine.doWork();
@@ -51,12 +51,13 @@ final class MulticastMembershipTest {
       }
       hosts.join();
       hosts.left().ip("route", "add", "233.252.0.1", "dev", "v0");
-      assertEquals(ComponentStatus.State.DEGRADED, after(membership, 30), "joined, but silent");
+      assertEquals(
+          ComponentStatus.State.DEGRADED, stateAfterSeconds(membership, 30), "joined, but silent");
       assertEquals(1, engine.ports().size());
     }
   }
 
-  private ComponentStatus.State after(MulticastMembership membership, int seconds) {
+  private ComponentStatus.State stateAfterSeconds(MulticastMembership membership, int seconds) {
     for (int i = 0; i < seconds; i++) {
       nowNs += SECOND_NS;
       membership.tick(nowNs);

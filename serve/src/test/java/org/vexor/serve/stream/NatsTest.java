@@ -35,7 +35,7 @@ import org.vexor.serve.stream.nats.NatsCredentials;
 /// Tests the NATS output against a real server. The tests are skipped unless nats-server is
 /// installed. The simulation tests cover more kinds of fault.
 final class NatsTest {
-  private static final String ADMIN = "admin:secret@";
+  private static final String ADMIN_LOGIN = "admin:secret@";
 
   @TempDir private Path directory;
   private final int port = freePort();
@@ -103,15 +103,15 @@ final class NatsTest {
   /// The messages of the stream as text: `SLOT` for a batch, `SLOT*` for a batch of a replacement
   /// block, and `STATUS:SLOT` for a status.
   private String stream() {
-    List<String> words = new ArrayList<>();
+    List<String> tokens = new ArrayList<>();
     try {
-      Connection connection = Nats.connect("nats://" + ADMIN + "127.0.0.1:" + port);
+      Connection connection = Nats.connect("nats://" + ADMIN_LOGIN + "127.0.0.1:" + port);
       try {
         JetStreamManagement streams = connection.jetStreamManagement();
         long last = streams.getStreamInfo("vexor").getStreamState().getLastSequence();
         for (long sequence = 1; sequence <= last; sequence++) {
           MessageInfo message = streams.getMessage("vexor", sequence);
-          words.add(
+          tokens.add(
               "vexor.entries".equals(message.getSubject())
                   ? message.getHeaders().getFirst("Vexor-Slot")
                       + (message.getHeaders().containsKey("Vexor-Block") ? "*" : "")
@@ -126,7 +126,7 @@ final class NatsTest {
       // The server or the stream does not exist yet; the callers poll again.
       return e.toString();
     }
-    return String.join(" ", words);
+    return String.join(" ", tokens);
   }
 
   private void awaitStream(String text) {
@@ -136,11 +136,11 @@ final class NatsTest {
   @Test
   void twoNodesFeedOneStreamThroughAnOutage() throws Exception {
     start("");
-    try (var one = node("one", true);
-        var other = node("other", false)) {
+    try (var firstNode = node("one", true);
+        var secondNode = node("other", false)) {
       for (int slot = 10; slot < 30; slot++) {
-        one.advance(TestBlock.of(slot, slot - 1));
-        other.advance(TestBlock.of(slot, slot - 1));
+        firstNode.advance(TestBlock.of(slot, slot - 1));
+        secondNode.advance(TestBlock.of(slot, slot - 1));
         if (slot == 15) {
           awaitStream("final:15");
           kill();
@@ -148,12 +148,12 @@ final class NatsTest {
       }
       start("");
       awaitStream("final:29");
-      await(() -> one.metric("nats", "waiting") + other.metric("nats", "waiting") == 0);
-      List<String> words = List.of(stream().split(" ", -1));
+      await(() -> firstNode.metric("nats", "waiting") + secondNode.metric("nats", "waiting") == 0);
+      List<String> tokens = List.of(stream().split(" ", -1));
       for (int slot = 10; slot < 30; slot++) {
         assertEquals(
             List.of("" + slot, "" + slot, "" + slot, "complete:" + slot, "final:" + slot),
-            words.stream().filter(Pattern.compile("(\\w+:)?" + slot).asMatchPredicate()).toList());
+            tokens.stream().filter(Pattern.compile("(\\w+:)?" + slot).asMatchPredicate()).toList());
       }
     }
   }

@@ -48,7 +48,7 @@ final class OverloadTest {
 
   /// A request with `filters` transaction filters that have long names. With 32 filters each update
   /// is 4 KB, so that a few blocks exceed every buffer.
-  private static SubscribeRequest.Builder bulky(int filters) {
+  private static SubscribeRequest.Builder requestWithLargeUpdates(int filters) {
     var request = SubscribeRequest.newBuilder();
     for (int i = 0; i < filters; i++) {
       request.putTransactions(
@@ -62,13 +62,13 @@ final class OverloadTest {
 
   /// Starts a call that reads nothing until `resume` completes, and returns a future for its final
   /// status.
-  private static CompletableFuture<Status> stalled(
+  private static CompletableFuture<Status> startStalledCall(
       StreamRig rig,
       SubscribeRequest.Builder request,
       CompletableFuture<?> resume,
       AtomicInteger transactions) {
     long before = rig.metric("subscribers");
-    var end =
+    var finalStatus =
         rig.client.subscribe(
             GeyserGrpc.getSubscribeMethod(),
             request.build(),
@@ -77,7 +77,7 @@ final class OverloadTest {
               transactions.addAndGet(update.hasTransaction() ? 1 : 0);
             });
     await(() -> rig.metric("subscribers") > before);
-    return end;
+    return finalStatus;
   }
 
   @ParameterizedTest
@@ -86,14 +86,16 @@ final class OverloadTest {
     var resume = new CompletableFuture<Void>();
     var count = new AtomicInteger();
     try (var rig = rig(true)) {
-      var end = stalled(rig, bulky(32).setCommitmentValue(commitment), resume, count);
+      var finalStatus =
+          startStalledCall(
+              rig, requestWithLargeUpdates(32).setCommitmentValue(commitment), resume, count);
       for (int slot = 2; slot <= 10; slot++) {
         rig.advance(TestBlock.large(slot, 5, 100));
       }
       rig.finalized(GAP);
       await(() -> rig.metric("lag_slots") > 0);
       resume.complete(null);
-      assertTrue(String.valueOf(end.join().getDescription()).contains(GAP.describe()));
+      assertTrue(String.valueOf(finalStatus.join().getDescription()).contains(GAP.describe()));
       assertEquals(4_500, count.get());
       assertEquals(0, rig.metric("slow_disconnects"));
     }
@@ -103,7 +105,8 @@ final class OverloadTest {
   void withoutALedgerAStalledClientIsDisconnectedAndLaterReset() throws Exception {
     var resume = new CompletableFuture<Void>();
     try (var rig = rig(false)) {
-      var end = stalled(rig, bulky(32), resume, new AtomicInteger());
+      var finalStatus =
+          startStalledCall(rig, requestWithLargeUpdates(32), resume, new AtomicInteger());
       for (int slot = 2; slot <= 10; slot++) {
         rig.advance(TestBlock.large(slot, 5, 100));
       }
@@ -118,7 +121,7 @@ final class OverloadTest {
       // the stream.
       assertTrue(
           Set.of(Status.Code.RESOURCE_EXHAUSTED, Status.Code.CANCELLED)
-              .contains(end.join().getCode()));
+              .contains(finalStatus.join().getCode()));
     }
   }
 
@@ -127,14 +130,15 @@ final class OverloadTest {
     var resume = new CompletableFuture<Void>();
     try (var rig = rig(true);
         var other = new GrpcClient(rig.address())) {
-      var end = stalled(rig, bulky(2_000), resume, new AtomicInteger());
-      var modest = rig.call(other, GeyserGrpc.getSubscribeMethod(), all().build());
+      var finalStatus =
+          startStalledCall(rig, requestWithLargeUpdates(2_000), resume, new AtomicInteger());
+      var smallCall = rig.call(other, GeyserGrpc.getSubscribeMethod(), all().build());
       rig.advance(TestBlock.large(10, 1, 700));
-      var updates = modest.until(status(10, SlotStatus.SLOT_FINALIZED));
+      var updates = smallCall.until(status(10, SlotStatus.SLOT_FINALIZED));
       assertEquals(700, updates.stream().filter(SubscribeUpdate::hasTransaction).count());
       assertEquals(1, rig.metric("disconnects_memory"));
       resume.complete(null);
-      assertEquals(Status.Code.RESOURCE_EXHAUSTED, end.join().getCode());
+      assertEquals(Status.Code.RESOURCE_EXHAUSTED, finalStatus.join().getCode());
     }
   }
 
@@ -173,7 +177,10 @@ final class OverloadTest {
       var call =
           GeyserGrpc.newBlockingV2Stub(rig.client.channel()).withCompression("gzip").subscribe();
 
-      call.write(bulky(filters).setPing(SubscribeRequestPing.getDefaultInstance()).build());
+      call.write(
+          requestWithLargeUpdates(filters)
+              .setPing(SubscribeRequestPing.getDefaultInstance())
+              .build());
       assertTrue(call.read().hasPong());
       rig.advance(TestBlock.large(10, 3, 100));
       for (int index = 0; index < 300; ) {

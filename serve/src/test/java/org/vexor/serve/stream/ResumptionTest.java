@@ -57,7 +57,7 @@ final class ResumptionTest {
       assertEquals("10/0 10/1 F10", trace(call.until(status(10, SLOT_FINALIZED))));
       var blocks = List.of(TestBlock.of(11, 10), TestBlock.of(14, 11), TestBlock.of(15, 14));
       blocks.reversed().forEach(block -> rig.receive(block.shreds()));
-      blocks.forEach(block -> rig.finalized(block.link()));
+      blocks.forEach(block -> rig.finalized(block.chainEntry()));
       var updates = call.until(status(15, SLOT_FINALIZED));
       assertEquals(
           "11/0 11/1 14/0 14/1 15/0 15/1",
@@ -195,7 +195,7 @@ final class ResumptionTest {
       var block = TestBlock.of(10, 9);
       rig.receive(block.shreds());
       live.until(status(10, SLOT_PROCESSED));
-      rig.finalized(block.link());
+      rig.finalized(block.chainEntry());
       for (var call : calls) {
         assertEquals("10/0 10/1 F10", trace(call.until(status(10, SLOT_FINALIZED))));
       }

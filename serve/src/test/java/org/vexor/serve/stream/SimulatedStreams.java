@@ -40,7 +40,7 @@ public final class SimulatedStreams implements Service {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private @Nullable Outputs outputs;
   private KnownTables tables = new KnownTables();
-  private boolean runsAtOnce;
+  private boolean runsTasksInline;
   private long nextTickNs;
   private long nextFetchNs;
   private long ticks;
@@ -91,10 +91,10 @@ public final class SimulatedStreams implements Service {
 
   private void execute(Runnable task) {
     tasks.add(task);
-    if (runsAtOnce) {
-      runsAtOnce = false;
+    if (runsTasksInline) {
+      runsTasksInline = false;
       runTasks();
-      runsAtOnce = true;
+      runsTasksInline = true;
     }
   }
 
@@ -107,10 +107,10 @@ public final class SimulatedStreams implements Service {
 
   /// Runs an action that waits for a task on the stream thread, as a gRPC request does. During the
   /// action, tasks run as soon as they are submitted, so that it does not deadlock.
-  public void blocking(Runnable action) {
-    runsAtOnce = true;
+  public void runBlocking(Runnable action) {
+    runsTasksInline = true;
     action.run();
-    runsAtOnce = false;
+    runsTasksInline = false;
   }
 
   /// Runs the work that is due at `nowNs` and that the outputs' threads would normally do.

@@ -72,20 +72,20 @@ final class StreamRig implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
-  record Call<R>(BlockingQueue<R> updates, CompletableFuture<Status> end) {
+  record Call<R>(BlockingQueue<R> updates, CompletableFuture<Status> finalStatus) {
     /// Takes the updates up to and including the first that matches `isLast`.
     List<R> until(Predicate<R> isLast) throws InterruptedException {
-      List<R> taken = new ArrayList<>();
+      List<R> received = new ArrayList<>();
       do {
         R next = updates.poll(1, TimeUnit.MINUTES);
-        assertNotNull(next, () -> "no update; " + end.getNow(Status.OK));
-        taken.add(next);
-      } while (!isLast.test(taken.getLast()));
-      return taken;
+        assertNotNull(next, () -> "no update; " + finalStatus.getNow(Status.OK));
+        received.add(next);
+      } while (!isLast.test(received.getLast()));
+      return received;
     }
 
     void assertEnds(Status.Code code, String text) throws Exception {
-      Status status = end.get(1, TimeUnit.MINUTES);
+      Status status = finalStatus.get(1, TimeUnit.MINUTES);
       assertEquals(code, status.getCode(), status.toString());
       assertTrue(String.valueOf(status.getDescription()).contains(text), status.toString());
     }
@@ -177,7 +177,7 @@ final class StreamRig implements AutoCloseable {
   /// Receives and finalizes a block.
   void advance(TestBlock block) {
     receive(block.shreds());
-    finalized(block.link());
+    finalized(block.chainEntry());
   }
 
   /// A request for all transactions, slot statuses and block metas.
@@ -207,12 +207,12 @@ final class StreamRig implements AutoCloseable {
   }
 
   /// Starts a call, and waits until it is subscribed, has received an update, or has ended.
-  <Q, R> Call<R> call(GrpcClient via, MethodDescriptor<Q, R> method, Q request) {
+  <Q, R> Call<R> call(GrpcClient grpcClient, MethodDescriptor<Q, R> method, Q request) {
     long before = metric("subscribers");
     BlockingQueue<R> updates = new LinkedBlockingQueue<>();
-    var end = via.subscribe(method, request, updates::add);
-    await(() -> metric("subscribers") > before || !updates.isEmpty() || end.isDone());
-    return new Call<>(updates, end);
+    var finalStatus = grpcClient.subscribe(method, request, updates::add);
+    await(() -> metric("subscribers") > before || !updates.isEmpty() || finalStatus.isDone());
+    return new Call<>(updates, finalStatus);
   }
 
   HttpResponse<Stream<String>> events(String query, String... headers) throws Exception {
@@ -253,19 +253,19 @@ final class StreamRig implements AutoCloseable {
   /// Summarizes updates as text: `SLOT/INDEX` for a transaction, `F` and the slot for a finalized
   /// slot, and `D` and the slot for a dead slot.
   static String trace(Collection<SubscribeUpdate> updates) {
-    List<String> words = new ArrayList<>();
+    List<String> tokens = new ArrayList<>();
     for (SubscribeUpdate update : updates) {
       SlotStatus status = update.getSlot().getStatus();
       if (update.hasTransaction()) {
-        words.add(
+        tokens.add(
             update.getTransaction().getSlot()
                 + "/"
                 + update.getTransaction().getTransaction().getIndex());
       } else if (status == SlotStatus.SLOT_FINALIZED || status == SlotStatus.SLOT_DEAD) {
-        words.add((status == SlotStatus.SLOT_DEAD ? "D" : "F") + update.getSlot().getSlot());
+        tokens.add((status == SlotStatus.SLOT_DEAD ? "D" : "F") + update.getSlot().getSlot());
       }
     }
-    return String.join(" ", words);
+    return String.join(" ", tokens);
   }
 
   static void await(BooleanSupplier condition) {

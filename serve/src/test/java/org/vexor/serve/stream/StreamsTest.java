@@ -138,47 +138,50 @@ final class StreamsTest {
       if (scenario.equals("shuffled")) {
         Collections.shuffle(shreds, new Random(3));
       } else if (scenario.endsWith("replaced")) {
-        var rival = TestBlock.of(10, 8, List.of(), TestBlock.transfers(2, 5, 6, 7)).shreds();
-        rig.receive(scenario.equals("replaced") ? rival : rival.subList(0, 130));
-        rig.assembler.reopen(block.link().block());
+        var competingShreds =
+            TestBlock.of(10, 8, List.of(), TestBlock.transfers(2, 5, 6, 7)).shreds();
+        rig.receive(
+            scenario.equals("replaced") ? competingShreds : competingShreds.subList(0, 130));
+        rig.assembler.reopen(block.chainEntry().block());
       }
       rig.receive(shreds);
-      rig.finalized(block.link());
-      assertEquals(block.signatures(), ofFinalizedBank(geyser));
-      assertEquals(block.signatures(), ofDeshred(deshred));
-      assertEquals(block.signatures(), ofEvents(events));
+      rig.finalized(block.chainEntry());
+      assertEquals(block.signatures(), signaturesFromSubscribe(geyser));
+      assertEquals(block.signatures(), signaturesFromDeshred(deshred));
+      assertEquals(block.signatures(), signaturesFromSse(events));
     }
     try (var rig = new StreamRig(directory)) {
-      assertEquals(block.signatures(), ofFinalizedBank(rig.subscribe(all().setFromSlot(10))));
+      assertEquals(
+          block.signatures(), signaturesFromSubscribe(rig.subscribe(all().setFromSlot(10))));
     }
   }
 
   /// Returns the signatures of the transactions of the finalized block. It checks that filtering by
   /// bank ID and discarding everything before the last `SLOT_DEAD` give the same transactions.
-  private static List<String> ofFinalizedBank(StreamRig.Call<SubscribeUpdate> call)
+  private static List<String> signaturesFromSubscribe(StreamRig.Call<SubscribeUpdate> call)
       throws Exception {
     var updates = call.until(status(10, SLOT_FINALIZED));
-    var ofBank =
+    var finalizedTransactions =
         updates.stream()
             .filter(
                 each ->
                     each.getTransaction().getBankId() == updates.getLast().getSlot().getBankId())
             .toList();
     assertEquals(
-        ofBank.reversed(),
+        finalizedTransactions.reversed(),
         updates.reversed().stream()
             .takeWhile(status(10, SLOT_DEAD).negate())
             .filter(SubscribeUpdate::hasTransaction)
             .toList());
-    assertEquals("10/0 10/1 10/2", trace(ofBank));
-    return ofBank.stream()
+    assertEquals("10/0 10/1 10/2", trace(finalizedTransactions));
+    return finalizedTransactions.stream()
         .map(
             each ->
                 Base58.encode(each.getTransaction().getTransaction().getSignature().toByteArray()))
         .toList();
   }
 
-  private static List<String> ofDeshred(StreamRig.Call<SubscribeUpdateDeshred> call)
+  private static List<String> signaturesFromDeshred(StreamRig.Call<SubscribeUpdateDeshred> call)
       throws Exception {
     var byShred = new TreeMap<Integer, String>();
     for (var update : call.until(each -> each.getSlot().getStatus() == SLOT_FINALIZED)) {
@@ -197,7 +200,7 @@ final class StreamsTest {
     return List.copyOf(byShred.values());
   }
 
-  private static List<String> ofEvents(Stream<String> lines) throws Exception {
+  private static List<String> signaturesFromSse(Stream<String> lines) throws Exception {
     var byShred = new TreeMap<Integer, String>();
     for (String line :
         lines

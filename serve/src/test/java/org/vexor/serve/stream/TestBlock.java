@@ -32,10 +32,10 @@ import org.vexor.turbine.store.ChainEntry;
 
 /// A block for tests, as data shreds, with one entry batch for each list of transactions.
 ///
-/// @param link the block's entry in the finalized chain
+/// @param chainEntry the block's entry in the finalized chain
 /// @param signatures the signatures of the transactions in order, without those that an
 ///   `UpdateParent` marker retracts
-public record TestBlock(ChainEntry.Block link, List<byte[]> shreds, List<String> signatures) {
+public record TestBlock(ChainEntry.Block chainEntry, List<byte[]> shreds, List<String> signatures) {
   static final int SHRED_VERSION = 7;
   static final Keypair PAYER = Keypair.fromSeed(new byte[32]);
 
@@ -52,9 +52,9 @@ public record TestBlock(ChainEntry.Block link, List<byte[]> shreds, List<String>
       long slot, long parent, List<List<Transaction>> voided, List<List<Transaction>> batches) {
     List<byte[]> shreds = new ArrayList<>();
     ShredSink sink =
-        (bytes, at, length) -> {
+        (bytes, offset, length) -> {
           if (length == ShredLayout.DATA_SHRED_BYTES) {
-            shreds.add(Arrays.copyOfRange(bytes, at, at + length));
+            shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
           }
         };
     var shredder = new BlockShredder(new Ed25519Signer(PAYER)::sign, SHRED_VERSION);
@@ -63,8 +63,8 @@ public record TestBlock(ChainEntry.Block link, List<byte[]> shreds, List<String>
         new BlockComponent.Header(voided.isEmpty() ? parent : slot - 1, Hash.ZERO),
         new byte[32],
         sink::accept);
-    var first = new EntryChain(Hash.ZERO);
-    voided.forEach(batch -> shredder.entries(List.of(first.record(1, batch)), sink::accept));
+    var voidedChain = new EntryChain(Hash.ZERO);
+    voided.forEach(batch -> shredder.entries(List.of(voidedChain.record(1, batch)), sink::accept));
     if (!voided.isEmpty()) {
       shredder.update(new UpdateParent(parent, Hash.ZERO), sink::accept);
     }

@@ -131,7 +131,7 @@ final class TransportTest {
 
   @Test
   void aNewCertificateIsServedWithoutARestart() throws Exception {
-    ChannelCredentials first = issue();
+    ChannelCredentials first = issueCertificate();
     var tls = new GrpcConfig.Tls(directory.resolve("cert.pem"), directory.resolve("key.pem"));
     try (var rig =
         new StreamRig(
@@ -142,13 +142,13 @@ final class TransportTest {
             Optional.empty())) {
       assertTrue(connects(rig, first));
       assertFalse(connects(rig, InsecureChannelCredentials.create()));
-      ChannelCredentials second = issue();
+      ChannelCredentials second = issueCertificate();
       await(() -> connects(rig, second));
       assertFalse(connects(rig, first));
     }
   }
 
-  private ChannelCredentials issue() throws IOException {
+  private ChannelCredentials issueCertificate() throws IOException {
     LocalAuthority.create(
             Set.of("localhost"),
             Set.of(InetAddress.getLoopbackAddress()),
@@ -269,7 +269,8 @@ final class TransportTest {
                               .build(),
                           _ -> {}))
               .toList();
-      blockhashes.forEach(end -> assertEquals(Status.Code.OK, end.join().getCode()));
+      blockhashes.forEach(
+          finalStatus -> assertEquals(Status.Code.OK, finalStatus.join().getCode()));
     }
   }
 }

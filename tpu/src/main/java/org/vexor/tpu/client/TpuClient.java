@@ -83,11 +83,11 @@ public final class TpuClient {
   /// @return true if this client submitted the transaction and it was not reported in a block
   ///   before
   public boolean seen(Signature signature, Sighting sighting) {
-    boolean isOurs = history.seen(signature, sighting);
-    if (isOurs) {
+    boolean isFirstSighting = history.seen(signature, sighting);
+    if (isFirstSighting) {
       sender.landed(signature);
     }
-    return isOurs;
+    return isFirstSighting;
   }
 
   /// Reports a transaction in a block that is not final yet. Resending pauses until [#dropped] is
@@ -143,8 +143,8 @@ public final class TpuClient {
 
   /// Whether the current leaders are known and all connected.
   public boolean isConnected() {
-    List<TpuTarget> now = targets(tracker.plan(clockNs.getAsLong()).targets());
-    return !now.isEmpty() && now.stream().allMatch(sender::isConnected);
+    List<TpuTarget> currentTargets = targets(tracker.plan(clockNs.getAsLong()).targets());
+    return !currentTargets.isEmpty() && currentTargets.stream().allMatch(sender::isConnected);
   }
 
   /// The history of the submitted transactions.

@@ -23,11 +23,11 @@ public record Attempt(
         target, slot, nowNs, OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
   }
 
-  Attempt sent(long nowNs) {
+  Attempt withSentTime(long nowNs) {
     return new Attempt(target, slot, queuedNs, OptionalLong.of(nowNs), acknowledgedNs, lost);
   }
 
-  Attempt acknowledged(long nowNs) {
+  Attempt withAcknowledgedTime(long nowNs) {
     return new Attempt(target, slot, queuedNs, sentNs, OptionalLong.of(nowNs), lost);
   }
 

@@ -20,6 +20,7 @@ final class HistoryEntry {
 
   /// The furthest stage reached by sending alone; restored if the including fork is dropped.
   private Stage deliveryStage = Stage.ACCEPTED;
+
   private String reason = "";
   private String commitment = "";
   private Optional<Sighting> seen = Optional.empty();
@@ -45,7 +46,7 @@ final class HistoryEntry {
   void sent(TpuTarget target, long nowNs) {
     int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
-      attempts.set(index, attempts.get(index).sent(nowNs));
+      attempts.set(index, attempts.get(index).withSentTime(nowNs));
     }
     moveTo(Stage.SENT);
   }
@@ -61,31 +62,31 @@ final class HistoryEntry {
       return -1;
     }
     Attempt attempt = attempts.get(index);
-    attempts.set(index, attempt.acknowledged(nowNs));
+    attempts.set(index, attempt.withAcknowledgedTime(nowNs));
     return nowNs - attempt.queuedNs();
   }
 
-  void lost(TpuTarget target, String why) {
+  void lost(TpuTarget target, String failureReason) {
     int index = indexOfAttemptInProgress(target);
     if (index >= 0) {
-      attempts.set(index, attempts.get(index).lost(why));
+      attempts.set(index, attempts.get(index).lost(failureReason));
     }
   }
 
   /// Ends the transaction at the given stage; returns false if it had already ended.
-  boolean end(Stage last, String why) {
+  boolean end(Stage finalStage, String failureReason) {
     if (stage.isOver()) {
       return false;
     }
-    stage = last;
-    reason = why;
+    stage = finalStage;
+    reason = failureReason;
     return true;
   }
 
   /// Records the commitment level of the block that includes the transaction.
   ///
   /// @return false if the level is unchanged, or the transaction is not in a block
-  boolean reached(String level) {
+  boolean recordCommitment(String level) {
     boolean isNew = seen.isPresent() && !commitment.equals(level);
     commitment = isNew ? level : commitment;
     return isNew;
@@ -117,15 +118,22 @@ final class HistoryEntry {
       seen = Optional.of(sighting);
       stage = Stage.SEEN;
     } else if (seen.get().error().isEmpty() && sighting.error().isPresent()) {
-      Sighting known = seen.get();
-      seen = Optional.of(new Sighting(known.slot(), known.via(), known.atNs(), sighting.error()));
+      Sighting firstSighting = seen.get();
+      seen =
+          Optional.of(
+              new Sighting(
+                  firstSighting.slot(),
+                  firstSighting.via(),
+                  firstSighting.atNs(),
+                  sighting.error()));
     }
     return isFirst;
   }
 
   boolean wasSentTo(Pubkey leader) {
     return attempts.stream()
-        .anyMatch(a -> a.sentNs().isPresent() && a.target().identity().equals(leader));
+        .anyMatch(
+            attempt -> attempt.sentNs().isPresent() && attempt.target().identity().equals(leader));
   }
 
   /// Advances the stage. It never moves backwards, even when a retry is queued.

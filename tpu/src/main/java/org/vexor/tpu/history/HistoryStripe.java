@@ -23,9 +23,9 @@ final class HistoryStripe {
   /// if it was refused and the new one is not.
   ///
   /// @return false if an existing entry was kept instead
-  synchronized boolean begin(Signature signature, HistoryEntry entry) {
-    HistoryEntry before = entries.get(signature);
-    if (before != null && (!before.isRefused() || entry.isRefused())) {
+  synchronized boolean add(Signature signature, HistoryEntry entry) {
+    HistoryEntry existing = entries.get(signature);
+    if (existing != null && (!existing.isRefused() || entry.isRefused())) {
       return false;
     }
     entries.remove(signature);
@@ -59,11 +59,11 @@ final class HistoryStripe {
         .toList();
   }
 
-  synchronized long kept() {
+  synchronized long size() {
     return entries.size();
   }
 
-  synchronized long open() {
+  synchronized long pendingCount() {
     return entries.values().stream().filter(entry -> !entry.isOver()).count();
   }
 

@@ -11,6 +11,7 @@ final class LeaderRecord {
 
   /// The histograms record microseconds, up to ten minutes.
   private static final long UNIT_NS = 1_000;
+
   private static final long MAX_UNITS = 600_000_000;
 
   private final Histogram acknowledgeLatency = new Histogram(MAX_UNITS, SIGNIFICANT_DIGITS);

@@ -15,15 +15,15 @@ final class LeaderTable {
   }
 
   synchronized void sent(Pubkey leader) {
-    record(leader).sent();
+    recordOf(leader).sent();
   }
 
   synchronized void acknowledged(Pubkey leader, long latencyNs) {
-    record(leader).acknowledged(latencyNs);
+    recordOf(leader).acknowledged(latencyNs);
   }
 
   synchronized void landed(Pubkey leader, long latencyNs) {
-    record(leader).landed(latencyNs);
+    recordOf(leader).landed(latencyNs);
   }
 
   synchronized List<LeaderStatistics> all() {
@@ -32,7 +32,7 @@ final class LeaderTable {
         .toList();
   }
 
-  private LeaderRecord record(Pubkey leader) {
+  private LeaderRecord recordOf(Pubkey leader) {
     return records.computeIfAbsent(leader, key -> new LeaderRecord());
   }
 }

@@ -89,7 +89,7 @@ public final class TransactionHistory implements SendListener {
 
   private boolean begin(Signature signature, Stage stage, Step step, String why) {
     HistoryEntry entry = new HistoryEntry(signature, stage, why, clockNs.getAsLong());
-    boolean isNew = stripe(signature).begin(signature, entry);
+    boolean isNew = stripe(signature).add(signature, entry);
     if (isNew) {
       emit(signature, step, why);
     }
@@ -196,7 +196,9 @@ public final class TransactionHistory implements SendListener {
   /// @param commitment `processed`, `confirmed` or `finalized`
   public void reached(Signature signature, String commitment) {
     boolean isNew =
-        stripe(signature).withEntry(signature, entry -> entry.reached(commitment)).orElse(false);
+        stripe(signature)
+            .withEntry(signature, entry -> entry.recordCommitment(commitment))
+            .orElse(false);
     if (isNew && !commitment.equals("processed")) {
       emit(signature, commitment.equals("finalized") ? Step.FINALIZED : Step.CONFIRMED, "");
     }
@@ -266,8 +268,8 @@ public final class TransactionHistory implements SendListener {
     long forgotten = 0;
     long forgottenOpen = 0;
     for (HistoryStripe stripe : stripes) {
-      open += stripe.open();
-      kept += stripe.kept();
+      open += stripe.pendingCount();
+      kept += stripe.size();
       forgotten += stripe.evicted();
       forgottenOpen += stripe.evictedPending();
     }

@@ -89,7 +89,7 @@ public final class Landing implements AutoCloseable {
       HistoryListener listener,
       Consumer<String> troubleLines)
       throws IOException {
-    feed = clusterFeed.map(each -> each);
+    feed = clusterFeed.map(source -> source);
     Epochs epochs = clusterRpc.epochs();
     // Later requests fail instead of waiting when the RPC node rate limits them, so that the
     // polling thread is not blocked.
@@ -209,17 +209,17 @@ public final class Landing implements AutoCloseable {
   private void pollLoop() {
     long startNs = System.nanoTime();
     long statusesDueNs = startNs;
-    boolean subscribes = false;
+    boolean shouldSubscribe = false;
     while (!closed) {
-      subscribes =
-          subscribes || service.open() > 0 || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
-      if (subscribes) {
+      shouldSubscribe =
+          shouldSubscribe || service.open() > 0 || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
+      if (shouldSubscribe) {
         slotFeed.ifPresent(slots -> slots.doWork(System.nanoTime()));
       }
       follower.doWork(System::nanoTime);
       long nowNs = System.nanoTime();
-      Optional<SlotEstimate> now = clock.estimate(nowNs);
-      if (now.isPresent() && schedules.doWork(now.get().slot(), nowNs) > 0) {
+      Optional<SlotEstimate> estimate = clock.estimate(nowNs);
+      if (estimate.isPresent() && schedules.doWork(estimate.get().slot(), nowNs) > 0) {
         LockSupport.unpark(sendThread);
       }
       troubles.update(troubles());

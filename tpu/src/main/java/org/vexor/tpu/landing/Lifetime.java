@@ -49,11 +49,13 @@ sealed interface Lifetime {
   static Lifetime of(TransactionView view) {
     byte[] transaction = view.bytes();
     Hash blockhash = Hash.of(transaction, view.blockhashOffset());
-    var first = new InstructionCursor().wrap(view);
-    if (!SystemProgram.advancesNonce(view) || !first.next() || first.accountCount() == 0) {
+    var firstInstruction = new InstructionCursor().wrap(view);
+    if (!SystemProgram.advancesNonce(view)
+        || !firstInstruction.next()
+        || firstInstruction.accountCount() == 0) {
       return new OfBlockhash(blockhash);
     }
-    int account = transaction[first.accountsOffset()] & 0xff;
+    int account = transaction[firstInstruction.accountsOffset()] & 0xff;
     return account < view.accountCount()
         ? new OfNonce(Pubkey.of(transaction, view.accountOffset(account)), blockhash)
         : new OfBlockhash(blockhash);

@@ -62,17 +62,17 @@ final class LifetimeChecker {
             due.add(Map.entry(lifetime, check));
           }
         });
-    due.sort(Comparator.comparingLong(each -> each.getValue().dueNs - nowNs));
-    for (Map.Entry<Lifetime, Check> each : due.subList(0, Math.min(due.size(), MAX_REQUESTS))) {
-      Check check = each.getValue();
+    due.sort(Comparator.comparingLong(entry -> entry.getValue().dueNs - nowNs));
+    for (Map.Entry<Lifetime, Check> entry : due.subList(0, Math.min(due.size(), MAX_REQUESTS))) {
+      Check check = entry.getValue();
       check.dueNs = nowNs + MIN_BACKOFF_NS;
-      ClusterRpc.Validity validity = each.getKey().validity(rpc);
+      ClusterRpc.Validity validity = entry.getKey().validity(rpc);
       if (validity.isValid()) {
         check.horizonSlot = Math.min(check.horizonSlot, validity.slot() + FORK_MARGIN_SLOTS);
         check.backoffNs = ExponentialBackoff.next(check.backoffNs, MAX_BACKOFF_NS);
         check.dueNs = nowNs + check.backoffNs;
       } else if (validity.slot() >= check.horizonSlot) {
-        expired.accept(each.getKey(), validity.slot());
+        expired.accept(entry.getKey(), validity.slot());
       }
     }
   }

@@ -47,7 +47,7 @@ final class PooledTransaction {
   long firstAttemptUntilNs;
 
   boolean retriesEnded;
-  long polledNs;
+  long lastPolledNs;
 
   /// When the RPC node first reported the current inclusion.
   OptionalLong reportedNs = OptionalLong.empty();
@@ -69,7 +69,7 @@ final class PooledTransaction {
     abandonSlot = request.lastValidSlot();
     this.horizonSlot = horizonSlot;
     addedNs = nowNs;
-    polledNs = nowNs - 1;
+    lastPolledNs = nowNs - 1;
   }
 
   boolean isConfirmed() {

@@ -12,34 +12,36 @@ import org.vexor.solana.Hash;
 final class RecentBlocks {
   private static final int CAPACITY = 1_024;
 
-  private final Map<Hash, Long> slots = BoundedMaps.fifo(CAPACITY);
-  private final NavigableSet<Long> skipped = new TreeSet<>();
+  private final Map<Hash, Long> slotByBlockhash = BoundedMaps.fifo(CAPACITY);
+  private final NavigableSet<Long> skippedSlots = new TreeSet<>();
 
   synchronized void addBlockhash(Hash blockhash, long slot) {
-    slots.merge(blockhash, slot, Math::min);
+    slotByBlockhash.merge(blockhash, slot, Math::min);
   }
 
   /// Records that the slots between a finalized block and its parent have no block.
   synchronized void finalized(long slot, long parentSlot) {
-    for (long each = Math.max(parentSlot + 1, slot - CAPACITY); each < slot; each++) {
-      skipped.add(each);
+    for (long skippedSlot = Math.max(parentSlot + 1, slot - CAPACITY);
+        skippedSlot < slot;
+        skippedSlot++) {
+      skippedSlots.add(skippedSlot);
     }
-    skipped.headSet(slot - CAPACITY).clear();
+    skippedSlots.headSet(slot - CAPACITY).clear();
   }
 
   /// Returns whether the finalized chain has skipped this slot, in which case any block for it is
   /// on a dead fork.
   synchronized boolean isSkipped(long slot) {
-    return skipped.contains(slot);
+    return skippedSlots.contains(slot);
   }
 
   /// Returns a slot up to which the blockhash is certainly valid, or empty if the blockhash is
   /// unknown. Each skipped slot extends the validity by one slot, because a blockhash's age is
   /// counted in blocks.
   synchronized OptionalLong lastValidSlot(Hash blockhash) {
-    Long slot = slots.get(blockhash);
+    Long slot = slotByBlockhash.get(blockhash);
     return slot == null
         ? OptionalLong.empty()
-        : OptionalLong.of(slot + Lifetime.MAX_PROCESSING_AGE + skipped.tailSet(slot).size());
+        : OptionalLong.of(slot + Lifetime.MAX_PROCESSING_AGE + skippedSlots.tailSet(slot).size());
   }
 }

@@ -156,13 +156,13 @@ public final class SendTransactionService implements AutoCloseable {
   public Submission submit(SendRequest request) {
     long nowNs = cluster.clockNs().getAsLong();
     Signature signature = request.signature();
-    Optional<SlotEstimate> now = cluster.clock().estimate(nowNs);
-    if (now.isEmpty() || request.lastValidSlot() < now.get().earliest()) {
-      Submission refusal = now.isEmpty() ? Submission.NO_TARGET : Submission.STALE;
+    Optional<SlotEstimate> estimate = cluster.clock().estimate(nowNs);
+    if (estimate.isEmpty() || request.lastValidSlot() < estimate.get().earliest()) {
+      Submission refusal = estimate.isEmpty() ? Submission.NO_TARGET : Submission.STALE;
       boolean _ = history().refused(signature, refusal.name());
       return refusal;
     }
-    var unlimited =
+    var requestWithoutSlotLimit =
         new SendRequest(
             signature,
             request.transaction(),
@@ -176,13 +176,13 @@ public final class SendTransactionService implements AutoCloseable {
     // pool, so that they cannot crowd out requests with retries.
     int capacity = request.retries() == 0 ? maxPoolSize / 2 : maxPoolSize;
     if (pool.size() >= capacity && !pool.contains(signature)) {
-      return sendOnce(unlimited);
+      return sendOnce(requestWithoutSlotLimit);
     }
-    Submission submission = client.submit(unlimited);
+    Submission submission = client.submit(requestWithoutSlotLimit);
     if (submission == Submission.ACCEPTED) {
-      pool.add(request, now.get(), nowNs);
+      pool.add(request, estimate.get(), nowNs);
     } else if (submission == Submission.DUPLICATE) {
-      pool.resubmitted(signature, now.get().slot(), nowNs);
+      pool.resubmitted(signature, estimate.get().slot(), nowNs);
     }
     return submission;
   }

@@ -34,7 +34,7 @@ final class StatusCache {
 
   private record Entry(Optional<SignatureStatus> status, long contextSlot, long fetchedNs) {
     boolean isFinalized() {
-      return status.filter(each -> each.commitment().equals("finalized")).isPresent();
+      return status.filter(candidate -> candidate.commitment().equals("finalized")).isPresent();
     }
   }
 
@@ -81,7 +81,7 @@ final class StatusCache {
     List<Optional<SignatureStatus>> statuses = new ArrayList<>();
     for (Signature signature : signatures) {
       Optional<SignatureStatus> status = Objects.requireNonNull(found.get(signature)).status();
-      if (status.filter(this::isDead).isPresent()) {
+      if (status.filter(this::isOnDeadFork).isPresent()) {
         // The RPC node is on a dead fork, so its response is valid only up to the slot before this
         // status.
         slot = Math.min(slot, status.get().slot() - 1);
@@ -94,10 +94,12 @@ final class StatusCache {
 
   /// Returns a cached status that is recent or finalized, without making a request.
   Optional<SignatureStatus> peek(Signature signature) {
-    return lookUp(signature, MAX_STALE_NS).flatMap(Entry::status).filter(each -> !isDead(each));
+    return lookUp(signature, MAX_STALE_NS)
+        .flatMap(Entry::status)
+        .filter(candidate -> !isOnDeadFork(candidate));
   }
 
-  private boolean isDead(SignatureStatus status) {
+  private boolean isOnDeadFork(SignatureStatus status) {
     return status.commitment().equals("processed") && blocks.isSkipped(status.slot());
   }
 

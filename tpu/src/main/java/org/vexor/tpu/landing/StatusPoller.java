@@ -104,7 +104,8 @@ final class StatusPoller {
       if (candidates.isEmpty()) {
         return;
       }
-      List<Signature> signatures = candidates.stream().map(each -> each.signature).toList();
+      List<Signature> signatures =
+          candidates.stream().map(transaction -> transaction.signature).toList();
       String evidence = "the RPC node found it in no block";
       ClusterRpc.Statuses response;
       try {
@@ -123,10 +124,10 @@ final class StatusPoller {
           missing.add(candidates.get(i));
         }
       }
-      evidence += unfundedFeePayer(missing);
+      evidence += unfundedFeePayerHint(missing);
       int expired = 0;
-      for (PooledTransaction each : missing) {
-        expired += pool.expire(each, response.slot(), evidence) ? 1 : 0;
+      for (PooledTransaction transaction : missing) {
+        expired += pool.expire(transaction, response.slot(), evidence) ? 1 : 0;
       }
       if (expired == 0) {
         return;
@@ -137,9 +138,12 @@ final class StatusPoller {
   /// Returns a suffix for the expiry reason if the fee payer has no lamports, or else an empty
   /// string. Leaders silently drop a transaction whose fee cannot be paid. The balance is checked
   /// only if all `transactions` have the same fee payer, to bound the number of requests.
-  private String unfundedFeePayer(List<PooledTransaction> transactions) {
+  private String unfundedFeePayerHint(List<PooledTransaction> transactions) {
     List<Pubkey> payers =
-        transactions.stream().flatMap(each -> each.feePayer.stream()).distinct().toList();
+        transactions.stream()
+            .flatMap(transaction -> transaction.feePayer.stream())
+            .distinct()
+            .toList();
     try {
       return payers.size() == 1 && rpc.balance(payers.getFirst()) == 0
           ? "; its fee payer " + payers.getFirst() + " has no lamports"

@@ -174,7 +174,10 @@ final class TransactionPool {
   /// their retries unless those have ended.
   synchronized void dropSkipped() {
     for (PooledTransaction entry : entries.values()) {
-      entry.inclusion.filter(in -> blocks.isSkipped(in.slot())).ifPresent(in -> drop(entry, in));
+      entry
+          .inclusion
+          .filter(inclusion -> blocks.isSkipped(inclusion.slot()))
+          .ifPresent(inclusion -> drop(entry, inclusion));
     }
   }
 
@@ -237,12 +240,12 @@ final class TransactionPool {
             .filter(
                 entry ->
                     rules.isSatisfiedBy(entry.commitment)
-                        ? nowNs - entry.polledNs >= LANDED_POLL_INTERVAL_NS
-                        : entry.polledNs != nowNs)
+                        ? nowNs - entry.lastPolledNs >= LANDED_POLL_INTERVAL_NS
+                        : entry.lastPolledNs != nowNs)
             .limit(StatusCache.MAX_SIGNATURES)
             .toList();
     for (PooledTransaction entry : due) {
-      entry.polledNs = nowNs;
+      entry.lastPolledNs = nowNs;
       entries.putLast(entry.signature, entry);
     }
     return due.stream().map(entry -> entry.signature).toList();
@@ -259,8 +262,8 @@ final class TransactionPool {
         onStatus(entry, status.get(), nowNs);
       } else if (entry != null && entry.inclusion.isPresent() && !entry.isConfirmed()) {
         Sighting inclusion = entry.inclusion.get();
-        int replay = inclusion.via() == Sighting.Via.TURBINE ? REPLAY_SLOTS : 0;
-        if (statuses.slot() >= inclusion.slot() + replay) {
+        int replaySlots = inclusion.via() == Sighting.Via.TURBINE ? REPLAY_SLOTS : 0;
+        if (statuses.slot() >= inclusion.slot() + replaySlots) {
           drop(entry, inclusion);
         }
       }
@@ -280,10 +283,10 @@ final class TransactionPool {
         entry
             .inclusion
             .filter(
-                before ->
-                    before.slot() != status.slot()
-                        || (before.via() == Sighting.Via.RPC
-                            && !before.error().equals(status.error())))
+                previous ->
+                    previous.slot() != status.slot()
+                        || (previous.via() == Sighting.Via.RPC
+                            && !previous.error().equals(status.error())))
             .isPresent();
     if (isOtherBlock) {
       history.dropped(entry.signature, "it landed in slot " + status.slot() + " instead");

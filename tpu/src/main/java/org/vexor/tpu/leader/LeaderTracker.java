@@ -54,8 +54,8 @@ public final class LeaderTracker {
   private LeaderPlan plan(SlotEstimate estimate) {
     // The number of windows that normally suffices. The search goes further only if leaders repeat
     // or are unreachable.
-    int wanted = fanOut.leaders() + fanOut.warmWindows();
-    var builder = new PlanBuilder(estimate.latest() + (long) wanted * LEADER_WINDOW_SLOTS);
+    int windowCount = fanOut.leaders() + fanOut.warmWindows();
+    var builder = new PlanBuilder(estimate.latest() + (long) windowCount * LEADER_WINDOW_SLOTS);
     if (estimate.basis() == SlotEstimate.Basis.COASTING) {
       builder.troubles.add(new Trouble.Coasting(estimate.ageNs()));
     }
@@ -63,19 +63,19 @@ public final class LeaderTracker {
     // then backwards.
     long latest = estimate.latest() + fanOut.overlapSlots();
     for (long slot = estimate.slot(); slot <= latest; slot++) {
-      builder.target(slot);
+      builder.addTarget(slot);
     }
     for (long slot = estimate.slot() - 1; slot >= Math.max(0, estimate.earliest()); slot--) {
-      builder.target(slot);
+      builder.addTarget(slot);
     }
-    long next = Epochs.leaderWindowStart(latest) + LEADER_WINDOW_SLOTS;
+    long nextWindowStart = Epochs.leaderWindowStart(latest) + LEADER_WINDOW_SLOTS;
     for (int i = 0; i < MAX_WINDOWS && builder.targets.size() < fanOut.leaders(); i++) {
-      builder.target(next);
-      next += LEADER_WINDOW_SLOTS;
+      builder.addTarget(nextWindowStart);
+      nextWindowStart += LEADER_WINDOW_SLOTS;
     }
     for (int i = 0; i < fanOut.warmWindows(); i++) {
-      builder.warm(next);
-      next += LEADER_WINDOW_SLOTS;
+      builder.warm(nextWindowStart);
+      nextWindowStart += LEADER_WINDOW_SLOTS;
     }
     return builder.plan(estimate);
   }
@@ -85,17 +85,17 @@ public final class LeaderTracker {
     private final SequencedMap<Pubkey, PlannedLeader> warm = new LinkedHashMap<>();
     private final SequencedMap<Pubkey, Trouble> unreachable = new LinkedHashMap<>();
     private final List<Trouble> troubles = new ArrayList<>();
-    private final long lastNeeded;
+    private final long lastNeededSlot;
     private boolean lacksSchedule;
 
     /// Creates an empty builder.
     ///
     /// @param lastNeededSlot a missing schedule beyond this slot is not reported
-    PlanBuilder(long lastNeeded) {
-      this.lastNeeded = lastNeeded;
+    PlanBuilder(long lastNeededSlot) {
+      this.lastNeededSlot = lastNeededSlot;
     }
 
-    void target(long slot) {
+    void addTarget(long slot) {
       if (targets.size() < FanOut.MOST_LEADERS) {
         add(targets, slot);
       }
@@ -105,10 +105,10 @@ public final class LeaderTracker {
       add(warm, slot);
     }
 
-    private void add(SequencedMap<Pubkey, PlannedLeader> to, long slot) {
+    private void add(SequencedMap<Pubkey, PlannedLeader> selected, long slot) {
       Optional<Pubkey> leader = leaders.apply(slot);
       if (leader.isEmpty()) {
-        if (!lacksSchedule && slot <= lastNeeded) {
+        if (!lacksSchedule && slot <= lastNeededSlot) {
           lacksSchedule = true;
           troubles.add(new Trouble.NoSchedule(slot));
         }
@@ -122,7 +122,7 @@ public final class LeaderTracker {
           .contact(identity)
           .filter(LeaderContact::isReachable)
           .ifPresentOrElse(
-              contact -> to.put(identity, new PlannedLeader(slot, contact)),
+              contact -> selected.put(identity, new PlannedLeader(slot, contact)),
               () -> unreachable.putIfAbsent(identity, new Trouble.NoAddress(identity, slot)));
     }
 

@@ -16,18 +16,18 @@ import org.vexor.solana.rpc.RpcException;
 /// outage. Thread-safe, except for [#doWork], which blocks for up to the RPC timeout.
 public final class RpcFollower implements LeaderContacts {
   private static final long CONTACTS_PERIOD_NS = 30_000_000_000L;
-  private static final long SUSPEND_NS = 2_000_000_000L;
+  private static final long POLL_SUSPENSION_NS = 2_000_000_000L;
   private static final long MAX_BACKOFF_NS = 15_000_000_000L;
 
   private final ClusterRpc rpc;
   private final SlotClock clock;
   private final Optional<Epochs> epochs;
   private long pollIntervalNs = SlotClock.DEFAULT_SLOT_NS;
-  private long nextSlotNs;
-  private long nextContactsNs;
+  private long nextSlotPollNs;
+  private long nextContactsPollNs;
   private boolean started;
-  private volatile long notifiedNs;
-  private volatile boolean isNotified;
+  private volatile long lastSlotNotificationNs;
+  private volatile boolean hasSlotNotification;
   private boolean isSlotDurationRequested;
   private volatile Map<Pubkey, LeaderContact> contacts = Map.of();
   private volatile Optional<String> trouble = Optional.empty();
@@ -56,8 +56,8 @@ public final class RpcFollower implements LeaderContacts {
   /// Reports that another source, such as a slot subscription, has just delivered a slot. This
   /// suspends slot polling for 2 s.
   public void told(long nowNs) {
-    notifiedNs = nowNs;
-    isNotified = true;
+    lastSlotNotificationNs = nowNs;
+    hasSlotNotification = true;
   }
 
   /// Makes the requests that are due.
@@ -69,26 +69,26 @@ public final class RpcFollower implements LeaderContacts {
     long nowNs = clockNs.getAsLong();
     if (!started) {
       started = true;
-      nextSlotNs = nowNs;
-      nextContactsNs = nowNs;
+      nextSlotPollNs = nowNs;
+      nextContactsPollNs = nowNs;
     }
-    if (nowNs - nextSlotNs < 0) {
+    if (nowNs - nextSlotPollNs < 0) {
       return 0;
     }
     if (isSlotDurationRequested
-        && isNotified
-        && nowNs - notifiedNs < SUSPEND_NS
-        && nowNs - nextContactsNs < 0) {
-      nextSlotNs = nowNs + pollIntervalNs;
+        && hasSlotNotification
+        && nowNs - lastSlotNotificationNs < POLL_SUSPENSION_NS
+        && nowNs - nextContactsPollNs < 0) {
+      nextSlotPollNs = nowNs + pollIntervalNs;
       return 0;
     }
     try {
       long slot = rpc.slot();
       clock.observe(SlotSource.RPC, slot, clockNs.getAsLong());
       int responses = 1;
-      if (nowNs - nextContactsNs >= 0) {
+      if (nowNs - nextContactsPollNs >= 0) {
         contacts = fetchContacts();
-        nextContactsNs = nowNs + CONTACTS_PERIOD_NS;
+        nextContactsPollNs = nowNs + CONTACTS_PERIOD_NS;
         responses++;
       } else if (!isSlotDurationRequested) {
         // Fetched after the contacts, so that it does not delay the first transaction.
@@ -97,12 +97,12 @@ public final class RpcFollower implements LeaderContacts {
       }
       trouble = Optional.empty();
       pollIntervalNs = clock.slotNs(nowNs); // poll once per slot
-      nextSlotNs = nowNs + pollIntervalNs;
+      nextSlotPollNs = nowNs + pollIntervalNs;
       return responses;
     } catch (RpcException e) {
       trouble = Optional.of(String.valueOf(e.getMessage()));
       pollIntervalNs = ExponentialBackoff.next(pollIntervalNs, MAX_BACKOFF_NS);
-      nextSlotNs = clockNs.getAsLong() + pollIntervalNs;
+      nextSlotPollNs = clockNs.getAsLong() + pollIntervalNs;
       return 0;
     }
   }

@@ -30,7 +30,7 @@ public final class ScheduleBook {
     schedules =
         Stream.concat(
                 Stream.of(schedule),
-                schedules.stream().filter(known -> known.firstSlot() != schedule.firstSlot()))
+                schedules.stream().filter(existing -> existing.firstSlot() != schedule.firstSlot()))
             .sorted(Comparator.comparingLong(LeaderSchedule::firstSlot).reversed())
             .limit(MAX_SCHEDULES)
             .toList();
@@ -49,6 +49,8 @@ public final class ScheduleBook {
   /// Whether a schedule spans `slot`, even if it has no leader for it.
   public boolean covers(long slot) {
     return schedules.stream()
-        .anyMatch(s -> slot >= s.firstSlot() && slot - s.firstSlot() < s.slots());
+        .anyMatch(
+            schedule ->
+                slot >= schedule.firstSlot() && slot - schedule.firstSlot() < schedule.slots());
   }
 }

@@ -11,19 +11,19 @@ import org.vexor.solana.cluster.LeaderSchedule;
 public final class ScheduleKeeper {
   /// How many slots before the end of an epoch the next schedule is loaded. Validators know that
   /// schedule an epoch in advance.
-  private static final long AHEAD_SLOTS = 9_000;
+  private static final long PREFETCH_SLOTS = 9_000;
 
   private static final long MIN_BACKOFF_NS = 1_000_000_000L;
   private static final long MAX_BACKOFF_NS = 60_000_000_000L;
 
-  private static final long NONE = -1;
+  private static final long NO_EPOCH = -1;
 
   private final ScheduleBook book;
   private final ScheduleSource source;
   private long backoffNs = MIN_BACKOFF_NS;
   private long notBeforeNs;
   private boolean isBackingOff;
-  private long epochWithGaps = NONE;
+  private long epochWithGaps = NO_EPOCH;
   private volatile Optional<String> trouble = Optional.empty();
 
   /// Creates a loader.
@@ -43,10 +43,10 @@ public final class ScheduleKeeper {
     }
     long epoch = book.epochs().epoch(slot);
     int loaded = load(epoch, nowNs);
-    boolean isEnding =
-        slot + Math.min(AHEAD_SLOTS, book.epochs().slots(epoch) / 2)
+    boolean isNearEpochEnd =
+        slot + Math.min(PREFETCH_SLOTS, book.epochs().slots(epoch) / 2)
             >= book.epochs().firstSlot(epoch + 1);
-    return loaded + (isEnding ? load(epoch + 1, nowNs) : 0);
+    return loaded + (isNearEpochEnd ? load(epoch + 1, nowNs) : 0);
   }
 
   private int load(long epoch, long nowNs) {
@@ -59,18 +59,18 @@ public final class ScheduleKeeper {
         book.add(schedule.get());
         if (hasGaps(schedule.get())) {
           epochWithGaps = epoch;
-          failed("the leader schedule of epoch " + epoch + " is incomplete", nowNs);
+          recordFailure("the leader schedule of epoch " + epoch + " is incomplete", nowNs);
           return 1;
         }
-        epochWithGaps = NONE;
+        epochWithGaps = NO_EPOCH;
         trouble = Optional.empty();
         isBackingOff = false;
         backoffNs = MIN_BACKOFF_NS;
         return 1;
       }
-      failed("the leader schedule of epoch " + epoch + " is not available yet", nowNs);
+      recordFailure("the leader schedule of epoch " + epoch + " is not available yet", nowNs);
     } catch (IOException | IllegalArgumentException e) {
-      failed("the leader schedule of epoch " + epoch + ": " + e.getMessage(), nowNs);
+      recordFailure("the leader schedule of epoch " + epoch + ": " + e.getMessage(), nowNs);
     }
     return 0;
   }
@@ -87,7 +87,7 @@ public final class ScheduleKeeper {
     return false;
   }
 
-  private void failed(String why, long nowNs) {
+  private void recordFailure(String why, long nowNs) {
     trouble = Optional.of(why);
     isBackingOff = true;
     notBeforeNs = nowNs + backoffNs;

@@ -16,11 +16,11 @@ public final class SlotClock {
 
   /// How many slots the cluster may be ahead of the slot seen in shreds. A shred is delivered and
   /// verified within one slot.
-  private static final long SHREDS_MARGIN = 1;
+  private static final long SHREDS_MARGIN_SLOTS = 1;
 
   /// How many slots the cluster may be ahead of an RPC node. The node is usually one slot behind,
   /// and sometimes two.
-  private static final long RPC_MARGIN = 2;
+  private static final long RPC_MARGIN_SLOTS = 2;
 
   /// While extrapolating, the uncertainty grows by one slot for every `DRIFT_DIVISOR` slots
   /// elapsed.
@@ -58,22 +58,24 @@ public final class SlotClock {
     boolean shredsLive = isLive(shreds, nowNs);
     boolean rpcLive = isLive(rpc, nowNs);
     if (shredsLive) {
-      SlotEstimate alone = estimate(shreds, SHREDS_MARGIN, Basis.SHREDS, nowNs);
-      return Optional.of(rpcLive ? widened(alone, rpc.slotAt(nowNs)) : alone);
+      SlotEstimate shredEstimate = estimate(shreds, SHREDS_MARGIN_SLOTS, Basis.SHREDS, nowNs);
+      return Optional.of(rpcLive ? widened(shredEstimate, rpc.slotAt(nowNs)) : shredEstimate);
     }
     if (rpcLive) {
-      return Optional.of(estimate(rpc, RPC_MARGIN, Basis.RPC, nowNs));
+      return Optional.of(estimate(rpc, RPC_MARGIN_SLOTS, Basis.RPC, nowNs));
     }
-    SlotTrack last = shreds;
-    if (!shreds.isKnown() || (rpc.isKnown() && rpc.ageNs(nowNs) < shreds.ageNs(nowNs))) {
-      last = rpc;
+    SlotTrack mostRecentTrack = shreds;
+    if (!shreds.hasSlot() || (rpc.hasSlot() && rpc.ageNs(nowNs) < shreds.ageNs(nowNs))) {
+      mostRecentTrack = rpc;
     }
-    return last.isKnown() ? Optional.of(coasting(last, nowNs)) : Optional.empty();
+    return mostRecentTrack.hasSlot()
+        ? Optional.of(extrapolate(mostRecentTrack, nowNs))
+        : Optional.empty();
   }
 
   /// The slot duration in nanoseconds, as measured on the active source.
   public synchronized long slotNs(long nowNs) {
-    return (isLive(shreds, nowNs) || !rpc.isKnown() ? shreds : rpc).slotNs();
+    return (isLive(shreds, nowNs) || !rpc.hasSlot() ? shreds : rpc).slotNs();
   }
 
   private SlotTrack track(SlotSource source) {
@@ -84,7 +86,7 @@ public final class SlotClock {
   }
 
   private static boolean isLive(SlotTrack track, long nowNs) {
-    return track.isKnown() && track.ageNs(nowNs) <= TIMEOUT_SLOTS * track.slotNs();
+    return track.hasSlot() && track.ageNs(nowNs) <= TIMEOUT_SLOTS * track.slotNs();
   }
 
   private static SlotEstimate estimate(SlotTrack track, long margin, Basis basis, long nowNs) {
@@ -94,20 +96,20 @@ public final class SlotClock {
 
   /// Widens the estimate's range to include the slot from the other source, since either source may
   /// be wrong.
-  private static SlotEstimate widened(SlotEstimate estimate, long other) {
+  private static SlotEstimate widened(SlotEstimate estimate, long otherSlot) {
     long slot = estimate.slot();
     return new SlotEstimate(
         slot,
-        Math.max(slot - MAX_UNCERTAINTY_SLOTS, Math.min(estimate.earliest(), other)),
-        Math.min(slot + MAX_UNCERTAINTY_SLOTS, Math.max(estimate.latest(), other)),
+        Math.max(slot - MAX_UNCERTAINTY_SLOTS, Math.min(estimate.earliest(), otherSlot)),
+        Math.min(slot + MAX_UNCERTAINTY_SLOTS, Math.max(estimate.latest(), otherSlot)),
         estimate.basis(),
         estimate.ageNs());
   }
 
-  private static SlotEstimate coasting(SlotTrack track, long nowNs) {
+  private static SlotEstimate extrapolate(SlotTrack track, long nowNs) {
     long slot = track.slotAt(nowNs);
     long drift = (slot - track.slot()) / DRIFT_DIVISOR;
-    long margin = Math.min(MAX_UNCERTAINTY_SLOTS, RPC_MARGIN + drift);
+    long margin = Math.min(MAX_UNCERTAINTY_SLOTS, RPC_MARGIN_SLOTS + drift);
     return new SlotEstimate(slot, slot - margin, slot + margin, Basis.COASTING, track.ageNs(nowNs));
   }
 }

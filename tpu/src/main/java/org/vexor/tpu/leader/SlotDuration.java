@@ -3,7 +3,7 @@ package org.vexor.tpu.leader;
 /// Measures the slot duration over the most recent slots. Not thread-safe.
 final class SlotDuration {
   /// The number of samples, enough to average out bursts and skipped leader windows.
-  private static final int WINDOW = 64;
+  private static final int MAX_SAMPLES = 64;
 
   /// The minimum number of slots that a measurement must span. With fewer, the assumed duration is
   /// more accurate than the measured one.
@@ -15,8 +15,8 @@ final class SlotDuration {
 
   private static final long MAX_NS = 1_000_000_000L;
 
-  private final long[] slots = new long[WINDOW];
-  private final long[] timesNs = new long[WINDOW];
+  private final long[] slots = new long[MAX_SAMPLES];
+  private final long[] timesNs = new long[MAX_SAMPLES];
   private int count;
   private long slotNs;
   private boolean isMeasured;
@@ -25,11 +25,11 @@ final class SlotDuration {
     slotNs = assumedNs;
   }
 
-  void advanced(long slot, long nowNs) {
-    slots[count % WINDOW] = slot;
-    timesNs[count % WINDOW] = nowNs;
+  void addSample(long slot, long nowNs) {
+    slots[count % MAX_SAMPLES] = slot;
+    timesNs[count % MAX_SAMPLES] = nowNs;
     count++;
-    int first = count > WINDOW ? count % WINDOW : 0;
+    int first = count > MAX_SAMPLES ? count % MAX_SAMPLES : 0;
     long span = slot - slots[first];
     if (span >= MIN_SLOTS) {
       isMeasured = true;
@@ -45,7 +45,7 @@ final class SlotDuration {
   }
 
   /// Discards the samples after a discontinuity.
-  void restarted() {
+  void clearSamples() {
     count = 0;
   }
 

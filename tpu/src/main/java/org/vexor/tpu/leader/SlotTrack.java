@@ -15,9 +15,9 @@ final class SlotTrack {
   private static final long DRIFT_DIVISOR = 10;
 
   private final SlotDuration duration;
-  private boolean known;
+  private boolean hasSlot;
   private long slot;
-  private long sinceNs;
+  private long slotReportedNs;
   private int consistentOutliers;
   private long firstOutlierNs;
   private long outlierSlot;
@@ -38,12 +38,12 @@ final class SlotTrack {
   }
 
   Change observe(long observed, long nowNs) {
-    if (!known) {
+    if (!hasSlot) {
       return set(observed, nowNs);
     }
-    long elapsed = (nowNs - sinceNs) / duration.slotNs();
-    long deviation = observed - (slot + elapsed);
-    if (Math.abs(deviation) > TOLERATED_SLOTS + elapsed / DRIFT_DIVISOR) {
+    long elapsedSlots = (nowNs - slotReportedNs) / duration.slotNs();
+    long deviation = observed - (slot + elapsedSlots);
+    if (Math.abs(deviation) > TOLERATED_SLOTS + elapsedSlots / DRIFT_DIVISOR) {
       return observeOutlier(observed, nowNs);
     }
     consistentOutliers = 0;
@@ -51,8 +51,8 @@ final class SlotTrack {
       return Change.NONE;
     }
     slot = observed;
-    sinceNs = nowNs;
-    duration.advanced(observed, nowNs);
+    slotReportedNs = nowNs;
+    duration.addSample(observed, nowNs);
     return Change.ADVANCED;
   }
 
@@ -75,17 +75,17 @@ final class SlotTrack {
     outlierNs = nowNs;
     // Require the outliers to be spread out in time. Shred repair delivers old slots faster than
     // real time, which must not count as a correction.
-    boolean isLive = nowNs - firstOutlierNs >= (CONFIRMATIONS - 1) * duration.slotNs() / 2;
-    return consistentOutliers >= CONFIRMATIONS && isLive ? set(observed, nowNs) : Change.NONE;
+    boolean isRealTime = nowNs - firstOutlierNs >= (CONFIRMATIONS - 1) * duration.slotNs() / 2;
+    return consistentOutliers >= CONFIRMATIONS && isRealTime ? set(observed, nowNs) : Change.NONE;
   }
 
   private Change set(long observed, long nowNs) {
-    known = true;
+    hasSlot = true;
     consistentOutliers = 0;
     slot = observed;
-    sinceNs = nowNs;
-    duration.restarted();
-    duration.advanced(observed, nowNs);
+    slotReportedNs = nowNs;
+    duration.clearSamples();
+    duration.addSample(observed, nowNs);
     return Change.SET;
   }
 
@@ -93,8 +93,8 @@ final class SlotTrack {
     duration.assume(slotNs);
   }
 
-  boolean isKnown() {
-    return known;
+  boolean hasSlot() {
+    return hasSlot;
   }
 
   long slotNs() {
@@ -108,11 +108,11 @@ final class SlotTrack {
 
   /// The highest accepted slot, extrapolated to `nowNs`.
   long slotAt(long nowNs) {
-    return slot + Math.max(0, nowNs - sinceNs) / duration.slotNs();
+    return slot + Math.max(0, nowNs - slotReportedNs) / duration.slotNs();
   }
 
   /// The time since the highest accepted slot was first reported.
   long ageNs(long nowNs) {
-    return Math.max(0, nowNs - sinceNs);
+    return Math.max(0, nowNs - slotReportedNs);
   }
 }

@@ -30,18 +30,18 @@ public final class TroubleLog {
   /// @param troubles all current problems
   /// @return the number of messages logged
   public int update(List<Trouble> troubles) {
-    Set<String> seen = new HashSet<>();
+    Set<String> currentKeys = new HashSet<>();
     int logged = 0;
     for (Trouble trouble : troubles) {
       String key = key(trouble);
-      seen.add(key);
+      currentKeys.add(key);
       if (active.size() < MAX_ACTIVE && active.putIfAbsent(key, trouble.toString()) == null) {
         lines.accept(trouble.toString());
         logged++;
       }
     }
     for (String key : List.copyOf(active.keySet())) {
-      if (!seen.contains(key)) {
+      if (!currentKeys.contains(key)) {
         lines.accept("resolved: " + active.remove(key));
         logged++;
       }

@@ -5,9 +5,9 @@ package org.vexor.tpu.send;
 /// @param pending the transaction
 /// @param queuedNs when the attempt was queued
 /// @param closedConnections how many connections have closed while the attempt was in flight
-record Attempt(Pending pending, TpuTarget target, long queuedNs, int connections) {
+record Attempt(Pending pending, TpuTarget target, long queuedNs, int closedConnections) {
   /// Returns a copy of this attempt, to be queued again after its connection closed.
   Attempt retry(long nowNs) {
-    return new Attempt(pending, target, nowNs, connections + 1);
+    return new Attempt(pending, target, nowNs, closedConnections + 1);
   }
 }

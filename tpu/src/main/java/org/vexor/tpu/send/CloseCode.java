@@ -30,11 +30,11 @@ enum CloseCode {
   /// Any other close reason.
   OTHER(Duration.ZERO, true);
 
-  private final Duration pause;
+  private final Duration reconnectDelay;
   private final boolean isRetryable;
 
-  CloseCode(Duration pause, boolean isRetryable) {
-    this.pause = pause;
+  CloseCode(Duration reconnectDelay, boolean isRetryable) {
+    this.reconnectDelay = reconnectDelay;
     this.isRetryable = isRetryable;
   }
 
@@ -47,8 +47,8 @@ enum CloseCode {
   }
 
   /// The minimum delay before reconnecting.
-  Duration pause() {
-    return pause;
+  Duration reconnectDelay() {
+    return reconnectDelay;
   }
 
   /// Whether the transactions in flight may be resent to the same target.

@@ -27,11 +27,11 @@ final class HandshakeLimiter {
   /// @return how long to wait before starting it
   synchronized Duration reserve(InetSocketAddress destination, long nowNs) {
     if (reservedUntilNs.size() >= PRUNE_THRESHOLD) {
-      reservedUntilNs.values().removeIf(until -> until - nowNs <= 0);
+      reservedUntilNs.values().removeIf(untilNs -> untilNs - nowNs <= 0);
     }
-    long known = reservedUntilNs.getOrDefault(destination, nowNs);
-    long from = known - nowNs > 0 ? known : nowNs;
-    reservedUntilNs.put(destination, from + INTERVAL_NS);
-    return Duration.ofNanos(Math.max(0, from - nowNs - (BURST - 1) * INTERVAL_NS));
+    long previousUntilNs = reservedUntilNs.getOrDefault(destination, nowNs);
+    long startNs = previousUntilNs - nowNs > 0 ? previousUntilNs : nowNs;
+    reservedUntilNs.put(destination, startNs + INTERVAL_NS);
+    return Duration.ofNanos(Math.max(0, startNs - nowNs - (BURST - 1) * INTERVAL_NS));
   }
 }

@@ -19,7 +19,7 @@ final class Pending {
   private boolean isLastRound;
   private boolean ended;
   private boolean paused;
-  private int retries;
+  private int retriesLeft;
 
   Pending(SendRequest request, long nowNs) {
     this(request, nowNs, false);
@@ -29,7 +29,7 @@ final class Pending {
     this.isOneShot = isOneShot;
     this.request = request;
     this.submittedNs = nowNs;
-    this.retries = request.retries();
+    this.retriesLeft = request.retries();
   }
 
   SendRequest request() {
@@ -59,23 +59,23 @@ final class Pending {
   }
 
   /// Returns whether the transaction has ended or is paused.
-  synchronized boolean isIdle() {
+  synchronized boolean isEndedOrPaused() {
     return ended || paused;
   }
 
   /// Uses up one automatic retry. Returns false if the transaction has ended, is paused or has no
   /// retries left.
   synchronized boolean takeRetry() {
-    if (ended || paused || retries == 0) {
+    if (ended || paused || retriesLeft == 0) {
       return false;
     }
-    retries--;
+    retriesLeft--;
     return true;
   }
 
   /// Registers an attempt to `target`. Returns false if the transaction has ended, or an attempt to
   /// this target is already outstanding.
-  synchronized boolean begin(TpuTarget target) {
+  synchronized boolean beginAttempt(TpuTarget target) {
     return !ended && !outstanding.contains(target) && outstanding.add(target);
   }
 
@@ -91,7 +91,7 @@ final class Pending {
   /// Records the outcome of an attempt.
   ///
   /// @return how the transaction ends, if it ends now
-  synchronized Optional<Ending> settle(TpuTarget target, boolean delivered) {
+  synchronized Optional<Ending> completeAttempt(TpuTarget target, boolean delivered) {
     outstanding.remove(target);
     acknowledged |= delivered;
     return ending();

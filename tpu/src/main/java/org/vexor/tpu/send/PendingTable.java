@@ -39,10 +39,10 @@ final class PendingTable {
     if (pending.size() >= capacity) {
       return Submission.FULL;
     }
-    boolean known =
+    boolean isDuplicate =
         recent.contains(transaction.signature())
             || pending.putIfAbsent(transaction.signature(), transaction) != null;
-    return known ? Submission.DUPLICATE : Submission.ACCEPTED;
+    return isDuplicate ? Submission.DUPLICATE : Submission.ACCEPTED;
   }
 
   Optional<Pending> find(Signature signature) {
@@ -55,14 +55,14 @@ final class PendingTable {
   }
 
   /// Advances the slot, and expires the transactions that can no longer land.
-  synchronized void advance(long now) {
-    if (now <= slot) {
+  synchronized void advance(long currentSlot) {
+    if (currentSlot <= slot) {
       return;
     }
-    slot = now;
-    for (Pending each : pending.values()) {
-      if (each.request().lastValidSlot() < now) {
-        end(each, Ending.EXPIRED);
+    slot = currentSlot;
+    for (Pending transaction : pending.values()) {
+      if (transaction.request().lastValidSlot() < currentSlot) {
+        end(transaction, Ending.EXPIRED);
       }
     }
   }
@@ -108,16 +108,20 @@ final class PendingTable {
     if (!transaction.hasEnded()) {
       listener.acknowledged(transaction.signature(), attempt.target(), elapsedNs);
     }
-    transaction.settle(attempt.target(), true).ifPresent(ending -> end(transaction, ending));
+    transaction
+        .completeAttempt(attempt.target(), true)
+        .ifPresent(ending -> end(transaction, ending));
   }
 
   void lost(Attempt attempt, LossReason reason, String detail) {
     counters.add(reason);
     Pending transaction = attempt.pending();
-    if (!transaction.isIdle()) {
+    if (!transaction.isEndedOrPaused()) {
       listener.lost(transaction.signature(), attempt.target(), reason, detail);
     }
-    transaction.settle(attempt.target(), false).ifPresent(ending -> end(transaction, ending));
+    transaction
+        .completeAttempt(attempt.target(), false)
+        .ifPresent(ending -> end(transaction, ending));
   }
 
   /// Records that an attempt was queued again after its connection closed.

@@ -60,7 +60,7 @@ public final class QuicSender implements TransactionSender {
             queues::application,
             KeepAlive.asThePeerNeeds(KeepAlive.abandonedStream()),
             options.cache(),
-            reason -> CloseCode.of(reason).pause(),
+            reason -> CloseCode.of(reason).reconnectDelay(),
             timer,
             random,
             observer);
@@ -130,16 +130,16 @@ public final class QuicSender implements TransactionSender {
 
   private void sendRound(Pending pending, List<TpuTarget> targets, long nowNs) {
     startAttempts(pending, targets, nowNs);
-    boolean last = pending.isOneShot() || options.resendEvery().isZero();
-    pending.roundStarted(last).ifPresent(ending -> table.end(pending, ending));
-    if (!last) {
+    boolean isLastRound = pending.isOneShot() || options.resendEvery().isZero();
+    pending.roundStarted(isLastRound).ifPresent(ending -> table.end(pending, ending));
+    if (!isLastRound) {
       resends.add(new Resend(pending, nowNs + options.resendEvery().toNanos()));
     }
   }
 
   private void startAttempts(Pending pending, List<TpuTarget> targets, long nowNs) {
     for (TpuTarget target : targets) {
-      if (pending.begin(target)) {
+      if (pending.beginAttempt(target)) {
         queues.of(target).put(new Attempt(pending, target, nowNs, 0), cache, nowNs);
       }
     }
@@ -185,8 +185,8 @@ public final class QuicSender implements TransactionSender {
   }
 
   private List<TpuTarget> currentLeadersOr(List<TpuTarget> fallback) {
-    List<TpuTarget> now = leaders.leaders();
-    return now.isEmpty() ? fallback : now;
+    List<TpuTarget> currentLeaders = leaders.leaders();
+    return currentLeaders.isEmpty() ? fallback : currentLeaders;
   }
 
   @Override
@@ -211,7 +211,7 @@ public final class QuicSender implements TransactionSender {
 
   @Override
   public boolean again(Signature signature) {
-    Optional<Pending> pending = table.find(signature).filter(found -> !found.isIdle());
+    Optional<Pending> pending = table.find(signature).filter(found -> !found.isEndedOrPaused());
     pending.ifPresent(
         found -> startAttempts(found, currentLeadersOr(found.request().targets()), timer.nowNs()));
     return pending.isPresent();

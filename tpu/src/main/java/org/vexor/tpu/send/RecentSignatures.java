@@ -8,12 +8,12 @@ import org.vexor.solana.Signature;
 /// Thread-safe.
 final class RecentSignatures {
   private final LongHashSet prefixes;
-  private final long[] order;
-  private int next;
+  private final long[] insertionRing;
+  private int nextIndex;
 
   RecentSignatures(int capacity) {
     prefixes = new LongHashSet(capacity);
-    order = new long[capacity];
+    insertionRing = new long[capacity];
   }
 
   private static long prefix(Signature signature) {
@@ -35,10 +35,10 @@ final class RecentSignatures {
     if (!prefixes.add(prefix)) {
       return;
     }
-    if (order[next] != 0) {
-      prefixes.remove(order[next]);
+    if (insertionRing[nextIndex] != 0) {
+      prefixes.remove(insertionRing[nextIndex]);
     }
-    order[next] = prefix;
-    next = next + 1 == order.length ? 0 : next + 1;
+    insertionRing[nextIndex] = prefix;
+    nextIndex = nextIndex + 1 == insertionRing.length ? 0 : nextIndex + 1;
   }
 }

@@ -29,21 +29,21 @@ public final class SenderCounters {
   }
 
   @SuppressWarnings("NullAway") // the constructor adds every key
-  private static <K> LongAdder of(Map<K, LongAdder> adders, K key) {
+  private static <K> LongAdder counterFor(Map<K, LongAdder> adders, K key) {
     return adders.get(key);
   }
 
   Submission add(Submission submission) {
-    of(submissions, submission).increment();
+    counterFor(submissions, submission).increment();
     return submission;
   }
 
   void add(Ending ending) {
-    of(endings, ending).increment();
+    counterFor(endings, ending).increment();
   }
 
   void add(LossReason reason) {
-    of(losses, reason).increment();
+    counterFor(losses, reason).increment();
   }
 
   void addQueued() {
@@ -60,17 +60,17 @@ public final class SenderCounters {
 
   /// The number of submissions with this result.
   public long submissions(Submission submission) {
-    return of(submissions, submission).sum();
+    return counterFor(submissions, submission).sum();
   }
 
   /// The number of accepted transactions with this ending.
   public long endings(Ending ending) {
-    return of(endings, ending).sum();
+    return counterFor(endings, ending).sum();
   }
 
   /// The number of attempts that failed for this reason.
   public long losses(LossReason reason) {
-    return of(losses, reason).sum();
+    return counterFor(losses, reason).sum();
   }
 
   /// The number of attempts queued.

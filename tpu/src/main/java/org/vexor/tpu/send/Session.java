@@ -1,6 +1,5 @@
 package org.vexor.tpu.send;
 
-import org.vexor.quic.ConnectionStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.CloseReason;
 import org.vexor.quic.ConnectionHandler;
+import org.vexor.quic.ConnectionStatistics;
 import org.vexor.quic.QuicConnection;
 import org.vexor.quic.QuicStream;
 import org.vexor.quic.StreamReceiver;
@@ -38,7 +38,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// An attempt that was dequeued, but that the connection has not accepted yet.
   private @Nullable Attempt heldAttempt;
 
-  private final List<ProvisionalAck> provisional = new ArrayList<>();
+  private final List<ProvisionalAck> provisionalAcks = new ArrayList<>();
   private Optional<Pacer> pacer = Optional.empty();
   private boolean isPacingTimerSet;
   private boolean onProbation = true;
@@ -70,16 +70,16 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
 
   private void endProbation() {
     onProbation = false;
-    provisional.forEach(each -> table.acknowledged(each.attempt(), each.elapsedNs()));
-    provisional.clear();
+    provisionalAcks.forEach(ack -> table.acknowledged(ack.attempt(), ack.elapsedNs()));
+    provisionalAcks.clear();
   }
 
   /// Closes the connection if acknowledgements are outstanding and no packet has arrived within
   /// `timeout`. Otherwise an unresponsive leader would be noticed only at QUIC's idle timeout.
   /// Thread-safe once the session is registered with its queue.
-  void closeOnAckTimeout(long nowNs, Duration limit) {
-    if (awaitsAck && nowNs - lastReceivedNs > limit.toNanos()) {
-      connection.orElseThrow().close(0, "no acknowledgement for " + limit.toSeconds() + " s");
+  void closeOnAckTimeout(long nowNs, Duration timeout) {
+    if (awaitsAck && nowNs - lastReceivedNs > timeout.toNanos()) {
+      connection.orElseThrow().close(0, "no acknowledgement for " + timeout.toSeconds() + " s");
     }
   }
 
@@ -157,7 +157,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
       if (next == null) {
         return;
       }
-      if (isWanted(next)) {
+      if (checkSendable(next)) {
         byte[] bytes = next.pending().bytes();
         if (!pacerAllows(nowNs) || messages.offer(next, bytes, nowNs) != Taken.YES) {
           return;
@@ -172,8 +172,8 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   }
 
   /// Returns whether the attempt should still be sent. If not, reports it as lost.
-  private boolean isWanted(Attempt attempt) {
-    if (attempt.pending().isIdle()) {
+  private boolean checkSendable(Attempt attempt) {
+    if (attempt.pending().isEndedOrPaused()) {
       table.lost(attempt, LossReason.NO_LONGER_WANTED, "");
       return false;
     }
@@ -188,10 +188,10 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   public void acknowledged(Attempt attempt, long takenNs) {
     long elapsedNs = System.nanoTime() - takenNs;
     if (onProbation) {
-      if (provisional.isEmpty()) {
+      if (provisionalAcks.isEmpty()) {
         connection.orElseThrow().schedule(this::endProbation, PROBATION);
       }
-      provisional.add(new ProvisionalAck(attempt, elapsedNs));
+      provisionalAcks.add(new ProvisionalAck(attempt, elapsedNs));
     } else {
       table.acknowledged(attempt, elapsedNs);
     }
@@ -216,13 +216,13 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     if (code == CloseCode.OTHER) {
       endProbation();
     }
-    provisional.forEach(each -> lost(each.attempt(), reason, code, nowNs));
-    provisional.clear();
+    provisionalAcks.forEach(ack -> requeueOrFail(ack.attempt(), reason, code, nowNs));
+    provisionalAcks.clear();
     if (sender.isPresent()) {
-      MessageSender<Attempt> from = sender.get();
+      MessageSender<Attempt> closedSender = sender.get();
       sender = Optional.empty();
-      while (from.underWay() > 0) {
-        lost(from.abandon(), reason, code, nowNs);
+      while (closedSender.underWay() > 0) {
+        requeueOrFail(closedSender.abandon(), reason, code, nowNs);
       }
     }
   }
@@ -236,10 +236,10 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
     }
   }
 
-  private void lost(Attempt attempt, CloseReason reason, CloseCode code, long nowNs) {
+  private void requeueOrFail(Attempt attempt, CloseReason reason, CloseCode code, long nowNs) {
     if (!code.isRetryable()) {
       table.lost(attempt, LossReason.INVALID, reason.toString());
-    } else if (attempt.connections() + 1 >= MAX_CONNECTIONS_PER_ATTEMPT
+    } else if (attempt.closedConnections() + 1 >= MAX_CONNECTIONS_PER_ATTEMPT
         || attempt.pending().hasEnded()) {
       table.lost(attempt, LossReason.CONNECTION_LOST, reason.toString());
     } else {

@@ -68,16 +68,16 @@ final class TargetQueue {
     lastFailure =
         switch (cache.find(target)) {
           case Lookup.Open _, Lookup.Connecting _ -> lastFailure;
-          case Lookup.BackedOff off -> off.why();
+          case Lookup.BackedOff backedOff -> backedOff.why();
           case Lookup.Closed _ -> "the sender is closed";
         };
   }
 
   /// Makes the active session drain the queue.
   void wake() {
-    Session now = active;
-    if (now != null) {
-      now.wake();
+    Session session = active;
+    if (session != null) {
+      session.wake();
     }
   }
 
@@ -117,26 +117,26 @@ final class TargetQueue {
   /// Closes the connection if its acknowledgement timeout has passed. Without a connection, drops
   /// the attempts that have timed out.
   void expire(ConnectionCache cache, long nowNs) {
-    Session now = active;
-    if (now != null) {
-      now.closeOnAckTimeout(nowNs, options.silence());
+    Session session = active;
+    if (session != null) {
+      session.closeOnAckTimeout(nowNs, options.silence());
     }
-    if (waiting.isEmpty() || now != null) {
+    if (waiting.isEmpty() || session != null) {
       return;
     }
     touch(cache, nowNs);
-    long limitNs = nowNs - options.patience().toNanos();
-    Attempt old = waiting.pollOlder(limitNs);
-    while (old != null) {
-      table.lost(old, LossReason.NO_CONNECTION, lastFailure);
-      old = waiting.pollOlder(limitNs);
+    long cutoffNs = nowNs - options.patience().toNanos();
+    Attempt timedOut = waiting.pollOlder(cutoffNs);
+    while (timedOut != null) {
+      table.lost(timedOut, LossReason.NO_CONNECTION, lastFailure);
+      timedOut = waiting.pollOlder(cutoffNs);
     }
   }
 
   /// Returns whether this queue is empty, has no connection, and has been unused for longer than
   /// `idleTimeoutNs`.
-  boolean isUnused(long nowNs, long afterNs) {
-    return waiting.isEmpty() && active == null && nowNs - touchedNs > afterNs;
+  boolean isUnused(long nowNs, long idleTimeoutNs) {
+    return waiting.isEmpty() && active == null && nowNs - touchedNs > idleTimeoutNs;
   }
 
   /// Reports all queued attempts as lost.

@@ -33,8 +33,8 @@ final class TargetQueues {
   }
 
   boolean isConnected(TpuTarget target) {
-    Target known = targets.get(target);
-    TargetQueue queue = known == null ? null : queues.get(known);
+    Target cachedTarget = targets.get(target);
+    TargetQueue queue = cachedTarget == null ? null : queues.get(cachedTarget);
     return queue != null && queue.isConnected();
   }
 

@@ -19,7 +19,7 @@ final class ClientConnection implements MessageHandler {
   private Optional<MessageReceiver> receiver = Optional.empty();
   private Optional<Quota> quota = Optional.empty();
   private TransactionOrigin origin;
-  private boolean resuming;
+  private boolean isResumeScheduled;
 
   ClientConnection(TpuServer server, TransactionOrigin initialOrigin) {
     this.server = server;
@@ -62,8 +62,8 @@ final class ClientConnection implements MessageHandler {
   /// window.
   @Override
   public void exhausted() {
-    if (!resuming && quota.isPresent() && connection.isPresent()) {
-      resuming = true;
+    if (!isResumeScheduled && quota.isPresent() && connection.isPresent()) {
+      isResumeScheduled = true;
       server.counters().add(ServerEvent.THROTTLED);
       long pauseNs = quota.get().pauseNs(System.nanoTime());
       connection.get().schedule(this::resume, Duration.ofNanos(pauseNs));
@@ -71,11 +71,11 @@ final class ClientConnection implements MessageHandler {
   }
 
   private void resume() {
-    resuming = false;
+    isResumeScheduled = false;
     if (receiver.isPresent()) {
-      boolean more = receiver.get().read(System.nanoTime());
+      boolean hasMoreStreams = receiver.get().read(System.nanoTime());
       receiver.get().flush();
-      if (more) {
+      if (hasMoreStreams) {
         exhausted();
       }
     }
@@ -92,21 +92,21 @@ final class ClientConnection implements MessageHandler {
   public void refused(Refusal why) {
     quota.ifPresent(Quota::use);
     switch (why) {
-      case EMPTY -> invalid(ServerEvent.EMPTY);
-      case TOO_LARGE -> invalid(ServerEvent.TOO_LARGE);
+      case EMPTY -> closeForInvalidStream(ServerEvent.EMPTY);
+      case TOO_LARGE -> closeForInvalidStream(ServerEvent.TOO_LARGE);
       case RESET -> server.counters().add(ServerEvent.RESET);
       case TOO_SLOW -> server.counters().add(ServerEvent.TOO_SLOW);
     }
   }
 
-  private void invalid(ServerEvent event) {
+  private void closeForInvalidStream(ServerEvent event) {
     server.counters().add(event);
     close(ServerClose.INVALID_STREAM);
   }
 
   /// Closes the connection. Thread-safe once the connection is open.
   void close(ServerClose why) {
-    connection.ifPresent(each -> each.close(why.code(), why.text()));
+    connection.ifPresent(open -> open.close(why.code(), why.text()));
   }
 
   /// Closes the connection, and returns a stage that completes when it has closed. Thread-safe once
@@ -131,6 +131,6 @@ final class ClientConnection implements MessageHandler {
   @Override
   public void closed(QuicConnection closed, CloseReason reason) {
     receiver = Optional.empty();
-    server.ended(this);
+    server.onConnectionClosed(this);
   }
 }

@@ -80,14 +80,14 @@ final class ClientTable {
     if (unstaked.size() < limits.unstakedConnections()) {
       return;
     }
-    int kept =
+    int retainedCount =
         (int) Math.min(limits.unstakedConnections() - 1, RETAINED_FRACTION * unstaked.size());
     List.copyOf(unstaked).stream()
-        .limit(unstaked.size() - kept)
+        .limit(unstaked.size() - retainedCount)
         .forEach(
-            each -> {
-              remove(each);
-              evicted.add(each);
+            oldest -> {
+              remove(oldest);
+              evicted.add(oldest);
             });
   }
 

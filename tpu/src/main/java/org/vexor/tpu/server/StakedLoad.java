@@ -16,7 +16,7 @@ final class StakedLoad {
   private static final double SATURATION_THRESHOLD = 0.95;
 
   private final double capacityPerInterval;
-  private final LongAdder recent = new LongAdder();
+  private final LongAdder transactionsSinceUpdate = new LongAdder();
   private final AtomicLong updatedNs;
   private volatile double average;
 
@@ -26,7 +26,7 @@ final class StakedLoad {
   }
 
   void add(int transactions) {
-    recent.add(transactions);
+    transactionsSinceUpdate.add(transactions);
   }
 
   /// Returns whether staked clients must be limited to their shares.
@@ -36,19 +36,21 @@ final class StakedLoad {
   }
 
   private void update(long nowNs) {
-    long before = updatedNs.get();
-    long intervals = (nowNs - before) / INTERVAL_NS;
-    if (intervals < 1 || !updatedNs.compareAndSet(before, before + intervals * INTERVAL_NS)) {
+    long lastUpdateNs = updatedNs.get();
+    long intervals = (nowNs - lastUpdateNs) / INTERVAL_NS;
+    if (intervals < 1
+        || !updatedNs.compareAndSet(lastUpdateNs, lastUpdateNs + intervals * INTERVAL_NS)) {
       return;
     }
-    double first = recent.sumThenReset() * SMOOTHING + average * (1 - SMOOTHING);
-    average = first * Math.pow(1 - SMOOTHING, (double) intervals - 1);
+    double averageAfterOneInterval =
+        transactionsSinceUpdate.sumThenReset() * SMOOTHING + average * (1 - SMOOTHING);
+    average = averageAfterOneInterval * Math.pow(1 - SMOOTHING, (double) intervals - 1);
   }
 
   /// Returns how many transactions a client with this fraction of the total stake may send in
   /// `windowNs`; at least one.
   int share(double stakeFraction, long windowNs) {
-    double all = capacityPerInterval * windowNs / INTERVAL_NS;
-    return (int) Math.max(1, all * stakeFraction);
+    double capacityPerWindow = capacityPerInterval * windowNs / INTERVAL_NS;
+    return (int) Math.max(1, capacityPerWindow * stakeFraction);
   }
 }

@@ -20,7 +20,7 @@ import org.vexor.solana.crypto.Keypair;
 /// A TPU server: receives transactions over QUIC, with Agave's stake-weighted QoS. Thread-safe.
 public final class TpuServer implements AutoCloseable {
   /// The interval of checks for timed-out streams.
-  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /// The QUIC flow control window of a connection, equal to Agave's
   /// `CONNECTION_RECEIVE_WINDOW_BYTES`.
@@ -83,7 +83,7 @@ public final class TpuServer implements AutoCloseable {
       Stakes stakes,
       TransactionReceiver receiver) {
     var server = new TpuServer(loops, bind, ports, identity, limits, stakes, receiver);
-    server.timer.after(TICK, server::tick);
+    server.timer.after(EXPIRY_CHECK_INTERVAL, server::tick);
     return server;
   }
 
@@ -95,7 +95,7 @@ public final class TpuServer implements AutoCloseable {
   private void tick() {
     if (!closed) {
       table.all().forEach(ClientConnection::scheduleExpiry);
-      timer.after(TICK, this::tick);
+      timer.after(EXPIRY_CHECK_INTERVAL, this::tick);
     }
   }
 
@@ -119,10 +119,10 @@ public final class TpuServer implements AutoCloseable {
     admission
         .evicted()
         .forEach(
-            each -> {
+            evicted -> {
               counters.add(ServerEvent.EVICTED);
               counters.add(ServerEvent.ENDED);
-              each.close(ServerClose.DROPPED);
+              evicted.close(ServerClose.DROPPED);
             });
     if (admission.refusal().isEmpty()) {
       counters.add(client.isStaked() ? ServerEvent.STAKED : ServerEvent.UNSTAKED);
@@ -136,7 +136,7 @@ public final class TpuServer implements AutoCloseable {
     return false;
   }
 
-  void ended(ClientConnection client) {
+  void onConnectionClosed(ClientConnection client) {
     if (table.remove(client)) {
       counters.add(ServerEvent.ENDED);
     }
@@ -169,12 +169,12 @@ public final class TpuServer implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    CompletableFuture<?>[] ends =
+    CompletableFuture<?>[] closeFutures =
         table.all().stream()
             .map(client -> client.closeAsync(ServerClose.DROPPED).toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     var _ =
-        CompletableFuture.allOf(ends)
+        CompletableFuture.allOf(closeFutures)
             .completeOnTimeout(null, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();
     endpoint.close();

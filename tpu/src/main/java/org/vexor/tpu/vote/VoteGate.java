@@ -29,10 +29,10 @@ public interface VoteGate {
     }
     OptionalLong root = tower.root();
     OptionalLong lastRoot = last.get().root();
-    boolean isLower =
+    boolean hasLowerRoot =
         lastRoot.isPresent()
             && (root.isEmpty() || Long.compareUnsigned(root.getAsLong(), lastRoot.getAsLong()) < 0);
-    return isLower ? GuardVerdict.LOWER_ROOT : GuardVerdict.ADMITTED;
+    return hasLowerRoot ? GuardVerdict.LOWER_ROOT : GuardVerdict.ADMITTED;
   }
 
   /// Returns a gate that keeps the last vote only in memory. Use it only for test clusters that do

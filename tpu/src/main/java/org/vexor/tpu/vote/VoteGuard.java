@@ -80,8 +80,8 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     boolean isWritten = false;
     for (int index = 0; index < GuardCell.CELLS; index++) {
       ByteBuffer bytes = ByteBuffer.allocate(GuardCell.LENGTH);
-      long at = (long) index * GuardCell.LENGTH;
-      while (bytes.hasRemaining() && channel.read(bytes, at + bytes.position()) >= 0) {
+      long fileOffset = (long) index * GuardCell.LENGTH;
+      while (bytes.hasRemaining() && channel.read(bytes, fileOffset + bytes.position()) >= 0) {
         // Read until the buffer is full or the file ends. A short file leaves zeros, which are not
         // a valid cell.
       }
@@ -123,9 +123,9 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     last = Optional.of(vote);
     sequence++;
     ByteBuffer bytes = ByteBuffer.wrap(new GuardCell(sequence, vote).serialize(voteAccount));
-    long at = sequence % GuardCell.CELLS * GuardCell.LENGTH;
+    long fileOffset = sequence % GuardCell.CELLS * GuardCell.LENGTH;
     while (bytes.hasRemaining()) {
-      channel.write(bytes, at + bytes.position());
+      channel.write(bytes, fileOffset + bytes.position());
     }
     channel.force(true);
   }

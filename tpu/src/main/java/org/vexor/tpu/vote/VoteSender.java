@@ -22,7 +22,7 @@ public final class VoteSender {
   private final Voter voter;
   private final VoteGate guard;
   private final LongFunction<LeaderPlan> leaders;
-  private final VoteWays ways;
+  private final VoteWays transports;
 
   /// The keys and the account of a voter.
   ///
@@ -35,13 +35,14 @@ public final class VoteSender {
   ///
   /// @param guard the double-vote protection of the vote account; the caller closes it
   /// @param leaders returns the leaders to send to, given the `nowNs` that is passed to [#send]
-  /// @param ways the transports; a leader receives the vote over each transport for which it has an
-  ///   address
-  public VoteSender(Voter voter, VoteGate guard, LongFunction<LeaderPlan> leaders, VoteWays ways) {
+  /// @param transports the transports; a leader receives the vote over each transport for which it
+  ///   has an address
+  public VoteSender(
+      Voter voter, VoteGate guard, LongFunction<LeaderPlan> leaders, VoteWays transports) {
     this.voter = voter;
     this.guard = guard;
     this.leaders = leaders;
-    this.ways = ways;
+    this.transports = transports;
   }
 
   /// Signs a vote, and sends it once the [VoteGate] has recorded it.
@@ -50,7 +51,7 @@ public final class VoteSender {
   public VoteOutcome send(VoteInstruction.Vote vote, Hash recentBlockhash, long nowNs)
       throws IOException {
     LeaderPlan plan = leaders.apply(nowNs);
-    if (ways.gossip().isEmpty() && plan.targets().stream().noneMatch(ways::canReach)) {
+    if (transports.gossip().isEmpty() && plan.targets().stream().noneMatch(transports::canReach)) {
       return new VoteOutcome.NobodyKnown(plan.troubles());
     }
     Transaction transaction = sign(vote, recentBlockhash);
@@ -61,11 +62,15 @@ public final class VoteSender {
     }
     Signature signature = transaction.signatures().getFirst();
     List<VoteDelivery> deliveries = new ArrayList<>();
-    ways.datagrams()
+    transports
+        .datagrams()
         .ifPresent(udp -> plan.targets().forEach(to -> deliver(udp, bytes, to, deliveries)));
-    ways.streams().ifPresent(quic -> deliver(quic, signature, bytes, plan.targets(), deliveries));
+    transports
+        .streams()
+        .ifPresent(quic -> deliver(quic, signature, bytes, plan.targets(), deliveries));
     long slot = vote.tower().lockouts().getLast().slot();
-    boolean gossiped = ways.gossip().filter(gossip -> gossip.publish(bytes, slot)).isPresent();
+    boolean gossiped =
+        transports.gossip().filter(gossip -> gossip.publish(bytes, slot)).isPresent();
     return new VoteOutcome.Sent(signature, slot, deliveries, gossiped);
   }
 
@@ -114,11 +119,12 @@ public final class VoteSender {
                     new TpuTarget(
                         leader.contact().identity(), leader.contact().voteQuic().orElseThrow()))
             .toList();
-    boolean taken = streams.send(signature, bytes, targets);
+    boolean isAccepted = streams.send(signature, bytes, targets);
     for (int i = 0; i < targets.size(); i++) {
       TpuTarget to = targets.get(i);
       deliveries.add(
-          new VoteDelivery(to.identity(), reachable.get(i).slot(), Way.QUIC, to.address(), taken));
+          new VoteDelivery(
+              to.identity(), reachable.get(i).slot(), Way.QUIC, to.address(), isAccepted));
     }
   }
 }

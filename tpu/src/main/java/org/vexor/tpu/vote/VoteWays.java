@@ -29,8 +29,8 @@ public record VoteWays(
     return new VoteWays(datagrams, Optional.of(quic), gossip);
   }
 
-  public VoteWays withGossip(VoteGossip by) {
-    return new VoteWays(datagrams, streams, Optional.of(by));
+  public VoteWays withGossip(VoteGossip gossipPublisher) {
+    return new VoteWays(datagrams, streams, Optional.of(gossipPublisher));
   }
 
   /// Returns whether the leader has a vote address for the UDP or QUIC transport, whichever is

@@ -88,7 +88,7 @@ final class LeaderChangesTest {
     lab.close();
   }
 
-  private TpuServer serve(Keypair leader) {
+  private TpuServer startServer(Keypair leader) {
     TpuServer server =
         TpuServer.start(
             lab.loops(),
@@ -109,11 +109,11 @@ final class LeaderChangesTest {
   }
 
   /// Adds a schedule in which the two leaders alternate by window.
-  private void schedule(long epoch, Keypair one, Keypair other) {
+  private void schedule(long epoch, Keypair evenWindowLeader, Keypair oddWindowLeader) {
     List<Pubkey> leaders = new ArrayList<>();
     for (int slot = 0; slot < 64; slot++) {
       boolean isFirst = slot / Epochs.LEADER_WINDOW_SLOTS % 2 == 0;
-      leaders.add((isFirst ? one : other).publicKey());
+      leaders.add((isFirst ? evenWindowLeader : oddWindowLeader).publicKey());
     }
     book.add(LeaderSchedule.of(EPOCHS.firstSlot(epoch), leaders));
   }
@@ -131,12 +131,12 @@ final class LeaderChangesTest {
     return request.signature();
   }
 
-  private void awaitArrival(Signature signature, Keypair at) {
+  private void awaitArrival(Signature signature, Keypair leader) {
     TpuLab.await(
         "arrival",
         () ->
-            received.containsKey(at.publicKey())
-                && received.get(at.publicKey()).transactions.containsKey(signature));
+            received.containsKey(leader.publicKey())
+                && received.get(leader.publicKey()).transactions.containsKey(signature));
   }
 
   private void land(Signature signature, long slot) {
@@ -147,12 +147,12 @@ final class LeaderChangesTest {
 
   @Test
   void aTransactionLostWithItsLeaderGoesToTheNext() {
-    TpuServer dying = serve(first);
-    TpuServer next = serve(second);
+    TpuServer firstServer = startServer(first);
+    TpuServer next = startServer(second);
     schedule(0, first, second);
     slot(8);
     awaitArrival(submit(), first);
-    dying.close();
+    firstServer.close();
     Signature lost = submit();
     slot(9);
     assertEquals(0, next.connections(), "the first one still leads");
@@ -166,14 +166,14 @@ final class LeaderChangesTest {
 
   @Test
   void aPendingTransactionFollowsALeaderToItsNewAddress() {
-    TpuServer before = serve(first);
-    serve(second);
+    TpuServer before = startServer(first);
+    startServer(second);
     schedule(0, first, second);
     slot(8);
     awaitArrival(submit(), first);
     before.close();
     Signature lost = submit();
-    TpuServer after = serve(first);
+    TpuServer after = startServer(first);
     awaitArrival(lost, first);
     assertEquals(1, after.connections());
     land(lost, 9);
@@ -184,8 +184,8 @@ final class LeaderChangesTest {
 
   @Test
   void theLeaderChangesWithTheEpoch() {
-    serve(first);
-    TpuServer next = serve(second);
+    startServer(first);
+    TpuServer next = startServer(second);
     schedule(0, first, first);
     slot(62);
     awaitArrival(submit(), first);
@@ -197,8 +197,8 @@ final class LeaderChangesTest {
 
   @Test
   void aCorrectedSlotClockRedirectsPendingTransactions() {
-    serve(first);
-    serve(second);
+    startServer(first);
+    startServer(second);
     schedule(0, first, second);
     slot(44); // the second leader has slots 44 to 47
     Signature early = submit();

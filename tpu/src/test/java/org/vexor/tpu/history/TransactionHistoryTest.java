@@ -30,7 +30,7 @@ final class TransactionHistoryTest {
           64,
           () -> nowNs,
           () -> slot,
-          of -> Optional.of((of / 4 % 2 == 1 ? FIRST : SECOND).identity()),
+          leaderSlot -> Optional.of((leaderSlot / 4 % 2 == 1 ? FIRST : SECOND).identity()),
           (signature, step, detail) -> steps.add(step));
 
   private static TpuTarget target(int number) {

@@ -30,8 +30,8 @@ final class FaultyProvider implements AutoCloseable {
   private final ObjectMapper mapper = new ObjectMapper();
   private final TpuTarget leader;
   private final long startMs = System.currentTimeMillis();
-  private final Map<Signature, Long> blocks = new ConcurrentHashMap<>();
-  private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
+  private final Map<Signature, Long> slotBySignature = new ConcurrentHashMap<>();
+  private final Map<Fault, Integer> injectedFaults = new EnumMap<>(Fault.class);
 
   /// The kinds of faulty response.
   enum Fault {
@@ -68,11 +68,11 @@ final class FaultyProvider implements AutoCloseable {
 
   /// Records the transaction as included in the current slot.
   void landed(Signature signature) {
-    blocks.putIfAbsent(signature, slot());
+    slotBySignature.putIfAbsent(signature, slot());
   }
 
   synchronized boolean hasInjectedAll() {
-    return injected.size() == Fault.values().length;
+    return injectedFaults.size() == Fault.values().length;
   }
 
   private long slot() {
@@ -87,7 +87,7 @@ final class FaultyProvider implements AutoCloseable {
       return;
     }
     Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
-    injected.merge(fault, 1, Integer::sum);
+    injectedFaults.merge(fault, 1, Integer::sum);
     switch (fault) {
       case TOO_MANY_REQUESTS -> send(exchange, 429, "slow down");
       case TOO_MANY_REQUESTS_IN_JSON -> send(exchange, 200, error(429, "slow down"));
@@ -131,12 +131,12 @@ final class FaultyProvider implements AutoCloseable {
   }
 
   private JsonNode result(String method, JsonNode params) throws IOException {
-    long now = slot();
-    String context = "{\"context\":{\"slot\":" + now + "},\"value\":%s}";
+    long currentSlot = slot();
+    String context = "{\"context\":{\"slot\":" + currentSlot + "},\"value\":%s}";
     return switch (method) {
       case "getEpochSchedule" ->
           mapper.readTree("{\"slotsPerEpoch\":" + SLOTS_PER_EPOCH + ",\"warmup\":false}");
-      case "getSlot", "getBlockHeight" -> mapper.valueToTree(now);
+      case "getSlot", "getBlockHeight" -> mapper.valueToTree(currentSlot);
       case "getLeaderSchedule" -> schedule();
       case "getClusterNodes" ->
           mapper.readTree(
@@ -146,11 +146,11 @@ final class FaultyProvider implements AutoCloseable {
           mapper.readTree(
               context.formatted(
                   "{\"blockhash\":\"%s\",\"lastValidBlockHeight\":%d}"
-                      .formatted(Hash.ZERO, now + 150)));
+                      .formatted(Hash.ZERO, currentSlot + 150)));
       case "isBlockhashValid" -> mapper.readTree(context.formatted("true"));
       case "getSignatureStatuses" -> {
         ArrayNode statuses = mapper.createArrayNode();
-        params.path(0).forEach(each -> statuses.add(status(each.asText(), now)));
+        params.path(0).forEach(each -> statuses.add(status(each.asText(), currentSlot)));
         yield mapper.readTree(context.formatted(statuses));
       }
       default -> mapper.nullNode();
@@ -166,8 +166,8 @@ final class FaultyProvider implements AutoCloseable {
     return schedule;
   }
 
-  private JsonNode status(String signature, long now) {
-    Long slot = blocks.get(Signature.fromBase58(signature));
+  private JsonNode status(String signature, long currentSlot) {
+    Long slot = slotBySignature.get(Signature.fromBase58(signature));
     if (slot == null) {
       return mapper.nullNode();
     }
@@ -175,7 +175,7 @@ final class FaultyProvider implements AutoCloseable {
         .createObjectNode()
         .put("slot", slot)
         .put("confirmations", 0)
-        .put("confirmationStatus", now > slot + 1 ? "finalized" : "processed")
+        .put("confirmationStatus", currentSlot > slot + 1 ? "finalized" : "processed")
         .putNull("err");
   }
 

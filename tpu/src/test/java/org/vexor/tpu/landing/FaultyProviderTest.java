@@ -46,10 +46,10 @@ final class FaultyProviderTest {
   private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-  private static void await(String what, BooleanSupplier condition) {
+  private static void await(String description, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, what);
+      assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, description);
       LockSupport.parkNanos(5_000_000);
     }
   }
@@ -80,7 +80,7 @@ final class FaultyProviderTest {
             new Landing(
                 new ClusterRpc(client),
                 Optional.empty(),
-                own -> LeaderPaths.direct(own, ANY_PORT, 1, Keypair.generate()),
+                clientLoops -> LeaderPaths.direct(clientLoops, ANY_PORT, 1, Keypair.generate()),
                 LandingRules.DEFAULT,
                 HistoryListener.NONE,
                 _ -> {})) {
@@ -104,7 +104,7 @@ final class FaultyProviderTest {
   @Test
   void theDeathOfAThreadFailsEveryPendingFuture() throws Exception {
     var unreachable = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-    Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+    Set<Thread> existingThreads = Thread.getAllStackTraces().keySet();
     try (var provider =
             new FaultyProvider(new TpuTarget(Keypair.generate().publicKey(), unreachable));
         var sender = ClusterSender.connect(provider.url().toString())) {
@@ -112,7 +112,8 @@ final class FaultyProviderTest {
       CompletableFuture<TransactionStory> pending = sender.send(transfer(payer, 1));
       var cause = new IllegalStateException("as planned");
       Thread.getAllStackTraces().keySet().stream()
-          .filter(thread -> thread.getName().equals("landing-rpc") && !earlier.contains(thread))
+          .filter(
+              thread -> thread.getName().equals("landing-rpc") && !existingThreads.contains(thread))
           .forEach(thread -> thread.getUncaughtExceptionHandler().uncaughtException(thread, cause));
       for (var future : List.of(pending, sender.send(transfer(payer, 2)))) {
         var failure = assertThrows(CompletionException.class, () -> future.getNow(null));

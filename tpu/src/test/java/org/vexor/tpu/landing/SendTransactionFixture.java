@@ -53,7 +53,7 @@ abstract class SendTransactionFixture {
   private static final long SLOT_NS = SlotClock.DEFAULT_SLOT_NS;
   static final int POOL_SIZE = 400;
   static final Pubkey PAYER = Pubkey.of(new byte[Pubkey.LENGTH]);
-  static final String FAILURE = "{\"InstructionError\":[0,{\"Custom\":6001}]}";
+  static final String EXECUTION_ERROR = "{\"InstructionError\":[0,{\"Custom\":6001}]}";
 
   private final SlotClock clock = new SlotClock(SLOT_NS);
   private final PriorityQueue<Task> tasks =
@@ -65,13 +65,13 @@ abstract class SendTransactionFixture {
   final Map<Signature, Map<String, Object>> archivedStatuses = new HashMap<>();
   Predicate<Hash> isBlockhashValid = _ -> true;
   boolean hasHistory = true;
-  boolean isDown;
+  boolean isRpcDown;
   long balance = 1;
   long lagSlots;
   long skippedSlots;
   long slot = 1_000;
   private long nowNs;
-  private int transactions;
+  private int transactionCount;
 
   final SendTransactionService service =
       new SendTransactionService(
@@ -133,14 +133,15 @@ abstract class SendTransactionFixture {
 
   private JsonNode respond(String method, JsonNode params) throws RpcException {
     requests.add(method);
-    long at = slot - lagSlots;
-    boolean searches = params.path(1).path("searchTransactionHistory").asBoolean();
-    if (isDown || (searches && !hasHistory)) {
+    long rpcSlot = slot - lagSlots;
+    boolean searchesHistory = params.path(1).path("searchTransactionHistory").asBoolean();
+    if (isRpcDown || (searchesHistory && !hasHistory)) {
       // -32011 is the RPC error "transaction history is not available".
-      throw new RpcException("refused", isDown ? RpcException.NO_ANSWER : -32011);
+      throw new RpcException("refused", isRpcDown ? RpcException.NO_ANSWER : -32011);
     }
     if (method.equals("getEpochInfo")) {
-      return JSON.valueToTree(Map.of("absoluteSlot", at, "blockHeight", at - skippedSlots));
+      return JSON.valueToTree(
+          Map.of("absoluteSlot", rpcSlot, "blockHeight", rpcSlot - skippedSlots));
     }
     Object value =
         switch (method) {
@@ -153,10 +154,10 @@ abstract class SendTransactionFixture {
                   .map(
                       each ->
                           recentStatuses.getOrDefault(
-                              each, searches ? archivedStatuses.get(each) : null))
+                              each, searchesHistory ? archivedStatuses.get(each) : null))
                   .toList();
         };
-    return JSON.valueToTree(Map.of("context", Map.of("slot", at), "value", value));
+    return JSON.valueToTree(Map.of("context", Map.of("slot", rpcSlot), "value", value));
   }
 
   void advanceSlots(int slots) {
@@ -171,7 +172,7 @@ abstract class SendTransactionFixture {
       try {
         service.poll();
       } catch (RpcException e) {
-        assertTrue(isDown, e.toString());
+        assertTrue(isRpcDown, e.toString());
       }
     }
   }
@@ -182,13 +183,14 @@ abstract class SendTransactionFixture {
 
   /// Returns a request for a new transaction. The nth transaction uses `hash(n)` as its blockhash.
   SendRequest request() {
-    transactions++;
+    transactionCount++;
     var signature =
-        Signature.of(ByteBuffer.allocate(64).put((byte) transactions).putInt(transactions).array());
+        Signature.of(
+            ByteBuffer.allocate(64).put((byte) transactionCount).putInt(transactionCount).array());
     var message =
         new MessageBuilder(PAYER)
             .add(SystemProgram.transfer(PAYER, PAYER, 1))
-            .buildLegacy(hash(transactions));
+            .buildLegacy(hash(transactionCount));
     return SendRequest.of(
         signature, new Transaction(List.of(signature), message).toByteArray(), slot + 150);
   }

@@ -19,98 +19,104 @@ import org.vexor.tpu.send.Submission;
 final class SendTransactionServiceTest extends SendTransactionFixture {
   @Test
   void tracksAnIncludedTransactionUntilItIsFinalized() {
-    Signature one = submit(request());
-    recentStatuses.put(one, status(slot, "processed"));
+    Signature signature = submit(request());
+    recentStatuses.put(signature, status(slot, "processed"));
     advanceSlots(20);
     assertEquals(1, service.open());
-    recentStatuses.put(one, status(slot - 20, "confirmed"));
+    recentStatuses.put(signature, status(slot - 20, "confirmed"));
     advanceSlots(1);
     assertEquals(0, service.open());
-    recentStatuses.put(one, status(slot - 21, "finalized"));
+    recentStatuses.put(signature, status(slot - 21, "finalized"));
     advanceSlots(5);
     assertEquals(List.of(Step.ACCEPTED, Step.SEEN, Step.CONFIRMED, Step.FINALIZED), steps);
-    assertEquals(1, sent(one).size());
-    assertFalse(service.isTracked(one));
+    assertEquals(1, sent(signature).size());
+    assertFalse(service.isTracked(signature));
   }
 
   @Test
   void aReceivedBlockPausesRetriesButHasNoResult() throws Exception {
     lagSlots = 30;
-    Signature one = submit(request());
-    long included = slot;
-    service.onBlock(included, List.of(one));
+    Signature signature = submit(request());
+    long includedSlot = slot;
+    service.onBlock(includedSlot, List.of(signature));
     advanceSlots(20);
-    assertEquals(1, sent(one).size());
+    assertEquals(1, sent(signature).size());
     assertEquals(1, service.open());
-    assertEquals(List.of(Optional.empty()), service.statuses(List.of(one), false).each());
+    assertEquals(List.of(Optional.empty()), service.statuses(List.of(signature), false).each());
     recentStatuses.put(
-        one,
-        Map.of("slot", included, "confirmationStatus", "confirmed", "err", JSON.readTree(FAILURE)));
+        signature,
+        Map.of(
+            "slot",
+            includedSlot,
+            "confirmationStatus",
+            "confirmed",
+            "err",
+            JSON.readTree(EXECUTION_ERROR)));
     advanceSlots(1);
-    assertEquals(Optional.of(FAILURE), story(one).seen().orElseThrow().error());
+    assertEquals(Optional.of(EXECUTION_ERROR), story(signature).seen().orElseThrow().error());
     assertEquals(0, service.open());
   }
 
   @Test
   void resendsWhenTheRpcNodeHasPassedADroppedFork() {
-    Signature one = submit(request());
-    recentStatuses.put(one, status(slot, "processed"));
+    Signature signature = submit(request());
+    recentStatuses.put(signature, status(slot, "processed"));
     advanceSlots(1);
     recentStatuses.clear();
     lagSlots = 10;
     advanceSlots(5);
-    assertEquals(Stage.SEEN, story(one).stage(), "a lagging node has not reached the block");
+    assertEquals(Stage.SEEN, story(signature).stage(), "a lagging node has not reached the block");
     lagSlots = 0;
     advanceSlots(1);
     assertEquals(Step.DROPPED, steps.getLast());
-    assertEquals(2, sent(one).size());
+    assertEquals(2, sent(signature).size());
   }
 
   @Test
   void theFinalizedChainOverridesAnRpcNodeOnADeadFork() {
-    Signature one = submit(request());
-    long dead = slot;
-    recentStatuses.put(one, status(dead, "processed"));
+    Signature signature = submit(request());
+    long deadSlot = slot;
+    recentStatuses.put(signature, status(deadSlot, "processed"));
     advanceSlots(2);
-    service.onFinalized(dead + 1, dead - 1);
-    assertEquals(2, sent(one).size());
+    service.onFinalized(deadSlot + 1, deadSlot - 1);
+    assertEquals(2, sent(signature).size());
     advanceSlots(2);
-    assertEquals(Optional.empty(), story(one).seen());
-    assertEquals(Optional.empty(), service.cachedStatus(one));
+    assertEquals(Optional.empty(), story(signature).seen());
+    assertEquals(Optional.empty(), service.cachedStatus(signature));
   }
 
   @Test
   void aConfirmedTransactionIsNotDroppedAfterAFailover() {
-    Signature one = submit(request());
-    recentStatuses.put(one, status(slot, "confirmed"));
+    Signature signature = submit(request());
+    recentStatuses.put(signature, status(slot, "confirmed"));
     advanceSlots(1);
     recentStatuses.clear();
     advanceSlots(20);
-    assertEquals("confirmed", story(one).commitment());
+    assertEquals("confirmed", story(signature).commitment());
   }
 
   @Test
   void expiresManyBlockhashesByBlockHeightInOnePass() {
     List<Signature> all = Stream.generate(() -> submit(request())).limit(POOL_SIZE).toList();
-    long submitted = slot;
+    long submittedSlot = slot;
     advanceSlots(150);
     assertEquals(POOL_SIZE, service.open());
     advanceSlots(12);
     for (Signature each : all) {
       assertEquals(Stage.EXPIRED, story(each).stage());
-      assertTrue(sent(each).size() > 15 && sent(each).getLast() <= submitted + 150);
+      assertTrue(sent(each).size() > 15 && sent(each).getLast() <= submittedSlot + 150);
     }
   }
 
   @Test
   void skippedSlotsExtendTheRetries() {
-    Signature one = submit(request());
-    long submitted = slot;
+    Signature signature = submit(request());
+    long submittedSlot = slot;
     for (int i = 0; i < 90; i++) {
       advanceSlots(2);
       skippedSlots++;
     }
-    assertTrue(sent(one).getLast() > submitted + 170);
+    assertTrue(sent(signature).getLast() > submittedSlot + 170);
     assertEquals(1, service.open());
   }
 
@@ -118,10 +124,12 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   void aKnownBlockhashEndsRetriesOnTimeDuringAnOutage() {
     service.onBlockhash(slot - 100, hash(1));
     long lastValid = slot + 50;
-    isDown = true;
-    Signature one = submit(request());
+    isRpcDown = true;
+    Signature signature = submit(request());
     advanceSlots(100);
-    assertTrue(sent(one).size() > 5 && sent(one).getLast() <= lastValid, sent(one).toString());
+    assertTrue(
+        sent(signature).size() > 5 && sent(signature).getLast() <= lastValid,
+        sent(signature).toString());
     assertEquals(1, service.open(), "only an RPC node can prove that it did not land");
   }
 
@@ -129,31 +137,31 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
   void aResubmissionIsSentAfterTheRetriesHaveEnded() {
     service.onBlockhash(slot - 150, hash(1));
     SendRequest request = request();
-    Signature one = submit(request);
+    Signature signature = submit(request);
     advanceSlots(20);
-    assertEquals(1, sent(one).size());
+    assertEquals(1, sent(signature).size());
     assertEquals(Submission.DUPLICATE, service.submit(request));
-    assertEquals(2, sent(one).size());
+    assertEquals(2, sent(signature).size());
   }
 
   @Test
   void aLaggingNodeCannotExpireABlockhashThatItHasNotReached() {
     lagSlots = 60;
     isBlockhashValid = _ -> false;
-    Signature one = submit(request());
+    Signature signature = submit(request());
     advanceSlots(55);
     assertEquals(1, service.open());
     advanceSlots(15);
-    assertEquals(Stage.EXPIRED, story(one).stage());
+    assertEquals(Stage.EXPIRED, story(signature).stage());
   }
 
   @Test
   void aTransactionThatLandedLongAgoIsNotExpired() {
     isBlockhashValid = _ -> false;
-    Signature one = submit(request());
-    archivedStatuses.put(one, status(5, "finalized"));
+    Signature signature = submit(request());
+    archivedStatuses.put(signature, status(5, "finalized"));
     advanceSlots(20);
-    assertEquals("finalized", story(one).commitment());
+    assertEquals("finalized", story(signature).commitment());
   }
 
   @Test
@@ -161,35 +169,35 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
     isBlockhashValid = _ -> false;
     balance = 0;
     hasHistory = false;
-    Signature one = submit(request());
+    Signature signature = submit(request());
     advanceSlots(20);
     assertEquals(
         "EXPIRED: its blockhash expired; the RPC node has no transaction history, and found it in"
             + " no recent block; its fee payer "
             + PAYER
             + " has no lamports",
-        story(one).reason());
+        story(signature).reason());
   }
 
   @Test
   void aLongOutageEndsATransactionAsUnknown() {
-    isDown = true;
-    Signature one = submit(request());
+    isRpcDown = true;
+    Signature signature = submit(request());
     advanceSlots(239);
     assertEquals(1, service.open());
     advanceSlots(2);
-    assertEquals(Stage.ENDED, story(one).stage());
-    assertTrue(story(one).reason().startsWith("UNKNOWN"));
+    assertEquals(Stage.ENDED, story(signature).stage());
+    assertTrue(story(signature).reason().startsWith("UNKNOWN"));
   }
 
   @Test
   void aTransactionWithAnUnknownOutcomeStartsAfreshWhenResubmitted() {
-    isDown = true;
+    isRpcDown = true;
     SendRequest request = request();
-    Signature one = submit(request);
+    Signature signature = submit(request);
     advanceSlots(241);
-    submit(SendRequest.of(one, request.transaction(), SendRequest.NO_LIMIT));
-    assertEquals(Stage.QUEUED, story(one).stage());
+    submit(SendRequest.of(signature, request.transaction(), SendRequest.NO_LIMIT));
+    assertEquals(Stage.QUEUED, story(signature).stage());
   }
 
   @Test
@@ -212,17 +220,17 @@ final class SendTransactionServiceTest extends SendTransactionFixture {
 
   @Test
   void clientsShareTheStatusRequestsOfTheRetryLoop() throws RpcException {
-    Signature one = submit(request());
+    Signature signature = submit(request());
     advanceSlots(1);
-    assertEquals(slot, service.statuses(List.of(one, one), false).slot());
+    assertEquals(slot, service.statuses(List.of(signature, signature), false).slot());
     assertEquals(List.of("getSignatureStatuses"), requests);
   }
 
   @Test
   void closingEndsEveryTransaction() {
-    Signature one = submit(request());
+    Signature signature = submit(request());
     service.close();
-    assertEquals(Stage.ENDED, story(one).stage());
+    assertEquals(Stage.ENDED, story(signature).stage());
     assertEquals(0, service.open());
     assertEquals(Submission.CLOSED, service.submit(request()));
   }

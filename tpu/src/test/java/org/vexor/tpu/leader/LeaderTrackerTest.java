@@ -90,11 +90,12 @@ final class LeaderTrackerTest {
   @Test
   void atTheEndOfAWindowTheNextLeaderIsCurrentToo() {
     book.add(schedule(0));
-    LeaderTracker narrow = tracker(FanOut.DEFAULT.withLeaders(1));
+    LeaderTracker singleLeaderTracker = tracker(FanOut.DEFAULT.withLeaders(1));
     clock.observe(SlotSource.SHREDS, 9, 9 * SLOT_NS);
-    assertEquals(List.of(key(2)), identities(narrow.plan(9 * SLOT_NS).targets()));
+    assertEquals(List.of(key(2)), identities(singleLeaderTracker.plan(9 * SLOT_NS).targets()));
     clock.observe(SlotSource.SHREDS, 10, 10 * SLOT_NS);
-    assertEquals(List.of(key(2), key(3)), identities(narrow.plan(10 * SLOT_NS).targets()));
+    assertEquals(
+        List.of(key(2), key(3)), identities(singleLeaderTracker.plan(10 * SLOT_NS).targets()));
   }
 
   @Test
@@ -191,11 +192,11 @@ final class LeaderTrackerTest {
 
   @Test
   void usesAndRefetchesAPartialSchedule() {
-    LeaderSchedule half =
+    LeaderSchedule partialSchedule =
         LeaderScheduleJson.parse(
             ("{\"" + key(1) + "\":[0,1,2,3]}").getBytes(StandardCharsets.US_ASCII), 0, 64);
-    List<LeaderSchedule> answers = new ArrayList<>(List.of(half, schedule(0)));
-    ScheduleKeeper keeper = new ScheduleKeeper(book, epoch -> Optional.of(answers.removeFirst()));
+    List<LeaderSchedule> responses = new ArrayList<>(List.of(partialSchedule, schedule(0)));
+    ScheduleKeeper keeper = new ScheduleKeeper(book, epoch -> Optional.of(responses.removeFirst()));
     assertEquals(1, keeper.doWork(1, 0));
     assertEquals(Optional.of(key(1)), book.leader(1));
     assertTrue(keeper.trouble().orElseThrow().contains("incomplete"));

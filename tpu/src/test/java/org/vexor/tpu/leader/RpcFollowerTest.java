@@ -25,7 +25,7 @@ final class RpcFollowerTest {
 
   /// A `getMultipleAccounts` result for the feature gates that set the slot duration. Only the gate
   /// for 250 ms slots is active, since slot 64.
-  private static final String GATES =
+  private static final String FEATURE_GATE_ACCOUNTS =
       "{\"value\":[null,null,{\"owner\":\"Feature111111111111111111111111111111111111\","
           + "\"data\":[\"AUAAAAAAAAAA\",\"base64\"]},null]}";
 
@@ -50,7 +50,7 @@ final class RpcFollowerTest {
               switch (name) {
                 case "getSlot" -> "130";
                 case "getClusterNodes" -> "[]";
-                case "getMultipleAccounts" -> GATES;
+                case "getMultipleAccounts" -> FEATURE_GATE_ACCOUNTS;
                 default -> "null";
               };
           byte[] body =

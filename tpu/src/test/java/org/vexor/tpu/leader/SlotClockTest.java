@@ -23,9 +23,9 @@ final class SlotClockTest {
     }
   }
 
-  private void observeRpc(long first, long last, long offBy) {
+  private void observeRpc(long first, long last, long slotOffset) {
     for (long slot = first; slot <= last; slot++) {
-      clock.observe(SlotSource.RPC, slot + offBy, slot * SLOT_NS);
+      clock.observe(SlotSource.RPC, slot + slotOffset, slot * SLOT_NS);
     }
   }
 
@@ -54,7 +54,7 @@ final class SlotClockTest {
   }
 
   @Test
-  void coastsWithGrowingUncertaintyWhenEverySourceIsSilent() {
+  void extrapolatesWithGrowingUncertaintyWithoutReports() {
     observeShreds(100, 120);
     SlotEstimate soon = estimateAt(140 * SLOT_NS);
     SlotEstimate late = estimateAt(520 * SLOT_NS);
@@ -69,10 +69,10 @@ final class SlotClockTest {
     observeRpc(100, 110, -30);
     assertEquals(80, estimateAt(110 * SLOT_NS).slot());
     observeShreds(111, 111);
-    SlotEstimate both = estimateAt(111 * SLOT_NS);
-    assertEquals(111, both.slot());
-    assertEquals(Basis.SHREDS, both.basis());
-    assertEquals(81, both.earliest(), "as long as the two disagree, the estimate says so");
+    SlotEstimate combined = estimateAt(111 * SLOT_NS);
+    assertEquals(111, combined.slot());
+    assertEquals(Basis.SHREDS, combined.basis());
+    assertEquals(81, combined.earliest(), "as long as the two disagree, the estimate says so");
   }
 
   @Test

@@ -16,7 +16,7 @@ final class AttemptQueueTest {
   private static final TpuTarget TARGET =
       new TpuTarget(Pubkey.ZERO, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1));
 
-  private final AttemptQueue waiting = new AttemptQueue(3);
+  private final AttemptQueue queue = new AttemptQueue(3);
 
   private static Attempt attempt(Priority priority, long queuedNs) {
     var request =
@@ -31,22 +31,22 @@ final class AttemptQueueTest {
     Attempt low = attempt(Priority.LOW, 1);
     Attempt normal = attempt(Priority.NORMAL, 2);
     Attempt high = attempt(Priority.HIGH, 3);
-    assertTrue(waiting.offer(low) && waiting.offer(normal) && waiting.offer(high));
-    assertFalse(waiting.offer(attempt(Priority.HIGH, 4)), "no more than three wait");
-    assertEquals(high, waiting.poll());
-    assertEquals(normal, waiting.poll());
-    assertEquals(low, waiting.poll());
-    assertNull(waiting.poll());
-    assertTrue(waiting.isEmpty());
+    assertTrue(queue.offer(low) && queue.offer(normal) && queue.offer(high));
+    assertFalse(queue.offer(attempt(Priority.HIGH, 4)), "no more than three wait");
+    assertEquals(high, queue.poll());
+    assertEquals(normal, queue.poll());
+    assertEquals(low, queue.poll());
+    assertNull(queue.poll());
+    assertTrue(queue.isEmpty());
   }
 
   @Test
   void pollOlderIgnoresPriority() {
     Attempt old = attempt(Priority.LOW, 10);
-    Attempt young = attempt(Priority.HIGH, 30);
-    assertTrue(waiting.offer(young) && waiting.offer(old));
-    assertEquals(old, waiting.pollOlder(20));
-    assertNull(waiting.pollOlder(20));
-    assertEquals(1, waiting.size());
+    Attempt recent = attempt(Priority.HIGH, 30);
+    assertTrue(queue.offer(recent) && queue.offer(old));
+    assertEquals(old, queue.pollOlder(20));
+    assertNull(queue.pollOlder(20));
+    assertEquals(1, queue.size());
   }
 }

@@ -18,12 +18,12 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.tpu.TpuLab;
 
 final class DatagramVotesTest {
-  private static final EngineOptions SMALL = EngineOptions.DEFAULT.withFrames(64, 4);
+  private static final EngineOptions SMALL_ENGINE_OPTIONS = EngineOptions.DEFAULT.withFrames(64, 4);
 
   @Test
   void everyVoteIsADatagram() {
-    try (PacketEngine sending = PacketEngines.local(SMALL);
-        PacketEngine receiving = PacketEngines.local(SMALL)) {
+    try (PacketEngine sending = PacketEngines.local(SMALL_ENGINE_OPTIONS);
+        PacketEngine receiving = PacketEngines.local(SMALL_ENGINE_OPTIONS)) {
       List<byte[]> received = new ArrayList<>();
       PacketPort port =
           receiving.open(
@@ -54,7 +54,7 @@ final class DatagramVotesTest {
 
   @Test
   void refusesInvalidSizes() {
-    try (PacketEngine engine = PacketEngines.local(SMALL)) {
+    try (PacketEngine engine = PacketEngines.local(SMALL_ENGINE_OPTIONS)) {
       var votes = new DatagramVotes(engine, Endpoint.loopback(0));
       assertFalse(votes.offer(new byte[0], Endpoint.loopback(9)));
       assertFalse(votes.offer(new byte[DatagramVotes.MAX_BYTES + 1], Endpoint.loopback(9)));

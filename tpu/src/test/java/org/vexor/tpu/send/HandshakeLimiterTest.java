@@ -14,9 +14,9 @@ import net.jqwik.api.constraints.Size;
 
 /// Checks the limiter against a leader's rate limit.
 final class HandshakeLimiterTest {
-  private static final InetSocketAddress PORT = port(9);
+  private static final InetSocketAddress DESTINATION = port(9);
   private static final long MINUTE_NS = 60_000_000_000L;
-  private static final int ALLOWED = 8;
+  private static final int LEADER_LIMIT_PER_MINUTE = 8;
 
   private static InetSocketAddress port(int number) {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), number);
@@ -24,16 +24,18 @@ final class HandshakeLimiterTest {
 
   @Property
   void neverExceedsALeadersRateLimit(
-      @ForAll @Size(max = 200) List<@LongRange(min = 0, max = 20_000_000_000L) Long> pauses) {
+      @ForAll @Size(max = 200) List<@LongRange(min = 0, max = 20_000_000_000L) Long> pausesNs) {
     HandshakeLimiter handshakes = new HandshakeLimiter();
     List<Long> startsNs = new ArrayList<>();
     long nowNs = -5;
-    for (long pause : pauses) {
+    for (long pause : pausesNs) {
       nowNs += pause;
-      long atNs = nowNs + handshakes.reserve(PORT, nowNs).toNanos();
+      long atNs = nowNs + handshakes.reserve(DESTINATION, nowNs).toNanos();
       startsNs.add(atNs);
       long withinMinute = startsNs.stream().filter(earlier -> atNs - earlier < MINUTE_NS).count();
-      assertTrue(withinMinute <= ALLOWED, () -> "one more within a minute: " + withinMinute);
+      assertTrue(
+          withinMinute <= LEADER_LIMIT_PER_MINUTE,
+          () -> "one more within a minute: " + withinMinute);
     }
   }
 
@@ -41,9 +43,9 @@ final class HandshakeLimiterTest {
   void aBurstIsNotDelayed(@ForAll long nowNs) {
     HandshakeLimiter handshakes = new HandshakeLimiter();
     for (int i = 0; i < 4; i++) {
-      assertEquals(0, handshakes.reserve(PORT, nowNs).toNanos());
+      assertEquals(0, handshakes.reserve(DESTINATION, nowNs).toNanos());
     }
-    assertTrue(handshakes.reserve(PORT, nowNs).toNanos() > 0);
+    assertTrue(handshakes.reserve(DESTINATION, nowNs).toNanos() > 0);
     assertEquals(0, handshakes.reserve(port(10), nowNs).toNanos());
   }
 }

@@ -19,7 +19,8 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.TpuServer;
 
 final class QuicSenderTest {
-  private static final SenderOptions ONCE = SenderOptions.DEFAULT.withResendEvery(Duration.ZERO);
+  private static final SenderOptions NO_RETRIES =
+      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO);
 
   private final TpuLab lab = new TpuLab();
 
@@ -50,7 +51,7 @@ final class QuicSenderTest {
   @Test
   void everyTransactionArrivesAndIsAcknowledged() {
     TpuServer server = lab.server();
-    QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     var requests = new ArrayList<SendRequest>();
     for (int i = 0; i < 3_000; i++) {
       requests.add(lab.transfer(lab.target(server)));
@@ -69,7 +70,7 @@ final class QuicSenderTest {
   @Test
   void rejectsInvalidSubmissions() {
     TpuServer server = lab.server();
-    QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest request = lab.transfer(lab.target(server));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     assertEquals(Submission.DUPLICATE, sender.submit(request));
@@ -108,7 +109,7 @@ final class QuicSenderTest {
   @Test
   void expiresAfterTheLastValidSlot() {
     QuicSender sender =
-        lab.sender(SenderOptions.DEFAULT, () -> List.of(silentTarget(lab.serverKey)));
+        lab.sender(SenderOptions.DEFAULT, () -> List.of(unreachableTarget(lab.serverKey)));
     SendRequest request = lab.transfer();
     assertEquals(
         Submission.ACCEPTED,
@@ -121,7 +122,7 @@ final class QuicSenderTest {
     assertCountersBalance(sender);
   }
 
-  private static TpuTarget silentTarget(Keypair key) {
+  private static TpuTarget unreachableTarget(Keypair key) {
     return new TpuTarget(
         key.publicKey(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 9));
   }
@@ -129,8 +130,8 @@ final class QuicSenderTest {
   @Test
   void anAttemptWithoutAConnectionTimesOut() {
     QuicSender sender =
-        lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(300)), LeaderSource.NONE);
-    SendRequest request = lab.transfer(silentTarget(lab.serverKey));
+        lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(300)), LeaderSource.NONE);
+    SendRequest request = lab.transfer(unreachableTarget(lab.serverKey));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     TpuLab.await("given up", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
     assertEquals(1, lab.events.losses(LossReason.NO_CONNECTION));
@@ -139,9 +140,10 @@ final class QuicSenderTest {
 
   @Test
   void aFullQueueDropsNewAttempts() {
-    QuicSender sender = lab.sender(ONCE.withWaiting(10), LeaderSource.NONE);
+    QuicSender sender = lab.sender(NO_RETRIES.withWaiting(10), LeaderSource.NONE);
     for (int i = 0; i < 15; i++) {
-      assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(silentTarget(lab.serverKey))));
+      assertEquals(
+          Submission.ACCEPTED, sender.submit(lab.transfer(unreachableTarget(lab.serverKey))));
     }
     assertEquals(5, lab.events.losses(LossReason.QUEUE_FULL));
     sender.close();
@@ -151,11 +153,11 @@ final class QuicSenderTest {
   @Test
   void strictCertificateCheckingRejectsAnotherKey() {
     TpuServer server = lab.server();
-    var wrong = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
+    var wrongIdentityTarget = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
     SenderOptions strict =
-        ONCE.withUnreachableTimeout(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
+        NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
     QuicSender sender = lab.sender(strict, LeaderSource.NONE);
-    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(wrong)));
+    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(wrongIdentityTarget)));
     TpuLab.await("given up", () -> lab.events.losses(LossReason.NO_CONNECTION) == 1);
     assertEquals(0, lab.received.count.get());
     assertTrue(lab.events.details.peek().contains("HANDSHAKE_FAILED"), lab.events.details::peek);
@@ -164,30 +166,34 @@ final class QuicSenderTest {
   @Test
   void aRandomCertificateIsAcceptedByDefault() {
     TpuServer server = lab.server();
-    var random = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
-    QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
-    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(random)));
+    var randomKeyTarget = new TpuTarget(Keypair.generate().publicKey(), server.localAddress());
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
+    assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(randomKeyTarget)));
     TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 1);
   }
 
   /// Firedancer generates a TLS key at each start; Agave uses its identity key.
   @Test
   void deliversToLeadersWithRandomAndIdentityKeys() {
-    var toOwn = new TpuLab.Received();
-    var toRandom = new TpuLab.Received();
-    var own =
-        new TpuTarget(lab.serverKey.publicKey(), lab.server(lab.serverKey, toOwn).localAddress());
-    var random =
+    var identityKeyReceived = new TpuLab.Received();
+    var randomKeyReceived = new TpuLab.Received();
+    var identityKeyTarget =
+        new TpuTarget(
+            lab.serverKey.publicKey(),
+            lab.server(lab.serverKey, identityKeyReceived).localAddress());
+    var randomKeyTarget =
         new TpuTarget(
             Keypair.generate().publicKey(),
-            lab.server(Keypair.generate(), toRandom).localAddress());
-    QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
+            lab.server(Keypair.generate(), randomKeyReceived).localAddress());
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     for (int i = 0; i < 500; i++) {
-      assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(own, random)));
+      assertEquals(
+          Submission.ACCEPTED, sender.submit(lab.transfer(identityKeyTarget, randomKeyTarget)));
     }
     TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 500);
-    assertEquals(500, toOwn.transactions.size());
-    assertEquals(toOwn.transactions.keySet(), toRandom.transactions.keySet());
+    assertEquals(500, identityKeyReceived.transactions.size());
+    assertEquals(
+        identityKeyReceived.transactions.keySet(), randomKeyReceived.transactions.keySet());
     assertEquals(1_000, lab.events.acknowledged.get());
     assertCountersBalance(sender);
   }
@@ -197,7 +203,7 @@ final class QuicSenderTest {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
     TpuServer first = lab.server(address, ServerLimits.DEFAULT, true);
     QuicSender sender =
-        lab.sender(ONCE.withUnreachableTimeout(Duration.ofSeconds(20)), LeaderSource.NONE);
+        lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofSeconds(20)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(first))));
     TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 1);
     first.close();
@@ -218,7 +224,7 @@ final class QuicSenderTest {
   @Test
   void warmOpensConnectionsInAdvance() {
     TpuServer server = lab.server();
-    QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     sender.warm(List.of(lab.target(server)));
     TpuLab.await("a client", () -> server.connections() == 1);
     assertEquals(0, lab.received.count.get());

@@ -72,12 +72,13 @@ final class RouteChangeTest {
       while (sender.connections().count(CacheEvent.REPLACED) < 3) {
         submitted++;
         assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
-        int soFar = submitted;
-        TpuLab.await("not too many", () -> lab.events.endings(Ending.DELIVERED) > soFar - 100);
+        int submittedSoFar = submitted;
+        TpuLab.await(
+            "not too many", () -> lab.events.endings(Ending.DELIVERED) > submittedSoFar - 100);
       }
-      int all = submitted;
-      TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == all);
-      assertEquals(all, lab.received.count.get());
+      int submittedTotal = submitted;
+      TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == submittedTotal);
+      assertEquals(submittedTotal, lab.received.count.get());
       assertTrue(
           lab.events.lost.isEmpty(), () -> lab.events.lost + " " + List.copyOf(lab.events.details));
     }

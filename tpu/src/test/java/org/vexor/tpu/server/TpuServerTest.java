@@ -18,7 +18,8 @@ import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 
 final class TpuServerTest {
-  private static final SenderOptions ONCE = SenderOptions.DEFAULT.withResendEvery(Duration.ZERO);
+  private static final SenderOptions NO_RETRIES =
+      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO);
 
   private final TpuLab lab = new TpuLab();
 
@@ -36,7 +37,7 @@ final class TpuServerTest {
   @Test
   void throttlesAnUnstakedClient() {
     TpuServer server = server(ServerLimits.DEFAULT, false);
-    QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     sender.warm(List.of(lab.target(server)));
     TpuLab.await("a client", () -> server.connections() == 1);
     long startNs = System.nanoTime();
@@ -44,8 +45,8 @@ final class TpuServerTest {
       assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
     }
     TpuLab.await("all of them", () -> lab.received.count.get() == 60);
-    long took = System.nanoTime() - startNs;
-    assertTrue(took >= Quota.WINDOW_NS, () -> "took " + took + " ns");
+    long elapsedNs = System.nanoTime() - startNs;
+    assertTrue(elapsedNs >= Quota.WINDOW_NS, () -> "took " + elapsedNs + " ns");
     assertTrue(server.counters().count(ServerEvent.THROTTLED) >= 2);
     assertEquals(1, server.counters().count(ServerEvent.UNSTAKED));
     assertEquals(0, lab.received.origins.peek().stake());
@@ -54,13 +55,13 @@ final class TpuServerTest {
   @Test
   void limitsConnectionsPerAddress() {
     TpuServer server = server(ServerLimits.DEFAULT.withConnectionsOfOne(1, 1), false);
-    QuicSender first = lab.sender(ONCE, LeaderSource.NONE);
+    QuicSender first = lab.sender(NO_RETRIES, LeaderSource.NONE);
     first.warm(List.of(lab.target(server)));
     TpuLab.await("a client", () -> server.connections() == 1);
     QuicSender second =
         lab.sender(
             Keypair.generate(),
-            ONCE.withUnreachableTimeout(Duration.ofMillis(600)),
+            NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)),
             LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, second.submit(lab.transfer(lab.target(server))));
     TpuLab.await("turned away", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
@@ -76,7 +77,7 @@ final class TpuServerTest {
   void refusesUnstakedClientsIfTheirLimitIsZero() {
     TpuServer server = server(ServerLimits.DEFAULT.withConnections(10, 0), false);
     QuicSender sender =
-        lab.sender(ONCE.withUnreachableTimeout(Duration.ofMillis(600)), LeaderSource.NONE);
+        lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
     TpuLab.await("given up", () -> lab.events.ended.size() == 1);
     assertEquals(1, server.counters().count(ServerEvent.DISALLOWED));
@@ -88,7 +89,7 @@ final class TpuServerTest {
   @Test
   void aTransactionThatIsTooLargeEndsItsConnection() {
     TpuServer server = server(ServerLimits.DEFAULT, true);
-    QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest small = lab.transfer(lab.target(server));
     var large =
         new SendRequest(
@@ -111,7 +112,7 @@ final class TpuServerTest {
   @Test
   void acceptsLargeTransactionsIfConfigured() {
     TpuServer server = server(ServerLimits.DEFAULT.withTransactionBytes(4_096), true);
-    QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
+    QuicSender sender = lab.sender(NO_RETRIES, LeaderSource.NONE);
     SendRequest small = lab.transfer(lab.target(server));
     byte[] large = new byte[4_096];
     large[4_095] = 1;

@@ -88,7 +88,7 @@ final class VoteGuardTest {
 
   @Test
   void survivesKillBetweenWriteAndSend() throws Exception {
-    Process victim =
+    Process childProcess =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xshare:auto",
@@ -99,15 +99,15 @@ final class VoteGuardTest {
                 directory.toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
-    try (BufferedReader out = victim.inputReader(StandardCharsets.UTF_8)) {
+    try (BufferedReader out = childProcess.inputReader(StandardCharsets.UTF_8)) {
       assertEquals("ADMITTED", out.readLine());
       IOException inUse = assertThrows(IOException.class, () -> VoteGuard.open(directory, ACCOUNT));
       assertTrue(String.valueOf(inUse.getMessage()).contains("another process"));
     } finally {
-      victim.destroyForcibly();
+      childProcess.destroyForcibly();
     }
-    assertTrue(victim.waitFor(10, TimeUnit.SECONDS));
-    assertEquals(128 + 9, victim.exitValue(), "by SIGKILL");
+    assertTrue(childProcess.waitFor(10, TimeUnit.SECONDS));
+    assertEquals(128 + 9, childProcess.exitValue(), "by SIGKILL");
     try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(7, guard.last().orElseThrow().slot());
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(3, 6, 7)));
@@ -124,17 +124,18 @@ final class VoteGuardTest {
       guard.admit(tower(-1, 5));
       guard.admit(tower(-1, 6));
     }
-    byte[] whole = Files.readAllBytes(file);
-    byte[] before = whole.clone();
+    byte[] intactFile = Files.readAllBytes(file);
+    byte[] tornFile = intactFile.clone();
     // The second vote is in the first cell. Simulate a write of that cell that stopped after
     // `writtenBytes`. The vote survives only if its fields and checksum were all written.
-    for (int torn = 0; torn < GuardCell.LENGTH; torn += 37) {
-      Arrays.fill(before, torn, GuardCell.LENGTH, (byte) 0x5a);
-      System.arraycopy(whole, 0, before, 0, torn);
-      Files.write(file, before);
-      long expected = torn > 8 + 4 * 8 + 64 + 32 ? 6 : 5;
+    for (int writtenBytes = 0; writtenBytes < GuardCell.LENGTH; writtenBytes += 37) {
+      Arrays.fill(tornFile, writtenBytes, GuardCell.LENGTH, (byte) 0x5a);
+      System.arraycopy(intactFile, 0, tornFile, 0, writtenBytes);
+      Files.write(file, tornFile);
+      long expected = writtenBytes > 8 + 4 * 8 + 64 + 32 ? 6 : 5;
       try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
-        assertEquals(Optional.of(expected), guard.last().map(LastVote::slot), "torn after " + torn);
+        assertEquals(
+            Optional.of(expected), guard.last().map(LastVote::slot), "torn after " + writtenBytes);
       }
     }
   }

@@ -103,8 +103,8 @@ final class VoteSenderTest {
     Ed25519Verifier verifier = new Ed25519Verifier();
     assertTrue(
         view.verify(
-            (all, key, signature, message, length) ->
-                verifier.verify(all, message, length, all, signature, all, key)));
+            (buffer, key, signature, message, length) ->
+                verifier.verify(buffer, message, length, buffer, signature, buffer, key)));
     assertTrue(view.isSimpleVote());
     var read = assertInstanceOf(VoteReading.Vote.class, VoteTransactions.read(view));
     assertEquals(vote, read.vote());
@@ -114,13 +114,13 @@ final class VoteSenderTest {
 
   @Test
   void alsoSendsOverQuicIfConfigured() throws IOException {
-    List<TpuTarget> ports = new ArrayList<>();
+    List<TpuTarget> quicTargets = new ArrayList<>();
     sender =
         sender(
             udpAndGossip()
                 .withStreams(
                     (signature, transaction, to) -> {
-                      ports.addAll(to);
+                      quicTargets.addAll(to);
                       return streams.add(transaction);
                     }));
     var sent = assertInstanceOf(VoteOutcome.Sent.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
@@ -128,7 +128,7 @@ final class VoteSenderTest {
     assertEquals(2, datagrams.size());
     assertEquals(1, streams.size());
     assertEquals(
-        List.of(9_101, 9_102), ports.stream().map(port -> port.address().getPort()).toList());
+        List.of(9_101, 9_102), quicTargets.stream().map(port -> port.address().getPort()).toList());
   }
 
   @Test
@@ -169,12 +169,12 @@ final class VoteSenderTest {
 
   @Test
   void recordsNothingWithoutALeader() throws IOException {
-    List<PlannedLeader> known = targets;
+    List<PlannedLeader> savedTargets = targets;
     targets = List.of();
     sender = sender(VoteWays.udp((transaction, to) -> datagrams.add(transaction)));
     assertInstanceOf(VoteOutcome.NobodyKnown.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
     assertEquals(Optional.empty(), guard.last());
-    targets = known;
+    targets = savedTargets;
     assertInstanceOf(VoteOutcome.Sent.class, sender.send(vote(-1, 7), BLOCKHASH, 0));
   }
 }

@@ -22,18 +22,18 @@ final class BatchSplitter {
 
   /// Passes each complete batch to `sink`, in order.
   ///
-  /// @param gap called at each position where data shreds are missing
-  void forEachBatch(List<FecSet> sets, Runnable gap, Sink sink) {
-    forEachBatch(sets, gap, sink, false);
+  /// @param onGap called at each position where data shreds are missing
+  void forEachBatch(List<FecSet> sets, Runnable onGap, Sink sink) {
+    forEachBatch(sets, onGap, sink, false);
   }
 
   /// Passes each complete batch to `sink`, in order.
   ///
   /// @param skipsEntries if true, a batch that visibly starts with a nonzero entry count is
   ///   reported with length 0, which saves copying it when the caller looks only for block markers
-  private void forEachBatch(List<FecSet> sets, Runnable gap, Sink sink, boolean skipsEntries) {
+  private void forEachBatch(List<FecSet> sets, Runnable onGap, Sink sink, boolean skipsEntries) {
     deshredder.clear();
-    int next = 0;
+    int nextIndex = 0;
     boolean isContiguous = true; // whether the current batch has no gap so far
     boolean isFirstShred = true;
     boolean isSkipped = false;
@@ -41,15 +41,15 @@ final class BatchSplitter {
       int positions = set.dataCount() < 0 ? ReedSolomon.MAX_DATA : set.dataCount();
       for (int position = 0; position < positions; position++) {
         int index = set.fecSetIndex() + position;
-        if (!set.hasData(position) || index < next) {
+        if (!set.hasData(position) || index < nextIndex) {
           continue;
         }
-        if (index > next) {
-          gap.run();
+        if (index > nextIndex) {
+          onGap.run();
           deshredder.clear();
           isContiguous = false;
         }
-        next = index + 1;
+        nextIndex = index + 1;
         byte[] bytes = set.dataBytes();
         int base = set.dataOffset(position);
         if (isFirstShred) {
@@ -78,7 +78,7 @@ final class BatchSplitter {
         sets,
         () -> {},
         (index, bytes, length) -> {
-          if (length >= Long.BYTES && isZero(bytes) && isUpdate(bytes, length)) {
+          if (length >= Long.BYTES && hasZeroEntryCount(bytes) && isUpdateParent(bytes, length)) {
             counts[1] = counts[0];
           }
           counts[0]++;
@@ -87,7 +87,7 @@ final class BatchSplitter {
     return counts[1];
   }
 
-  private static boolean isZero(byte[] bytes) {
+  private static boolean hasZeroEntryCount(byte[] bytes) {
     for (int i = 0; i < Long.BYTES; i++) {
       if (bytes[i] != 0) {
         return false;
@@ -96,7 +96,7 @@ final class BatchSplitter {
     return true;
   }
 
-  private static boolean isUpdate(byte[] bytes, int length) {
+  private static boolean isUpdateParent(byte[] bytes, int length) {
     return BlockComponent.readMarker(bytes, 0, length) instanceof UpdateParent;
   }
 }

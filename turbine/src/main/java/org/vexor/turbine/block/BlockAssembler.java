@@ -144,11 +144,11 @@ public final class BlockAssembler {
 
   private ShredFate insertIntoNewSlot(
       ShredView shred, byte[] root, int rootOffset, byte[] leaf, ShredSink kept) {
-    ShredFate late = closed.fateOf(shred.slot());
-    if (late != ShredFate.KEPT) {
+    ShredFate closedFate = closed.fateOf(shred.slot());
+    if (closedFate != ShredFate.KEPT) {
       SlotAssembler recent = finished.get(shred.slot());
       wasNew = recent != null && recent.offerAfterFinish(shred, root, rootOffset);
-      return late;
+      return closedFate;
     }
     boolean isFull = slots.size() >= options.maxSlots();
     if (isFull && isOlderThanAll(shred.slot())) {
@@ -159,7 +159,7 @@ public final class BlockAssembler {
     if (fate == ShredFate.KEPT) {
       wasNew = true;
       if (isFull) {
-        abandon(slots.victim(head), AbandonReason.TOO_MANY_SLOTS);
+        abandon(slots.evictionCandidate(head), AbandonReason.TOO_MANY_SLOTS);
       }
       kept.accept(shred.bytes(), shred.base(), shred.length());
       slots.add(slot);
@@ -179,16 +179,16 @@ public final class BlockAssembler {
       }
     }
     while (sets.heldBytes() > options.maxBytes()) {
-      abandon(slots.victim(head), AbandonReason.TOO_MUCH_MEMORY);
+      abandon(slots.evictionCandidate(head), AbandonReason.TOO_MUCH_MEMORY);
     }
   }
 
   /// Discards the open or closed state of `block`'s slot, so that the shreds of `block` can be
   /// offered next. Call it when consensus has certified another block than the one assembled.
   public void reopen(BlockRef block) {
-    SlotAssembler held = slots.remove(block.slot());
-    if (held != null) {
-      held.release();
+    SlotAssembler openSlot = slots.remove(block.slot());
+    if (openSlot != null) {
+      openSlot.release();
     }
     closed.forget(block.slot());
     finished.remove(block.slot());
@@ -196,7 +196,7 @@ public final class BlockAssembler {
   }
 
   private boolean isOlderThanAll(long slot) {
-    long victim = slots.victim(head).slot();
+    long victim = slots.evictionCandidate(head).slot();
     return victim <= head && slot < victim;
   }
 
@@ -209,12 +209,12 @@ public final class BlockAssembler {
       return 0;
     }
     nextExpiryNs = now + options.maxAgeNs() / EXPIRY_CHECKS_PER_MAX_AGE;
-    List<SlotAssembler> old =
+    List<SlotAssembler> expired =
         slots.inOrder().stream()
             .filter(slot -> now - slot.firstSeenNs() > options.maxAgeNs())
             .toList();
-    old.forEach(slot -> abandon(slot, AbandonReason.TOO_OLD));
-    return old.size();
+    expired.forEach(slot -> abandon(slot, AbandonReason.TOO_OLD));
+    return expired.size();
   }
 
   private void trackUnseenParent(long parent) {

@@ -22,12 +22,12 @@ import org.vexor.turbine.block.BlockSummary.Digests;
 @SuppressWarnings("deprecation") // Content.markers is kept for compatibility
 public final class BlockDecoder {
   /// The summary lists the first signature of this many transactions from the start of the block.
-  private static final int FIRST_SIGNATURES = 3;
+  private static final int SAMPLED_SIGNATURES = 3;
 
   private final BlockChecks checks;
   private final EntryBatchReader reader = new EntryBatchReader();
-  private final PohCheck chain;
-  private final Optional<SignatureBatch> signatures;
+  private final PohCheck pohCheck;
+  private final Optional<SignatureBatch> signatureBatch;
   private final Sha256 signaturesDigest = new Sha256();
   private final Sha256 entriesDigest = new Sha256();
 
@@ -55,13 +55,13 @@ public final class BlockDecoder {
   private int discardedEntries;
   private int discardedTransactions;
   private boolean hasUpdateParent;
-  private long hashes;
+  private long pohHashCount;
 
   /// Creates a decoder that applies `checks` to each block.
   public BlockDecoder(BlockChecks checks) {
     this.checks = checks;
-    chain = new PohCheck(checks.maxPohHashes());
-    signatures = checks.verifier().map(SignatureBatch::new);
+    pohCheck = new PohCheck(checks.maxPohHashes());
+    signatureBatch = checks.verifier().map(SignatureBatch::new);
   }
 
   /// Begins a block.
@@ -91,16 +91,16 @@ public final class BlockDecoder {
     discardedTransactions = 0;
     signedTransactions = 0;
     signaturesValid = 0;
-    hashes = 0;
+    pohHashCount = 0;
     signaturesDigest.clear();
     entriesDigest.clear();
     transactionsDigest.clear();
-    chain.begin(towerStart, false);
+    pohCheck.begin(towerStart, false);
   }
 
   /// Records that shreds are missing before the next batch.
   public void gap() {
-    chain.gap();
+    pohCheck.gap();
   }
 
   /// Decodes the next batch from the first `length` bytes of `bytes`, which are not retained.
@@ -115,8 +115,8 @@ public final class BlockDecoder {
     while (reader.nextEntry()) {
       onEntry();
     }
-    if (signatures.isPresent()) {
-      signaturesValid += signatures.get().countValid();
+    if (signatureBatch.isPresent()) {
+      signaturesValid += signatureBatch.get().countValid();
     }
     EntryRefusal refusal = reader.refusal();
     int consumed = reader.consumedBytes();
@@ -130,7 +130,7 @@ public final class BlockDecoder {
     } else {
       components.add(new BlockComponent.Entries(newEntries, newTransactions));
       digestEntries(bytes, consumed);
-      chain.batch(bytes, length);
+      pohCheck.batch(bytes, length);
     }
     return new BatchSummary(lastIndex, length, consumed, newEntries, newTransactions, refusal);
   }
@@ -138,9 +138,9 @@ public final class BlockDecoder {
   private void onMarker(BlockComponent marker) {
     components.add(marker);
     if (marker instanceof BlockComponent.Header(long slot, Hash blockId)) {
-      chain.begin(parents.lastHash(slot, blockId), true);
+      pohCheck.begin(parents.lastHash(slot, blockId), true);
     } else if (marker instanceof BlockComponent.UpdateParent(long slot, Hash blockId)) {
-      chain.begin(parents.lastHash(slot, blockId), true);
+      pohCheck.begin(parents.lastHash(slot, blockId), true);
       discardedEntries = entries;
       discardedTransactions = transactions;
       hasUpdateParent = true;
@@ -158,7 +158,7 @@ public final class BlockDecoder {
   }
 
   private void onEntry() {
-    hashes += reader.numHashes();
+    pohHashCount += reader.numHashes();
     if (entries++ == 0) {
       System.arraycopy(reader.bytes(), reader.hashOffset(), firstHash, 0, Hash.LENGTH);
     }
@@ -176,7 +176,7 @@ public final class BlockDecoder {
     byte[] bytes = transaction.bytes();
     if (transaction.signatureCount() > 0) {
       int signature = transaction.signatureOffset(0);
-      if (signedTransactions++ < FIRST_SIGNATURES) {
+      if (signedTransactions++ < SAMPLED_SIGNATURES) {
         firstSignatures.add(Signature.of(bytes, signature));
       }
       System.arraycopy(bytes, signature, lastSignature, 0, Signature.LENGTH);
@@ -187,8 +187,8 @@ public final class BlockDecoder {
     if (checks.digests()) {
       transactionsDigest.add(bytes, transaction.offset(), transaction.length());
     }
-    if (signatures.isPresent()) {
-      signatures.get().add(transaction);
+    if (signatureBatch.isPresent()) {
+      signatureBatch.get().add(transaction);
     } else if (checks.signatures().isPresent() && transaction.verify(checks.signatures().get())) {
       signaturesValid++;
     }
@@ -213,16 +213,16 @@ public final class BlockDecoder {
         entries,
         ticks,
         transactions,
-        signatures.isPresent() || checks.signatures().isPresent()
+        signatureBatch.isPresent() || checks.signatures().isPresent()
             ? OptionalInt.of(signaturesValid)
             : OptionalInt.empty(),
-        hashes,
+        pohHashCount,
         entries == 0 ? Optional.empty() : Optional.of(Hash.of(firstHash)),
         entries == 0 ? Optional.empty() : Optional.of(Hash.of(lastHash)),
         List.copyOf(firstSignatures),
         signedTransactions == 0 ? Optional.empty() : Optional.of(Signature.of(lastSignature)),
-        entries == 0 ? PohResult.UNKNOWN : chain.result(complete),
-        chain.verifiedEntries(),
+        entries == 0 ? PohResult.UNKNOWN : pohCheck.result(complete),
+        pohCheck.verifiedEntries(),
         markers(),
         checks.digests() ? Optional.of(digests()) : Optional.empty(),
         List.copyOf(components),

@@ -40,7 +40,7 @@ final class BlockIdentity {
             ? OptionalLong.empty()
             : OptionalLong.of(slot.slot() - slot.parentOffset());
     boolean isAlpenglow = components.stream().anyMatch(c -> !(c instanceof BlockComponent.Entries));
-    return new Parent(fromShreds, isAlpenglow ? Optional.empty() : chainedTo(sets));
+    return new Parent(fromShreds, isAlpenglow ? Optional.empty() : towerParentId(sets));
   }
 
   private static boolean isBefore(long parent, SlotAssembler slot) {
@@ -49,7 +49,7 @@ final class BlockIdentity {
 
   /// Returns the parent's block ID for a block made under Tower consensus, where that ID is the
   /// chained Merkle root in the block's first FEC set. Returns empty if there is no such root.
-  private static Optional<Hash> chainedTo(List<FecSet> sets) {
+  private static Optional<Hash> towerParentId(List<FecSet> sets) {
     return sets.stream()
         .findFirst()
         .filter(first -> first.fecSetIndex() == 0 && first.isChained())

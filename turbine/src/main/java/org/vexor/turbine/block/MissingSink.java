@@ -16,9 +16,9 @@ public interface MissingSink {
   /// @param absent a bit mask in which bit i is set if data shred `fecSetIndex + i` is missing
   /// @param needed how many more shreds recovery needs; any of the missing ones can be used
   default void missingSet(long slot, int fecSetIndex, int absent, int needed) {
-    int left = absent;
-    for (int i = 0; i < needed && left != 0; i++, left &= left - 1) {
-      missing(slot, fecSetIndex + Integer.numberOfTrailingZeros(left), false);
+    int remaining = absent;
+    for (int i = 0; i < needed && remaining != 0; i++, remaining &= remaining - 1) {
+      missing(slot, fecSetIndex + Integer.numberOfTrailingZeros(remaining), false);
     }
   }
 }

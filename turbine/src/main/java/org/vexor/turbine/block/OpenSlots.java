@@ -54,7 +54,7 @@ final class OpenSlots {
   ///
   /// @param head the cluster's current slot
   /// @throws IllegalStateException if no slot is open
-  SlotAssembler victim(long head) {
+  SlotAssembler evictionCandidate(long head) {
     long highest = highest();
     if (highest < 0) {
       throw new IllegalStateException("cannot evict a slot: none is open");

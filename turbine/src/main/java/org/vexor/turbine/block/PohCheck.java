@@ -18,8 +18,8 @@ final class PohCheck {
   private int verifiedEntries;
   private int ticks;
   private boolean endsWithTick;
-  private boolean invalid;
-  private boolean unknown;
+  private boolean hasInvalidEntry;
+  private boolean hasUnverifiedEntry;
 
   /// Creates a check.
   ///
@@ -31,26 +31,26 @@ final class PohCheck {
   }
 
   /// Begins a chain at the hash of the parent's last entry, if it is known.
-  void begin(Optional<Hash> previous, boolean alpenglow) {
+  void begin(Optional<Hash> parentLastHash, boolean alpenglow) {
     isAlpenglow = alpenglow;
     verifiedEntries = 0;
     ticks = 0;
     endsWithTick = false;
-    invalid = false;
-    unknown = false;
-    previous.ifPresentOrElse(verifier::start, verifier::startUnknown);
+    hasInvalidEntry = false;
+    hasUnverifiedEntry = false;
+    parentLastHash.ifPresentOrElse(verifier::start, verifier::startUnknown);
   }
 
   /// Records that shreds are missing before the next batch.
   void gap() {
-    unknown = true;
+    hasUnverifiedEntry = true;
     verifier.startUnknown();
   }
 
   /// Verifies a well-formed batch.
   void batch(byte[] bytes, int length) {
     if (!isAlpenglow && !checksTower) {
-      unknown = true;
+      hasUnverifiedEntry = true;
       return;
     }
     reader.wrap(bytes, 0, length);
@@ -58,14 +58,14 @@ final class PohCheck {
       endsWithTick = reader.transactionCount() == 0;
       ticks += endsWithTick ? 1 : 0;
       if (isAlpenglow && reader.numHashes() != 1) {
-        invalid = true;
+        hasInvalidEntry = true;
         verifier.start(bytes, reader.hashOffset());
         continue;
       }
       switch (verifier.verify(reader)) {
         case VALID -> verifiedEntries++;
-        case INVALID -> invalid = true;
-        case UNKNOWN_START -> unknown = true;
+        case INVALID -> hasInvalidEntry = true;
+        case UNKNOWN_START -> hasUnverifiedEntry = true;
       }
     }
   }
@@ -80,9 +80,9 @@ final class PohCheck {
   /// @param complete whether nothing is missing after the last batch
   PohResult result(boolean complete) {
     boolean lacksFinalTick = isAlpenglow && complete && !(ticks == 1 && endsWithTick);
-    if (invalid || lacksFinalTick) {
+    if (hasInvalidEntry || lacksFinalTick) {
       return PohResult.INVALID;
     }
-    return unknown || !complete ? PohResult.UNKNOWN : PohResult.VALID;
+    return hasUnverifiedEntry || !complete ? PohResult.UNKNOWN : PohResult.VALID;
   }
 }

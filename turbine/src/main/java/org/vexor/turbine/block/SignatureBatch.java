@@ -17,7 +17,7 @@ final class SignatureBatch {
   /// For each element of `signed`, the index of the transaction that it belongs to.
   private final IntArrayList transactionIndexes = new IntArrayList();
 
-  private int transactions;
+  private int transactionCount;
 
   SignatureBatch(SignatureVerifier verifier) {
     this.verifier = verifier;
@@ -29,20 +29,20 @@ final class SignatureBatch {
         transaction.verify(
             (bytes, key, signature, message, length) -> {
               signed.add(new SignedMessage(bytes, message, length, bytes, signature, bytes, key));
-              transactionIndexes.addInt(transactions);
+              transactionIndexes.addInt(transactionCount);
               return true;
             });
-    transactions += isWellFormed ? 1 : 0;
+    transactionCount += isWellFormed ? 1 : 0;
   }
 
   /// Returns the number of transactions whose signatures are all valid, and clears the batch.
   int countValid() {
-    BitSet invalid = new BitSet(transactions);
+    BitSet invalid = new BitSet(transactionCount);
     verifier.verifyMany(signed).stream().forEach(i -> invalid.set(transactionIndexes.getInt(i)));
-    int valid = transactions - invalid.cardinality();
+    int valid = transactionCount - invalid.cardinality();
     signed.clear();
     transactionIndexes.clear();
-    transactions = 0;
+    transactionCount = 0;
     return valid;
   }
 }

@@ -28,16 +28,16 @@ final class SlotAssembler {
   private final long slot;
   private final LongSupplier clockNs;
   private final long firstSeenNs;
-  private final Int2ObjectHashMap<FecSet> byIndex = new Int2ObjectHashMap<>();
-  private final long[] present = new long[MAX_SHREDS / Long.SIZE];
+  private final Int2ObjectHashMap<FecSet> setsByIndex = new Int2ObjectHashMap<>();
+  private final long[] presentBits = new long[MAX_SHREDS / Long.SIZE];
   private final int[] fates = new int[ShredFate.values().length];
   private int version = UNKNOWN;
   private int parentOffset = UNKNOWN;
-  private int highest = UNKNOWN;
+  private int highestIndex = UNKNOWN;
   private int lastIndex = UNKNOWN;
 
   /// The number of data shreds that are present without a gap, starting at index 0.
-  private int contiguous;
+  private int contiguousCount;
 
   private int dataPresent;
   private int dataReceived;
@@ -68,14 +68,14 @@ final class SlotAssembler {
 
   /// Returns whether the shred was already recovered, and has not been received since.
   boolean isRecovered(ShredView shred) {
-    FecSet set = byIndex.get(shred.fecSetIndex());
+    FecSet set = setsByIndex.get(shred.fecSetIndex());
     return set != null && set.isRecovered(shred);
   }
 
   /// Counts the first received copy of a shred that was already recovered, and returns true.
   /// Returns false for any other shred. See [FecSet#acceptLate].
   boolean acceptLate(ShredView headers) {
-    FecSet set = byIndex.get(headers.fecSetIndex());
+    FecSet set = setsByIndex.get(headers.fecSetIndex());
     if (set == null || !set.acceptLate(headers)) {
       return false;
     }
@@ -89,7 +89,7 @@ final class SlotAssembler {
   /// Records a verified shred that arrives after [#releaseShreds], and returns whether it was
   /// neither received nor recovered before. Only a coding shred can be new by then.
   boolean offerAfterFinish(ShredView shred, byte[] root, int rootOffset) {
-    FecSet set = byIndex.get(shred.fecSetIndex());
+    FecSet set = setsByIndex.get(shred.fecSetIndex());
     return set != null
         && set.state() == FecSet.State.COMPLETE
         && !shred.isData()
@@ -113,23 +113,23 @@ final class SlotAssembler {
         return fate;
       }
     }
-    FecSet known = byIndex.get(shred.fecSetIndex());
-    FecSet set = known == null ? sets.open(slot, shred.fecSetIndex()) : known;
+    FecSet existingSet = setsByIndex.get(shred.fecSetIndex());
+    FecSet set = existingSet == null ? sets.open(slot, shred.fecSetIndex()) : existingSet;
     if (shred.isData() && belongsToAnotherSet(shred, set)) {
-      releaseUnless(known != null, set);
+      releaseIfUnregistered(existingSet != null, set);
       return ShredFate.OUTSIDE_SET;
     }
     boolean wasCollecting = set.state() == FecSet.State.COLLECTING;
     ShredFate fate = sets.offer(set, shred, root, rootOffset, leaf);
     if (fate != ShredFate.KEPT) {
-      releaseUnless(known != null, set);
+      releaseIfUnregistered(existingSet != null, set);
       return fate;
     }
-    if (known == null) {
-      byIndex.put(shred.fecSetIndex(), set);
+    if (existingSet == null) {
+      setsByIndex.put(shred.fecSetIndex(), set);
     }
     version = shred.version();
-    expect(shred.fecSetIndex() / SET_SHREDS);
+    markExpected(shred.fecSetIndex() / SET_SHREDS);
     record(shred);
     if (wasCollecting && set.state() != FecSet.State.COLLECTING) {
       record(set);
@@ -139,7 +139,7 @@ final class SlotAssembler {
 
   /// Records the current time in `expectedSinceNs` for the set with this ordinal and for all
   /// earlier sets that have no time yet.
-  private void expect(int set) {
+  private void markExpected(int set) {
     if (set < expectedSets) {
       return;
     }
@@ -153,33 +153,33 @@ final class SlotAssembler {
   /// Reports the missing data shreds of the FEC sets that have been expected since before the given
   /// time. Assumes that each set has 32 data and 32 coding shreds.
   void missing(long expectedBeforeNs, MissingSink sink) {
-    int late = 0;
-    while (late < expectedSets && expectedSinceNs[late] - expectedBeforeNs <= 0) {
-      missing(late * SET_SHREDS, sink);
-      late++;
+    int overdueSets = 0;
+    while (overdueSets < expectedSets && expectedSinceNs[overdueSets] - expectedBeforeNs <= 0) {
+      missing(overdueSets * SET_SHREDS, sink);
+      overdueSets++;
     }
-    if (lastIndex == UNKNOWN && late == expectedSets) {
-      sink.missing(slot, late * SET_SHREDS, true);
+    if (lastIndex == UNKNOWN && overdueSets == expectedSets) {
+      sink.missing(slot, overdueSets * SET_SHREDS, true);
     }
   }
 
   private void missing(int fecSetIndex, MissingSink sink) {
-    FecSet set = byIndex.get(fecSetIndex);
+    FecSet set = setsByIndex.get(fecSetIndex);
     if (set != null && set.state() != FecSet.State.COLLECTING) {
       return;
     }
     int needed = SET_SHREDS - (set == null ? 0 : set.receivedData() + set.receivedCode());
-    int absent = 0;
+    int missingMask = 0;
     for (int position = 0; position < SET_SHREDS; position++) {
       if (set == null || !set.hasData(position)) {
-        absent |= 1 << position;
+        missingMask |= 1 << position;
       }
     }
-    sink.missingSet(slot, fecSetIndex, absent, needed);
+    sink.missingSet(slot, fecSetIndex, missingMask, needed);
   }
 
-  private void releaseUnless(boolean isKnown, FecSet set) {
-    if (!isKnown) {
+  private void releaseIfUnregistered(boolean isRegistered, FecSet set) {
+    if (!isRegistered) {
       sets.release(set);
     }
   }
@@ -197,7 +197,7 @@ final class SlotAssembler {
     if (lastIndex != UNKNOWN && (isLast ? index != lastIndex : index > lastIndex)) {
       return true;
     }
-    return isLast && highest > index;
+    return isLast && highestIndex > index;
   }
 
   private boolean belongsToAnotherSet(ShredView shred, FecSet set) {
@@ -240,20 +240,21 @@ final class SlotAssembler {
 
   private void addData(int index, boolean isLast) {
     if (!isPresent(index)) {
-      present[index / Long.SIZE] |= 1L << index;
+      presentBits[index / Long.SIZE] |= 1L << index;
       dataPresent++;
     }
-    highest = Math.max(highest, index);
+    highestIndex = Math.max(highestIndex, index);
     if (isLast) {
       lastIndex = index;
     }
-    while (contiguous < MAX_SHREDS && isPresent(contiguous)) {
-      contiguous++;
+    while (contiguousCount < MAX_SHREDS && isPresent(contiguousCount)) {
+      contiguousCount++;
     }
   }
 
   private boolean isPresent(int index) {
-    return (present[index / Long.SIZE] >>> index & 1) != 0; // the shift distance is taken modulo 64
+    return (presentBits[index / Long.SIZE] >>> index & 1)
+        != 0; // the shift distance is taken modulo 64
   }
 
   long slot() {
@@ -284,10 +285,10 @@ final class SlotAssembler {
 
   /// Returns the minimum number of data shreds in the slot, judging by the highest index seen.
   int dataExpected() {
-    return Math.max(lastIndex, highest) + 1;
+    return Math.max(lastIndex, highestIndex) + 1;
   }
 
-  boolean hasEnd() {
+  boolean hasLastIndex() {
     return lastIndex != UNKNOWN;
   }
 
@@ -298,7 +299,7 @@ final class SlotAssembler {
 
   /// Returns whether all data shreds up to the last are present and consistent.
   boolean isComplete() {
-    return lastIndex != UNKNOWN && contiguous > lastIndex && !contradictory;
+    return lastIndex != UNKNOWN && contiguousCount > lastIndex && !contradictory;
   }
 
   /// Returns whether the slot's shreds are inconsistent, so that it cannot become a block.
@@ -307,19 +308,19 @@ final class SlotAssembler {
   }
 
   List<FecSet> setsInOrder() {
-    List<FecSet> ordered = new ArrayList<>(byIndex.values());
+    List<FecSet> ordered = new ArrayList<>(setsByIndex.values());
     ordered.sort(Comparator.comparingInt(FecSet::fecSetIndex));
     return ordered;
   }
 
   /// Frees the shred bytes of a finished slot, but keeps the record of which shreds were received.
   void releaseShreds() {
-    byIndex.values().forEach(sets::releaseShreds);
+    setsByIndex.values().forEach(sets::releaseShreds);
   }
 
   /// Releases all FEC sets. The object must not be used afterwards.
   void release() {
-    byIndex.values().forEach(sets::release);
-    byIndex.clear();
+    setsByIndex.values().forEach(sets::release);
+    setsByIndex.clear();
   }
 }

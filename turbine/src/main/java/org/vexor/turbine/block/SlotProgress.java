@@ -21,7 +21,7 @@ public final class SlotProgress {
   private static final int PRESENT = 2;
   private static final int EXPECTED = 3;
   private static final int STATE = 4;
-  private static final int TOOK_NS = 5;
+  private static final int DURATION_NS = 5;
 
   private static final State[] STATES = State.values();
 
@@ -61,31 +61,36 @@ public final class SlotProgress {
   }
 
   private void write(SlotAssembler slot, State state, long tookNs) {
-    int at = (int) (slot.slot() & (SLOTS - 1)) * FIELDS;
-    if (values.getPlain(at + SLOT) > slot.slot()) {
+    int offset = (int) (slot.slot() & (SLOTS - 1)) * FIELDS;
+    if (values.getPlain(offset + SLOT) > slot.slot()) {
       return;
     }
-    values.setPlain(at + SLOT, slot.slot());
-    values.setPlain(at + RECEIVED, slot.dataReceived());
-    values.setPlain(at + PRESENT, slot.dataPresent());
-    values.setPlain(at + EXPECTED, slot.dataExpected());
-    values.setPlain(at + TOOK_NS, tookNs);
-    values.setRelease(at + STATE, state.ordinal()); // pairs with getAcquire in slots()
+    values.setPlain(offset + SLOT, slot.slot());
+    values.setPlain(offset + RECEIVED, slot.dataReceived());
+    values.setPlain(offset + PRESENT, slot.dataPresent());
+    values.setPlain(offset + EXPECTED, slot.dataExpected());
+    values.setPlain(offset + DURATION_NS, tookNs);
+    values.setRelease(offset + STATE, state.ordinal()); // pairs with getAcquire in slots()
   }
 
   /// Returns the recent slots in ascending order.
   public List<Slot> slots() {
     var slots = new ArrayList<Slot>();
-    for (int at = 0; at < SLOTS * FIELDS; at += FIELDS) {
-      State state = STATES[(int) values.getAcquire(at + STATE)];
-      long slot = values.getPlain(at + SLOT);
+    for (int offset = 0; offset < SLOTS * FIELDS; offset += FIELDS) {
+      State state = STATES[(int) values.getAcquire(offset + STATE)];
+      long slot = values.getPlain(offset + SLOT);
       if (slot >= 0) {
-        int present = (int) values.getPlain(at + PRESENT);
-        int received = Math.min(present, (int) values.getPlain(at + RECEIVED));
-        int missing = Math.max(0, (int) values.getPlain(at + EXPECTED) - present);
+        int present = (int) values.getPlain(offset + PRESENT);
+        int received = Math.min(present, (int) values.getPlain(offset + RECEIVED));
+        int missing = Math.max(0, (int) values.getPlain(offset + EXPECTED) - present);
         slots.add(
             new Slot(
-                slot, received, present - received, missing, state, values.getPlain(at + TOOK_NS)));
+                slot,
+                received,
+                present - received,
+                missing,
+                state,
+                values.getPlain(offset + DURATION_NS)));
       }
     }
     slots.sort(Comparator.comparingLong(Slot::slot));

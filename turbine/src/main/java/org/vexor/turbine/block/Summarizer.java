@@ -14,7 +14,7 @@ import org.vexor.turbine.fec.ShredFate;
 
 /// Builds the [BlockSummary] of a complete or partial slot. Reusable; not thread-safe.
 final class Summarizer {
-  private final BatchSplitter batches = new BatchSplitter();
+  private final BatchSplitter splitter = new BatchSplitter();
   private final BlockIdentity identity = new BlockIdentity();
   private final BlockDecoder decoder;
 
@@ -46,7 +46,7 @@ final class Summarizer {
         List.copyOf(setSummaries),
         isChained(sets),
         parent.slot(),
-        slot.hasEnd(),
+        slot.hasLastIndex(),
         List.copyOf(summaries),
         content,
         recovered,
@@ -58,12 +58,12 @@ final class Summarizer {
 
   private Content decode(
       SlotAssembler slot, List<FecSet> sets, ClosedSlots closed, List<BatchSummary> summaries) {
-    Optional<Hash> towerStart =
+    Optional<Hash> parentLastHash =
         slot.parentOffset() > 0
             ? closed.lastHash(slot.slot() - slot.parentOffset())
             : Optional.empty();
-    decoder.begin(towerStart, closed, batches.countBeforeUpdateParent(sets));
-    batches.forEachBatch(
+    decoder.begin(parentLastHash, closed, splitter.countBeforeUpdateParent(sets));
+    splitter.forEachBatch(
         sets,
         decoder::gap,
         (index, bytes, length) -> summaries.add(decoder.batch(index, bytes, length)));
@@ -85,14 +85,14 @@ final class Summarizer {
   /// set directly before it. Sets with a gap between them are not compared.
   private static boolean isChained(List<FecSet> sets) {
     for (int i = 1; i < sets.size(); i++) {
-      FecSet before = sets.get(i - 1);
+      FecSet previous = sets.get(i - 1);
       FecSet set = sets.get(i);
-      int distance = set.fecSetIndex() - before.fecSetIndex();
-      boolean isNext =
-          before.dataCount() < 0
-              ? distance <= ReedSolomon.MAX_DATA && before.hasData(distance - 1)
-              : distance == before.dataCount();
-      if (isNext && set.isChained() && !Arrays.equals(set.chainedRoot(), before.root())) {
+      int distance = set.fecSetIndex() - previous.fecSetIndex();
+      boolean isAdjacent =
+          previous.dataCount() < 0
+              ? distance <= ReedSolomon.MAX_DATA && previous.hasData(distance - 1)
+              : distance == previous.dataCount();
+      if (isAdjacent && set.isChained() && !Arrays.equals(set.chainedRoot(), previous.root())) {
         return false;
       }
     }

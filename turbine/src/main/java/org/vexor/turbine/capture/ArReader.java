@@ -12,7 +12,7 @@ final class ArReader {
   private static final int HEADER_BYTES = 60;
   private static final int SIZE_OFFSET = 48;
   private static final int SIZE_DIGITS = 10;
-  private static final int END_OFFSET = 58;
+  private static final int TERMINATOR_OFFSET = 58;
 
   private ArReader() {}
 
@@ -23,23 +23,24 @@ final class ArReader {
       return new ParseResult.Mismatch("no archive magic");
     }
     List<byte[]> members = new ArrayList<>();
-    int at = MAGIC.length;
-    while (at < content.length) {
-      if (content.length - at < HEADER_BYTES
-          || content[at + END_OFFSET] != '`'
-          || content[at + END_OFFSET + 1] != '\n') {
-        return new ParseResult.Mismatch("no member header at byte " + at);
+    int offset = MAGIC.length;
+    while (offset < content.length) {
+      if (content.length - offset < HEADER_BYTES
+          || content[offset + TERMINATOR_OFFSET] != '`'
+          || content[offset + TERMINATOR_OFFSET + 1] != '\n') {
+        return new ParseResult.Mismatch("no member header at byte " + offset);
       }
-      long size = decimal(content, at + SIZE_OFFSET);
-      if (size < 0 || size > content.length - at - HEADER_BYTES) {
-        return new ParseResult.Mismatch("the member at byte " + at + " has an invalid size");
+      long size = parseSize(content, offset + SIZE_OFFSET);
+      if (size < 0 || size > content.length - offset - HEADER_BYTES) {
+        return new ParseResult.Mismatch("the member at byte " + offset + " has an invalid size");
       }
       // Names that start with a slash are the archive's symbol and name tables.
-      if (content[at] != '/') {
-        members.add(Arrays.copyOfRange(content, at + HEADER_BYTES, at + HEADER_BYTES + (int) size));
+      if (content[offset] != '/') {
+        members.add(
+            Arrays.copyOfRange(content, offset + HEADER_BYTES, offset + HEADER_BYTES + (int) size));
       }
-      at += HEADER_BYTES + (int) size;
-      at += at & 1;
+      offset += HEADER_BYTES + (int) size;
+      offset += offset & 1;
     }
     return members.isEmpty()
         ? new ParseResult.Mismatch("the archive is empty")
@@ -47,11 +48,11 @@ final class ArReader {
   }
 
   /// Parses the ASCII decimal size field of a member header. Returns -1 if it has no digits.
-  private static long decimal(byte[] bytes, int at) {
+  private static long parseSize(byte[] bytes, int offset) {
     long value = 0;
     int digits = 0;
-    while (digits < SIZE_DIGITS && bytes[at + digits] >= '0' && bytes[at + digits] <= '9') {
-      value = value * 10 + bytes[at + digits] - '0';
+    while (digits < SIZE_DIGITS && bytes[offset + digits] >= '0' && bytes[offset + digits] <= '9') {
+      value = value * 10 + bytes[offset + digits] - '0';
       digits++;
     }
     return digits == 0 ? -1 : value;

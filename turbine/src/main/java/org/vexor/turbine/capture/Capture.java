@@ -35,8 +35,8 @@ public sealed interface Capture {
       this(format, datagrams, framesSkipped, gzipped, 0, Optional.empty());
     }
 
-    Recognised withDatagrams(List<byte[]> read) {
-      return new Recognised(format, read, framesSkipped, gzipped, framesCut, endsShort);
+    Recognised withDatagrams(List<byte[]> newDatagrams) {
+      return new Recognised(format, newDatagrams, framesSkipped, gzipped, framesCut, endsShort);
     }
   }
 

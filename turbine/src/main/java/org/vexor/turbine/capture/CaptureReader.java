@@ -22,7 +22,7 @@ import org.vexor.turbine.shred.ShredView;
 public final class CaptureReader {
   /// The limit on the decompressed size of a file that must be read into memory. An uncompressed
   /// file may be larger if the heap allows. A mainnet block as JSON takes a tenth of this limit.
-  private static final int MAX_WHOLE_BYTES = 256 << 20;
+  private static final int MAX_IN_MEMORY_BYTES = 256 << 20;
 
   /// The size of the nonce that follows the shred in a repair response.
   private static final int REPAIR_NONCE_BYTES = 4;
@@ -96,7 +96,7 @@ public final class CaptureReader {
         return readFrames(PcapngReader::read, in, datagrams, compressed);
       }
     }
-    int maxBytes = compressed ? MAX_WHOLE_BYTES : maxUncompressedBytes();
+    int maxBytes = compressed ? MAX_IN_MEMORY_BYTES : maxUncompressedBytes();
     byte[] content = in.readNBytes(maxBytes + 1);
     return content.length > maxBytes
         ? unrecognised("only pcap files may exceed %d MiB".formatted(maxBytes >> 20))
@@ -104,8 +104,8 @@ public final class CaptureReader {
   }
 
   private static int maxUncompressedBytes() {
-    long share = Runtime.getRuntime().maxMemory() / 4;
-    return (int) Math.clamp(share, MAX_WHOLE_BYTES, Integer.MAX_VALUE - 16L);
+    long quarterOfHeap = Runtime.getRuntime().maxMemory() / 4;
+    return (int) Math.clamp(quarterOfHeap, MAX_IN_MEMORY_BYTES, Integer.MAX_VALUE - 16L);
   }
 
   @FunctionalInterface
@@ -117,22 +117,27 @@ public final class CaptureReader {
       FrameReader reader, InputStream in, DatagramSink datagrams, boolean compressed)
       throws IOException {
     UdpFrames frames = new UdpFrames(datagrams);
-    Optional<String> endsShort = Optional.empty();
+    Optional<String> truncationMessage = Optional.empty();
     try {
       reader.read(in, frames);
     } catch (ShortFileException e) {
-      endsShort = Optional.of(String.valueOf(e.getMessage()));
+      truncationMessage = Optional.of(String.valueOf(e.getMessage()));
     } catch (IOException e) {
       if (!compressed) {
         throw e;
       }
-      endsShort = Optional.of("corrupt compressed data: " + e.getMessage());
+      truncationMessage = Optional.of("corrupt compressed data: " + e.getMessage());
     }
-    if (endsShort.isPresent() && frames.total() == 0) {
-      return unrecognised("the pcap has no complete record: " + endsShort.get());
+    if (truncationMessage.isPresent() && frames.total() == 0) {
+      return unrecognised("the pcap has no complete record: " + truncationMessage.get());
     }
     return new Capture.Recognised(
-        CaptureFormat.PCAP, List.of(), frames.skipped(), compressed, frames.truncated(), endsShort);
+        CaptureFormat.PCAP,
+        List.of(),
+        frames.skipped(),
+        compressed,
+        frames.truncated(),
+        truncationMessage);
   }
 
   private static Capture recognise(byte[] content, boolean compressed, DatagramSink datagrams) {
@@ -157,20 +162,20 @@ public final class CaptureReader {
       case U64_LIST -> ListReader.read(content, 8);
       case U32_LIST -> ListReader.read(content, 4);
       case U16_LIST -> ListReader.read(content, 2);
-      case SHRED -> single(content);
+      case SHRED -> readSingleShred(content);
     };
   }
 
-  private static ParseResult single(byte[] content) {
+  private static ParseResult readSingleShred(byte[] content) {
     ShredView view = new ShredView();
     ShredRefusal refusal = view.parse(content, 0, content.length);
     if (refusal != ShredRefusal.NONE) {
       return new ParseResult.Mismatch("rejected as " + refusal);
     }
-    int extra = content.length - view.length();
-    return extra == 0 || extra == REPAIR_NONCE_BYTES
+    int trailingBytes = content.length - view.length();
+    return trailingBytes == 0 || trailingBytes == REPAIR_NONCE_BYTES
         ? new ParseResult.Parsed(List.of(content), 0)
-        : new ParseResult.Mismatch(extra + " trailing bytes after the shred");
+        : new ParseResult.Mismatch(trailingBytes + " trailing bytes after the shred");
   }
 
   private static Capture unrecognised(String reason) {

@@ -65,7 +65,7 @@ public abstract sealed class CaptureWriter implements Closeable {
   }
 
   private static final class Pcap extends CaptureWriter {
-    private static final int HEADERS = 28;
+    private static final int IP_UDP_HEADER_BYTES = 28;
     private static final int LOOPBACK = 0x7f000001;
     private final int sourcePort;
     private final int destinationPort;
@@ -78,21 +78,22 @@ public abstract sealed class CaptureWriter implements Closeable {
       // The magic number for nanosecond timestamps, version 2.4, and two reserved fields.
       header.putInt(0xa1b23c4d).putShort((short) 2).putShort((short) 4).putLong(0);
       // The snapshot length, and link type 101 (LINKTYPE_RAW).
-      header.putInt(MAX_DATAGRAM_BYTES + HEADERS).putInt(101);
+      header.putInt(MAX_DATAGRAM_BYTES + IP_UDP_HEADER_BYTES).putInt(101);
       out.write(header.array());
     }
 
     @Override
     void writeHeader(long timeNs, int length) throws IOException {
       // The 16-byte record header holds the timestamp and the captured and original lengths.
-      ByteBuffer record = ByteBuffer.allocate(16 + HEADERS).order(ByteOrder.LITTLE_ENDIAN);
+      ByteBuffer record =
+          ByteBuffer.allocate(16 + IP_UDP_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
       record.putInt((int) (timeNs / 1_000_000_000L)).putInt((int) (timeNs % 1_000_000_000L));
-      record.putInt(length + HEADERS).putInt(length + HEADERS);
+      record.putInt(length + IP_UDP_HEADER_BYTES).putInt(length + IP_UDP_HEADER_BYTES);
       record.order(ByteOrder.BIG_ENDIAN);
       // The IPv4 header: version 4 without options (0x45), TTL 64, protocol 17 (UDP).
-      record.putShort((short) 0x4500).putShort((short) (length + HEADERS));
+      record.putShort((short) 0x4500).putShort((short) (length + IP_UDP_HEADER_BYTES));
       record.putInt(0).put((byte) 64).put((byte) 17);
-      record.putShort(ipChecksum(length + HEADERS)).putInt(LOOPBACK).putInt(LOOPBACK);
+      record.putShort(ipChecksum(length + IP_UDP_HEADER_BYTES)).putInt(LOOPBACK).putInt(LOOPBACK);
       // A UDP checksum of zero means none, which IPv4 allows (RFC 768).
       record.putShort((short) sourcePort).putShort((short) destinationPort);
       record.putShort((short) (length + 8)).putShort((short) 0);

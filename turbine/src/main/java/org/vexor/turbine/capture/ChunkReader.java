@@ -36,19 +36,20 @@ final class ChunkReader {
 
   /// Returns the next `length` bytes as a big-endian buffer, which is valid until the next call.
   ///
-  /// @param what names the chunk in error messages, such as "a frame"
+  /// @param description names the chunk in error messages, such as "a frame"
   /// @throws ShortFileException if the length is invalid or the stream ends first
-  ByteBuffer next(int length, String what) throws IOException {
+  ByteBuffer next(int length, String description) throws IOException {
     if (length < 0 || length > MAX_BYTES) {
       throw new ShortFileException(
           "%s has the invalid length %d at byte %d"
-              .formatted(what, length & 0xffffffffL, position));
+              .formatted(description, length & 0xffffffffL, position));
     }
     if (length > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(length, 2 * bytes.length));
     }
     if (in.readNBytes(bytes, 0, length) < length) {
-      throw new ShortFileException("the file ends inside %s at byte %d".formatted(what, position));
+      throw new ShortFileException(
+          "the file ends inside %s at byte %d".formatted(description, position));
     }
     position += length;
     return ByteBuffer.wrap(bytes, 0, length).slice();

@@ -30,8 +30,8 @@ final class CoalescedShredSplitter implements DatagramSink {
       sink.datagram(bytes);
       return;
     }
-    for (int at = 0; at < bytes.length; at += length) {
-      sink.datagram(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + length)));
+    for (int offset = 0; offset < bytes.length; offset += length) {
+      sink.datagram(Arrays.copyOfRange(bytes, offset, Math.min(bytes.length, offset + length)));
     }
   }
 

@@ -8,11 +8,11 @@ import java.util.List;
 /// `[[163,7,0],[12,9]]`. It does not use a JSON library, which would allocate an object per byte.
 final class JsonBytesReader {
   private final byte[] text;
-  private int at;
+  private int position;
 
   private JsonBytesReader(byte[] text) {
     this.text = text;
-    at = hasByteOrderMark(text) ? 3 : 0;
+    position = hasByteOrderMark(text) ? 3 : 0;
   }
 
   /// Returns whether the text starts with a UTF-8 byte order mark. Some Windows editors write one,
@@ -39,7 +39,7 @@ final class JsonBytesReader {
       }
       ByteArrayOutputStream item = new ByteArrayOutputStream();
       do {
-        int value = number();
+        int value = parseByte();
         if (value < 0) {
           return failure("a number from 0 to 255");
         }
@@ -54,41 +54,46 @@ final class JsonBytesReader {
       return failure("] or ,");
     }
     skipSpace();
-    return at == text.length ? new ParseResult.Parsed(items, 0) : failure("the end of the file");
+    return position == text.length
+        ? new ParseResult.Parsed(items, 0)
+        : failure("the end of the file");
   }
 
   private ParseResult failure(String expected) {
-    return new ParseResult.Mismatch("at byte " + at + ": expected " + expected);
+    return new ParseResult.Mismatch("at byte " + position + ": expected " + expected);
   }
 
   private boolean consume(char expectedChar) {
     skipSpace();
-    if (at < text.length && text[at] == expectedChar) {
-      at++;
+    if (position < text.length && text[position] == expectedChar) {
+      position++;
       return true;
     }
     return false;
   }
 
   /// Parses a number from 0 to 255. Returns -1 if there is no such number at the current position.
-  private int number() {
+  private int parseByte() {
     skipSpace();
-    int start = at;
+    int start = position;
     int value = 0;
-    while (at < text.length && text[at] >= '0' && text[at] <= '9') {
-      value = value * 10 + text[at] - '0';
+    while (position < text.length && text[position] >= '0' && text[position] <= '9') {
+      value = value * 10 + text[position] - '0';
       if (value > 255) {
         return -1;
       }
-      at++;
+      position++;
     }
-    return at == start ? -1 : value;
+    return position == start ? -1 : value;
   }
 
   private void skipSpace() {
-    while (at < text.length
-        && (text[at] == ' ' || text[at] == '\n' || text[at] == '\r' || text[at] == '\t')) {
-      at++;
+    while (position < text.length
+        && (text[position] == ' '
+            || text[position] == '\n'
+            || text[position] == '\r'
+            || text[position] == '\t')) {
+      position++;
     }
   }
 }

@@ -14,30 +14,30 @@ final class ListReader {
   /// Parses a list whose length prefixes are `width` bytes long.
   static ParseResult read(byte[] content, int width) {
     List<byte[]> items = new ArrayList<>();
-    int at = 0;
-    while (at < content.length) {
-      if (content.length - at < width) {
-        return new ParseResult.Mismatch("truncated length prefix at byte " + at);
+    int offset = 0;
+    while (offset < content.length) {
+      if (content.length - offset < width) {
+        return new ParseResult.Mismatch("truncated length prefix at byte " + offset);
       }
-      long length = littleEndian(content, at, width);
-      at += width;
+      long length = littleEndian(content, offset, width);
+      offset += width;
       if (length <= 0 || length > MAX_ITEM_BYTES) {
         return new ParseResult.Mismatch(
-            "invalid length " + Long.toUnsignedString(length) + " at byte " + (at - width));
+            "invalid length " + Long.toUnsignedString(length) + " at byte " + (offset - width));
       }
-      if (length > content.length - at) {
-        return new ParseResult.Mismatch("truncated item of " + length + " bytes at byte " + at);
+      if (length > content.length - offset) {
+        return new ParseResult.Mismatch("truncated item of " + length + " bytes at byte " + offset);
       }
-      items.add(Arrays.copyOfRange(content, at, at + (int) length));
-      at += (int) length;
+      items.add(Arrays.copyOfRange(content, offset, offset + (int) length));
+      offset += (int) length;
     }
     return items.isEmpty() ? new ParseResult.Mismatch("empty") : new ParseResult.Parsed(items, 0);
   }
 
-  private static long littleEndian(byte[] bytes, int at, int width) {
+  private static long littleEndian(byte[] bytes, int offset, int width) {
     long value = 0;
     for (int i = width - 1; i >= 0; i--) {
-      value = value << 8 | (bytes[at + i] & 0xff);
+      value = value << 8 | (bytes[offset + i] & 0xff);
     }
     return value;
   }

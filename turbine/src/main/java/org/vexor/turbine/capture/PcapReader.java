@@ -44,9 +44,9 @@ final class PcapReader {
       frames.setCaptureTime(
           TimeUnit.SECONDS.toNanos(record.getInt(0) & 0xffffffffL)
               + (isInNanoseconds ? fraction : TimeUnit.MICROSECONDS.toNanos(fraction)));
-      int captured = record.getInt(8);
-      long original = record.getInt(12) & 0xffffffffL;
-      frames.accept(linkType, chunks.next(captured, "a frame"), original);
+      int capturedLength = record.getInt(8);
+      long originalLength = record.getInt(12) & 0xffffffffL;
+      frames.accept(linkType, chunks.next(capturedLength, "a frame"), originalLength);
     }
   }
 }

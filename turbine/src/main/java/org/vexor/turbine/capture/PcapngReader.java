@@ -10,12 +10,12 @@ import java.util.List;
 /// Reads pcapng files (draft-ietf-opsawg-pcapng), which consist of blocks with a type, a length, a
 /// body and the length again. Each section has its own byte order and interfaces.
 final class PcapngReader {
-  private static final int SECTION = 0x0a0d0d0a;
+  private static final int SECTION_HEADER_BLOCK = 0x0a0d0d0a;
   private static final int BYTE_ORDER_MAGIC = 0x1a2b3c4d;
-  private static final int INTERFACE = 1;
-  private static final int OBSOLETE_PACKET = 2;
-  private static final int SIMPLE_PACKET = 3;
-  private static final int PACKET = 6;
+  private static final int INTERFACE_BLOCK = 1;
+  private static final int OBSOLETE_PACKET_BLOCK = 2;
+  private static final int SIMPLE_PACKET_BLOCK = 3;
+  private static final int ENHANCED_PACKET_BLOCK = 6;
 
   /// The size of the fields that every block has: the type and the two length fields.
   private static final int BLOCK_OVERHEAD_BYTES = 12;
@@ -35,14 +35,15 @@ final class PcapngReader {
   private record Interface(int linkType, int snapLength, double tickNs) {
     static Interface read(ByteBuffer body, int bodyBytes) {
       // Options start at byte 8. Each has a 4-byte header and a value padded to 4 bytes.
-      int at = 8;
-      while (at + 4 < bodyBytes && body.getShort(at) != RESOLUTION_OPTION) {
-        at += 4 + (((body.getShort(at + 2) & 0xffff) + 3) & ~3);
+      int optionOffset = 8;
+      while (optionOffset + 4 < bodyBytes && body.getShort(optionOffset) != RESOLUTION_OPTION) {
+        optionOffset += 4 + (((body.getShort(optionOffset + 2) & 0xffff) + 3) & ~3);
       }
       // The unit is 10^-n seconds, or 2^-n if the top bit is set. The default is microseconds.
-      int resolution = at + 4 < bodyBytes ? body.get(at + 4) : 6;
-      double perSecond = Math.pow(resolution < 0 ? 2 : 10, resolution & 0x7f);
-      return new Interface(body.getShort(0) & 0xffff, body.getInt(4), NS_PER_SECOND / perSecond);
+      int resolution = optionOffset + 4 < bodyBytes ? body.get(optionOffset + 4) : 6;
+      double ticksPerSecond = Math.pow(resolution < 0 ? 2 : 10, resolution & 0x7f);
+      return new Interface(
+          body.getShort(0) & 0xffff, body.getInt(4), NS_PER_SECOND / ticksPerSecond);
     }
   }
 
@@ -59,7 +60,7 @@ final class PcapngReader {
   /// Returns whether a file's first four bytes are the section block type, which is the same in
   /// both byte orders.
   static boolean recognises(int magic) {
-    return magic == SECTION;
+    return magic == SECTION_HEADER_BLOCK;
   }
 
   /// Reads all blocks.
@@ -68,16 +69,16 @@ final class PcapngReader {
   static void read(InputStream in, UdpFrames frames) throws IOException {
     PcapngReader reader = new PcapngReader(in, frames);
     while (!reader.chunks.atEnd()) {
-      reader.block();
+      reader.readBlock();
     }
   }
 
-  private void block() throws IOException {
+  private void readBlock() throws IOException {
     ByteBuffer head = chunks.next(8, "a block header");
     int type = head.order(order).getInt(0);
     int headBytes = 8;
     int length;
-    if (type == SECTION) {
+    if (type == SECTION_HEADER_BLOCK) {
       int rawLength = head.order(ByteOrder.LITTLE_ENDIAN).getInt(4);
       int magic = chunks.next(4, "a section header").order(ByteOrder.LITTLE_ENDIAN).getInt(0);
       order = magic == BYTE_ORDER_MAGIC ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN;
@@ -94,20 +95,20 @@ final class PcapngReader {
     ByteBuffer body = chunks.next(length - headBytes, "a block").order(order);
     int bodyBytes = length - BLOCK_OVERHEAD_BYTES;
     switch (type) {
-      case INTERFACE -> {
+      case INTERFACE_BLOCK -> {
         if (bodyBytes >= 8) {
           interfaces.add(Interface.read(body, bodyBytes));
         }
       }
-      case PACKET -> packet(body, bodyBytes, bodyBytes < 4 ? 0 : body.getInt(0));
-      case OBSOLETE_PACKET ->
-          packet(body, bodyBytes, bodyBytes < 4 ? 0 : body.getShort(0) & 0xffff);
-      case SIMPLE_PACKET -> simplePacket(body, bodyBytes);
+      case ENHANCED_PACKET_BLOCK -> readPacket(body, bodyBytes, bodyBytes < 4 ? 0 : body.getInt(0));
+      case OBSOLETE_PACKET_BLOCK ->
+          readPacket(body, bodyBytes, bodyBytes < 4 ? 0 : body.getShort(0) & 0xffff);
+      case SIMPLE_PACKET_BLOCK -> readSimplePacket(body, bodyBytes);
       default -> {} // other blocks, such as statistics, hold no frames
     }
   }
 
-  private void packet(ByteBuffer body, int bodyBytes, int interfaceId) {
+  private void readPacket(ByteBuffer body, int bodyBytes, int interfaceId) {
     if (bodyBytes < PACKET_HEADER_BYTES) {
       return;
     }
@@ -117,30 +118,37 @@ final class PcapngReader {
       frames.setCaptureTime(
           tickNs >= 1 ? ticks * Math.round(tickNs) : (long) ((double) ticks * tickNs));
     }
-    int captured = body.getInt(12);
-    long original = body.getInt(16) & 0xffffffffL;
-    emit(interfaceId, body, PACKET_HEADER_BYTES, bodyBytes, captured, original);
+    int capturedLength = body.getInt(12);
+    long originalLength = body.getInt(16) & 0xffffffffL;
+    emit(interfaceId, body, PACKET_HEADER_BYTES, bodyBytes, capturedLength, originalLength);
   }
 
-  private void simplePacket(ByteBuffer body, int bodyBytes) {
+  private void readSimplePacket(ByteBuffer body, int bodyBytes) {
     if (bodyBytes < 4 || interfaces.isEmpty()) {
       return;
     }
-    long original = body.getInt(0) & 0xffffffffL;
+    long originalLength = body.getInt(0) & 0xffffffffL;
     long snapLength = interfaces.getFirst().snapLength() & 0xffffffffL;
-    long captured =
-        Math.min(bodyBytes - 4L, snapLength == 0 ? original : Math.min(original, snapLength));
-    emit(0, body, 4, bodyBytes, (int) captured, original);
+    long capturedLength =
+        Math.min(
+            bodyBytes - 4L,
+            snapLength == 0 ? originalLength : Math.min(originalLength, snapLength));
+    emit(0, body, 4, bodyBytes, (int) capturedLength, originalLength);
   }
 
   private void emit(
-      int interfaceId, ByteBuffer body, int offset, int bodyBytes, int captured, long original) {
+      int interfaceId,
+      ByteBuffer body,
+      int offset,
+      int bodyBytes,
+      int capturedLength,
+      long originalLength) {
     if (interfaceId >= 0
         && interfaceId < interfaces.size()
-        && captured >= 0
-        && captured <= bodyBytes - offset) {
-      ByteBuffer frame = body.slice(offset, captured).order(ByteOrder.BIG_ENDIAN);
-      frames.accept(interfaces.get(interfaceId).linkType(), frame, original);
+        && capturedLength >= 0
+        && capturedLength <= bodyBytes - offset) {
+      ByteBuffer frame = body.slice(offset, capturedLength).order(ByteOrder.BIG_ENDIAN);
+      frames.accept(interfaces.get(interfaceId).linkType(), frame, originalLength);
     }
   }
 }

@@ -42,13 +42,13 @@ final class UdpFrames {
 
   /// Passes the frame's UDP datagram to the sink, or counts the frame as skipped.
   ///
-  /// @param original the frame's length on the wire, which exceeds the captured length if the
+  /// @param originalLength the frame's length on the wire, which exceeds the captured length if the
   ///   frame was truncated
-  void accept(int linkType, ByteBuffer frame, long original) {
+  void accept(int linkType, ByteBuffer frame, long originalLength) {
     total++;
     if (!extractUdp(linkType, frame)) {
       skipped++;
-      if (original > frame.limit()) {
+      if (originalLength > frame.limit()) {
         truncated++;
       }
     }
@@ -72,60 +72,60 @@ final class UdpFrames {
   private boolean extractUdp(int linkType, ByteBuffer frame) {
     // The numbers are the offsets of the EtherType, or of the IP header, in each kind of frame.
     return switch (linkType) {
-      case LINKTYPE_ETHERNET -> byEtherType(frame, 12);
-      case LINKTYPE_LINUX_SLL -> byEtherType(frame, 14);
+      case LINKTYPE_ETHERNET -> extractByEtherType(frame, 12);
+      case LINKTYPE_LINUX_SLL -> extractByEtherType(frame, 14);
       case LINKTYPE_LINUX_SLL2 ->
-          frame.limit() >= 20 && network(frame, frame.getShort(0) & 0xffff, 20);
-      case LINKTYPE_NULL -> byVersion(frame, 4);
-      case LINKTYPE_RAW, LINKTYPE_IPV4, LINKTYPE_IPV6 -> byVersion(frame, 0);
+          frame.limit() >= 20 && extractFromIp(frame, frame.getShort(0) & 0xffff, 20);
+      case LINKTYPE_NULL -> extractByIpVersion(frame, 4);
+      case LINKTYPE_RAW, LINKTYPE_IPV4, LINKTYPE_IPV6 -> extractByIpVersion(frame, 0);
       default -> false;
     };
   }
 
-  private boolean byEtherType(ByteBuffer frame, int typeOffset) {
-    int setCaptureTime = typeOffset;
-    while (frame.limit() >= setCaptureTime + 2) {
-      int type = frame.getShort(setCaptureTime) & 0xffff;
+  private boolean extractByEtherType(ByteBuffer frame, int typeOffset) {
+    int offset = typeOffset;
+    while (frame.limit() >= offset + 2) {
+      int type = frame.getShort(offset) & 0xffff;
       if (type != ETHERTYPE_VLAN && type != ETHERTYPE_QINQ) {
-        return network(frame, type, setCaptureTime + 2);
+        return extractFromIp(frame, type, offset + 2);
       }
-      setCaptureTime += 4;
+      offset += 4;
     }
     return false;
   }
 
-  private boolean byVersion(ByteBuffer frame, int setCaptureTime) {
-    if (frame.limit() <= setCaptureTime) {
+  private boolean extractByIpVersion(ByteBuffer frame, int offset) {
+    if (frame.limit() <= offset) {
       return false;
     }
-    int version = frame.get(setCaptureTime) >> 4 & 0xf;
-    return network(frame, version == 4 ? ETHERTYPE_IPV4 : ETHERTYPE_IPV6, setCaptureTime);
+    int version = frame.get(offset) >> 4 & 0xf;
+    return extractFromIp(frame, version == 4 ? ETHERTYPE_IPV4 : ETHERTYPE_IPV6, offset);
   }
 
-  private boolean network(ByteBuffer frame, int etherType, int setCaptureTime) {
-    if (etherType == ETHERTYPE_IPV4 && frame.limit() >= setCaptureTime + IPV4_HEADER_BYTES) {
-      int headerBytes = (frame.get(setCaptureTime) & 0xf) * 4;
+  private boolean extractFromIp(ByteBuffer frame, int etherType, int offset) {
+    if (etherType == ETHERTYPE_IPV4 && frame.limit() >= offset + IPV4_HEADER_BYTES) {
+      int headerBytes = (frame.get(offset) & 0xf) * 4;
       return headerBytes >= IPV4_HEADER_BYTES
-          && (frame.getShort(setCaptureTime + 6) & IPV4_FRAGMENT_MASK) == 0
-          && frame.get(setCaptureTime + 9) == PROTOCOL_UDP
-          && udp(frame, setCaptureTime + headerBytes);
+          && (frame.getShort(offset + 6) & IPV4_FRAGMENT_MASK) == 0
+          && frame.get(offset + 9) == PROTOCOL_UDP
+          && extractPayload(frame, offset + headerBytes);
     }
     return etherType == ETHERTYPE_IPV6
-        && frame.limit() >= setCaptureTime + IPV6_HEADER_BYTES
-        && frame.get(setCaptureTime + 6) == PROTOCOL_UDP
-        && udp(frame, setCaptureTime + IPV6_HEADER_BYTES);
+        && frame.limit() >= offset + IPV6_HEADER_BYTES
+        && frame.get(offset + 6) == PROTOCOL_UDP
+        && extractPayload(frame, offset + IPV6_HEADER_BYTES);
   }
 
-  private boolean udp(ByteBuffer frame, int setCaptureTime) {
-    if (frame.limit() < setCaptureTime + UDP_HEADER_BYTES) {
+  private boolean extractPayload(ByteBuffer frame, int offset) {
+    if (frame.limit() < offset + UDP_HEADER_BYTES) {
       return false;
     }
-    int length = frame.getShort(setCaptureTime + 4) & 0xffff;
-    if (length < UDP_HEADER_BYTES || length > frame.limit() - setCaptureTime) {
+    int length = frame.getShort(offset + 4) & 0xffff;
+    if (length < UDP_HEADER_BYTES || length > frame.limit() - offset) {
       return false;
     }
     byte[] payload = new byte[length - UDP_HEADER_BYTES];
-    frame.get(setCaptureTime + UDP_HEADER_BYTES, payload);
+    frame.get(offset + UDP_HEADER_BYTES, payload);
     output.datagram(payload);
     return true;
   }

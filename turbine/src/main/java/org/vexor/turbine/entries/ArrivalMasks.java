@@ -18,40 +18,42 @@ final class ArrivalMasks {
     ONE_LEFT
   }
 
-  private static final int GROUPS = 8_192;
+  private static final int TABLE_SIZE = 8_192;
 
   /// The distance in the table between the first groups of consecutive slots. It is prime, and
   /// larger than the number of groups in a typical block.
   private static final int GROUPS_PER_SLOT = 67;
 
-  private final long[] keys = new long[GROUPS];
-  private final int[] present = new int[GROUPS];
-  private final int[] batchEnds = new int[GROUPS];
+  private final long[] keys = new long[TABLE_SIZE];
+  private final int[] present = new int[TABLE_SIZE];
+  private final int[] batchEnds = new int[TABLE_SIZE];
   private long newestSlot = -1;
 
   /// Records the arrival of a data shred, and returns whether to wake the thread.
   Outcome add(ShredView shred) {
     int group = shred.index() / Integer.SIZE;
     long key = shred.slot() << Short.SIZE | group;
-    int at = (int) (shred.slot() * GROUPS_PER_SLOT + group) & (GROUPS - 1);
-    if (keys[at] != key) {
-      keys[at] = key;
-      present[at] = 0;
-      batchEnds[at] = 0;
+    int tableIndex = (int) (shred.slot() * GROUPS_PER_SLOT + group) & (TABLE_SIZE - 1);
+    if (keys[tableIndex] != key) {
+      keys[tableIndex] = key;
+      present[tableIndex] = 0;
+      batchEnds[tableIndex] = 0;
     }
     int bit = 1 << (shred.index() % Integer.SIZE);
-    present[at] |= bit;
-    batchEnds[at] |= shred.isDataComplete() ? bit : 0;
+    present[tableIndex] |= bit;
+    batchEnds[tableIndex] |= shred.isDataComplete() ? bit : 0;
     boolean isNewSlot = shred.slot() > newestSlot;
     newestSlot = Math.max(newestSlot, shred.slot());
 
     // Compute the mask of the shreds in this group that belong to the same batch as this shred.
-    int upToEnd = (Integer.lowestOneBit(batchEnds[at] & -bit) << 1) - 1;
-    int previousEnd = Integer.highestOneBit(batchEnds[at] & (bit - 1));
-    int batch = previousEnd == 0 ? upToEnd : upToEnd & -(previousEnd << 1);
-    if (isNewSlot || shred.isDataComplete() || (present[at] & batch) == batch) {
+    int upToEnd = (Integer.lowestOneBit(batchEnds[tableIndex] & -bit) << 1) - 1;
+    int previousEnd = Integer.highestOneBit(batchEnds[tableIndex] & (bit - 1));
+    int batchMask = previousEnd == 0 ? upToEnd : upToEnd & -(previousEnd << 1);
+    if (isNewSlot || shred.isDataComplete() || (present[tableIndex] & batchMask) == batchMask) {
       return Outcome.WAKE;
     }
-    return present[at] == Integer.MAX_VALUE && bit == 1 << 30 ? Outcome.ONE_LEFT : Outcome.NOTHING;
+    return present[tableIndex] == Integer.MAX_VALUE && bit == 1 << 30
+        ? Outcome.ONE_LEFT
+        : Outcome.NOTHING;
   }
 }

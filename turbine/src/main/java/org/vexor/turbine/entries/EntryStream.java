@@ -48,8 +48,8 @@ public final class EntryStream implements ShredSink, BlockListener {
   private static final int MAX_SHREDS = RING_BYTES / ShredLayout.MAX_SHRED_BYTES * 7 / 8;
 
   private static final int CONGESTED_SHREDS = MAX_SHREDS / 4;
-  private static final int MAX_BATCH = 256;
-  private static final int MAX_NOTICES = 65_536;
+  private static final int MAX_WORK_PER_RUN = 256;
+  private static final int MAX_FINALITY_EVENTS = 65_536;
   private static final int DROP_TABLE_SIZE = 1_024;
 
   /// How long the listener's thread spins while it waits for the last data shred of an FEC set,
@@ -74,11 +74,12 @@ public final class EntryStream implements ShredSink, BlockListener {
   private static final int CONTROL_BYTES = ID + Hash.LENGTH;
 
   /// A finality event, whose action runs after `recordsBefore` records have been consumed.
-  private record Notice(long after, Runnable action) {}
+  private record FinalityEvent(long recordsBefore, Runnable action) {}
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
   private final MemorySegment memory = ring.memory();
-  private final BlockingQueue<Notice> notices = new LinkedBlockingQueue<>(MAX_NOTICES);
+  private final BlockingQueue<FinalityEvent> finalityEvents =
+      new LinkedBlockingQueue<>(MAX_FINALITY_EVENTS);
   private final AtomicLong produced = new AtomicLong();
   private final AtomicLong consumed = new AtomicLong();
   private final AtomicLong dropped = new AtomicLong();
@@ -89,10 +90,10 @@ public final class EntryStream implements ShredSink, BlockListener {
   private final ByteRing.Reader processRecord = this::processRecord;
 
   /// Set while shreds arrive in order and only the last one of an FEC set is missing.
-  private final AtomicBoolean isOneLeft = new AtomicBoolean();
+  private final AtomicBoolean isLastShredPending = new AtomicBoolean();
 
   // Accessed only by the verifying thread.
-  private final ShredView arriving = new ShredView();
+  private final ShredView incomingShred = new ShredView();
   private final ArrivalMasks arrivals = new ArrivalMasks();
 
   /// A direct-mapped set of the slots for which a `DROPPED` record has been written.
@@ -131,19 +132,21 @@ public final class EntryStream implements ShredSink, BlockListener {
 
   @Override
   public void accept(byte[] bytes, int offset, int length) {
-    if (arriving.parse(bytes, offset, length) != ShredRefusal.NONE || !arriving.isData()) {
+    if (incomingShred.parse(bytes, offset, length) != ShredRefusal.NONE
+        || !incomingShred.isData()) {
       return;
     }
-    int at =
+    int recordOffset =
         backlog() < MAX_SHREDS && reportLost() ? claim(SHRED, CONTENT + length) : ByteRing.FULL;
-    if (at == ByteRing.FULL) {
-      drop(arriving.slot(), arriving.parentSlot());
+    if (recordOffset == ByteRing.FULL) {
+      drop(incomingShred.slot(), incomingShred.parentSlot());
       return;
     }
-    MemorySegment.copy(bytes, offset, memory, ValueLayout.JAVA_BYTE, at + CONTENT, length);
-    ring.commit(at, CONTENT + length);
-    ArrivalMasks.Outcome outcome = arrivals.add(arriving);
-    isOneLeft.setRelease(outcome == ArrivalMasks.Outcome.ONE_LEFT);
+    MemorySegment.copy(
+        bytes, offset, memory, ValueLayout.JAVA_BYTE, recordOffset + CONTENT, length);
+    ring.commit(recordOffset, CONTENT + length);
+    ArrivalMasks.Outcome outcome = arrivals.add(incomingShred);
+    isLastShredPending.setRelease(outcome == ArrivalMasks.Outcome.ONE_LEFT);
     if (outcome != ArrivalMasks.Outcome.NOTHING || isCongested()) {
       schedule();
     }
@@ -157,7 +160,7 @@ public final class EntryStream implements ShredSink, BlockListener {
     dropped.setRelease(dropped.getPlain() + 1);
     if (slotsWithDrops[dropIndex(slot)] != slot) {
       slotsWithDrops[dropIndex(slot)] = slot;
-      control(DROPPED, slot, parentSlot, Optional.empty());
+      writeControlOrMarkLost(DROPPED, slot, parentSlot, Optional.empty());
     }
   }
 
@@ -172,31 +175,32 @@ public final class EntryStream implements ShredSink, BlockListener {
   }
 
   private int claim(int type, int length) {
-    int at = ring.claim(length);
-    if (at != ByteRing.FULL) {
-      memory.set(ValueLayout.JAVA_LONG, at, type);
+    int recordOffset = ring.claim(length);
+    if (recordOffset != ByteRing.FULL) {
+      memory.set(ValueLayout.JAVA_LONG, recordOffset, type);
       produced.setRelease(produced.getPlain() + 1);
     }
-    return at;
+    return recordOffset;
   }
 
   @Override
   public void finished(BlockSummary block) {
-    control(FINISHED, block.slot(), block.batches().getLast().lastIndex(), block.blockId());
+    writeControlOrMarkLost(
+        FINISHED, block.slot(), block.batches().getLast().lastIndex(), block.blockId());
   }
 
   @Override
   public void abandoned(BlockSummary partial, AbandonReason reason) {
-    control(ABANDONED, partial.slot(), 0, Optional.empty());
+    writeControlOrMarkLost(ABANDONED, partial.slot(), 0, Optional.empty());
   }
 
   @Override
   public void replaced(BlockRef by) {
     slotsWithDrops[dropIndex(by.slot())] = -1;
-    control(REPLACED, by.slot(), 0, Optional.of(by.id()));
+    writeControlOrMarkLost(REPLACED, by.slot(), 0, Optional.of(by.id()));
   }
 
-  private void control(int type, long slot, long argument, Optional<Hash> blockId) {
+  private void writeControlOrMarkLost(int type, long slot, long argument, Optional<Hash> blockId) {
     if (!reportLost() || !write(type, slot, argument, blockId)) {
       dropped.setRelease(dropped.getPlain() + 1);
       firstLost = Math.min(firstLost, slot);
@@ -215,65 +219,66 @@ public final class EntryStream implements ShredSink, BlockListener {
   }
 
   private boolean write(int type, long slot, long argument, Optional<Hash> blockId) {
-    int at = claim(type, CONTROL_BYTES);
-    if (at == ByteRing.FULL) {
+    int recordOffset = claim(type, CONTROL_BYTES);
+    if (recordOffset == ByteRing.FULL) {
       return false;
     }
-    memory.set(ValueLayout.JAVA_LONG, at + CONTENT, slot);
-    memory.set(ValueLayout.JAVA_LONG, at + ARGUMENT, argument);
-    memory.set(ValueLayout.JAVA_BYTE, at + HAS_ID, (byte) (blockId.isPresent() ? 1 : 0));
+    memory.set(ValueLayout.JAVA_LONG, recordOffset + CONTENT, slot);
+    memory.set(ValueLayout.JAVA_LONG, recordOffset + ARGUMENT, argument);
+    memory.set(ValueLayout.JAVA_BYTE, recordOffset + HAS_ID, (byte) (blockId.isPresent() ? 1 : 0));
     blockId.ifPresent(
         id ->
-            MemorySegment.copy(id.bytes(), 0, memory, ValueLayout.JAVA_BYTE, at + ID, Hash.LENGTH));
-    ring.commit(at, CONTROL_BYTES);
+            MemorySegment.copy(
+                id.bytes(), 0, memory, ValueLayout.JAVA_BYTE, recordOffset + ID, Hash.LENGTH));
+    ring.commit(recordOffset, CONTROL_BYTES);
     schedule();
     return true;
   }
 
   private void workOnce() {
     isScheduled.set(false); // reset first, so that a later record schedules another run
-    int done = doWork();
-    if (done < MAX_BATCH && isOneLeft.getAndSet(false)) {
-      done = awaitWork();
+    int workCount = doWork();
+    if (workCount < MAX_WORK_PER_RUN && isLastShredPending.getAndSet(false)) {
+      workCount = awaitWork();
     }
-    if (done >= MAX_BATCH) {
+    if (workCount >= MAX_WORK_PER_RUN) {
       schedule(); // not a loop, so that the executor's other tasks can run
     }
   }
 
   private int awaitWork() {
-    long beganNs = System.nanoTime();
-    int done = 0;
-    while (done == 0 && System.nanoTime() - beganNs < SPIN_NS) {
+    long startNs = System.nanoTime();
+    int workCount = 0;
+    while (workCount == 0 && System.nanoTime() - startNs < SPIN_NS) {
       Thread.onSpinWait();
-      done = doWork();
+      workCount = doWork();
     }
-    return done;
+    return workCount;
   }
 
   /// Processes a bounded number of records and finality events, and calls the listener.
   ///
   /// @return the number processed; 0 if there are none, or while a block is read from the [Store]
   public int doWork() {
-    int done = 0;
-    while (!slots.isWaiting() && done < MAX_BATCH) {
-      Notice notice = notices.peek();
-      if (notice != null && notice.after() <= consumed.getPlain()) {
-        notices.remove().action().run();
+    int workCount = 0;
+    while (!slots.isWaiting() && workCount < MAX_WORK_PER_RUN) {
+      FinalityEvent finalityEvent = finalityEvents.peek();
+      if (finalityEvent != null && finalityEvent.recordsBefore() <= consumed.getPlain()) {
+        finalityEvents.remove().action().run();
       } else if (ring.read(processRecord, 1) > 0) {
         consumed.setRelease(consumed.getPlain() + 1);
       } else {
         break;
       }
-      done++;
+      workCount++;
     }
-    return done;
+    return workCount;
   }
 
   /// Queues a call of [EntryListener#finalized]. Unlike [#follow], this does not check that the
   /// block was delivered. The call is dropped if 65,536 events are already queued. Thread-safe.
   public void finalized(BlockRef block) {
-    notice(() -> listener.finalized(block.slot(), block.id()));
+    finalityEvent(() -> listener.finalized(block.slot(), block.id()));
   }
 
   /// Queues the next entry of the finalized chain, which the listener receives after all shreds
@@ -281,11 +286,11 @@ public final class EntryStream implements ShredSink, BlockListener {
   /// delivered is reported as a gap. Thread-safe.
   public void follow(ChainEntry entry) {
     // If the queue is full, the dropped entry is later reported as a gap.
-    notice(() -> slots.finalized(entry));
+    finalityEvent(() -> slots.finalized(entry));
   }
 
-  private void notice(Runnable action) {
-    boolean _ = notices.offer(new Notice(produced.getAcquire(), action));
+  private void finalityEvent(Runnable action) {
+    boolean _ = finalityEvents.offer(new FinalityEvent(produced.getAcquire(), action));
     schedule();
   }
 
@@ -295,34 +300,34 @@ public final class EntryStream implements ShredSink, BlockListener {
     return backlog() > CONGESTED_SHREDS;
   }
 
-  private void processRecord(int at, int length) {
-    int type = (int) memory.get(ValueLayout.JAVA_LONG, at);
+  private void processRecord(int recordOffset, int length) {
+    int type = (int) memory.get(ValueLayout.JAVA_LONG, recordOffset);
     if (type == SHRED) {
       int bytes = length - CONTENT;
-      MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, at + CONTENT, shred, 0, bytes);
+      MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, recordOffset + CONTENT, shred, 0, bytes);
       if (view.parse(shred, 0, bytes) == ShredRefusal.NONE
           && view.index() < ShredFilter.DEFAULT_INDEX_LIMIT) {
         slots.add(view);
       }
       return;
     }
-    long slot = memory.get(ValueLayout.JAVA_LONG, at + CONTENT);
-    long argument = memory.get(ValueLayout.JAVA_LONG, at + ARGUMENT);
+    long slot = memory.get(ValueLayout.JAVA_LONG, recordOffset + CONTENT);
+    long argument = memory.get(ValueLayout.JAVA_LONG, recordOffset + ARGUMENT);
     switch (type) {
-      case FINISHED -> slots.finish(slot, (int) argument, blockId(at));
-      case REPLACED -> slots.replace(slot, blockId(at).orElseThrow());
+      case FINISHED -> slots.finish(slot, (int) argument, blockId(recordOffset));
+      case REPLACED -> slots.replace(slot, blockId(recordOffset).orElseThrow());
       case DROPPED -> slots.dropped(slot, argument);
       case LOST -> slots.lost(slot, argument);
       default -> slots.abandon(slot);
     }
   }
 
-  private Optional<Hash> blockId(int at) {
-    if (memory.get(ValueLayout.JAVA_BYTE, at + HAS_ID) == 0) {
+  private Optional<Hash> blockId(int recordOffset) {
+    if (memory.get(ValueLayout.JAVA_BYTE, recordOffset + HAS_ID) == 0) {
       return Optional.empty();
     }
     byte[] id = new byte[Hash.LENGTH];
-    MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, at + ID, id, 0, id.length);
+    MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, recordOffset + ID, id, 0, id.length);
     return Optional.of(Hash.of(id));
   }
 

@@ -47,7 +47,7 @@ final class SlotBatches {
   private final BitSet received = new BitSet();
 
   /// The indexes of the shreds that end a batch.
-  private final BitSet ends = new BitSet();
+  private final BitSet batchEnds = new BitSet();
 
   private int heldBytes;
   private int emittedShreds;
@@ -86,7 +86,7 @@ final class SlotBatches {
     heldBytes += buffer.length;
     received.set(index);
     if (shred.isDataComplete()) {
-      ends.set(index);
+      batchEnds.set(index);
     }
     emitIfComplete(index, deshredder, reader);
     if (shred.isDataComplete() && received.get(index + 1)) {
@@ -96,19 +96,19 @@ final class SlotBatches {
   }
 
   private void emitIfComplete(int index, Deshredder deshredder, EntryBatchReader reader) {
-    int first = index == 0 ? 0 : ends.previousSetBit(index - 1) + 1;
-    int last = ends.nextSetBit(index);
+    int first = index == 0 ? 0 : batchEnds.previousSetBit(index - 1) + 1;
+    int last = batchEnds.nextSetBit(index);
     if (last < 0 || received.nextClearBit(first) <= last || shreds[last] == null) {
       return;
     }
     deshredder.clear();
-    for (int at = first; at <= last; at++) {
-      heldBytes -= shreds[at].length;
-      boolean _ = deshredder.add(shreds[at], 0);
+    for (int shredIndex = first; shredIndex <= last; shredIndex++) {
+      heldBytes -= shreds[shredIndex].length;
+      boolean _ = deshredder.add(shreds[shredIndex], 0);
       if (bufferPool.size() < MAX_POOLED_BUFFERS) {
-        bufferPool.push(shreds[at]);
+        bufferPool.push(shreds[shredIndex]);
       }
-      shreds[at] = null;
+      shreds[shredIndex] = null;
     }
     emittedShreds += last - first + 1;
     if (first >= firstValidIndex) {
@@ -157,7 +157,7 @@ final class SlotBatches {
       return;
     }
     if (lastUnreadableIndex >= firstValidIndex) {
-      lose(ChainEntry.Reason.UNREADABLE);
+      closeAsGap(ChainEntry.Reason.UNREADABLE);
     } else {
       close(new Outcome.Delivered(blockId.orElse(Hash.ZERO)));
       listener.finished(slot, blockId);
@@ -170,7 +170,7 @@ final class SlotBatches {
   }
 
   /// Closes the slot, notifies the listener to discard its batches, and reports it as a gap.
-  void lose(ChainEntry.Reason reason) {
+  void closeAsGap(ChainEntry.Reason reason) {
     close(new Outcome.Lost());
     listener.abandoned(slot);
     listener.gap(new ChainEntry.Gap(slot, slot, reason));
@@ -178,9 +178,9 @@ final class SlotBatches {
 
   /// Closes the slot because the block with ID `replacementId` replaces it. The listener is
   /// notified only if a batch has been completed.
-  void replace(Hash by) {
+  void replace(Hash replacementId) {
     if (emittedShreds > 0) {
-      listener.replaced(slot, by);
+      listener.replaced(slot, replacementId);
     }
     close(new Outcome.Abandoned());
   }

@@ -82,9 +82,9 @@ public final class StoredEntries {
       } else if (!Arrays.equals(shred, 0, Signature.LENGTH, firstOfSet, 0, Signature.LENGTH)) {
         // A leader can sign the same root twice, so a different signature does not prove that the
         // shred belongs to a different set. Compare the roots instead.
-        byte[] other = new byte[ShredLayout.ROOT_BYTES];
-        hasher.root(view, other, 0);
-        if (!Arrays.equals(root, other)) {
+        byte[] shredRoot = new byte[ShredLayout.ROOT_BYTES];
+        hasher.root(view, shredRoot, 0);
+        if (!Arrays.equals(root, shredRoot)) {
           return false;
         }
       }

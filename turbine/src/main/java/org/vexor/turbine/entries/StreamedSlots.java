@@ -46,7 +46,7 @@ final class StreamedSlots {
   private long heldBytes;
 
   /// The slot at which the next entry of the finalized chain should start, or -1 before the first.
-  private long nextSlot = -1;
+  private long nextFinalizedSlot = -1;
 
   /// Creates the state of a stream without slots.
   ///
@@ -66,9 +66,9 @@ final class StreamedSlots {
     }
     heldBytes -= slot.heldBytes();
     slot.add(shred, deshredder, reader);
-    settle(slotNumber, slot);
+    afterUpdate(slotNumber, slot);
     while (open.size() > MAX_OPEN || heldBytes > MAX_HELD_BYTES) {
-      update(open.firstEntry().getKey(), oldest -> oldest.lose(ChainEntry.Reason.OVERLOADED));
+      update(open.firstEntry().getKey(), oldest -> oldest.closeAsGap(ChainEntry.Reason.OVERLOADED));
     }
   }
 
@@ -87,10 +87,10 @@ final class StreamedSlots {
   void dropped(long slotNumber, long parentSlot) {
     SlotBatches slot = open(slotNumber, parentSlot);
     if (slot != null && store.isEmpty()) {
-      update(slotNumber, each -> each.lose(ChainEntry.Reason.OVERLOADED));
+      update(slotNumber, batches -> batches.closeAsGap(ChainEntry.Reason.OVERLOADED));
     } else if (slot != null) {
       slot.hasDrops = true;
-      refillIfDue(slotNumber);
+      refillIfShredsDropped(slotNumber);
     }
   }
 
@@ -98,17 +98,17 @@ final class StreamedSlots {
   /// then read from the store.
   void finish(long slotNumber, int lastIndex, Optional<Hash> blockId) {
     update(slotNumber, slot -> slot.finished(lastIndex, blockId));
-    refillIfDue(slotNumber);
+    refillIfShredsDropped(slotNumber);
   }
 
-  private void refillIfDue(long slotNumber) {
+  private void refillIfShredsDropped(long slotNumber) {
     SlotBatches slot = open.get(slotNumber);
     if (slot != null && slot.hasDrops && slot.isEndKnown()) {
       read(
           slotNumber,
           shreds -> {
             addAll(shreds);
-            update(slotNumber, incomplete -> incomplete.lose(ChainEntry.Reason.OVERLOADED));
+            update(slotNumber, incomplete -> incomplete.closeAsGap(ChainEntry.Reason.OVERLOADED));
           });
     }
   }
@@ -143,11 +143,11 @@ final class StreamedSlots {
     update(slotNumber, SlotBatches::abandon);
   }
 
-  void replace(long slotNumber, Hash by) {
+  void replace(long slotNumber, Hash replacementId) {
     if (closed.containsKey(slotNumber)) {
-      listener.replaced(slotNumber, by);
+      listener.replaced(slotNumber, replacementId);
     }
-    update(slotNumber, slot -> slot.replace(by));
+    update(slotNumber, slot -> slot.replace(replacementId));
     closed.remove(slotNumber);
   }
 
@@ -156,13 +156,13 @@ final class StreamedSlots {
     if (slot != null) {
       heldBytes -= slot.heldBytes();
       change.accept(slot);
-      settle(slotNumber, slot);
+      afterUpdate(slotNumber, slot);
     }
   }
 
   /// Completes a change to `slot`: adds its buffered bytes back to `heldBytes`, and moves it to
   /// `closed` if it now has an outcome.
-  private void settle(long slotNumber, SlotBatches slot) {
+  private void afterUpdate(long slotNumber, SlotBatches slot) {
     heldBytes += slot.heldBytes();
     SlotBatches.Outcome outcome = slot.outcome();
     if (outcome != null) {
@@ -177,11 +177,11 @@ final class StreamedSlots {
   /// Reports the next entry of the finalized chain to the listener. A finalized block that the
   /// listener has not received is read from the store or, failing that, reported as a gap.
   void finalized(ChainEntry entry) {
-    if (nextSlot >= 0 && nextSlot < entry.firstSlot()) {
-      lost(nextSlot, entry.firstSlot() - 1);
+    if (nextFinalizedSlot >= 0 && nextFinalizedSlot < entry.firstSlot()) {
+      lost(nextFinalizedSlot, entry.firstSlot() - 1);
     }
     long last = entry.lastSlot();
-    nextSlot = last + 1;
+    nextFinalizedSlot = last + 1;
     closed.headMap(last - RETAINED_SLOTS).clear();
     switch (entry) {
       case ChainEntry.Gap gap -> listener.gap(gap);

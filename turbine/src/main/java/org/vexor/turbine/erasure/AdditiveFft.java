@@ -21,7 +21,7 @@ final class AdditiveFft {
   static final int POINTS = 2 * DATA;
 
   private static final int LEVELS = 6;
-  private static final long CODE_ROWS = -1L << DATA;
+  private static final long CODE_ROW_MASK = -1L << DATA;
 
   /// `TWIDDLES[k][x]` is the value of `W(k)` at `x`.
   private static final int[][] TWIDDLES = new int[LEVELS][POINTS];
@@ -62,39 +62,41 @@ final class AdditiveFft {
   /// Computes the missing rows from the present ones. The content of the present rows is undefined
   /// afterwards.
   ///
-  /// @param known bit `x` is set if row `x` is present; exactly [#DATA] bits must be set
-  void recover(long known) {
-    if (known == ~CODE_ROWS) {
+  /// @param presentMask bit `x` is set if row `x` is present; exactly [#DATA] bits must be set
+  void recover(long presentMask) {
+    if (presentMask == ~CODE_ROW_MASK) {
       encode();
       return;
     }
     // Let L be the locator polynomial, whose roots are the missing points. Then f * L is known at
     // every point, and at a missing point f equals the quotient of derivatives (f * L)' / L'.
-    evaluateLocator(~known);
+    evaluateLocator(~presentMask);
     for (int x = 0; x < POINTS; x++) {
-      if ((known >>> x & 1) != 0) {
+      if ((presentMask >>> x & 1) != 0) {
         kernel.multiply(rows[x], exp(logLocator[x]));
       } else {
         Arrays.fill(rows[x], (byte) 0);
       }
     }
-    toCoefficients(0, LEVELS - 1, known);
+    toCoefficients(0, LEVELS - 1, presentMask);
     addDerivative();
-    toValues(0, LEVELS - 1, ~known);
-    for (long rest = ~known; rest != 0; rest &= rest - 1) {
-      int x = Long.numberOfTrailingZeros(rest);
+    toValues(0, LEVELS - 1, ~presentMask);
+    for (long remainingBits = ~presentMask;
+        remainingBits != 0;
+        remainingBits &= remainingBits - 1) {
+      int x = Long.numberOfTrailingZeros(remainingBits);
       kernel.multiply(rows[x], exp((ORDER - logLocator[x]) % ORDER));
     }
   }
 
   private void encode() {
-    toCoefficients(0, LEVELS - 2, ~CODE_ROWS);
+    toCoefficients(0, LEVELS - 2, ~CODE_ROW_MASK);
     for (int x = 0; x < DATA; x++) {
       byte[] coefficients = rows[x];
       rows[x] = rows[DATA + x];
       rows[DATA + x] = coefficients;
     }
-    toValues(DATA, LEVELS - 2, CODE_ROWS);
+    toValues(DATA, LEVELS - 2, CODE_ROW_MASK);
   }
 
   /// Fills `logLocator`. With `L` the polynomial whose roots are the bits set in `roots`, it gets
@@ -102,8 +104,10 @@ final class AdditiveFft {
   private void evaluateLocator(long roots) {
     for (int x = 0; x < POINTS; x++) {
       int sum = 0;
-      for (long rest = roots & ~(1L << x); rest != 0; rest &= rest - 1) {
-        sum += log(x ^ Long.numberOfTrailingZeros(rest));
+      for (long remainingBits = roots & ~(1L << x);
+          remainingBits != 0;
+          remainingBits &= remainingBits - 1) {
+        sum += log(x ^ Long.numberOfTrailingZeros(remainingBits));
       }
       logLocator[x] = sum % ORDER;
     }
@@ -111,13 +115,13 @@ final class AdditiveFft {
 
   /// Applies the inverse transform to the `2 << level` rows that start at `first`. Skips ranges
   /// without a bit in `nonzeroMask`, because their rows are all zero.
-  private void toCoefficients(int first, int level, long nonzero) {
-    if (level < 0 || !intersects(nonzero, first, level)) {
+  private void toCoefficients(int first, int level, long nonzeroMask) {
+    if (level < 0 || !intersects(nonzeroMask, first, level)) {
       return;
     }
     int half = 1 << level;
-    toCoefficients(first, level - 1, nonzero);
-    toCoefficients(first + half, level - 1, nonzero);
+    toCoefficients(first, level - 1, nonzeroMask);
+    toCoefficients(first + half, level - 1, nonzeroMask);
     int twiddle = TWIDDLES[level][first];
     for (int x = first; x < first + half; x++) {
       if (twiddle == 0) {
@@ -130,8 +134,8 @@ final class AdditiveFft {
 
   /// Applies the forward transform to the `2 << level` rows that start at `first`. Skips ranges
   /// without a bit in `outputMask`, because their values are not needed.
-  private void toValues(int first, int level, long wanted) {
-    if (level < 0 || !intersects(wanted, first, level)) {
+  private void toValues(int first, int level, long outputMask) {
+    if (level < 0 || !intersects(outputMask, first, level)) {
       return;
     }
     int half = 1 << level;
@@ -143,16 +147,16 @@ final class AdditiveFft {
         kernel.butterfly(rows[x], rows[x + half], twiddle);
       }
     }
-    toValues(first, level - 1, wanted);
-    toValues(first + half, level - 1, wanted);
+    toValues(first, level - 1, outputMask);
+    toValues(first + half, level - 1, outputMask);
   }
 
   /// Adds the formal derivative of the polynomial `f * L` to its coefficients, in place. The sum
   /// serves as the derivative, because `f * L` itself is zero at the points to be recovered.
   private void addDerivative() {
     for (int x = 0; x < POINTS; x++) {
-      for (int clear = ~x & (POINTS - 1); clear != 0; clear &= clear - 1) {
-        int level = Integer.numberOfTrailingZeros(clear);
+      for (int clearBits = ~x & (POINTS - 1); clearBits != 0; clearBits &= clearBits - 1) {
+        int level = Integer.numberOfTrailingZeros(clearBits);
         if (DERIVATIVES[level] == 1) {
           kernel.add(rows[x], rows[x | 1 << level]);
         } else {

@@ -47,16 +47,16 @@ public final class ReedSolomon {
   /// @return false, with nothing changed, if too few shards are present
   /// @throws IndexOutOfBoundsException if a shard does not fit in its array
   public boolean reconstruct(ShardTable shards, int length) {
-    select(shards, length);
+    selectInputsAndOutputs(shards, length);
     if (inputCount < shards.dataCount()) {
       return false;
     }
     for (int offset = 0; offset < length && outputCount > 0; offset += ROW_BYTES) {
       // Each byte position is coded independently, so stale data in the rows beyond `chunkBytes`
       // does not affect the result.
-      int bytes = Math.min(ROW_BYTES, length - offset);
+      int chunkBytes = Math.min(ROW_BYTES, length - offset);
       for (int i = 0; i < inputCount; i++) {
-        shards.read(inputs[i], offset, rows[inputs[i]], bytes);
+        shards.read(inputs[i], offset, rows[inputs[i]], chunkBytes);
       }
       if (isFftGeometry(shards)) {
         fft.recover(inputMask());
@@ -64,7 +64,7 @@ public final class ReedSolomon {
         interpolate();
       }
       for (int i = 0; i < outputCount; i++) {
-        shards.write(outputs[i], offset, rows[outputs[i]], bytes);
+        shards.write(outputs[i], offset, rows[outputs[i]], chunkBytes);
       }
     }
     for (int i = 0; i < outputCount; i++) {
@@ -73,7 +73,7 @@ public final class ReedSolomon {
     return true;
   }
 
-  private void select(ShardTable shards, int length) {
+  private void selectInputsAndOutputs(ShardTable shards, int length) {
     inputCount = 0;
     outputCount = 0;
     for (int shard = 0; shard < shards.shardCount(); shard++) {

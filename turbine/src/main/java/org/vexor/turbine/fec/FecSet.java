@@ -104,7 +104,7 @@ public final class FecSet {
       return ShredFate.LEGACY;
     }
     if (!isEmpty()) {
-      ShredFate fate = compareToOthers(shred, shredRoot, rootOffset);
+      ShredFate fate = checkAgainstSet(shred, shredRoot, rootOffset);
       if (fate != ShredFate.KEPT) {
         return fate;
       }
@@ -113,7 +113,7 @@ public final class FecSet {
     return fate == ShredFate.KEPT && state == State.DISCARDED ? ShredFate.SET_DISCARDED : fate;
   }
 
-  private ShredFate compareToOthers(ShredView shred, byte[] shredRoot, int rootOffset) {
+  private ShredFate checkAgainstSet(ShredView shred, byte[] shredRoot, int rootOffset) {
     if (!Arrays.equals(root, 0, ROOT_BYTES, shredRoot, rootOffset, rootOffset + ROOT_BYTES)) {
       return ShredFate.ROOT_CONFLICT;
     }
@@ -191,7 +191,7 @@ public final class FecSet {
 
   /// Copies the properties that all shreds of a set share, such as the root and the shred counts,
   /// from a shred that passed [#check].
-  void adopt(ShredView shred, byte[] shredRoot, int rootOffset) {
+  void copyProperties(ShredView shred, byte[] shredRoot, int rootOffset) {
     if (isEmpty()) {
       System.arraycopy(shredRoot, rootOffset, root, 0, ROOT_BYTES);
       System.arraycopy(

@@ -34,13 +34,13 @@ public final class FecSets {
 
   /// The maximum number of free slabs, and of free sets, that are pooled. It is enough for the
   /// incomplete sets of one large mainnet slot.
-  private static final int FREE_SLABS = 128;
+  private static final int MAX_POOLED = 128;
 
   private final Geometry geometry;
   private final CodeRebuild codeRebuild;
   private final ShredSink sink;
-  private final SlabPool slabs = new SlabPool(FREE_SLABS);
-  private final ArrayDeque<FecSet> free = new ArrayDeque<>(FREE_SLABS);
+  private final SlabPool slabs = new SlabPool(MAX_POOLED);
+  private final ArrayDeque<FecSet> freeSets = new ArrayDeque<>(MAX_POOLED);
   private final SetRebuilder rebuilder = new SetRebuilder();
 
   /// Creates an empty pool.
@@ -64,7 +64,7 @@ public final class FecSets {
 
   /// Returns an empty set, which must be passed to [#release] later.
   public FecSet open(long slot, int fecSetIndex) {
-    FecSet pooled = free.pollLast();
+    FecSet pooled = freeSets.pollLast();
     FecSet set = pooled == null ? new FecSet() : pooled;
     int count = geometry == Geometry.LIVE ? SET_SHREDS : FecSet.UNKNOWN;
     set.reset(slot, fecSetIndex, count, count);
@@ -74,8 +74,8 @@ public final class FecSets {
   /// Recycles a set and its memory. It must not be used afterwards.
   public void release(FecSet set) {
     releaseShreds(set);
-    if (free.size() < FREE_SLABS) {
-      free.addLast(set);
+    if (freeSets.size() < MAX_POOLED) {
+      freeSets.addLast(set);
     }
   }
 
@@ -105,7 +105,7 @@ public final class FecSets {
     if (fate != ShredFate.KEPT) {
       return fate;
     }
-    set.adopt(shred, root, rootOffset);
+    set.copyProperties(shred, root, rootOffset);
     if (shred.isData()) {
       keepData(set, shred);
     } else {
@@ -113,7 +113,7 @@ public final class FecSets {
     }
     if (set.state == FecSet.State.COLLECTING) {
       keepLeaves(set, shred, leaf);
-      advance(set);
+      completeIfPossible(set);
     }
     return ShredFate.KEPT;
   }
@@ -162,7 +162,7 @@ public final class FecSets {
     return larger;
   }
 
-  private void advance(FecSet set) {
+  private void completeIfPossible(FecSet set) {
     if (set.dataCount == FecSet.UNKNOWN) {
       return;
     }

@@ -6,22 +6,22 @@ import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 /// because the inner nodes of the tree use only those.
 final class LeafHashes {
   private final byte[] hashes = new byte[Long.SIZE * PROOF_ENTRY_BYTES];
-  private long known;
+  private long presentMask;
 
   void clear() {
-    known = 0;
+    presentMask = 0;
   }
 
   void put(int leaf, byte[] hash, int offset) {
     if (leaf < Long.SIZE) {
       System.arraycopy(hash, offset, hashes, leaf * PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
-      known |= 1L << leaf;
+      presentMask |= 1L << leaf;
     }
   }
 
   /// Copies a leaf's hash to `target`, or returns false if it is unknown.
   boolean get(int leaf, byte[] target, int offset) {
-    if (leaf >= Long.SIZE || (known >>> leaf & 1) == 0) {
+    if (leaf >= Long.SIZE || (presentMask >>> leaf & 1) == 0) {
       return false;
     }
     System.arraycopy(hashes, leaf * PROOF_ENTRY_BYTES, target, offset, PROOF_ENTRY_BYTES);

@@ -41,9 +41,9 @@ final class SetRebuilder {
   ///
   /// @return [DiscardReason#NONE] on success, or else why the set is invalid
   DiscardReason rebuild(FecSet set) {
-    int count = set.dataCount + set.codeCount;
+    int shardCount = set.dataCount + set.codeCount;
     shards.reset(set.dataCount, set.codeCount);
-    for (int shard = 0; shard < count; shard++) {
+    for (int shard = 0; shard < shardCount; shard++) {
       int offset = offset(set, shard) + erasureOffset(variant(set, shard));
       if (isReceived(set, shard)) {
         shards.present(shard, slab(set, shard), offset);
@@ -56,12 +56,12 @@ final class SetRebuilder {
           "FEC set %d of slot %d has fewer than the %d shreds needed for recovery"
               .formatted(set.fecSetIndex, set.slot, set.dataCount));
     }
-    for (int shard = 0; shard < count; shard++) {
+    for (int shard = 0; shard < shardCount; shard++) {
       if (!isReceived(set, shard)) {
         writeHeadersAndTrailer(set, shard);
       }
     }
-    return verifyAndWriteProofs(set, count);
+    return verifyAndWriteProofs(set, shardCount);
   }
 
   private void writeHeadersAndTrailer(FecSet set, int shard) {
@@ -86,21 +86,21 @@ final class SetRebuilder {
     if (ShredLayout.isResigned(variant)) {
       // The leader's signature does not cover the retransmitter signature, and it cannot be
       // recovered. As Agave does, copy it from a received shred.
-      int donor =
+      int receivedShard =
           set.receivedData.first() >= 0
               ? set.receivedData.first()
               : set.dataCount + set.receivedCode.first();
       System.arraycopy(
-          slab(set, donor),
-          offset(set, donor) + proofEnd(variant(set, donor)),
+          slab(set, receivedShard),
+          offset(set, receivedShard) + proofEnd(variant(set, receivedShard)),
           bytes,
           base + proofEnd(variant),
           SIGNATURE_BYTES);
     }
   }
 
-  private DiscardReason verifyAndWriteProofs(FecSet set, int count) {
-    for (int shard = 0; shard < count; shard++) {
+  private DiscardReason verifyAndWriteProofs(FecSet set, int shardCount) {
+    for (int shard = 0; shard < shardCount; shard++) {
       byte[] bytes = slab(set, shard);
       int base = offset(set, shard);
       int variant = variant(set, shard);
@@ -109,15 +109,15 @@ final class SetRebuilder {
         hasher.leaf(bytes, base + VARIANT_OFFSET, length, tree.bytes(), tree.leafAt(shard));
       }
     }
-    if (MerkleTree.proofEntries(count) != ShredLayout.proofEntries(set.dataVariant)) {
+    if (MerkleTree.proofEntries(shardCount) != ShredLayout.proofEntries(set.dataVariant)) {
       return DiscardReason.PROOF_LENGTH;
     }
-    tree.build(count);
+    tree.build(shardCount);
     int root = tree.rootAt();
     if (!Arrays.equals(set.root, 0, ROOT_BYTES, tree.bytes(), root, root + ROOT_BYTES)) {
       return DiscardReason.RECOVERED_ROOT_DIFFERS;
     }
-    for (int shard = 0; shard < count; shard++) {
+    for (int shard = 0; shard < shardCount; shard++) {
       if (!isReceived(set, shard)) {
         int base = offset(set, shard);
         tree.writeProof(shard, slab(set, shard), base + proofOffset(variant(set, shard)));
@@ -149,8 +149,8 @@ final class SetRebuilder {
 
   /// Passes every recovered shred to the sink.
   void emit(FecSet set, ShredSink sink) {
-    int count = set.dataCount + set.codeCount;
-    for (int shard = 0; shard < count; shard++) {
+    int shardCount = set.dataCount + set.codeCount;
+    for (int shard = 0; shard < shardCount; shard++) {
       if (!isReceived(set, shard)) {
         int length = shredBytes(variant(set, shard));
         sink.accept(slab(set, shard), offset(set, shard), length);

@@ -17,7 +17,7 @@ public final class BlockIdProof {
   public boolean isParent(
       Hash blockId, long parentSlot, Hash parentBlockId, int sets, byte[] proof) {
     byte[] parent = BlockIdTree.parent(parentSlot, parentBlockId, sets);
-    hasher.plain(parent, 0, parent.length, node, 0);
+    hasher.hashWithoutPrefix(parent, 0, parent.length, node, 0);
     return verify(blockId, sets, sets, proof);
   }
 

@@ -51,7 +51,7 @@ public final class BlockIdTree {
       throw new IllegalArgumentException("a block id needs at least one FEC set");
     }
     byte[] parent = parent(parentSlot, parentBlockId, sets);
-    hasher.plain(parent, 0, PARENT_BYTES, tree.bytes(), tree.leafAt(sets));
+    hasher.hashWithoutPrefix(parent, 0, PARENT_BYTES, tree.bytes(), tree.leafAt(sets));
     tree.build(sets + 1);
     return Hash.of(tree.bytes(), tree.rootAt());
   }

@@ -57,27 +57,27 @@ public final class KnownNodes {
   public boolean accepts(ShredView shred) {
     int position = LEAVES + shred.leafIndex();
     int level = climb(position, shred);
-    boolean same =
+    boolean matches =
         level == SET_PROOF_ENTRIES
             ? Arrays.equals(path, level * ROOT_BYTES, path.length, root, 0, ROOT_BYTES)
-            : sameNode(position >> level, path, level * ROOT_BYTES)
-                && sameAbove(position, level, shred);
-    if (same) {
+            : nodeMatchesCache(position >> level, path, level * ROOT_BYTES)
+                && proofMatchesCache(position, level, shred);
+    if (matches) {
       cachePath(shred, level);
     }
-    return same;
+    return matches;
   }
 
   /// Hashes from the leaf up to the first cached node or the root, and returns the level reached,
   /// where the leaf is level 0. Stores the hash of each level in `path`.
   private int climb(int position, ShredView shred) {
-    int proofAt = shred.base() + shred.proofOffset();
+    int proofOffset = shred.base() + shred.proofOffset();
     byte[] bytes = shred.bytes();
     hasher.leaf(shred, path, 0);
     int level = 0;
     while (level < SET_PROOF_ENTRIES && !isKnown(position >> level)) {
       int current = level * ROOT_BYTES;
-      int sibling = proofAt + level * PROOF_ENTRY_BYTES;
+      int sibling = proofOffset + level * PROOF_ENTRY_BYTES;
       if (((position >> level) & 1) == 0) {
         hasher.node(path, current, bytes, sibling, path, current + ROOT_BYTES);
       } else {
@@ -90,31 +90,37 @@ public final class KnownNodes {
 
   private void cachePath(ShredView shred, int levels) {
     int position = LEAVES + shred.leafIndex();
-    int proofAt = shred.base() + shred.proofOffset();
+    int proofOffset = shred.base() + shred.proofOffset();
     for (int level = 0; level < levels; level++) {
       cache(position >> level, path, level * ROOT_BYTES);
-      cache((position >> level) ^ 1, shred.bytes(), proofAt + level * PROOF_ENTRY_BYTES);
+      cache((position >> level) ^ 1, shred.bytes(), proofOffset + level * PROOF_ENTRY_BYTES);
     }
   }
 
-  private boolean sameAbove(int position, int from, ShredView shred) {
-    int proofAt = shred.base() + shred.proofOffset();
-    for (int level = from; level < SET_PROOF_ENTRIES; level++) {
-      if (!sameNode((position >> level) ^ 1, shred.bytes(), proofAt + level * PROOF_ENTRY_BYTES)) {
+  private boolean proofMatchesCache(int position, int firstLevel, ShredView shred) {
+    int proofOffset = shred.base() + shred.proofOffset();
+    for (int level = firstLevel; level < SET_PROOF_ENTRIES; level++) {
+      if (!nodeMatchesCache(
+          (position >> level) ^ 1, shred.bytes(), proofOffset + level * PROOF_ENTRY_BYTES)) {
         return false;
       }
     }
     return true;
   }
 
-  private boolean sameNode(int node, byte[] bytes, int at) {
-    int known = node * PROOF_ENTRY_BYTES;
+  private boolean nodeMatchesCache(int node, byte[] bytes, int offset) {
+    int cacheOffset = node * PROOF_ENTRY_BYTES;
     return Arrays.equals(
-        nodes, known, known + PROOF_ENTRY_BYTES, bytes, at, at + PROOF_ENTRY_BYTES);
+        nodes,
+        cacheOffset,
+        cacheOffset + PROOF_ENTRY_BYTES,
+        bytes,
+        offset,
+        offset + PROOF_ENTRY_BYTES);
   }
 
-  private void cache(int node, byte[] bytes, int at) {
-    System.arraycopy(bytes, at, nodes, node * PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
+  private void cache(int node, byte[] bytes, int offset) {
+    System.arraycopy(bytes, offset, nodes, node * PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
     if (node < Long.SIZE) {
       knownLow |= 1L << node;
     } else {

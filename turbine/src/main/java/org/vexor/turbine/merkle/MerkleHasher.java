@@ -37,72 +37,76 @@ public final class MerkleHasher {
 
   /// Writes the 32-byte leaf hash of a Merkle shred. The hash covers the shred from its variant
   /// byte up to, but not including, its proof.
-  public void leaf(ShredView shred, byte[] out, int at) {
+  public void leaf(ShredView shred, byte[] out, int outOffset) {
     leaf(
         shred.bytes(),
         shred.base() + VARIANT_OFFSET,
         shred.proofOffset() - VARIANT_OFFSET,
         out,
-        at);
+        outOffset);
   }
 
   /// Writes the 32-byte leaf hash of some bytes.
-  public void leaf(byte[] content, int offset, int length, byte[] out, int at) {
+  public void leaf(byte[] content, int offset, int length, byte[] out, int outOffset) {
     sha256.update(LEAF_PREFIX, 0, LEAF_PREFIX.length);
     sha256.update(content, offset, length);
-    digest(out, at);
+    digest(out, outOffset);
   }
 
   /// Writes the SHA-256 hash of some bytes, without a prefix.
-  void plain(byte[] content, int offset, int length, byte[] out, int at) {
+  void hashWithoutPrefix(byte[] content, int offset, int length, byte[] out, int outOffset) {
     sha256.update(content, offset, length);
-    digest(out, at);
+    digest(out, outOffset);
   }
 
   /// Writes the 32-byte parent of two nodes, using the first 20 bytes of each. `out` may overlap an
   /// input.
-  public void node(byte[] left, int leftAt, byte[] right, int rightAt, byte[] out, int at) {
-    System.arraycopy(left, leftAt, node, NODE_PREFIX.length, PROOF_ENTRY_BYTES);
+  public void node(
+      byte[] left, int leftOffset, byte[] right, int rightOffset, byte[] out, int outOffset) {
+    System.arraycopy(left, leftOffset, node, NODE_PREFIX.length, PROOF_ENTRY_BYTES);
     System.arraycopy(
-        right, rightAt, node, NODE_PREFIX.length + PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
+        right, rightOffset, node, NODE_PREFIX.length + PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
     sha256.update(node, 0, node.length);
-    digest(out, at);
+    digest(out, outOffset);
   }
 
   /// Writes the 32-byte Merkle root that results from a shred's leaf hash and proof. The shred must
   /// have been parsed successfully, which ensures that the proof is long enough.
-  public void root(ShredView shred, byte[] out, int at) {
-    leaf(shred, out, at);
+  public void root(ShredView shred, byte[] out, int outOffset) {
+    leaf(shred, out, outOffset);
     climb(
         shred.leafIndex(),
         shred.bytes(),
         shred.base() + shred.proofOffset(),
         shred.proofEntries(),
         out,
-        at);
+        outOffset);
   }
 
   /// Replaces the node hash at `outOffset` in `out` with that of its ancestor `levels` levels up,
   /// taking the sibling of each level from `proof`.
   ///
   /// @param index the node's index within its level; an even index is a left child
-  void climb(int index, byte[] proof, int proofAt, int levels, byte[] out, int at) {
+  void climb(int index, byte[] proof, int proofOffset, int levels, byte[] out, int outOffset) {
     for (int level = 0; level < levels; level++) {
-      int sibling = proofAt + level * PROOF_ENTRY_BYTES;
+      int sibling = proofOffset + level * PROOF_ENTRY_BYTES;
       if ((index >> level & 1) == 0) {
-        node(out, at, proof, sibling, out, at);
+        node(out, outOffset, proof, sibling, out, outOffset);
       } else {
-        node(proof, sibling, out, at, out, at);
+        node(proof, sibling, out, outOffset, out, outOffset);
       }
     }
   }
 
-  private void digest(byte[] out, int at) {
+  private void digest(byte[] out, int outOffset) {
     try {
-      sha256.digest(out, at, ROOT_BYTES);
+      sha256.digest(out, outOffset, ROOT_BYTES);
     } catch (DigestException e) {
       throw new IllegalArgumentException(
-          "a 32-byte hash does not fit at offset " + at + " of an array of length " + out.length,
+          "a 32-byte hash does not fit at offset "
+              + outOffset
+              + " of an array of length "
+              + out.length,
           e);
     }
   }

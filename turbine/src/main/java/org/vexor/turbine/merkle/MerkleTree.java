@@ -52,16 +52,16 @@ public final class MerkleTree {
           "Merkle leaf count " + leafCount + " is not between 1 and " + maxLeaves);
     }
     leaves = leafCount;
-    int below = 0;
-    int above = leafCount;
+    int levelStart = 0;
+    int nextParent = leafCount;
     for (int width = leafCount; width > 1; width = (width + 1) / 2) {
       for (int i = 0; i < width; i += 2) {
-        int left = (below + i) * ROOT_BYTES;
-        int right = (below + Math.min(i + 1, width - 1)) * ROOT_BYTES;
-        hasher.node(nodes, left, nodes, right, nodes, above * ROOT_BYTES);
-        above++;
+        int left = (levelStart + i) * ROOT_BYTES;
+        int right = (levelStart + Math.min(i + 1, width - 1)) * ROOT_BYTES;
+        hasher.node(nodes, left, nodes, right, nodes, nextParent * ROOT_BYTES);
+        nextParent++;
       }
-      below += width;
+      levelStart += width;
     }
   }
 
@@ -71,16 +71,16 @@ public final class MerkleTree {
   }
 
   /// Writes the proof of a leaf: 20 bytes per level, lowest level first.
-  public void writeProof(int leaf, byte[] out, int at) {
+  public void writeProof(int leaf, byte[] out, int outOffset) {
     int index = leaf;
-    int start = 0;
-    int to = at;
+    int levelStart = 0;
+    int entryOffset = outOffset;
     for (int width = leaves; width > 1; width = (width + 1) / 2) {
-      int sibling = start + Math.min(index ^ 1, width - 1);
-      System.arraycopy(nodes, sibling * ROOT_BYTES, out, to, PROOF_ENTRY_BYTES);
-      to += PROOF_ENTRY_BYTES;
+      int sibling = levelStart + Math.min(index ^ 1, width - 1);
+      System.arraycopy(nodes, sibling * ROOT_BYTES, out, entryOffset, PROOF_ENTRY_BYTES);
+      entryOffset += PROOF_ENTRY_BYTES;
       index >>= 1;
-      start += width;
+      levelStart += width;
     }
   }
 }

@@ -130,11 +130,12 @@ final class BlockFetch {
   /// Handles the response with the first 20 bytes of an FEC set's root, whose type tag is 1.
   private boolean acceptRoot(int index, ByteBuffer in, long nowNs) {
     int tag = in.getInt();
-    byte[] start = bytes(in, PROOF_ENTRY_BYTES);
+    byte[] rootPrefix = bytes(in, PROOF_ENTRY_BYTES);
     int set = index / SET_SHREDS;
-    boolean isValid = tag == 1 && proofs.isSet(block.id(), set, roots.length, start, proof(in));
+    boolean isValid =
+        tag == 1 && proofs.isSet(block.id(), set, roots.length, rootPrefix, proof(in));
     if (isValid && roots[set].length == 0) {
-      roots[set] = start;
+      roots[set] = rootPrefix;
       Arrays.fill(requestedNs, index, index + SET_SHREDS, nowNs - RETRY_NS);
     }
     return isValid;
@@ -149,8 +150,9 @@ final class BlockFetch {
       return false;
     }
     hasher.root(view, root, 0);
-    byte[] wanted = roots[index / SET_SHREDS];
-    boolean isValid = Arrays.equals(root, 0, wanted.length, wanted, 0, wanted.length);
+    byte[] expectedRoot = roots[index / SET_SHREDS];
+    boolean isValid =
+        Arrays.equals(root, 0, expectedRoot.length, expectedRoot, 0, expectedRoot.length);
     if (isValid && shreds[index].length == 0) {
       shreds[index] = Arrays.copyOf(response, view.length());
       missingShreds--;

@@ -28,13 +28,13 @@ final class BlockFetches {
   ///
   /// @param forReceiver the blocks that the shred receiver needs
   /// @param damaged the blocks whose copy in the ledger is damaged
-  void setWanted(Set<BlockRef> forReceiver, List<BlockRef> damaged, long nowNs) {
+  void setBlocksToFetch(Set<BlockRef> forReceiver, List<BlockRef> damaged, long nowNs) {
     damagedBlocks = damaged;
-    Set<BlockRef> wanted = new LinkedHashSet<>(forReceiver);
-    wanted.addAll(damaged);
-    fetches.keySet().retainAll(wanted);
-    deliveredBlocks.retainAll(wanted);
-    for (BlockRef block : wanted) {
+    Set<BlockRef> requestedBlocks = new LinkedHashSet<>(forReceiver);
+    requestedBlocks.addAll(damaged);
+    fetches.keySet().retainAll(requestedBlocks);
+    deliveredBlocks.retainAll(requestedBlocks);
+    for (BlockRef block : requestedBlocks) {
       if (fetches.size() < MAX_FETCHES && !deliveredBlocks.contains(block)) {
         fetches.computeIfAbsent(block, _ -> new BlockFetch(block, nowNs));
       }
@@ -62,11 +62,12 @@ final class BlockFetches {
     if (fetch == null || !fetch.accept(part, response, nowNs)) {
       return false;
     }
-    Optional<List<byte[]>> whole = fetch.completeShreds();
-    if (whole.isPresent()) {
+    Optional<List<byte[]>> completeShreds = fetch.completeShreds();
+    if (completeShreds.isPresent()) {
       fetches.remove(part.block());
       if (desk.deliver(
-          new RepairedBlock(part.block(), whole.get()), damagedBlocks.contains(part.block()))) {
+          new RepairedBlock(part.block(), completeShreds.get()),
+          damagedBlocks.contains(part.block()))) {
         deliveredBlocks.add(part.block());
       }
     }

@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 /// A bounded, lock-free queue. Thread-safe.
 final class BoundedQueue<T> {
   private final ConcurrentLinkedQueue<T> elements = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger free;
+  private final AtomicInteger remainingCapacity;
 
   BoundedQueue(int capacity) {
-    free = new AtomicInteger(capacity);
+    remainingCapacity = new AtomicInteger(capacity);
   }
 
   /// Appends an element, or returns false if the queue is full.
   boolean offer(T element) {
-    if (free.decrementAndGet() < 0) {
-      free.incrementAndGet();
+    if (remainingCapacity.decrementAndGet() < 0) {
+      remainingCapacity.incrementAndGet();
       return false;
     }
     return elements.add(element);
@@ -26,13 +26,13 @@ final class BoundedQueue<T> {
   @Nullable T poll() {
     T element = elements.poll();
     if (element != null) {
-      free.incrementAndGet();
+      remainingCapacity.incrementAndGet();
     }
     return element;
   }
 
   /// Returns the number of elements that can still be added.
   int remaining() {
-    return free.get();
+    return remainingCapacity.get();
   }
 }

@@ -34,20 +34,20 @@ public final class LedgerRepair implements Agent {
   /// fetches for current slots are not delayed.
   private static final int MAX_FETCHES = 4;
 
-  private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final long POLL_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(2);
+  private static final long COMMIT_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
 
   /// The timeout for fetching a block. It is long enough for a node that has just started to
   /// discover peers.
-  private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+  private static final long FETCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
   private final StoreContent content;
   private final ShredSink store;
   private final Optional<RepairDesk> desk;
   private final LongSupplier clockNs;
-  private final Map<BlockRef, Long> deadlinesNs = new LinkedHashMap<>();
+  private final Map<BlockRef, Long> fetchDeadlinesNs = new LinkedHashMap<>();
 
   /// For each fetched slot, the time by which the store's writer will have committed it.
   private final Map<Long, Long> committedByNs = new HashMap<>();
@@ -71,7 +71,7 @@ public final class LedgerRepair implements Agent {
     this.clockNs = clockNs;
     nextCheckNs = clockNs.getAsLong();
     nextPollNs = nextCheckNs;
-    publish();
+    publishFetches();
   }
 
   /// Returns the parent of a block, or empty unless the stored shreds of its slot form exactly that
@@ -97,50 +97,52 @@ public final class LedgerRepair implements Agent {
     if (nowNs - nextCheckNs < 0) {
       return 0;
     }
-    nextCheckNs = nowNs + CHECK_NS;
+    nextCheckNs = nowNs + CHECK_INTERVAL_NS;
     if (nowNs - nextPollNs >= 0) {
-      nextPollNs = nowNs + POLL_NS;
+      nextPollNs = nowNs + REQUEST_POLL_INTERVAL_NS;
       content.suspects().takeRequest(content.folder());
     }
     committedByNs.values().removeIf(deadlineNs -> nowNs - deadlineNs >= 0);
-    desk.ifPresent(from -> storeFetched(from, nowNs));
-    for (BlockRef block : List.copyOf(deadlinesNs.keySet())) {
-      if (nowNs - deadlinesNs.getOrDefault(block, nowNs) >= 0) {
-        deadlinesNs.remove(block);
-        giveUp(block.slot(), "no peer served it");
+    desk.ifPresent(repairDesk -> storeFetched(repairDesk, nowNs));
+    for (BlockRef block : List.copyOf(fetchDeadlinesNs.keySet())) {
+      if (nowNs - fetchDeadlinesNs.getOrDefault(block, nowNs) >= 0) {
+        fetchDeadlinesNs.remove(block);
+        reportFailure(block.slot(), "no peer served it");
       }
     }
     OptionalLong suspect = content.suspects().last();
-    if (suspect.isPresent() && deadlinesNs.size() < MAX_FETCHES) {
+    if (suspect.isPresent() && fetchDeadlinesNs.size() < MAX_FETCHES) {
       try {
         check(suspect.getAsLong(), nowNs);
       } catch (UncheckedIOException e) {
-        giveUp(suspect.getAsLong(), "cannot be read: " + e.getMessage());
+        reportFailure(suspect.getAsLong(), "cannot be read: " + e.getMessage());
       } finally {
-        publish();
+        publishFetches();
         // Remove the slot only now, because reading it in check() may add it again.
         content.suspects().remove(suspect.getAsLong());
       }
     }
-    publish();
+    publishFetches();
     return 0;
   }
 
   /// Passes the blocks being fetched to the repair client, and marks their slots as under repair.
-  private void publish() {
+  private void publishFetches() {
     if (desk.isPresent()) {
-      desk.get().wantForLedger(List.copyOf(deadlinesNs.keySet()));
+      desk.get().setDamagedBlocks(List.copyOf(fetchDeadlinesNs.keySet()));
       Set<Long> slots = new HashSet<>(committedByNs.keySet());
-      deadlinesNs.keySet().forEach(block -> slots.add(block.slot()));
+      fetchDeadlinesNs.keySet().forEach(block -> slots.add(block.slot()));
       content.suspects().fetching(slots);
     }
   }
 
-  private void storeFetched(RepairDesk from, long nowNs) {
-    for (var block = from.nextForLedger(); block != null; block = from.nextForLedger()) {
-      if (deadlinesNs.remove(block.block()) != null) {
+  private void storeFetched(RepairDesk repairDesk, long nowNs) {
+    for (var block = repairDesk.nextForLedger();
+        block != null;
+        block = repairDesk.nextForLedger()) {
+      if (fetchDeadlinesNs.remove(block.block()) != null) {
         block.shreds().forEach(shred -> store.accept(shred, 0, shred.length));
-        committedByNs.put(block.block().slot(), nowNs + COMMIT_NS);
+        committedByNs.put(block.block().slot(), nowNs + COMMIT_DELAY_NS);
         repaired.incrementAndGet();
         LOG.log(Level.INFO, "ledger: repaired the damaged block of slot " + block.block().slot());
       }
@@ -151,18 +153,18 @@ public final class LedgerRepair implements Agent {
     if (content.finality().from(slot).orElse(null) instanceof ChainEntry.Block entry
         && entry.lastSlot() == slot
         && !committedByNs.containsKey(slot)
-        && !deadlinesNs.containsKey(entry.block())
+        && !fetchDeadlinesNs.containsKey(entry.block())
         && parentOf(content, entry.block()).isEmpty()) {
       if (desk.isPresent()) {
-        deadlinesNs.put(entry.block(), nowNs + TIMEOUT_NS);
+        fetchDeadlinesNs.put(entry.block(), nowNs + FETCH_TIMEOUT_NS);
       } else {
-        giveUp(slot, "repair is off");
+        reportFailure(slot, "repair is off");
       }
     }
   }
 
   /// Counts a failed repair, and logs it if the count is a power of two.
-  private void giveUp(long slot, String reason) {
+  private void reportFailure(long slot, String reason) {
     if (Long.bitCount(lost.incrementAndGet()) == 1) {
       LOG.log(
           Level.WARNING,
@@ -174,8 +176,8 @@ public final class LedgerRepair implements Agent {
 
   /// Parks the calling thread until [#doWork] should be called again.
   public void await() {
-    boolean isIdle = deadlinesNs.isEmpty() && content.suspects().last().isEmpty();
-    LockSupport.parkNanos(isIdle ? POLL_NS / 4 : CHECK_NS);
+    boolean isIdle = fetchDeadlinesNs.isEmpty() && content.suspects().last().isEmpty();
+    LockSupport.parkNanos(isIdle ? REQUEST_POLL_INTERVAL_NS / 4 : CHECK_INTERVAL_NS);
   }
 
   /// Returns the number of damaged blocks that were fetched again.

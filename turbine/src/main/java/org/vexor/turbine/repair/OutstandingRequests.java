@@ -14,7 +14,7 @@ final class OutstandingRequests {
   private static final long MAX_AGE_NS = TimeUnit.SECONDS.toNanos(2);
 
   /// Handles the outcome of a request.
-  interface Purpose {
+  interface ResponseHandler {
     /// Handles a response, given without its nonce, and returns whether it matches the request.
     boolean accept(byte[] response, long nowNs);
 
@@ -25,19 +25,19 @@ final class OutstandingRequests {
     }
 
     /// Called when the peer sent a ping instead of a response.
-    default void dropped(long nowNs) {}
+    default void onDropped(long nowNs) {}
   }
 
   private static final class Request {
     private final WarmPeer peer;
-    private final Purpose purpose;
+    private final ResponseHandler handler;
     private final long sentNs;
     private final long deadlineNs;
-    private boolean isSettled;
+    private boolean isCompleted;
 
-    private Request(WarmPeer peer, Purpose purpose, long nowNs) {
+    private Request(WarmPeer peer, ResponseHandler handler, long nowNs) {
       this.peer = peer;
-      this.purpose = purpose;
+      this.handler = handler;
       sentNs = nowNs;
       deadlineNs = nowNs + peer.timeoutNs();
     }
@@ -48,37 +48,37 @@ final class OutstandingRequests {
       new PriorityQueue<>((a, b) -> Long.signum(a.deadlineNs - b.deadlineNs));
   private int inFlight;
 
-  void add(int nonce, WarmPeer peer, Purpose purpose, long nowNs) {
-    var request = new Request(peer, purpose, nowNs);
+  void add(int nonce, WarmPeer peer, ResponseHandler handler, long nowNs) {
+    var request = new Request(peer, handler, nowNs);
     byNonce.put(nonce, request);
     byDeadline.add(request);
-    peer.sent(nowNs);
+    peer.onRequestSent(nowNs);
     inFlight++;
   }
 
   /// Passes a response to the request with this nonce, and returns whether that request accepted
   /// it.
-  boolean respond(int nonce, byte[] response, long nowNs) {
+  boolean onResponse(int nonce, byte[] response, long nowNs) {
     Request request = byNonce.get(nonce);
-    if (request == null || !request.purpose.accept(response, nowNs)) {
+    if (request == null || !request.handler.accept(response, nowNs)) {
       return false;
     }
     byNonce.remove(nonce);
-    settle(request);
-    request.peer.responded(request.sentNs, nowNs);
+    markCompleted(request);
+    request.peer.onResponse(request.sentNs, nowNs);
     return true;
   }
 
   /// Handles a ping from a peer. A peer that pings has probably dropped the requests sent to it, so
   /// they no longer count as in flight.
-  void pinged(WarmPeer peer, long nowNs) {
+  void onPing(WarmPeer peer, long nowNs) {
     for (Request request : byNonce.values()) {
       if (request.peer == peer) {
         if (!peer.isResponsive()) {
-          peer.responded(request.sentNs, nowNs);
+          peer.onResponse(request.sentNs, nowNs);
         }
-        if (settle(request)) {
-          request.purpose.dropped(nowNs);
+        if (markCompleted(request)) {
+          request.handler.onDropped(nowNs);
         }
       }
     }
@@ -90,8 +90,8 @@ final class OutstandingRequests {
     int expired = 0;
     while (!byDeadline.isEmpty() && nowNs - byDeadline.element().deadlineNs >= 0) {
       Request request = byDeadline.remove();
-      if (settle(request) && request.purpose.expectsResponse()) {
-        request.peer.timedOut(nowNs);
+      if (markCompleted(request) && request.handler.expectsResponse()) {
+        request.peer.onTimeout(nowNs);
         expired++;
       }
     }
@@ -103,12 +103,12 @@ final class OutstandingRequests {
   }
 
   /// Stops counting a request as in flight. Returns false if that had already happened.
-  private boolean settle(Request request) {
-    if (request.isSettled) {
+  private boolean markCompleted(Request request) {
+    if (request.isCompleted) {
       return false;
     }
-    request.isSettled = true;
-    request.peer.settled();
+    request.isCompleted = true;
+    request.peer.onRequestCompleted();
     inFlight--;
     return true;
   }

@@ -16,14 +16,14 @@ import org.vexor.solana.Pubkey;
 /// that never respond.
 final class PingCache {
   private static final int CAPACITY = 65_536;
-  private static final long VALID_NS = TimeUnit.SECONDS.toNanos(1280);
+  private static final long PONG_TTL_NS = TimeUnit.SECONDS.toNanos(1280);
 
   /// Once a requester's last pong is this old, its requests trigger a new ping.
-  private static final long RENEW_NS = VALID_NS / 2;
+  private static final long PONG_RENEWAL_AGE_NS = PONG_TTL_NS / 2;
 
   /// Time is divided into periods of this length. A token is valid in the period of its creation
   /// and in the next one.
-  private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final long TOKEN_PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int SECRET_BYTES = 32;
 
@@ -39,22 +39,22 @@ final class PingCache {
 
   /// Returns whether the requester's last pong is still valid, so that its requests may be served.
   boolean isVerified(Requester requester, long nowNs) {
-    return isYounger(requester, nowNs, VALID_NS);
+    return hasPongWithin(requester, nowNs, PONG_TTL_NS);
   }
 
   /// Returns whether the requester's last pong is so recent that no new ping is due.
   boolean isFresh(Requester requester, long nowNs) {
-    return isYounger(requester, nowNs, RENEW_NS);
+    return hasPongWithin(requester, nowNs, PONG_RENEWAL_AGE_NS);
   }
 
-  private boolean isYounger(Requester requester, long nowNs, long ageNs) {
-    Long since = pongNs.get(requester);
-    return since != null && nowNs - since < ageNs;
+  private boolean hasPongWithin(Requester requester, long nowNs, long ageNs) {
+    Long lastPongNs = pongNs.get(requester);
+    return lastPongNs != null && nowNs - lastPongNs < ageNs;
   }
 
   /// Returns the 32-byte token for a ping sent now.
   byte[] token(Requester requester, long nowNs) {
-    return tokenOf(requester, Math.floorDiv(nowNs, PERIOD_NS));
+    return tokenOf(requester, Math.floorDiv(nowNs, TOKEN_PERIOD_NS));
   }
 
   private byte[] tokenOf(Requester requester, long period) {
@@ -68,7 +68,7 @@ final class PingCache {
   /// Returns whether the hash in a pong answers a recent ping. This is much cheaper than verifying
   /// the pong's signature, so do it first.
   boolean expects(Requester requester, byte[] hash, long nowNs) {
-    long period = Math.floorDiv(nowNs, PERIOD_NS);
+    long period = Math.floorDiv(nowNs, TOKEN_PERIOD_NS);
     return Arrays.equals(hash, RepairPackets.pongHash(tokenOf(requester, period), 0))
         || Arrays.equals(hash, RepairPackets.pongHash(tokenOf(requester, period - 1), 0));
   }

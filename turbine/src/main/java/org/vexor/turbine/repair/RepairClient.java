@@ -36,8 +36,8 @@ public final class RepairClient implements Agent {
   /// their rate adapts to a slow link or host.
   private static final int BACKLOG_IN_FLIGHT = 1_536;
 
-  private static final long PACING_NS = TimeUnit.MILLISECONDS.toNanos(2);
-  private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long PACING_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long REFRESH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final int NONCE_BYTES = 4;
   private static final ValueLayout.OfInt NONCE =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -90,13 +90,13 @@ public final class RepairClient implements Agent {
   private final AtomicLong dropped = new AtomicLong();
   private volatile int peerCount;
   private volatile int responsiveCount;
-  private long nextRoundNs;
+  private long nextRefreshNs;
   private RepairPlan plan = RepairPlan.EMPTY;
   private int nextUrgent;
   private int nextBacklog;
   private @Nullable MissingShred pendingMissing;
-  private List<BlockRef> wantedLastRound = List.of();
-  private List<BlockRef> wantedInBothRounds = List.of();
+  private List<BlockRef> previouslyMissingBlocks = List.of();
+  private List<BlockRef> overdueBlocks = List.of();
   private boolean hasResponses;
 
   /// Opens the port.
@@ -112,8 +112,8 @@ public final class RepairClient implements Agent {
             this::request,
             shred -> (wiring.desk().deliver(shred) ? answered : dropped).incrementAndGet());
     blocks = new BlockFetches(wiring.desk());
-    nextRoundNs = wiring.clockNs().getAsLong();
-    pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nextRoundNs);
+    nextRefreshNs = wiring.clockNs().getAsLong();
+    pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nextRefreshNs);
     port = wiring.engine().open(wiring.port(), (from, datagram) -> receive(datagram));
     wiring.desk().onPlan(wiring.engine()::wakeup);
   }
@@ -130,9 +130,9 @@ public final class RepairClient implements Agent {
       nextBacklog = 0;
       updateBlocks(now);
     }
-    if (now - nextRoundNs >= 0) {
-      nextRoundNs = now + ROUND_NS;
-      newRound(now);
+    if (now - nextRefreshNs >= 0) {
+      nextRefreshNs = now + REFRESH_INTERVAL_NS;
+      refresh(now);
     }
     if (requestUrgent(now) && wiring.desk().acceptsBacklog()) {
       requestBlocks(now);
@@ -150,8 +150,8 @@ public final class RepairClient implements Agent {
             || pendingMissing != null
             || !blocks.isEmpty();
     return hasRequests && peerCount > 0
-        ? PACING_NS
-        : Math.max(1, nextRoundNs - wiring.clockNs().getAsLong());
+        ? PACING_INTERVAL_NS
+        : Math.max(1, nextRefreshNs - wiring.clockNs().getAsLong());
   }
 
   /// Receives the queued packets. This precedes the timeout check, so that responses that arrived
@@ -170,11 +170,11 @@ public final class RepairClient implements Agent {
     return work;
   }
 
-  private void newRound(long now) {
-    List<RepairPeer> known = wiring.peers().get();
-    peers.refresh(known, now);
-    peerCount = known.size();
-    responsiveCount = peers.responsive();
+  private void refresh(long now) {
+    List<RepairPeer> knownPeers = wiring.peers().get();
+    peers.refresh(knownPeers, now);
+    peerCount = knownPeers.size();
+    responsiveCount = peers.responsiveCount();
     for (WarmPeer peer : peers.all()) {
       if (peer.tryStartHandshake(now)) {
         send(new MissingShred(plan.recentSlot(), 0, true), peer, (_, _) -> true, now);
@@ -183,15 +183,15 @@ public final class RepairClient implements Agent {
     shreds.prune(now);
     List<BlockRef> wanted = List.copyOf(wiring.wanted().get());
     // Fetch only blocks that were also needed a second ago. Most arrive over Turbine by then.
-    wantedInBothRounds = wanted.stream().filter(wantedLastRound::contains).toList();
-    wantedLastRound = wanted;
+    overdueBlocks = wanted.stream().filter(previouslyMissingBlocks::contains).toList();
+    previouslyMissingBlocks = wanted;
     updateBlocks(now);
   }
 
   private void updateBlocks(long now) {
     Set<BlockRef> wanted = new LinkedHashSet<>(plan.blocks());
-    wanted.addAll(wantedInBothRounds);
-    blocks.setWanted(wanted, wiring.desk().wantedForLedger(), now);
+    wanted.addAll(overdueBlocks);
+    blocks.setBlocksToFetch(wanted, wiring.desk().damagedBlocks(), now);
   }
 
   /// Sends the plan's urgent requests, then the individually queued ones. Returns false if a rate
@@ -241,30 +241,31 @@ public final class RepairClient implements Agent {
       send(
           packets.request(part, peer.contact().identity(), wiring.unixMs().getAsLong(), nonce),
           peer);
-      outstanding.add(nonce, peer, (response, at) -> blocks.accept(part, response, at), now);
+      outstanding.add(
+          nonce, peer, (response, receivedNs) -> blocks.accept(part, response, receivedNs), now);
       pacer.take(1, now);
       asked.incrementAndGet();
     }
   }
 
   private boolean request(
-      MissingShred shred, WarmPeer peer, OutstandingRequests.Purpose purpose, long now) {
+      MissingShred shred, WarmPeer peer, OutstandingRequests.ResponseHandler handler, long now) {
     if (pacer.available(now) < 1) {
       return false;
     }
     pacer.take(1, now);
     asked.incrementAndGet();
-    send(shred, peer, purpose, now);
+    send(shred, peer, handler, now);
     return true;
   }
 
   private void send(
-      MissingShred shred, WarmPeer peer, OutstandingRequests.Purpose purpose, long now) {
+      MissingShred shred, WarmPeer peer, OutstandingRequests.ResponseHandler handler, long now) {
     int nonce = wiring.random().nextInt();
     send(
         packets.request(shred, peer.contact().identity(), wiring.unixMs().getAsLong(), nonce),
         peer);
-    outstanding.add(nonce, peer, purpose, now);
+    outstanding.add(nonce, peer, handler, now);
   }
 
   /// Sends a packet. If the port rejects it, the request times out as if it had been lost.
@@ -284,7 +285,7 @@ public final class RepairClient implements Agent {
       byte[] response = new byte[length];
       MemorySegment.copy(
           datagram.segment(), ValueLayout.JAVA_BYTE, datagram.offset(), response, 0, length);
-      if (outstanding.respond(
+      if (outstanding.onResponse(
           datagram.segment().get(NONCE, datagram.offset() + length), response, now)) {
         hasResponses = true;
         return;
@@ -300,7 +301,7 @@ public final class RepairClient implements Agent {
       if (peer.contact().repair().equals(from)
           && RepairPackets.isPing(ping, peer.contact().identity(), wiring.verifier())) {
         send(packets.pong(ping), peer);
-        outstanding.pinged(peer, now);
+        outstanding.onPing(peer, now);
         return true;
       }
     }

@@ -20,7 +20,7 @@ public final class RepairDesk {
 
   private final BoundedQueue<RepairedBlock> blocks = new BoundedQueue<>(BLOCK_CAPACITY);
   private final BoundedQueue<RepairedBlock> ledgerBlocks = new BoundedQueue<>(BLOCK_CAPACITY);
-  private volatile List<BlockRef> wantedForLedger = List.of();
+  private volatile List<BlockRef> damagedBlocks = List.of();
   private final AtomicReference<@Nullable RepairPlan> plan = new AtomicReference<>();
   private volatile Runnable wakeClient = () -> {};
   private volatile Runnable wakeReceiver = () -> {};
@@ -90,12 +90,12 @@ public final class RepairDesk {
 
   /// Sets the damaged ledger blocks to fetch. They are delivered to [#nextForLedger], not to the
   /// receiver.
-  void wantForLedger(List<BlockRef> wanted) {
-    wantedForLedger = wanted;
+  void setDamagedBlocks(List<BlockRef> damaged) {
+    damagedBlocks = damaged;
   }
 
-  List<BlockRef> wantedForLedger() {
-    return wantedForLedger;
+  List<BlockRef> damagedBlocks() {
+    return damagedBlocks;
   }
 
   @Nullable RepairedBlock nextForLedger() {

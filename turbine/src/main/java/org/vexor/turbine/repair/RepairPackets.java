@@ -28,17 +28,18 @@ final class RepairPackets {
   static final int REQUEST_BYTES = 160;
   static final int PING_BYTES = 132;
 
-  private static final int SHRED = 8;
-  private static final int HIGHEST_SHRED = 9;
-  private static final int PONG = 7;
+  private static final int SHRED_TAG = 8;
+  private static final int HIGHEST_SHRED_TAG = 9;
+  private static final int PONG_TAG = 7;
 
   /// The tag of a ping that is sent instead of the response to a request for a block's parent or
   /// for the root of an FEC set.
-  private static final int BLOCK_PING = 2;
+  private static final int BLOCK_PING_TAG = 2;
 
-  private static final int SIGNATURE_AT = 4;
-  private static final int SIGNED_FROM = SIGNATURE_AT + Signature.LENGTH;
-  private static final byte[] PING_PONG = "SOLANA_PING_PONG".getBytes(StandardCharsets.US_ASCII);
+  private static final int SIGNATURE_OFFSET = 4;
+  private static final int SENDER_OFFSET = SIGNATURE_OFFSET + Signature.LENGTH;
+  private static final byte[] PONG_HASH_PREFIX =
+      "SOLANA_PING_PONG".getBytes(StandardCharsets.US_ASCII);
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -49,7 +50,7 @@ final class RepairPackets {
   private final byte[] packet = new byte[REQUEST_BYTES];
 
   /// A buffer for the bytes that are signed: the request without its signature field.
-  private final byte[] signed = new byte[REQUEST_BYTES - Signature.LENGTH];
+  private final byte[] signedBytes = new byte[REQUEST_BYTES - Signature.LENGTH];
 
   RepairPackets(Ed25519Signer signer) {
     this.signer = signer;
@@ -57,16 +58,17 @@ final class RepairPackets {
 
   /// Returns a signed request for a shred. The array is reused by the next call on this object.
   byte[] request(MissingShred shred, Pubkey recipient, long unixMs, int nonce) {
-    INT.set(packet, 0, shred.orLater() ? HIGHEST_SHRED : SHRED);
-    signer.publicKey().copyTo(packet, SIGNED_FROM);
-    recipient.copyTo(packet, SIGNED_FROM + 32);
-    LONG.set(packet, SIGNED_FROM + 64, unixMs);
-    INT.set(packet, SIGNED_FROM + 72, nonce);
-    LONG.set(packet, SIGNED_FROM + 76, shred.slot());
-    LONG.set(packet, SIGNED_FROM + 84, (long) shred.index());
-    System.arraycopy(packet, 0, signed, 0, SIGNATURE_AT);
-    System.arraycopy(packet, SIGNED_FROM, signed, SIGNATURE_AT, REQUEST_BYTES - SIGNED_FROM);
-    signer.sign(signed, 0, signed.length, packet, SIGNATURE_AT);
+    INT.set(packet, 0, shred.orLater() ? HIGHEST_SHRED_TAG : SHRED_TAG);
+    signer.publicKey().copyTo(packet, SENDER_OFFSET);
+    recipient.copyTo(packet, SENDER_OFFSET + 32);
+    LONG.set(packet, SENDER_OFFSET + 64, unixMs);
+    INT.set(packet, SENDER_OFFSET + 72, nonce);
+    LONG.set(packet, SENDER_OFFSET + 76, shred.slot());
+    LONG.set(packet, SENDER_OFFSET + 84, (long) shred.index());
+    System.arraycopy(packet, 0, signedBytes, 0, SIGNATURE_OFFSET);
+    System.arraycopy(
+        packet, SENDER_OFFSET, signedBytes, SIGNATURE_OFFSET, REQUEST_BYTES - SENDER_OFFSET);
+    signer.sign(signedBytes, 0, signedBytes.length, packet, SIGNATURE_OFFSET);
     return packet;
   }
 
@@ -74,7 +76,7 @@ final class RepairPackets {
   byte[] request(BlockFetch.Part part, Pubkey recipient, long unixMs, int nonce) {
     byte[] request = part.kind().packet();
     ByteBuffer out = ByteBuffer.wrap(request).order(ByteOrder.LITTLE_ENDIAN);
-    out.position(SIGNED_FROM).put(signer.publicKey().bytes()).put(recipient.bytes());
+    out.position(SENDER_OFFSET).put(signer.publicKey().bytes()).put(recipient.bytes());
     out.putLong(unixMs).putInt(nonce).putLong(part.block().slot());
     byte[] id = part.block().id().bytes();
     switch (part.kind()) {
@@ -82,21 +84,22 @@ final class RepairPackets {
       case SHRED_OF_BLOCK -> out.putInt(part.index()).put(id);
       default -> out.put(id);
     }
-    signer.sign(signed(request), 0, request.length - Signature.LENGTH, request, SIGNATURE_AT);
+    signer.sign(
+        signedBytes(request), 0, request.length - Signature.LENGTH, request, SIGNATURE_OFFSET);
     return request;
   }
 
   /// Returns whether the bytes are a ping from the node `from` with a valid signature.
   static boolean isPing(byte[] bytes, Pubkey from, SignatureVerifier verifier) {
     return bytes.length == PING_BYTES
-        && ((int) INT.get(bytes, 0) == 0 || (int) INT.get(bytes, 0) == BLOCK_PING)
+        && ((int) INT.get(bytes, 0) == 0 || (int) INT.get(bytes, 0) == BLOCK_PING_TAG)
         && from.matches(bytes, 4)
         && verifier.verify(bytes, 36, 32, bytes, 68, bytes, 4);
   }
 
   /// Returns the signed pong that answers a ping.
   byte[] pong(byte[] ping) {
-    INT.set(packet, 0, PONG);
+    INT.set(packet, 0, PONG_TAG);
     signer.publicKey().copyTo(packet, 4);
     System.arraycopy(pongHash(ping, 36), 0, packet, 36, 32);
     signer.sign(packet, 36, 32, packet, 68);
@@ -117,27 +120,29 @@ final class RepairPackets {
   /// Returns whether the bytes are a pong with a valid signature of its sender.
   static boolean isPong(byte[] bytes, SignatureVerifier verifier) {
     return bytes.length == PING_BYTES
-        && (int) INT.get(bytes, 0) == PONG
+        && (int) INT.get(bytes, 0) == PONG_TAG
         && verifier.verify(bytes, 36, 32, bytes, 68, bytes, 4);
   }
 
   /// Returns whether a request has a valid signature of its sender.
   static boolean isSigned(byte[] request, SignatureVerifier verifier) {
-    byte[] message = signed(request);
-    return verifier.verify(message, 0, message.length, request, SIGNATURE_AT, request, SIGNED_FROM);
+    byte[] message = signedBytes(request);
+    return verifier.verify(
+        message, 0, message.length, request, SIGNATURE_OFFSET, request, SENDER_OFFSET);
   }
 
-  private static byte[] signed(byte[] request) {
+  private static byte[] signedBytes(byte[] request) {
     byte[] message = new byte[request.length - Signature.LENGTH];
-    System.arraycopy(request, 0, message, 0, SIGNATURE_AT);
-    System.arraycopy(request, SIGNED_FROM, message, SIGNATURE_AT, request.length - SIGNED_FROM);
+    System.arraycopy(request, 0, message, 0, SIGNATURE_OFFSET);
+    System.arraycopy(
+        request, SENDER_OFFSET, message, SIGNATURE_OFFSET, request.length - SENDER_OFFSET);
     return message;
   }
 
   /// Returns the hash that the pong for this token must contain.
   static byte[] pongHash(byte[] token, int offset) {
     MessageDigest sha256 = sha256();
-    sha256.update(PING_PONG);
+    sha256.update(PONG_HASH_PREFIX);
     sha256.update(token, offset, 32);
     return sha256.digest();
   }

@@ -13,13 +13,13 @@ import org.vexor.solana.Pubkey;
 /// @param index the index of a data shred; 0 for request kinds without an index
 /// @param block the block ID; zero for request kinds without one
 record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index, Hash block) {
-  static final int SIGNED_FROM = 68;
+  static final int SENDER_OFFSET = 68;
   static final int MAX_BYTES = 188;
 
-  private static final int RECIPIENT_AT = 100;
-  private static final int TIME_AT = 132;
-  private static final int NONCE_AT = 140;
-  private static final int BODY_AT = 144;
+  private static final int RECIPIENT_OFFSET = 100;
+  private static final int TIMESTAMP_OFFSET = 132;
+  private static final int NONCE_OFFSET = 140;
+  private static final int BODY_OFFSET = 144;
 
   /// The maximum clock skew between the two nodes.
   private static final long MAX_SKEW_MS = 600_000;
@@ -72,45 +72,45 @@ record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index,
   /// @param nowMs the Unix time in milliseconds
   /// @return empty if the request is malformed, stale or addressed to another node
   static Optional<RepairRequest> read(byte[] packet, Pubkey self, long nowMs) {
-    if (packet.length < BODY_AT + Long.BYTES) {
+    if (packet.length < BODY_OFFSET + Long.BYTES) {
       return Optional.empty();
     }
     ByteBuffer in = ByteBuffer.wrap(packet).order(ByteOrder.LITTLE_ENDIAN);
-    long skewMs = in.getLong(TIME_AT) - nowMs;
+    long skewMs = in.getLong(TIMESTAMP_OFFSET) - nowMs;
     if (skewMs > MAX_SKEW_MS
         || skewMs < -MAX_SKEW_MS
-        || !self.matches(packet, RECIPIENT_AT)
-        || self.matches(packet, SIGNED_FROM)) {
+        || !self.matches(packet, RECIPIENT_OFFSET)
+        || self.matches(packet, SENDER_OFFSET)) {
       return Optional.empty();
     }
     for (Kind kind : Kind.values()) {
       if (kind.tag == in.getInt(0) && kind.bytes == packet.length) {
-        return Optional.of(body(kind, packet, in)).filter(request -> request.slot >= 0);
+        return Optional.of(parseBody(kind, packet, in)).filter(request -> request.slot >= 0);
       }
     }
     return Optional.empty();
   }
 
-  private static RepairRequest body(Kind kind, byte[] packet, ByteBuffer in) {
-    int at = BODY_AT + Long.BYTES;
+  private static RepairRequest parseBody(Kind kind, byte[] packet, ByteBuffer in) {
+    int afterSlotOffset = BODY_OFFSET + Long.BYTES;
     long index =
         switch (kind) {
-          case SHRED, HIGHEST -> in.getLong(at);
+          case SHRED, HIGHEST -> in.getLong(afterSlotOffset);
           case ORPHAN, PARENT -> 0;
-          case SET_ROOT -> Integer.toUnsignedLong(in.getInt(at + Hash.LENGTH));
-          case SHRED_OF_BLOCK -> Integer.toUnsignedLong(in.getInt(at));
+          case SET_ROOT -> Integer.toUnsignedLong(in.getInt(afterSlotOffset + Hash.LENGTH));
+          case SHRED_OF_BLOCK -> Integer.toUnsignedLong(in.getInt(afterSlotOffset));
         };
     Hash block =
         switch (kind) {
           case SHRED, HIGHEST, ORPHAN -> Hash.ZERO;
-          case PARENT, SET_ROOT -> Hash.of(packet, at);
-          case SHRED_OF_BLOCK -> Hash.of(packet, at + Integer.BYTES);
+          case PARENT, SET_ROOT -> Hash.of(packet, afterSlotOffset);
+          case SHRED_OF_BLOCK -> Hash.of(packet, afterSlotOffset + Integer.BYTES);
         };
     return new RepairRequest(
         kind,
-        Pubkey.of(packet, SIGNED_FROM),
-        in.getInt(NONCE_AT),
-        in.getLong(BODY_AT),
+        Pubkey.of(packet, SENDER_OFFSET),
+        in.getInt(NONCE_OFFSET),
+        in.getLong(BODY_OFFSET),
         index,
         block);
   }

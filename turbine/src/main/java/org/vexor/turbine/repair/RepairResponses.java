@@ -73,21 +73,21 @@ final class RepairResponses {
   }
 
   private List<byte[]> ancestors(RepairRequest request) {
-    List<byte[]> found = new ArrayList<>();
+    List<byte[]> responses = new ArrayList<>();
     long slot = request.slot();
-    while (found.size() < MAX_ANCESTORS) {
-      Optional<StoredBlock> block = blocks.of(slot).filter(held -> held.highestIndex() >= 0);
+    while (responses.size() < MAX_ANCESTORS) {
+      Optional<StoredBlock> block = blocks.of(slot).filter(stored -> stored.highestIndex() >= 0);
       if (block.isEmpty()) {
         break;
       }
-      block.get().highest().ifPresent(shred -> found.add(shred(shred, request)));
+      block.get().highest().ifPresent(shred -> responses.add(shred(shred, request)));
       long parent = block.get().parentSlot();
       if (parent == slot) {
         break;
       }
       slot = parent;
     }
-    return found;
+    return responses;
   }
 
   private static byte[] shred(byte[] shred, RepairRequest request) {
@@ -125,8 +125,8 @@ final class RepairResponses {
     return proof;
   }
 
-  private static ByteBuffer packet(int head, int proof) {
-    int length = head + Integer.BYTES + (proof == 0 ? 0 : Long.BYTES + proof);
+  private static ByteBuffer packet(int headerBytes, int proof) {
+    int length = headerBytes + Integer.BYTES + (proof == 0 ? 0 : Long.BYTES + proof);
     return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
   }
 }

@@ -39,7 +39,7 @@ public final class RepairServer implements Agent {
 
   /// The rate limit for failed signature checks. It is far below the limits on all signature
   /// checks, so that packets with invalid signatures cannot use those up.
-  private static final int WASTED_PER_SECOND = 200;
+  private static final int FAILED_CHECKS_PER_SECOND = 200;
 
   /// The capacity of the request queue. Each call of [#doWork] serves the `MAX_BATCH` queued
   /// requests with the highest stake, and drops the rest.
@@ -50,7 +50,7 @@ public final class RepairServer implements Agent {
   private static final int CHECKS_PER_SECOND = 10_000;
 
   private static final int UNVERIFIED_CHECKS_PER_SECOND = 1_000;
-  private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long STAKE_REFRESH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
   private static final Comparator<QueuedRequest> BY_STAKE_DESCENDING =
       Comparator.<QueuedRequest>comparingLong(queued -> queued.stake).reversed();
 
@@ -91,8 +91,8 @@ public final class RepairServer implements Agent {
   private final RepairResponses responses;
   private final PingCache pings = new PingCache();
   private final List<QueuedRequest> queue = new ArrayList<>();
-  private final FixedWindow bytes;
-  private final FixedWindow checks;
+  private final FixedWindow sentBytes;
+  private final FixedWindow verifiedChecks;
   private final FixedWindow unverifiedChecks;
   private final VerificationBudget budget;
   private final TopSources rejected = new TopSources();
@@ -101,7 +101,7 @@ public final class RepairServer implements Agent {
   private final AtomicLong refused = new AtomicLong();
   private final AtomicLong shed = new AtomicLong();
   private Map<Pubkey, Long> stakes = Map.of();
-  private long nextRoundNs;
+  private long nextStakeRefreshNs;
 
   /// Opens the port.
   ///
@@ -110,19 +110,19 @@ public final class RepairServer implements Agent {
     this.wiring = wiring;
     packets = new RepairPackets(wiring.signer());
     responses = new RepairResponses(new StoredBlocks(wiring.content(), wiring.clockNs()));
-    nextRoundNs = wiring.clockNs().getAsLong();
-    bytes = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
-    checks = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
-    unverifiedChecks = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
-    budget = new VerificationBudget(WASTED_PER_SECOND, nextRoundNs);
+    nextStakeRefreshNs = wiring.clockNs().getAsLong();
+    sentBytes = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextStakeRefreshNs);
+    verifiedChecks = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextStakeRefreshNs);
+    unverifiedChecks = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextStakeRefreshNs);
+    budget = new VerificationBudget(FAILED_CHECKS_PER_SECOND, nextStakeRefreshNs);
     port = wiring.engine().open(wiring.port(), (from, datagram) -> receive(datagram));
   }
 
   @Override
   public int doWork() {
     long now = wiring.clockNs().getAsLong();
-    if (now - nextRoundNs >= 0) {
-      nextRoundNs = now + ROUND_NS;
+    if (now - nextStakeRefreshNs >= 0) {
+      nextStakeRefreshNs = now + STAKE_REFRESH_INTERVAL_NS;
       stakes = wiring.stakes().get();
     }
 
@@ -199,7 +199,7 @@ public final class RepairServer implements Agent {
     boolean isVerified = pings.isVerified(queued.from, now);
     boolean isAdmitted = budget.admits(source, now) || (isVerified && budget.admitsPriority(now));
     if (!isAdmitted
-        || !(isVerified ? checks : unverifiedChecks)
+        || !(isVerified ? verifiedChecks : unverifiedChecks)
             .tryAdd(1, isVerified ? CHECKS_PER_SECOND : UNVERIFIED_CHECKS_PER_SECOND, now)) {
       reject(shed, source);
       return;
@@ -226,7 +226,7 @@ public final class RepairServer implements Agent {
 
   private boolean send(byte[] packet, Endpoint to, long now) {
     boolean isSent =
-        bytes.tryAdd(packet.length, BYTES_PER_SECOND, now)
+        sentBytes.tryAdd(packet.length, BYTES_PER_SECOND, now)
             && port.send(MemorySegment.ofArray(packet), 0, packet.length, to);
     if (!isSent) {
       shed.incrementAndGet();

@@ -15,19 +15,19 @@ import org.vexor.turbine.shred.ShredView;
 final class ShredRequests {
   /// The time that the receiver gets to verify and accept a repaired shred. If it still reports the
   /// shred as missing after that, the shred is requested again.
-  private static final long VERIFY_NS = TimeUnit.MILLISECONDS.toNanos(700);
+  private static final long VERIFY_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(700);
 
   private static final long MAX_BACKOFF_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long RETENTION_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// After this many attempts, retries back off and go to random peers.
-  private static final int FAST_TRIES = 2;
+  private static final int ATTEMPTS_BEFORE_BACKOFF = 2;
 
   /// Sends requests.
   interface Sender {
     /// Sends a request, or returns false if the rate limit does not allow it now.
     boolean send(
-        MissingShred shred, WarmPeer peer, OutstandingRequests.Purpose purpose, long nowNs);
+        MissingShred shred, WarmPeer peer, OutstandingRequests.ResponseHandler handler, long nowNs);
   }
 
   private final Map<MissingShred, Attempt> attempts = new HashMap<>();
@@ -43,7 +43,7 @@ final class ShredRequests {
   }
 
   /// The retry state of the requests for one shred.
-  private final class Attempt implements OutstandingRequests.Purpose {
+  private final class Attempt implements OutstandingRequests.ResponseHandler {
     private final MissingShred shred;
     private @Nullable WarmPeer peer;
     private long retryNs;
@@ -66,7 +66,7 @@ final class ShredRequests {
                   : view.index() == shred.index());
       if (matches) {
         isAnswered = true;
-        retryNs = nowNs + VERIFY_NS;
+        retryNs = nowNs + VERIFY_TIMEOUT_NS;
         repaired.accept(response);
       }
       return matches;
@@ -78,7 +78,7 @@ final class ShredRequests {
     }
 
     @Override
-    public void dropped(long nowNs) {
+    public void onDropped(long nowNs) {
       retryNs = nowNs;
     }
   }
@@ -88,22 +88,26 @@ final class ShredRequests {
   /// @param spare how many extra shreds to request, so that a lost packet does not require a retry
   /// @return false if a rate limit prevented some of the requests
   boolean request(RepairPlan.Need need, int spare, long nowNs) {
-    int wanted = need.count() + spare;
+    int remainingCount = need.count() + spare;
     List<Attempt> due = new ArrayList<>();
-    for (int left = need.absent(); left != 0; left &= left - 1) {
+    for (int remainingMask = need.absent();
+        remainingMask != 0;
+        remainingMask &= remainingMask - 1) {
       var shred =
           new MissingShred(
-              need.slot(), need.index() + Integer.numberOfTrailingZeros(left), need.orLater());
+              need.slot(),
+              need.index() + Integer.numberOfTrailingZeros(remainingMask),
+              need.orLater());
       Attempt attempt = attempts.get(shred);
       if (attempt == null) {
         due.add(new Attempt(shred, nowNs));
       } else if (nowNs - attempt.retryNs >= 0) {
         due.add(attempt);
       } else {
-        wanted--;
+        remainingCount--;
       }
     }
-    for (int i = 0; i < Math.min(wanted, due.size()); i++) {
+    for (int i = 0; i < Math.min(remainingCount, due.size()); i++) {
       if (!send(due.get(i), nowNs)) {
         return false;
       }
@@ -112,13 +116,13 @@ final class ShredRequests {
   }
 
   private boolean send(Attempt attempt, long nowNs) {
-    WarmPeer peer = peers.select(attempt.peer, attempt.tries >= FAST_TRIES, nowNs);
+    WarmPeer peer = peers.select(attempt.peer, attempt.tries >= ATTEMPTS_BEFORE_BACKOFF, nowNs);
     if (peer == null || !sender.send(attempt.shred, peer, attempt, nowNs)) {
       return false;
     }
     // The shred is still missing although the last peer responded, so that response was bad.
     if (attempt.isAnswered && attempt.peer != null) {
-      attempt.peer.rejected();
+      attempt.peer.onResponseRejected();
     }
     attempt.isAnswered = false;
     attempt.peer = peer;
@@ -126,7 +130,7 @@ final class ShredRequests {
     attempt.retryNs =
         nowNs
             + ExponentialBackoff.delay(
-                peer.timeoutNs(), MAX_BACKOFF_NS, attempt.tries - FAST_TRIES);
+                peer.timeoutNs(), MAX_BACKOFF_NS, attempt.tries - ATTEMPTS_BEFORE_BACKOFF);
     attempts.put(attempt.shred, attempt);
     return true;
   }

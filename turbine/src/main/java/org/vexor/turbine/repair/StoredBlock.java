@@ -30,7 +30,7 @@ final class StoredBlock {
   private final NavigableMap<Integer, byte[]> shreds = new TreeMap<>();
   private final ShredView view = new ShredView();
   private Optional<Identity> identity = Optional.empty();
-  private boolean isIdentified;
+  private boolean isIdentityComputed;
   private long bytes;
 
   /// The ID of a block under Alpenglow consensus, and the values from which it is computed.
@@ -68,8 +68,8 @@ final class StoredBlock {
 
   /// Returns the parent slot that the shred headers state. There must be at least one shred.
   long parentSlot() {
-    byte[] any = shreds.firstEntry().getValue();
-    ShredRefusal _ = view.parse(any, 0, any.length);
+    byte[] firstShred = shreds.firstEntry().getValue();
+    ShredRefusal _ = view.parse(firstShred, 0, firstShred.length);
     return view.parentSlot();
   }
 
@@ -80,8 +80,8 @@ final class StoredBlock {
   /// Returns the block's identity, which is computed on the first call. Returns empty if shreds are
   /// missing, or if the block was made under the older Tower consensus.
   Optional<Identity> identity() {
-    if (!isIdentified) {
-      isIdentified = true;
+    if (!isIdentityComputed) {
+      isIdentityComputed = true;
       identity = assemble().flatMap(StoredBlock::identify);
     }
     return identity;

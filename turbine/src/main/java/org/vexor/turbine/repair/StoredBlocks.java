@@ -26,33 +26,33 @@ final class StoredBlocks {
   private static final long MAX_BYTES = 64L << 20;
 
   /// How long a cached slot is served before it is checked for new shreds.
-  private static final long STALE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long CACHE_TTL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private record Cached(StoredBlock block, int records, long sinceNs) {}
+  private record Cached(StoredBlock block, int shredCount, long checkedNs) {}
 
   private final StoreContent content;
   private final LongSupplier clockNs;
   private final FixedWindow reads;
   private final Map<Long, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
   private final FixedWindow lookups;
-  private long bytes;
+  private long cachedBytes;
   private long oldestRecentSlot;
-  private long refreshNs;
+  private long nextRefreshNs;
 
   StoredBlocks(StoreContent content, LongSupplier clockNs) {
     this.content = content;
     this.clockNs = clockNs;
     reads = new FixedWindow(TimeUnit.SECONDS.toNanos(1), clockNs.getAsLong());
-    refreshNs = clockNs.getAsLong();
-    lookups = new FixedWindow(TimeUnit.SECONDS.toNanos(1), refreshNs);
+    nextRefreshNs = clockNs.getAsLong();
+    lookups = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRefreshNs);
   }
 
   /// Returns the stored shreds of a slot. Returns empty if there are none, or if the slot is not
   /// cached and reading it would exceed a rate limit.
   Optional<StoredBlock> of(long slot) {
     long now = clockNs.getAsLong();
-    if (now - refreshNs >= 0) {
-      refreshNs = now + TimeUnit.SECONDS.toNanos(1);
+    if (now - nextRefreshNs >= 0) {
+      nextRefreshNs = now + TimeUnit.SECONDS.toNanos(1);
       oldestRecentSlot =
           content
                   .finality()
@@ -62,32 +62,32 @@ final class StoredBlocks {
               - RECENT_SLOTS;
     }
     Cached cached = cache.get(slot);
-    if ((cached != null && now - cached.sinceNs() < STALE_NS)
+    if ((cached != null && now - cached.checkedNs() < CACHE_TTL_NS)
         || (slot < oldestRecentSlot && !lookups.tryAdd(1, LOOKUPS_PER_SECOND, now))) {
       return Optional.ofNullable(cached).map(Cached::block);
     }
-    int records = content.shreds(slot);
-    if (cached != null && cached.records() == records) {
-      cache.put(slot, new Cached(cached.block(), records, now));
-    } else if (records > 0 && reads.tryAdd(1, READS_PER_SECOND, now)) {
-      cached = read(slot, records, now);
+    int shredCount = content.shreds(slot);
+    if (cached != null && cached.shredCount() == shredCount) {
+      cache.put(slot, new Cached(cached.block(), shredCount, now));
+    } else if (shredCount > 0 && reads.tryAdd(1, READS_PER_SECOND, now)) {
+      cached = read(slot, shredCount, now);
     }
-    return records == 0 || cached == null ? Optional.empty() : Optional.of(cached.block());
+    return shredCount == 0 || cached == null ? Optional.empty() : Optional.of(cached.block());
   }
 
-  private Cached read(long slot, int records, long now) {
+  private Cached read(long slot, int shredCount, long now) {
     StoredBlock block = new StoredBlock(slot);
     try {
       content.standing(slot).forEach(block::add);
     } catch (IOException e) {
       // Treat the slot as empty. The store's writer reports disk failures.
     }
-    Cached read = new Cached(block, records, now);
-    Cached before = cache.put(slot, read);
-    bytes += block.bytes() - (before == null ? 0 : before.block().bytes());
+    Cached read = new Cached(block, shredCount, now);
+    Cached previous = cache.put(slot, read);
+    cachedBytes += block.bytes() - (previous == null ? 0 : previous.block().bytes());
     Iterator<Cached> oldest = cache.values().iterator();
-    while (bytes > MAX_BYTES && cache.size() > 1) {
-      bytes -= oldest.next().block().bytes();
+    while (cachedBytes > MAX_BYTES && cache.size() > 1) {
+      cachedBytes -= oldest.next().block().bytes();
       oldest.remove();
     }
     return read;

@@ -11,15 +11,15 @@ final class WarmPeer {
   static final int REQUESTS_PER_SECOND = 900;
 
   private static final int BURST = 48;
-  private static final long MS = 1_000_000;
-  private static final long SECOND = 1_000 * MS;
+  private static final long MILLISECOND_NS = 1_000_000;
+  private static final long SECOND_NS = 1_000 * MILLISECOND_NS;
 
   /// The idle time after which the ping handshake is renewed, well within the 1,280 s for which
   /// Agave remembers a pong.
-  private static final long KEEPALIVE_NS = 300 * SECOND;
+  private static final long KEEPALIVE_NS = 300 * SECOND_NS;
 
-  private static final int MAX_TIMEOUTS = 8;
-  private static final int UNRESPONSIVE_IN_FLIGHT = 4;
+  private static final int MAX_CONSECUTIVE_TIMEOUTS = 8;
+  private static final int MAX_IN_FLIGHT_IF_UNRESPONSIVE = 4;
 
   /// Limits the requests in flight, so that a slow peer does not build a queue that outlasts the
   /// timeout.
@@ -27,13 +27,13 @@ final class WarmPeer {
 
   private final RepairPeer contact;
   private final TokenBucket pacer;
-  private long roundTripNs = 150 * MS;
+  private long roundTripNs = 150 * MILLISECOND_NS;
 
   /// A moving average of the fraction of requests that fail, from 0 to 1.
   private double loss;
 
   private int inFlight;
-  private int timeouts;
+  private int consecutiveTimeouts;
   private boolean isResponsive;
   private long lastResponseNs;
   private long lastHandshakeNs;
@@ -42,7 +42,7 @@ final class WarmPeer {
   WarmPeer(RepairPeer contact, long nowNs) {
     this.contact = contact;
     pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nowNs);
-    lastHandshakeNs = nowNs - SECOND;
+    lastHandshakeNs = nowNs - SECOND_NS;
     lastResponseNs = nowNs;
   }
 
@@ -56,24 +56,24 @@ final class WarmPeer {
 
   boolean canSend(long nowNs) {
     return pacer.available(nowNs) >= 1
-        && inFlight < (isResponsive ? MAX_IN_FLIGHT : UNRESPONSIVE_IN_FLIGHT);
+        && inFlight < (isResponsive ? MAX_IN_FLIGHT : MAX_IN_FLIGHT_IF_UNRESPONSIVE);
   }
 
   /// Returns the expected time until a useful response, in nanoseconds. Each request in flight adds
   /// a millisecond, which spreads the load over the peers.
   double cost() {
-    return roundTripNs + loss * SECOND + inFlight * (double) MS;
+    return roundTripNs + loss * SECOND_NS + inFlight * (double) MILLISECOND_NS;
   }
 
   long timeoutNs() {
-    return Math.clamp(2 * roundTripNs + 50 * MS, 100 * MS, SECOND);
+    return Math.clamp(2 * roundTripNs + 50 * MILLISECOND_NS, 100 * MILLISECOND_NS, SECOND_NS);
   }
 
   /// Returns whether the caller should send a request just to start or renew the ping handshake. If
   /// so, records that request as sent.
   boolean tryStartHandshake(long nowNs) {
     isResponsive &= nowNs - lastResponseNs < KEEPALIVE_NS;
-    if (isResponsive || nowNs - lastHandshakeNs < SECOND) {
+    if (isResponsive || nowNs - lastHandshakeNs < SECOND_NS) {
       return false;
     }
     lastHandshakeNs = nowNs;
@@ -85,34 +85,34 @@ final class WarmPeer {
     return unansweredHandshakes >= 3 || loss > 0.5;
   }
 
-  void sent(long nowNs) {
+  void onRequestSent(long nowNs) {
     pacer.take(1, nowNs);
     inFlight++;
   }
 
   /// Records that a request is no longer in flight, because it was answered or timed out.
-  void settled() {
+  void onRequestCompleted() {
     inFlight--;
   }
 
-  void responded(long sentNs, long nowNs) {
+  void onResponse(long sentNs, long nowNs) {
     roundTripNs += (nowNs - sentNs - roundTripNs) / (isResponsive ? 8 : 1);
     loss -= loss / 16;
-    timeouts = 0;
+    consecutiveTimeouts = 0;
     unansweredHandshakes = 0;
     isResponsive = true;
     lastResponseNs = nowNs;
   }
 
-  void timedOut(long nowNs) {
+  void onTimeout(long nowNs) {
     loss += (1 - loss) / 16;
-    if (++timeouts >= MAX_TIMEOUTS && nowNs - lastResponseNs > SECOND) {
+    if (++consecutiveTimeouts >= MAX_CONSECUTIVE_TIMEOUTS && nowNs - lastResponseNs > SECOND_NS) {
       isResponsive = false;
     }
   }
 
   /// Records that the receiver did not accept one of this peer's responses.
-  void rejected() {
+  void onResponseRejected() {
     loss += (1 - loss) / 2;
   }
 

@@ -14,12 +14,12 @@ import org.vexor.solana.Pubkey;
 /// peers. A peer drops a node's requests until that node has answered its ping, so the pool's peers
 /// are contacted in advance, and kept while they perform well. Not thread-safe.
 final class WarmPeers {
-  static final int SIZE = 48;
+  static final int POOL_SIZE = 48;
 
   /// The slowest peer is replaced once in this many refreshes.
   private static final int REFRESHES_PER_ROTATION = 10;
 
-  private static final int MAX_EVICTIONS = 8;
+  private static final int MAX_EVICTIONS_PER_REFRESH = 8;
 
   /// The minimum sampling weight, which gives unstaked peers a chance: 1 SOL in lamports.
   private static final double MIN_WEIGHT = 1e9;
@@ -34,35 +34,38 @@ final class WarmPeers {
 
   /// Replaces the peers that are no longer in `knownPeers` or that perform badly, and fills the
   /// pool. Called once a second.
-  void refresh(List<RepairPeer> known, long nowNs) {
-    Map<Pubkey, RepairPeer> unused = LinkedHashMap.newLinkedHashMap(known.size());
-    known.forEach(peer -> unused.put(peer.identity(), peer));
+  void refresh(List<RepairPeer> knownPeers, long nowNs) {
+    Map<Pubkey, RepairPeer> sparePeers = LinkedHashMap.newLinkedHashMap(knownPeers.size());
+    knownPeers.forEach(peer -> sparePeers.put(peer.identity(), peer));
     peers.removeIf(
         peer -> {
-          RepairPeer current = unused.get(peer.contact().identity());
+          RepairPeer current = sparePeers.get(peer.contact().identity());
           return current == null || !current.repair().equals(peer.contact().repair());
         });
-    peers.forEach(peer -> unused.remove(peer.contact().identity()));
+    peers.forEach(peer -> sparePeers.remove(peer.contact().identity()));
     peers.removeAll(
         peers.stream()
             .filter(WarmPeer::shouldBeReplaced)
-            .limit(Math.min(MAX_EVICTIONS, unused.size()))
+            .limit(Math.min(MAX_EVICTIONS_PER_REFRESH, sparePeers.size()))
             .toList());
-    if (++refreshes % REFRESHES_PER_ROTATION == 0 && peers.size() == SIZE && !unused.isEmpty()) {
+    if (++refreshes % REFRESHES_PER_ROTATION == 0
+        && peers.size() == POOL_SIZE
+        && !sparePeers.isEmpty()) {
       peers.remove(Collections.max(peers, Comparator.comparingDouble(WarmPeer::cost)));
     }
     peers.forEach(WarmPeer::decay);
-    List<RepairPeer> candidates = new ArrayList<>(unused.values());
-    while (peers.size() < SIZE && !candidates.isEmpty()) {
-      peers.add(new WarmPeer(candidates.remove(draw(candidates)), nowNs));
+    List<RepairPeer> candidates = new ArrayList<>(sparePeers.values());
+    while (peers.size() < POOL_SIZE && !candidates.isEmpty()) {
+      peers.add(new WarmPeer(candidates.remove(sampleByStake(candidates)), nowNs));
     }
   }
 
-  private int draw(List<RepairPeer> candidates) {
-    double left = random.nextDouble() * candidates.stream().mapToDouble(WarmPeers::weight).sum();
+  private int sampleByStake(List<RepairPeer> candidates) {
+    double remainingWeight =
+        random.nextDouble() * candidates.stream().mapToDouble(WarmPeers::weight).sum();
     for (int i = candidates.size() - 1; i > 0; i--) {
-      left -= weight(candidates.get(i));
-      if (left < 0) {
+      remainingWeight -= weight(candidates.get(i));
+      if (remainingWeight < 0) {
         return i;
       }
     }
@@ -80,7 +83,7 @@ final class WarmPeers {
   /// @param pickRandomly whether to pick a random peer instead of the fastest, which helps to find
   ///   a shred that few peers have
   @Nullable WarmPeer select(@Nullable WarmPeer previous, boolean pickRandomly, long nowNs) {
-    boolean mustBeResponsive = responsive() > 0;
+    boolean mustBeResponsive = responsiveCount() > 0;
     WarmPeer best = null;
     double bestCost = Double.POSITIVE_INFINITY;
     for (WarmPeer peer : peers) {
@@ -98,7 +101,7 @@ final class WarmPeers {
     return best;
   }
 
-  int responsive() {
+  int responsiveCount() {
     int count = 0;
     for (WarmPeer peer : peers) {
       count += peer.isResponsive() ? 1 : 0;

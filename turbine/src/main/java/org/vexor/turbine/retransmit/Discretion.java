@@ -68,7 +68,7 @@ public final class Discretion {
       if (rebuilt.parse(bytes, offset, length) != ShredRefusal.NONE) {
         return;
       }
-      if (isCurrentShredWithheld || withheldSets.has(setKey(rebuilt))) {
+      if (isCurrentShredWithheld || withheldSets.contains(setKey(rebuilt))) {
         withheldShreds.add(shredKey(rebuilt));
         return;
       }

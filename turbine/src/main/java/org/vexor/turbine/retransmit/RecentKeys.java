@@ -6,7 +6,7 @@ import org.agrona.collections.LongHashSet;
 /// generation; when that is full it becomes the old generation, and the previous old one is
 /// discarded. Not thread-safe. Does not allocate after construction.
 final class RecentKeys {
-  private static final float LOAD = 0.5f;
+  private static final float LOAD_FACTOR = 0.5f;
 
   private final int capacity;
   private LongHashSet young;
@@ -14,11 +14,11 @@ final class RecentKeys {
 
   RecentKeys(int capacity) {
     this.capacity = capacity;
-    young = new LongHashSet(capacity, LOAD);
-    old = new LongHashSet(capacity, LOAD);
+    young = new LongHashSet(capacity, LOAD_FACTOR);
+    old = new LongHashSet(capacity, LOAD_FACTOR);
   }
 
-  boolean has(long key) {
+  boolean contains(long key) {
     return young.contains(key) || old.contains(key);
   }
 

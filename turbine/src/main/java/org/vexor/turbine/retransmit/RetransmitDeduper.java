@@ -24,16 +24,15 @@ final class RetransmitDeduper {
   boolean add(ShredView shred) {
     long indexKey = mix(mix(seed, shred.slot()), 2L * shred.index() + (shred.isData() ? 1 : 0));
     // The first eight bytes of the signature distinguish different shreds with the same index.
-    long shredKey =
-        mix(indexKey, shred.longAt(0));
-    if (keys.has(shredKey)) {
+    long shredKey = mix(indexKey, shred.longAt(0));
+    if (keys.contains(shredKey)) {
       return false;
     }
-    long second = indexKey + 1;
-    if (keys.has(indexKey) && keys.has(second)) {
+    long secondIndexKey = indexKey + 1;
+    if (keys.contains(indexKey) && keys.contains(secondIndexKey)) {
       return false;
     }
-    keys.add(keys.has(indexKey) ? second : indexKey);
+    keys.add(keys.contains(indexKey) ? secondIndexKey : indexKey);
     keys.add(shredKey);
     return true;
   }

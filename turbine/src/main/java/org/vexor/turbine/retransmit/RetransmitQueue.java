@@ -17,13 +17,13 @@ public final class RetransmitQueue implements ShredSink {
 
   @Override
   public void accept(byte[] bytes, int offset, int length) {
-    int at = ring.claim(length);
-    if (at == ByteRing.FULL) {
+    int position = ring.claim(length);
+    if (position == ByteRing.FULL) {
       dropped.incrementAndGet();
       return;
     }
-    MemorySegment.copy(bytes, offset, ring.memory(), ValueLayout.JAVA_BYTE, at, length);
-    ring.commit(at, length);
+    MemorySegment.copy(bytes, offset, ring.memory(), ValueLayout.JAVA_BYTE, position, length);
+    ring.commit(position, length);
     ring.signal();
   }
 
@@ -35,14 +35,14 @@ public final class RetransmitQueue implements ShredSink {
   /// Passes up to `limit` queued shreds to `reader`, in order. Only the consumer may call this.
   ///
   /// @return the number of shreds passed
-  public int read(ByteRing.Reader reader, int most) {
-    return ring.read(reader, most);
+  public int read(ByteRing.Reader reader, int limit) {
+    return ring.read(reader, limit);
   }
 
   /// Copies a shred from the queue to the start of `target`. Call it from the reader passed to
   /// [#read], with the position and length that the reader received.
-  public void copy(int at, int length, byte[] to) {
-    MemorySegment.copy(ring.memory(), ValueLayout.JAVA_BYTE, at, to, 0, length);
+  public void copy(int position, int length, byte[] target) {
+    MemorySegment.copy(ring.memory(), ValueLayout.JAVA_BYTE, position, target, 0, length);
   }
 
   /// Returns the number of shreds dropped because the queue was full. Thread-safe.

@@ -114,9 +114,9 @@ public final class Retransmitter implements Agent {
   private final List<EpochTree> trees = new ArrayList<>();
   private volatile Role role = Role.RELAY;
   private Pubkey lastLeader = Pubkey.ZERO;
-  private long nextTreeNs;
-  private long budgetEndsNs;
-  private long budget;
+  private long nextTreeRefreshNs;
+  private long rateWindowEndNs;
+  private long remainingBytes;
 
   /// Opens the port from which shreds are sent.
   ///
@@ -125,29 +125,29 @@ public final class Retransmitter implements Agent {
     this.wiring = wiring;
     deduper = new RetransmitDeduper(wiring.seed());
     long now = wiring.clockNs().getAsLong();
-    nextTreeNs = now + TREE_REFRESH_NS;
-    budgetEndsNs = now;
+    nextTreeRefreshNs = now + TREE_REFRESH_NS;
+    rateWindowEndNs = now;
     port = wiring.engine().open(wiring.port(), (from, datagram) -> {});
   }
 
   @Override
   public int doWork() {
     long now = wiring.clockNs().getAsLong();
-    if (now - nextTreeNs >= 0) {
+    if (now - nextTreeRefreshNs >= 0) {
       trees.clear();
-      nextTreeNs = now + TREE_REFRESH_NS;
+      nextTreeRefreshNs = now + TREE_REFRESH_NS;
     }
-    if (now - budgetEndsNs >= 0) {
-      budget = wiring.bytesPerSecond();
-      budgetEndsNs = now + SECOND_NS;
+    if (now - rateWindowEndNs >= 0) {
+      remainingBytes = wiring.bytesPerSecond();
+      rateWindowEndNs = now + SECOND_NS;
     }
     int work = wiring.queue().read(retransmit, BATCH_SIZE);
     port.flush();
     return work + wiring.engine().doWork();
   }
 
-  private void retransmit(int at, int length) {
-    wiring.queue().copy(at, length, shred);
+  private void retransmit(int position, int length) {
+    wiring.queue().copy(position, length, shred);
     if (view.parse(shred, 0, length) != ShredRefusal.NONE
         || !wiring.leaders().leader(view.slot(), leader)) {
       return;
@@ -198,7 +198,7 @@ public final class Retransmitter implements Agent {
         new EpochTree(
             epoch,
             tree,
-            tree.map(known -> known.canHaveChildren(self) ? Role.RELAY : Role.LEAF)
+            tree.map(epochTree -> epochTree.canHaveChildren(self) ? Role.RELAY : Role.LEAF)
                 .orElse(Role.NO_STAKES)));
     return trees.getLast();
   }
@@ -208,13 +208,13 @@ public final class Retransmitter implements Agent {
       withheld.incrementAndGet();
       return;
     }
-    boolean isSent = budget >= length && port.send(segment, 0, length, to);
-    if (!isSent && budget >= length) {
+    boolean isSent = remainingBytes >= length && port.send(segment, 0, length, to);
+    if (!isSent && remainingBytes >= length) {
       port.flush(); // frees space in the send queue
       isSent = port.send(segment, 0, length, to);
     }
     if (isSent) {
-      budget -= length;
+      remainingBytes -= length;
       packets.incrementAndGet();
     } else {
       unsent.incrementAndGet();

@@ -53,14 +53,14 @@ public final class BlockShredder {
     shredder.startSlot(slot, header.parentSlot(), parentRoot);
     parent = header;
     tree.clear();
-    component(header.serialize(), FIRST_TICK, false, output);
+    shredComponent(header.serialize(), FIRST_TICK, false, output);
   }
 
   /// Appends an entry batch.
   ///
   /// @throws IllegalArgumentException if it is empty
   public void entries(List<Entry> entries, ShredOutput output) {
-    component(EntryBatches.serialize(entries), FIRST_TICK, false, output);
+    shredComponent(EntryBatches.serialize(entries), FIRST_TICK, false, output);
   }
 
   /// Switches the block to another parent. Receivers discard the entries emitted so far, and the
@@ -73,7 +73,7 @@ public final class BlockShredder {
   /// Appends a block marker that has no method of its own, such as the genesis certificate of the
   /// first Alpenglow block.
   public void marker(Marker marker, ShredOutput output) {
-    component(marker.serialize(), FIRST_TICK, false, output);
+    shredComponent(marker.serialize(), FIRST_TICK, false, output);
   }
 
   /// Ends the block.
@@ -81,8 +81,8 @@ public final class BlockShredder {
   /// @param tick the last entry, which has no transactions
   /// @return the block ID
   public Hash end(Footer footer, Entry tick, ShredOutput output) {
-    component(footer.serialize(), LAST_TICK, false, output);
-    component(EntryBatches.serialize(List.of(tick)), LAST_TICK, true, output);
+    shredComponent(footer.serialize(), LAST_TICK, false, output);
+    shredComponent(EntryBatches.serialize(List.of(tick)), LAST_TICK, true, output);
     return tree.blockId(parent.parentSlot(), parent.parentBlockId());
   }
 
@@ -97,7 +97,7 @@ public final class BlockShredder {
     return shredder.nextIndex();
   }
 
-  private void component(byte[] bytes, int tick, boolean lastInSlot, ShredOutput output) {
-    shredder.shredPlain(bytes, tick, lastInSlot, tree, output);
+  private void shredComponent(byte[] bytes, int tick, boolean lastInSlot, ShredOutput output) {
+    shredder.shredWithoutResigning(bytes, tick, lastInSlot, tree, output);
   }
 }

@@ -28,17 +28,18 @@ public final class Shredder {
   /// of one FEC set followed by its coding shreds.
   private static final int STRIDE = 1280;
 
-  private static final int SHREDS = 2 * SET_SHREDS;
-  private static final int DATA_BYTES = SET_SHREDS * capacity(TYPE_DATA_CHAINED);
-  private static final int RESIGNED_DATA_BYTES = SET_SHREDS * capacity(TYPE_DATA_CHAINED_RESIGNED);
+  private static final int TOTAL_SET_SHREDS = 2 * SET_SHREDS;
+  private static final int SET_PAYLOAD_BYTES = SET_SHREDS * capacity(TYPE_DATA_CHAINED);
+  private static final int RESIGNED_SET_PAYLOAD_BYTES =
+      SET_SHREDS * capacity(TYPE_DATA_CHAINED_RESIGNED);
 
   private final RootSigner signer;
   private final int shredVersion;
-  private final byte[] set = new byte[SHREDS * STRIDE];
-  private final ReedSolomon erasure = new ReedSolomon();
+  private final byte[] setBuffer = new byte[TOTAL_SET_SHREDS * STRIDE];
+  private final ReedSolomon reedSolomon = new ReedSolomon();
   private final ShardTable shards = new ShardTable();
   private final MerkleHasher hasher = new MerkleHasher();
-  private final MerkleTree tree = new MerkleTree(hasher, SHREDS);
+  private final MerkleTree tree = new MerkleTree(hasher, TOTAL_SET_SHREDS);
   private final byte[] signature = new byte[SIGNATURE_BYTES];
   private final byte[] chainedRoot = new byte[ROOT_BYTES];
   private long slot;
@@ -98,18 +99,19 @@ public final class Shredder {
       ShredOutput output) {
     beginBatch(lastInSlot);
     int tick = Math.min(referenceTick, REFERENCE_TICK_MASK);
-    int resigned = lastInSlot ? Math.min(length, RESIGNED_DATA_BYTES) : 0;
-    int plain = length - resigned;
-    int plainSets = Math.max(Math.ceilDiv(plain, DATA_BYTES), lastInSlot ? 0 : 1);
-    for (int i = 0; i < plainSets; i++) {
-      int done = i * DATA_BYTES;
-      boolean ends = !lastInSlot && i == plainSets - 1;
-      int lastFlags = ends ? tick | FLAG_DATA_COMPLETE : tick;
-      int chunk = Math.min(plain - done, DATA_BYTES);
-      shredSet(batch, offset + done, chunk, lastFlags, false, output);
+    int resigned = lastInSlot ? Math.min(length, RESIGNED_SET_PAYLOAD_BYTES) : 0;
+    int unresignedBytes = length - resigned;
+    int unresignedSets =
+        Math.max(Math.ceilDiv(unresignedBytes, SET_PAYLOAD_BYTES), lastInSlot ? 0 : 1);
+    for (int i = 0; i < unresignedSets; i++) {
+      int consumedBytes = i * SET_PAYLOAD_BYTES;
+      boolean endsBatch = !lastInSlot && i == unresignedSets - 1;
+      int lastFlags = endsBatch ? tick | FLAG_DATA_COMPLETE : tick;
+      int chunk = Math.min(unresignedBytes - consumedBytes, SET_PAYLOAD_BYTES);
+      shredSet(batch, offset + consumedBytes, chunk, lastFlags, false, output);
     }
     if (lastInSlot) {
-      shredSet(batch, offset + plain, resigned, tick | FLAG_LAST_IN_SLOT, true, output);
+      shredSet(batch, offset + unresignedBytes, resigned, tick | FLAG_LAST_IN_SLOT, true, output);
     }
   }
 
@@ -117,14 +119,14 @@ public final class Shredder {
   /// no space for a retransmitter signature.
   ///
   /// @param roots receives the Merkle root of each FEC set
-  void shredPlain(
+  void shredWithoutResigning(
       byte[] batch, int tick, boolean lastInSlot, BlockIdTree roots, ShredOutput output) {
     beginBatch(lastInSlot);
     int lastFlags = tick | (lastInSlot ? FLAG_LAST_IN_SLOT : FLAG_DATA_COMPLETE);
-    for (int done = 0; done < batch.length; done += DATA_BYTES) {
-      int chunk = Math.min(batch.length - done, DATA_BYTES);
-      boolean ends = done + chunk == batch.length;
-      shredSet(batch, done, chunk, ends ? lastFlags : tick, false, output);
+    for (int consumedBytes = 0; consumedBytes < batch.length; consumedBytes += SET_PAYLOAD_BYTES) {
+      int chunk = Math.min(batch.length - consumedBytes, SET_PAYLOAD_BYTES);
+      boolean endsBatch = consumedBytes + chunk == batch.length;
+      shredSet(batch, consumedBytes, chunk, endsBatch ? lastFlags : tick, false, output);
       roots.add(chainedRoot, 0);
     }
   }
@@ -159,28 +161,29 @@ public final class Shredder {
     int codeVariant = chainedVariant(ShredKind.CODE, resigned, SET_PROOF_ENTRIES);
     writeData(batch, offset, length, lastFlags, dataVariant);
     writeCode(codeVariant, dataVariant);
-    for (int i = 0; i < SHREDS; i++) {
+    for (int i = 0; i < TOTAL_SET_SHREDS; i++) {
       int variant = i < SET_SHREDS ? dataVariant : codeVariant;
-      int at = i * STRIDE;
-      System.arraycopy(chainedRoot, 0, set, at + bodyEnd(variant), ROOT_BYTES);
+      int position = i * STRIDE;
+      System.arraycopy(chainedRoot, 0, setBuffer, position + bodyEnd(variant), ROOT_BYTES);
       hasher.leaf(
-          set,
-          at + VARIANT_OFFSET,
+          setBuffer,
+          position + VARIANT_OFFSET,
           proofOffset(variant) - VARIANT_OFFSET,
           tree.bytes(),
           tree.leafAt(i));
     }
-    tree.build(SHREDS);
+    tree.build(TOTAL_SET_SHREDS);
     System.arraycopy(tree.bytes(), tree.rootAt(), chainedRoot, 0, ROOT_BYTES);
     signer.sign(chainedRoot, 0, ROOT_BYTES, signature, 0);
-    for (int i = 0; i < SHREDS; i++) {
+    for (int i = 0; i < TOTAL_SET_SHREDS; i++) {
       int variant = i < SET_SHREDS ? dataVariant : codeVariant;
-      int at = i * STRIDE;
-      System.arraycopy(signature, 0, set, at, SIGNATURE_BYTES);
-      tree.writeProof(i, set, at + proofOffset(variant));
+      int position = i * STRIDE;
+      System.arraycopy(signature, 0, setBuffer, position, SIGNATURE_BYTES);
+      tree.writeProof(i, setBuffer, position + proofOffset(variant));
       // The leader leaves the retransmitter signature zeroed.
-      Arrays.fill(set, at + proofEnd(variant), at + shredBytes(variant), (byte) 0);
-      output.shred(set, at, shredBytes(variant));
+      Arrays.fill(
+          setBuffer, position + proofEnd(variant), position + shredBytes(variant), (byte) 0);
+      output.shred(setBuffer, position, shredBytes(variant));
     }
     nextIndex += SET_SHREDS;
   }
@@ -188,19 +191,19 @@ public final class Shredder {
   private void writeData(byte[] batch, int offset, int length, int lastFlags, int variant) {
     int capacity = capacity(variant & 0xf0);
     int tick = lastFlags & REFERENCE_TICK_MASK;
-    int at = offset;
+    int position = offset;
     int remaining = length;
     for (int i = 0; i < SET_SHREDS; i++) {
       int shred = i * STRIDE;
       int chunk = Math.min(remaining, capacity);
       writeCommonHeader(shred, variant, nextIndex + i);
-      SHORT.set(set, shred + PARENT_OFFSET_OFFSET, (short) parentOffset);
-      set[shred + FLAGS_OFFSET] = (byte) (i == SET_SHREDS - 1 ? lastFlags : tick);
-      SHORT.set(set, shred + SIZE_OFFSET, (short) (DATA_HEADER_BYTES + chunk));
+      SHORT.set(setBuffer, shred + PARENT_OFFSET_OFFSET, (short) parentOffset);
+      setBuffer[shred + FLAGS_OFFSET] = (byte) (i == SET_SHREDS - 1 ? lastFlags : tick);
+      SHORT.set(setBuffer, shred + SIZE_OFFSET, (short) (DATA_HEADER_BYTES + chunk));
       int payload = shred + DATA_HEADER_BYTES;
-      System.arraycopy(batch, at, set, payload, chunk);
-      Arrays.fill(set, payload + chunk, shred + bodyEnd(variant), (byte) 0);
-      at += chunk;
+      System.arraycopy(batch, position, setBuffer, payload, chunk);
+      Arrays.fill(setBuffer, payload + chunk, shred + bodyEnd(variant), (byte) 0);
+      position += chunk;
       remaining -= chunk;
     }
   }
@@ -210,22 +213,22 @@ public final class Shredder {
     for (int i = 0; i < SET_SHREDS; i++) {
       int code = (SET_SHREDS + i) * STRIDE;
       writeCommonHeader(code, codeVariant, nextIndex + i);
-      SHORT.set(set, code + DATA_COUNT_OFFSET, (short) SET_SHREDS);
-      SHORT.set(set, code + CODE_COUNT_OFFSET, (short) SET_SHREDS);
-      SHORT.set(set, code + POSITION_OFFSET, (short) i);
-      shards.present(i, set, i * STRIDE + erasureOffset(dataVariant));
-      shards.missing(SET_SHREDS + i, set, code + erasureOffset(codeVariant));
+      SHORT.set(setBuffer, code + DATA_COUNT_OFFSET, (short) SET_SHREDS);
+      SHORT.set(setBuffer, code + CODE_COUNT_OFFSET, (short) SET_SHREDS);
+      SHORT.set(setBuffer, code + POSITION_OFFSET, (short) i);
+      shards.present(i, setBuffer, i * STRIDE + erasureOffset(dataVariant));
+      shards.missing(SET_SHREDS + i, setBuffer, code + erasureOffset(codeVariant));
     }
-    if (!erasure.reconstruct(shards, erasureBytes(codeVariant))) {
+    if (!reedSolomon.reconstruct(shards, erasureBytes(codeVariant))) {
       throw new IllegalStateException("cannot generate coding shreds for a complete FEC set");
     }
   }
 
   private void writeCommonHeader(int shred, int variant, int index) {
-    set[shred + VARIANT_OFFSET] = (byte) variant;
-    LONG.set(set, shred + SLOT_OFFSET, slot);
-    INT.set(set, shred + INDEX_OFFSET, index);
-    SHORT.set(set, shred + VERSION_OFFSET, (short) shredVersion);
-    INT.set(set, shred + FEC_SET_INDEX_OFFSET, nextIndex);
+    setBuffer[shred + VARIANT_OFFSET] = (byte) variant;
+    LONG.set(setBuffer, shred + SLOT_OFFSET, slot);
+    INT.set(setBuffer, shred + INDEX_OFFSET, index);
+    SHORT.set(setBuffer, shred + VERSION_OFFSET, (short) shredVersion);
+    INT.set(setBuffer, shred + FEC_SET_INDEX_OFFSET, nextIndex);
   }
 }

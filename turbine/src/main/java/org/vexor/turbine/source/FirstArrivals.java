@@ -11,13 +11,13 @@ final class FirstArrivals {
 
   private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
 
-  private final long[] shreds = new long[1 << INDEX_BITS];
-  private final long[] firstNs = new long[1 << INDEX_BITS];
+  private final long[] keys = new long[1 << INDEX_BITS];
+  private final long[] firstArrivalNs = new long[1 << INDEX_BITS];
 
   /// A bit mask of the sources that have delivered each shred.
   private final long[] sourceMasks = new long[1 << INDEX_BITS];
 
-  private final Standing[] first = new Standing[1 << INDEX_BITS];
+  private final Standing[] firstSources = new Standing[1 << INDEX_BITS];
 
   /// Records that `source` delivered this shred. Repeated deliveries by one source are ignored.
   void record(ShredView shred, Standing source, long receivedNs) {
@@ -25,17 +25,17 @@ final class FirstArrivals {
     // coding shreds.
     long key = (shred.slot() << Short.SIZE | shred.index()) << 2 | (shred.isData() ? 2 : 3);
     int index = (int) ((key * HASH_MULTIPLIER) >>> (Long.SIZE - INDEX_BITS));
-    long bit = 1L << source.number();
-    if (shreds[index] != key) {
-      shreds[index] = key;
-      firstNs[index] = receivedNs;
+    long bit = 1L << source.sourceIndex();
+    if (keys[index] != key) {
+      keys[index] = key;
+      firstArrivalNs[index] = receivedNs;
       sourceMasks[index] = bit;
-      first[index] = source;
+      firstSources[index] = source;
       source.recordShred(true);
     } else if ((sourceMasks[index] & bit) == 0) {
       source.recordShred(false);
       if (Long.bitCount(sourceMasks[index]) == 1) {
-        first[index].recordLead(receivedNs - firstNs[index]);
+        firstSources[index].recordLead(receivedNs - firstArrivalNs[index]);
       }
       sourceMasks[index] |= bit;
     }

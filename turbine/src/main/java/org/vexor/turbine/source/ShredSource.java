@@ -21,7 +21,7 @@ public final class ShredSource {
   private final ByteRing ring = new ByteRing(RING_BYTES);
   private final AtomicLong lost = new AtomicLong();
   private final ByteRing.Reader deliver = this::deliver;
-  private FrameQueue.Taker taker = (_, _, _, _) -> {};
+  private FrameQueue.Taker currentTarget = (_, _, _, _) -> {};
 
   /// Creates a source with an empty queue.
   ///
@@ -48,13 +48,13 @@ public final class ShredSource {
   /// @return false if the queue is full
   public boolean offer(MemorySegment from, long offset, int length, long receivedNs) {
     int copied = Math.min(length, MAX_DATAGRAM_BYTES);
-    int at = ring.claim(Long.BYTES + copied);
-    if (at == ByteRing.FULL) {
+    int position = ring.claim(Long.BYTES + copied);
+    if (position == ByteRing.FULL) {
       return false;
     }
-    ring.memory().set(ValueLayout.JAVA_LONG, at, receivedNs);
-    MemorySegment.copy(from, offset, ring.memory(), at + (long) Long.BYTES, copied);
-    ring.commit(at, Long.BYTES + copied);
+    ring.memory().set(ValueLayout.JAVA_LONG, position, receivedNs);
+    MemorySegment.copy(from, offset, ring.memory(), position + (long) Long.BYTES, copied);
+    ring.commit(position, Long.BYTES + copied);
     return true;
   }
 
@@ -73,13 +73,14 @@ public final class ShredSource {
   /// shreds may call this.
   ///
   /// @return the number of datagrams passed
-  int drain(FrameQueue.Taker to, int limit) {
-    taker = to;
+  int drain(FrameQueue.Taker target, int limit) {
+    currentTarget = target;
     return ring.read(deliver, limit);
   }
 
-  private void deliver(int at, int length) {
-    long receivedNs = ring.memory().get(ValueLayout.JAVA_LONG, at);
-    taker.onFrame(ring.memory(), at + (long) Long.BYTES, length - Long.BYTES, receivedNs);
+  private void deliver(int position, int length) {
+    long receivedNs = ring.memory().get(ValueLayout.JAVA_LONG, position);
+    currentTarget.onFrame(
+        ring.memory(), position + (long) Long.BYTES, length - Long.BYTES, receivedNs);
   }
 }

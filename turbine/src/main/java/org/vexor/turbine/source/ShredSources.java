@@ -21,7 +21,7 @@ public final class ShredSources {
 
   private final List<ShredSource> sources;
   private final List<Standing> standings = new ArrayList<>();
-  private final Discretion discretion;
+  private final Discretion forwardingPolicy;
   private final Optional<FirstArrivals> arrivals;
 
   /// Creates the sources of a receiver.
@@ -42,7 +42,7 @@ public final class ShredSources {
       standings.add(new Standing(source.name(), standings.size(), source::lost));
     }
     boolean hasPrivateSource = sources.stream().anyMatch(ShredSource::staysHere);
-    discretion = new Discretion(forward, retransmit, hasPrivateSource);
+    forwardingPolicy = new Discretion(forward, retransmit, hasPrivateSource);
     arrivals = sources.isEmpty() ? Optional.empty() : Optional.of(new FirstArrivals());
   }
 
@@ -90,24 +90,24 @@ public final class ShredSources {
 
   /// Must be called before a verified shred is offered to the block assembler.
   ///
-  /// @param staysHere whether the shred's source forbids forwarding
-  public void offering(boolean staysHere) {
-    discretion.offering(staysHere);
+  /// @param forbidsForwarding whether the shred's source forbids forwarding
+  public void offering(boolean forbidsForwarding) {
+    forwardingPolicy.offering(forbidsForwarding);
   }
 
   /// Must be called after the shred was offered to the block assembler. Forwards the shred if that
   /// is allowed, and updates the statistics.
   ///
-  /// @param by the statistics of the source that delivered the shred
-  public void offered(ShredView shred, ShredFate fate, Standing by, long receivedNs) {
-    discretion.offered(shred, fate);
+  /// @param sourceStats the statistics of the source that delivered the shred
+  public void offered(ShredView shred, ShredFate fate, Standing sourceStats, long receivedNs) {
+    forwardingPolicy.offered(shred, fate);
     if (arrivals.isPresent()) {
-      arrivals.get().record(shred, by, receivedNs);
+      arrivals.get().record(shred, sourceStats, receivedNs);
     }
   }
 
   /// Returns the sink for recovered shreds, which forwards them if that is allowed.
   public ShredSink rebuilt() {
-    return discretion::rebuilt;
+    return forwardingPolicy::rebuilt;
   }
 }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /// it was faster than the other sources. The public methods are thread-safe.
 public final class Standing {
   private final String name;
-  private final int number;
+  private final int sourceIndex;
   private final LongSupplier lost;
   private final AtomicLong shreds = new AtomicLong();
   private final AtomicLong first = new AtomicLong();
@@ -16,11 +16,11 @@ public final class Standing {
 
   /// Creates empty statistics.
   ///
-  /// @param number the source's index among the sources of its receiver
+  /// @param sourceIndex the source's index among the sources of its receiver
   /// @param lost supplies the number of datagrams dropped because the source's queue was full
-  Standing(String name, int number, LongSupplier lost) {
+  Standing(String name, int sourceIndex, LongSupplier lost) {
     this.name = name;
-    this.number = number;
+    this.sourceIndex = sourceIndex;
     this.lost = lost;
   }
 
@@ -29,8 +29,8 @@ public final class Standing {
     return name;
   }
 
-  int number() {
-    return number;
+  int sourceIndex() {
+    return sourceIndex;
   }
 
   void recordShred(boolean wasFirst) {

@@ -36,7 +36,7 @@ import org.vexor.solana.certificate.BlockRef;
 /// Kind 0 is a block in the record's last slot. Kind 1 + n is a gap whose reason has the ordinal n,
 /// and its block ID is all zeros.
 final class FinalityFiles {
-  static final String CURRENT = "finalized.log";
+  static final String CURRENT_FILE_NAME = "finalized.log";
 
   /// The number of records after which a file is rotated: about an hour of mainnet blocks.
   static final int RECORDS_PER_FILE = 16_384;
@@ -65,9 +65,9 @@ final class FinalityFiles {
   }
 
   private final Path directory;
-  private final NavigableSet<Long> rotated = new TreeSet<>();
+  private final NavigableSet<Long> rotatedFiles = new TreeSet<>();
   private final List<Path> corruptHeaders = new ArrayList<>();
-  private volatile long current = 1;
+  private volatile long currentFile = 1;
 
   /// The number of records in the current file, up to and including its last valid one.
   private long records;
@@ -85,7 +85,8 @@ final class FinalityFiles {
     try (DirectoryStream<Path> files =
         Files.newDirectoryStream(
             directory,
-            file -> file.endsWith(CURRENT) || FileNames.number(file, PREFIX, SUFFIX) >= 0)) {
+            file ->
+                file.endsWith(CURRENT_FILE_NAME) || FileNames.number(file, PREFIX, SUFFIX) >= 0)) {
       files.forEach(paths::add);
     }
     return paths;
@@ -94,38 +95,40 @@ final class FinalityFiles {
   /// Visits all records, oldest first. Returns false if a writer rotated the log during the scan,
   /// which must then be repeated.
   boolean scan(Visitor visitor) throws IOException {
-    rotated.clear();
+    rotatedFiles.clear();
     corruptHeaders.clear();
-    list(directory).forEach(file -> rotated.add(FileNames.number(file, PREFIX, SUFFIX)));
-    rotated.remove(-1L);
-    current = rotated.isEmpty() ? 1 : rotated.last() + 1;
-    for (long file : rotated) {
+    list(directory).forEach(file -> rotatedFiles.add(FileNames.number(file, PREFIX, SUFFIX)));
+    rotatedFiles.remove(-1L);
+    currentFile = rotatedFiles.isEmpty() ? 1 : rotatedFiles.last() + 1;
+    for (long file : rotatedFiles) {
       long _ = scan(file, visitor);
     }
-    records = scan(current, visitor);
+    records = scan(currentFile, visitor);
     isPrepared = false;
-    return !Files.exists(rotatedPath(current));
+    return !Files.exists(rotatedPath(currentFile));
   }
 
   private long scan(long file, Visitor visitor) throws IOException {
     Path path = path(file);
     long record = 0;
-    long valid = 0;
+    long validCount = 0;
     try (FileChannel channel = FileChannel.open(path, READ)) {
       checkHeader(path, fill(channel, buffer(HEADER_BYTES), 0));
       var crc = new CRC32C();
       ByteBuffer in = buffer(SCAN_RECORDS * RECORD_BYTES);
       while (fill(channel, in.clear(), offset(record)).limit() >= RECORD_BYTES) {
-        for (int at = 0; at + RECORD_BYTES <= in.limit(); at += RECORD_BYTES) {
-          ChainEntry entry = decode(in, at, crc);
+        for (int byteOffset = 0;
+            byteOffset + RECORD_BYTES <= in.limit();
+            byteOffset += RECORD_BYTES) {
+          ChainEntry entry = decode(in, byteOffset, crc);
           visitor.record(file, record++, entry);
-          valid = entry == null ? valid : record;
+          validCount = entry == null ? validCount : record;
         }
       }
     } catch (NoSuchFileException _) {
       // The file has not been created yet, or the writer has purged it.
     }
-    return valid;
+    return validCount;
   }
 
   private void checkHeader(Path path, ByteBuffer header) throws IOException {
@@ -154,15 +157,15 @@ final class FinalityFiles {
     } catch (NoSuchFileException _) {
       in.limit(0);
     }
-    if (path.endsWith(CURRENT) && Files.exists(rotatedPath(from.file()))) {
+    if (path.endsWith(CURRENT_FILE_NAME) && Files.exists(rotatedPath(from.file()))) {
       try (FileChannel channel = FileChannel.open(rotatedPath(from.file()), READ)) {
         fill(channel, in.clear(), offset(from.record()));
       }
     }
     List<ChainEntry> entries = new ArrayList<>(count);
     var crc = new CRC32C();
-    for (int at = 0; at + RECORD_BYTES <= in.limit(); at += RECORD_BYTES) {
-      ChainEntry entry = decode(in, at, crc);
+    for (int byteOffset = 0; byteOffset + RECORD_BYTES <= in.limit(); byteOffset += RECORD_BYTES) {
+      ChainEntry entry = decode(in, byteOffset, crc);
       if (entry != null) {
         entries.add(entry);
       }
@@ -173,16 +176,16 @@ final class FinalityFiles {
   /// Appends records, and returns the position of the first.
   Position append(List<ChainEntry> entries) throws IOException {
     if (records >= RECORDS_PER_FILE) {
-      try (FileChannel channel = FileChannel.open(path(current), WRITE)) {
+      try (FileChannel channel = FileChannel.open(path(currentFile), WRITE)) {
         channel.force(false);
       }
-      Files.move(path(current), rotatedPath(current));
-      rotated.add(current);
-      restart(current + 1);
+      Files.move(path(currentFile), rotatedPath(currentFile));
+      rotatedFiles.add(currentFile);
+      startFile(currentFile + 1);
     }
     boolean wasPrepared = isPrepared;
     isPrepared = false;
-    try (FileChannel channel = FileChannel.open(path(current), CREATE, WRITE)) {
+    try (FileChannel channel = FileChannel.open(path(currentFile), CREATE, WRITE)) {
       if (!wasPrepared) {
         write(channel, header(), 0);
         channel.truncate(offset(records));
@@ -191,13 +194,13 @@ final class FinalityFiles {
       write(channel, encode(entries), offset(records));
     }
     isPrepared = true;
-    var position = new Position(current, records);
+    var position = new Position(currentFile, records);
     records += entries.size();
     return position;
   }
 
-  private void restart(long file) {
-    current = file;
+  private void startFile(long file) {
+    currentFile = file;
     records = 0;
     isPrepared = false;
   }
@@ -221,22 +224,22 @@ final class FinalityFiles {
 
   /// Deletes the record at `end` and all later ones.
   void truncate(Position end) throws IOException {
-    while (current > end.file() && !rotated.isEmpty()) {
-      DurableFile.move(rotatedPath(rotated.last()), directory.resolve(CURRENT));
-      current = rotated.removeLast();
+    while (currentFile > end.file() && !rotatedFiles.isEmpty()) {
+      DurableFile.move(rotatedPath(rotatedFiles.last()), directory.resolve(CURRENT_FILE_NAME));
+      currentFile = rotatedFiles.removeLast();
     }
     records = end.record();
     isPrepared = false;
-    try (FileChannel channel = FileChannel.open(path(current), CREATE, WRITE)) {
+    try (FileChannel channel = FileChannel.open(path(currentFile), CREATE, WRITE)) {
       channel.truncate(offset(records));
     }
   }
 
   /// Deletes the rotated files whose number is below `file`.
   void deleteBefore(long file) throws IOException {
-    while (!rotated.isEmpty() && rotated.first() < file) {
-      Files.deleteIfExists(rotatedPath(rotated.first()));
-      rotated.removeFirst();
+    while (!rotatedFiles.isEmpty() && rotatedFiles.first() < file) {
+      Files.deleteIfExists(rotatedPath(rotatedFiles.first()));
+      rotatedFiles.removeFirst();
     }
   }
 
@@ -245,12 +248,12 @@ final class FinalityFiles {
     for (Path file : list(directory)) {
       DurableFile.move(file, target.resolve(file.getFileName()));
     }
-    rotated.clear();
-    restart(1);
+    rotatedFiles.clear();
+    startFile(1);
   }
 
   Path path(long file) {
-    return file == current ? directory.resolve(CURRENT) : rotatedPath(file);
+    return file == currentFile ? directory.resolve(CURRENT_FILE_NAME) : rotatedPath(file);
   }
 
   private Path rotatedPath(long file) {
@@ -269,22 +272,24 @@ final class FinalityFiles {
     return buffer(HEADER_BYTES).put(MAGIC).putInt(VERSION).rewind();
   }
 
-  private static ByteBuffer fill(FileChannel channel, ByteBuffer in, long at) throws IOException {
-    while (in.hasRemaining() && channel.read(in, at + in.position()) > 0) {}
+  private static ByteBuffer fill(FileChannel channel, ByteBuffer in, long byteOffset)
+      throws IOException {
+    while (in.hasRemaining() && channel.read(in, byteOffset + in.position()) > 0) {}
     return in.flip();
   }
 
-  private static void write(FileChannel channel, ByteBuffer out, long at) throws IOException {
+  private static void write(FileChannel channel, ByteBuffer out, long byteOffset)
+      throws IOException {
     while (out.hasRemaining()) {
-      channel.write(out, at + out.position());
+      channel.write(out, byteOffset + out.position());
     }
   }
 
-  private static @Nullable ChainEntry decode(ByteBuffer in, int at, CRC32C crc) {
-    int kind = in.getInt(at + 4);
-    long first = in.getLong(at + 8);
-    long last = in.getLong(at + 16);
-    if (in.getInt(at) != checksum(in, at, crc)
+  private static @Nullable ChainEntry decode(ByteBuffer in, int byteOffset, CRC32C crc) {
+    int kind = in.getInt(byteOffset + 4);
+    long first = in.getLong(byteOffset + 8);
+    long last = in.getLong(byteOffset + 16);
+    if (in.getInt(byteOffset) != checksum(in, byteOffset, crc)
         || kind < 0
         || kind > REASONS.length
         || first < 0
@@ -293,7 +298,7 @@ final class FinalityFiles {
     }
     return kind == 0
         ? new ChainEntry.Block(
-            new BlockRef(last, Hash.of(in.array(), in.arrayOffset() + at + 24)), first - 1)
+            new BlockRef(last, Hash.of(in.array(), in.arrayOffset() + byteOffset + 24)), first - 1)
         : new ChainEntry.Gap(first, last, REASONS[kind - 1]);
   }
 
@@ -301,19 +306,21 @@ final class FinalityFiles {
     ByteBuffer out = buffer(entries.size() * RECORD_BYTES);
     var crc = new CRC32C();
     for (ChainEntry entry : entries) {
-      int at = out.position();
+      int byteOffset = out.position();
       out.putInt(0).putInt(entry instanceof ChainEntry.Gap gap ? 1 + gap.reason().ordinal() : 0);
       out.putLong(entry.firstSlot()).putLong(entry.lastSlot());
       out.put((entry instanceof ChainEntry.Block block ? block.block().id() : Hash.ZERO).bytes());
-      out.putInt(at, checksum(out, at, crc));
+      out.putInt(byteOffset, checksum(out, byteOffset, crc));
     }
     return out.flip();
   }
 
-  private static int checksum(ByteBuffer records, int at, CRC32C crc) {
+  private static int checksum(ByteBuffer records, int byteOffset, CRC32C crc) {
     crc.reset();
     crc.update(
-        records.array(), records.arrayOffset() + at + Integer.BYTES, RECORD_BYTES - Integer.BYTES);
+        records.array(),
+        records.arrayOffset() + byteOffset + Integer.BYTES,
+        RECORD_BYTES - Integer.BYTES);
     return (int) crc.getValue();
   }
 }

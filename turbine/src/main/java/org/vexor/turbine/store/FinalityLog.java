@@ -24,7 +24,7 @@ import org.vexor.turbine.store.FinalityIndex.Page;
 /// A record supersedes earlier records that end in or after its own last slot. A corrupt or
 /// unreadable record is reported as a gap.
 public final class FinalityLog {
-  static final String FILE = FinalityFiles.CURRENT;
+  static final String FILE = FinalityFiles.CURRENT_FILE_NAME;
 
   private static final int RECENT_ENTRIES = 1_024;
 
@@ -35,12 +35,12 @@ public final class FinalityLog {
   ///
   /// @param afterSlot the last slot of the valid record before the run; negative if there is none
   /// @param next the first valid entry after the run; null if there is none
-  private record Damage(Position start, int count, long afterSlot, @Nullable ChainEntry next) {}
+  private record CorruptRun(Position start, int count, long afterSlot, @Nullable ChainEntry next) {}
 
   private final FinalityFiles files;
   private final FinalityIndex index;
   private final Consumer<IOException> onReadFailure;
-  private final List<Damage> damage = new ArrayList<>();
+  private final List<CorruptRun> corruptRuns = new ArrayList<>();
 
   /// The newest entries, keyed by their last slot, including all that are not written yet.
   private final NavigableMap<Long, ChainEntry> recent = new ConcurrentSkipListMap<>();
@@ -68,24 +68,28 @@ public final class FinalityLog {
   private void load() throws IOException {
     do {
       index.clear();
-      damage.clear();
+      corruptRuns.clear();
     } while (!files.scan(this::loadRecord));
     loadRecent();
   }
 
   private void loadRecord(long file, long record, @Nullable ChainEntry entry) throws IOException {
-    Damage open = damage.isEmpty() || damage.getLast().next() != null ? null : damage.getLast();
+    CorruptRun open =
+        corruptRuns.isEmpty() || corruptRuns.getLast().next() != null
+            ? null
+            : corruptRuns.getLast();
     if (entry != null) {
-      for (int i = damage.size() - 1; i >= 0 && damage.get(i).next() == null; i--) {
-        Damage each = damage.get(i);
-        damage.set(i, new Damage(each.start(), each.count(), each.afterSlot(), entry));
+      for (int i = corruptRuns.size() - 1; i >= 0 && corruptRuns.get(i).next() == null; i--) {
+        CorruptRun each = corruptRuns.get(i);
+        corruptRuns.set(i, new CorruptRun(each.start(), each.count(), each.afterSlot(), entry));
       }
       index.add(file, record, entry);
     } else if (open != null && open.start().file() == file) {
-      damage.set(
-          damage.size() - 1, new Damage(open.start(), open.count() + 1, open.afterSlot(), null));
+      corruptRuns.set(
+          corruptRuns.size() - 1,
+          new CorruptRun(open.start(), open.count() + 1, open.afterSlot(), null));
     } else {
-      damage.add(new Damage(new Position(file, record), 1, index.lastSlot(), null));
+      corruptRuns.add(new CorruptRun(new Position(file, record), 1, index.lastSlot(), null));
     }
   }
 
@@ -102,13 +106,13 @@ public final class FinalityLog {
   void append(List<ChainEntry> entries) throws IOException {
     for (ChainEntry entry : entries) {
       if (entry.lastSlot() <= last().map(ChainEntry::lastSlot).orElse(-1L)) {
-        var _ = forget(entry.lastSlot());
+        var _ = removeFrom(entry.lastSlot());
       }
       long next = last().map(last -> last.lastSlot() + 1).orElse(entry.firstSlot());
       if (next < entry.firstSlot()) {
-        remember(notStored(next, entry.firstSlot() - 1));
+        addUnwritten(notStored(next, entry.firstSlot() - 1));
       }
-      remember(entry);
+      addUnwritten(entry);
     }
     listener.run();
     List<ChainEntry> batch = List.copyOf(unwritten);
@@ -122,7 +126,7 @@ public final class FinalityLog {
     }
   }
 
-  private void remember(ChainEntry entry) {
+  private void addUnwritten(ChainEntry entry) {
     recent.put(entry.lastSlot(), entry);
     unwritten.addLast(entry);
     if (unwritten.size() > MAX_UNWRITTEN) {
@@ -130,7 +134,7 @@ public final class FinalityLog {
     }
   }
 
-  private Optional<Position> forget(long slot) throws IOException {
+  private Optional<Position> removeFrom(long slot) throws IOException {
     Optional<Position> end = index.truncate(slot);
     unwritten.removeIf(entry -> entry.lastSlot() >= slot);
     recent.tailMap(slot, true).clear();
@@ -143,7 +147,7 @@ public final class FinalityLog {
 
   /// Deletes the entries that end in `slot` or later.
   void truncate(long slot) throws IOException {
-    Optional<Position> end = forget(slot);
+    Optional<Position> end = removeFrom(slot);
     if (end.isPresent()) {
       files.truncate(end.get());
       load();
@@ -176,16 +180,18 @@ public final class FinalityLog {
     index.clear();
     recent.clear();
     unwritten.clear();
-    damage.clear();
+    corruptRuns.clear();
     purgedSlot = -1;
   }
 
   /// Returns one message for each corruption that was found when the log was opened.
-  List<String> faults() {
-    List<String> faults = new ArrayList<>();
-    files.corruptHeaders().forEach(path -> faults.add(path + ": the header is corrupt"));
-    for (Damage each : damage) {
-      faults.add(
+  List<String> corruptionMessages() {
+    List<String> corruptionMessages = new ArrayList<>();
+    files
+        .corruptHeaders()
+        .forEach(path -> corruptionMessages.add(path + ": the header is corrupt"));
+    for (CorruptRun each : corruptRuns) {
+      corruptionMessages.add(
           "%s: %d corrupt %s after slot %d"
               .formatted(
                   files.path(each.start().file()),
@@ -193,7 +199,7 @@ public final class FinalityLog {
                   each.count() == 1 ? "record" : "records",
                   Math.max(0, each.afterSlot())));
     }
-    return faults;
+    return corruptionMessages;
   }
 
   /// Rewrites corrupt records by following the parent IDs in the blocks that come after them
@@ -203,12 +209,12 @@ public final class FinalityLog {
   /// @param parentOf returns the parent of a block, or empty unless exactly that block is stored
   void rebuild(Function<BlockRef, Optional<BlockRef>> parentOf) throws IOException {
     files.rewriteCorruptHeaders();
-    if (damage.isEmpty()) {
+    if (corruptRuns.isEmpty()) {
       return;
     }
     ChainEntry oldest = null;
     ChainEntry previousNext = null;
-    for (Damage each : damage.reversed()) {
+    for (CorruptRun each : corruptRuns.reversed()) {
       ChainEntry next = each.next();
       if (next == null) {
         files.truncate(each.start());
@@ -235,37 +241,40 @@ public final class FinalityLog {
     return parentOf
         .apply(child.block())
         .flatMap(
-            parent -> parentOf.apply(parent).map(its -> new ChainEntry.Block(parent, its.slot())));
+            parent ->
+                parentOf
+                    .apply(parent)
+                    .map(grandparent -> new ChainEntry.Block(parent, grandparent.slot())));
   }
 
   /// Returns the entry that covers `slot`, or the first entry if the log begins after `slot`.
   /// Returns empty if the log ends before `slot`.
   public Optional<ChainEntry> from(long slot) {
     long purged = purgedSlot;
-    long wanted = Math.max(slot, purged + 1);
-    Map.Entry<Long, ChainEntry> newer = recent.ceilingEntry(wanted);
-    if (newer == null) {
+    long targetSlot = Math.max(slot, purged + 1);
+    Map.Entry<Long, ChainEntry> candidate = recent.ceilingEntry(targetSlot);
+    if (candidate == null) {
       return Optional.empty();
     }
     // Read the oldest in-memory entry after the lookup above. If it is at or before the target
     // slot, no concurrent eviction can have made that lookup miss the right entry.
     Map.Entry<Long, ChainEntry> oldestRecent = recent.firstEntry();
-    if (oldestRecent != null && oldestRecent.getKey() <= wanted) {
-      return Optional.of(newer.getValue());
+    if (oldestRecent != null && oldestRecent.getKey() <= targetSlot) {
+      return Optional.of(candidate.getValue());
     }
-    Page page = index.ceiling(wanted);
-    long previous = index.endBefore(wanted);
+    Page page = index.ceiling(targetSlot);
+    long previous = index.endBefore(targetSlot);
     if (page == null) {
-      return Optional.of(orGapBefore(newer.getValue(), wanted, previous));
+      return Optional.of(orGapBefore(candidate.getValue(), targetSlot, previous));
     }
-    if (page.firstSlot() > wanted && previous >= 0) {
+    if (page.firstSlot() > targetSlot && previous >= 0) {
       return Optional.of(notStored(previous + 1, page.firstSlot() - 1));
     }
-    wanted = Math.max(wanted, page.firstSlot());
+    targetSlot = Math.max(targetSlot, page.firstSlot());
     previous = Math.max(purged, page.firstSlot() - 1);
     for (ChainEntry entry : readOrEmpty(page)) {
-      if (entry.lastSlot() >= wanted) {
-        return Optional.of(orGapBefore(entry, wanted, previous));
+      if (entry.lastSlot() >= targetSlot) {
+        return Optional.of(orGapBefore(entry, targetSlot, previous));
       }
       previous = entry.lastSlot();
     }

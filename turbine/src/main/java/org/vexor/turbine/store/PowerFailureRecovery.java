@@ -34,14 +34,14 @@ final class PowerFailureRecovery {
   ///
   /// @param segment the segment file that was still being written when the store stopped
   static void suspectUnsyncedBlocks(StoreContent content, Segment segment) {
-    Consumer<ChainEntry> suspect = entry -> content.suspects().add(entry.lastSlot());
+    Consumer<ChainEntry> markSuspect = entry -> content.suspects().add(entry.lastSlot());
     FinalityLog log = content.finality();
     long last = log.last().map(ChainEntry::lastSlot).orElse(-1L);
     // The array holds pairs of first and last slot.
     long[] spans = segment.spans;
     for (int i = 0; i < spans.length; i += 2) {
-      log.between(spans[i] - 1, spans[i + 1] + 1).forEach(suspect);
+      log.between(spans[i] - 1, spans[i + 1] + 1).forEach(markSuspect);
     }
-    log.between(last - UNSYNCED_SLOTS, last).forEach(suspect);
+    log.between(last - UNSYNCED_SLOTS, last).forEach(markSuspect);
   }
 }

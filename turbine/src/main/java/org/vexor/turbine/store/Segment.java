@@ -38,7 +38,7 @@ final class Segment {
   /// The reason why the whole segment is unreadable, or an empty string if it is readable.
   String damage = "";
 
-  volatile long shreds;
+  volatile long shredCount;
 
   /// The arrival time of the newest shred, in nanoseconds since the Unix epoch.
   long newestNs;
@@ -119,15 +119,15 @@ final class Segment {
     }
     ByteBuffer trailer = ByteBuffer.allocate(TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     file.read(trailer, size - TRAILER_BYTES);
-    long indexAt = trailer.getLong(0);
-    if (trailer.getLong(8) != TRAILER_MAGIC || indexAt < HEADER_BYTES || indexAt >= size) {
+    long indexOffset = trailer.getLong(0);
+    if (trailer.getLong(8) != TRAILER_MAGIC || indexOffset < HEADER_BYTES || indexOffset >= size) {
       return Optional.empty();
     }
-    var scan = new SegmentScan(file, indexAt, size - TRAILER_BYTES);
-    if (!scan.next() || scan.recordAt() != indexAt || scan.kind() != KIND_INDEX) {
+    var scan = new SegmentScan(file, indexOffset, size - TRAILER_BYTES);
+    if (!scan.next() || scan.recordOffset() != indexOffset || scan.kind() != KIND_INDEX) {
       return Optional.empty();
     }
-    return SlotIndex.parse(scan.bytes(), indexAt)
+    return SlotIndex.parse(scan.bytes(), indexOffset)
         .map(index -> new Content(index, scan.timeNs(), size));
   }
 
@@ -137,7 +137,7 @@ final class Segment {
     var scan = new SegmentScan(file, HEADER_BYTES, size);
     while (scan.next()) {
       if (scan.isShred()) {
-        boolean _ = index.add(scan.slot(), (int) scan.recordAt(), (int) scan.intactEnd());
+        boolean _ = index.add(scan.slot(), (int) scan.recordOffset(), (int) scan.intactEnd());
         newestNs = Math.max(newestNs, scan.timeNs());
       }
     }
@@ -148,18 +148,19 @@ final class Segment {
   void summarize(SlotIndex index) {
     List<SlotRange> ranges = index.all();
     long[] pairs = new long[2 * ranges.size()];
-    int used = 0;
+    int pairsLength = 0;
     long count = 0;
     for (SlotRange range : ranges) {
-      if (used == 0 || Long.compareUnsigned(range.slot() - pairs[used - 1], MAX_SPAN_GAP) > 0) {
-        pairs[used] = range.slot();
-        used += 2;
+      if (pairsLength == 0
+          || Long.compareUnsigned(range.slot() - pairs[pairsLength - 1], MAX_SPAN_GAP) > 0) {
+        pairs[pairsLength] = range.slot();
+        pairsLength += 2;
       }
-      pairs[used - 1] = range.slot();
+      pairs[pairsLength - 1] = range.slot();
       count += range.shreds();
     }
-    spans = Arrays.copyOf(pairs, used);
-    shreds = count;
+    spans = Arrays.copyOf(pairs, pairsLength);
+    shredCount = count;
   }
 
   /// Returns whether the segment may contain a slot from `first` to `last`, inclusive. Does not

@@ -23,13 +23,13 @@ import java.util.stream.LongStream;
 /// [Segment#spans]. The elements of that array follow.
 final class SegmentCatalog {
   /// The cache file is rewritten when this many sealed segments are missing from it.
-  private static final int MAX_UNLISTED = 128;
+  private static final int MAX_UNCACHED = 128;
 
   private static final int FIXED_FIELDS = 6;
 
   private final Path directory;
   private final IndexFile file;
-  private int unlisted;
+  private int uncachedCount;
 
   SegmentCatalog(Path directory) {
     this.directory = directory;
@@ -38,7 +38,7 @@ final class SegmentCatalog {
 
   /// Returns the segments in the directory, oldest first.
   List<Segment> load() throws IOException {
-    Map<Long, Segment> listed = parse(file.read().orElse(new long[0]));
+    Map<Long, Segment> cachedSegments = parse(file.read().orElse(new long[0]));
     LongStream.Builder sequences = LongStream.builder();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       files.forEach(path -> sequences.add(Segment.sequenceOf(path)));
@@ -50,15 +50,15 @@ final class SegmentCatalog {
       try {
         var attributes = Files.readAttributes(segment.path(), BasicFileAttributes.class);
         segment.modifiedNs = attributes.lastModifiedTime().to(TimeUnit.NANOSECONDS);
-        Segment known = listed.get(sequence);
-        if (known != null
-            && known.length == attributes.size()
-            && known.modifiedNs == segment.modifiedNs) {
-          segments.add(known);
+        Segment cached = cachedSegments.get(sequence);
+        if (cached != null
+            && cached.length == attributes.size()
+            && cached.modifiedNs == segment.modifiedNs) {
+          segments.add(cached);
         } else if (attributes.size() >= SegmentFormat.HEADER_BYTES) {
           segment.load();
           segments.add(segment);
-          unlisted += segment.inMemoryIndex == null ? 1 : 0;
+          uncachedCount += segment.inMemoryIndex == null ? 1 : 0;
         }
       } catch (NoSuchFileException _) {
         // The writer has purged the segment since the directory was listed.
@@ -69,18 +69,18 @@ final class SegmentCatalog {
 
   private Map<Long, Segment> parse(long[] values) {
     Map<Long, Segment> segments = new HashMap<>();
-    for (int at = 0; at + FIXED_FIELDS <= values.length; ) {
-      var segment = new Segment(directory, values[at++]);
-      segment.length = values[at++];
-      segment.modifiedNs = values[at++];
-      segment.newestNs = values[at++];
-      segment.shreds = values[at++];
-      long bounds = values[at++];
-      if (bounds < 0 || bounds % 2 != 0 || bounds > values.length - at) {
+    for (int position = 0; position + FIXED_FIELDS <= values.length; ) {
+      var segment = new Segment(directory, values[position++]);
+      segment.length = values[position++];
+      segment.modifiedNs = values[position++];
+      segment.newestNs = values[position++];
+      segment.shredCount = values[position++];
+      long spansLength = values[position++];
+      if (spansLength < 0 || spansLength % 2 != 0 || spansLength > values.length - position) {
         return Map.of();
       }
-      segment.spans = Arrays.copyOfRange(values, at, at + (int) bounds);
-      at += (int) bounds;
+      segment.spans = Arrays.copyOfRange(values, position, position + (int) spansLength);
+      position += (int) spansLength;
       segment.isSealed = true;
       segment.inMemoryIndex = null;
       segments.put(segment.sequence, segment);
@@ -89,23 +89,23 @@ final class SegmentCatalog {
   }
 
   /// Records that a segment has been sealed.
-  void sealed(Segment segment) throws IOException {
+  void onSealed(Segment segment) throws IOException {
     segment.modifiedNs = Files.getLastModifiedTime(segment.path()).to(TimeUnit.NANOSECONDS);
-    unlisted++;
+    uncachedCount++;
   }
 
-  /// Rewrites the cache file if at least `MAX_UNLISTED` sealed segments are missing from it.
+  /// Rewrites the cache file if at least `MAX_UNCACHED` sealed segments are missing from it.
   void saveIfDue(SegmentTable table) throws IOException {
-    if (unlisted < MAX_UNLISTED) {
+    if (uncachedCount < MAX_UNCACHED) {
       return;
     }
-    unlisted = 0;
+    uncachedCount = 0;
     LongStream.Builder out = LongStream.builder();
     for (Segment segment : table.all()) {
       if (segment.inMemoryIndex == null) {
         long[] spans = segment.spans;
         out.add(segment.sequence).add(segment.length).add(segment.modifiedNs);
-        out.add(segment.newestNs).add(segment.shreds).add(spans.length);
+        out.add(segment.newestNs).add(segment.shredCount).add(spans.length);
         Arrays.stream(spans).forEach(out);
       }
     }

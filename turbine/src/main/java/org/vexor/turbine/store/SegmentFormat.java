@@ -60,10 +60,11 @@ final class SegmentFormat {
   /// Writes a record at the buffer's position. The buffer must have enough space.
   static void putRecord(
       ByteBuffer buffer, CRC32C crc, int kind, long timeNs, byte[] bytes, int offset, int length) {
-    int at = buffer.position();
+    int recordStart = buffer.position();
     buffer.putInt(0).putInt(kind | length << 8).putLong(timeNs).put(bytes, offset, length);
     crc.reset();
-    crc.update(buffer.slice(at + Integer.BYTES, buffer.position() - at - Integer.BYTES));
-    buffer.putInt(at, (int) crc.getValue());
+    crc.update(
+        buffer.slice(recordStart + Integer.BYTES, buffer.position() - recordStart - Integer.BYTES));
+    buffer.putInt(recordStart, (int) crc.getValue());
   }
 }

@@ -21,9 +21,9 @@ final class SegmentScan {
   private ByteBuffer window;
 
   /// The file offset of the bytes that are buffered in `window`.
-  private long windowAt;
+  private long windowOffset;
 
-  private long recordAt;
+  private long recordOffset;
   private long next;
   private long intactEnd;
   private long damagedBytes;
@@ -33,18 +33,18 @@ final class SegmentScan {
     this.end = end;
     next = from;
     intactEnd = from;
-    windowAt = from;
+    windowOffset = from;
     window = ByteBuffer.allocate(Math.clamp(end - from, 0, READ_BYTES));
     window.order(ByteOrder.LITTLE_ENDIAN).limit(0);
   }
 
   /// Advances to the next record with a valid checksum, or returns false if there is none.
   boolean next() throws IOException {
-    for (long at = next; at + RECORD_HEADER_BYTES <= end; at++) {
-      if (isIntact(at)) {
-        damagedBytes += at - next;
-        recordAt = at;
-        next = at + RECORD_HEADER_BYTES + length();
+    for (long offset = next; offset + RECORD_HEADER_BYTES <= end; offset++) {
+      if (isIntact(offset)) {
+        damagedBytes += offset - next;
+        recordOffset = offset;
+        next = offset + RECORD_HEADER_BYTES + length();
         intactEnd = next;
         return true;
       }
@@ -54,18 +54,18 @@ final class SegmentScan {
     return false;
   }
 
-  private boolean isIntact(long at) throws IOException {
-    if (!load(at, RECORD_HEADER_BYTES)) {
+  private boolean isIntact(long offset) throws IOException {
+    if (!load(offset, RECORD_HEADER_BYTES)) {
       return false;
     }
-    int start = (int) (at - windowAt);
+    int start = (int) (offset - windowOffset);
     int header = window.getInt(start + 4);
     int kind = header & 0xff;
     int length = header >>> 8;
-    if (!isPlausible(kind, length, at) || !load(at, RECORD_HEADER_BYTES + length)) {
+    if (!isPlausible(kind, length, offset) || !load(offset, RECORD_HEADER_BYTES + length)) {
       return false;
     }
-    start = (int) (at - windowAt);
+    start = (int) (offset - windowOffset);
     crc.reset();
     crc.update(window.slice(start + 4, RECORD_HEADER_BYTES - 4 + length));
     return window.getInt(start) == (int) crc.getValue();
@@ -74,35 +74,35 @@ final class SegmentScan {
   /// Returns whether a record at this offset can have this kind and length. An index has at most
   /// one entry per shred that precedes it. Without these bounds, each corrupt byte could cause a
   /// checksum over megabytes.
-  private static boolean isPlausible(int kind, int length, long at) {
+  private static boolean isPlausible(int kind, int length, long offset) {
     return switch (kind) {
       case KIND_SHRED -> length <= ShredLayout.MAX_SHRED_BYTES;
-      case KIND_INDEX -> length <= at / Segment.MIN_SHRED_BYTES * INDEX_ENTRY_BYTES;
+      case KIND_INDEX -> length <= offset / Segment.MIN_SHRED_BYTES * INDEX_ENTRY_BYTES;
       default -> false;
     };
   }
 
   /// Ensures that `window` holds the `length` bytes at `offset`. Returns false if the scanned range
   /// or the file ends before them.
-  private boolean load(long at, int length) throws IOException {
-    if (at + length > end) {
+  private boolean load(long offset, int length) throws IOException {
+    if (offset + length > end) {
       return false;
     }
-    if (at >= windowAt && at + length <= windowAt + window.limit()) {
+    if (offset >= windowOffset && offset + length <= windowOffset + window.limit()) {
       return true;
     }
     if (length > window.capacity()) {
       window = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
     }
-    window.clear().limit((int) Math.min(window.capacity(), end - at));
-    windowAt = at;
-    while (window.hasRemaining() && file.read(window, at + window.position()) > 0) {}
+    window.clear().limit((int) Math.min(window.capacity(), end - offset));
+    windowOffset = offset;
+    while (window.hasRemaining() && file.read(window, offset + window.position()) > 0) {}
     window.flip();
     return window.limit() >= length;
   }
 
   private int start() {
-    return (int) (recordAt - windowAt);
+    return (int) (recordOffset - windowOffset);
   }
 
   int kind() {
@@ -110,7 +110,7 @@ final class SegmentScan {
   }
 
   int length() {
-    return window.getInt((int) (recordAt - windowAt) + 4) >>> 8;
+    return window.getInt((int) (recordOffset - windowOffset) + 4) >>> 8;
   }
 
   long timeNs() {
@@ -133,8 +133,8 @@ final class SegmentScan {
     return copy;
   }
 
-  long recordAt() {
-    return recordAt;
+  long recordOffset() {
+    return recordOffset;
   }
 
   /// Returns the file offset after the last valid record found so far.

@@ -45,10 +45,10 @@ final class SegmentTable {
   private void register(Segment segment, long bucket) {
     List<Segment> members = buckets.getOrDefault(bucket, List.of());
     if (!members.contains(segment)) {
-      List<Segment> more = new ArrayList<>(members);
-      more.add(segment);
-      more.sort(Comparator.comparingLong(each -> each.sequence));
-      buckets.put(bucket, List.copyOf(more));
+      List<Segment> updated = new ArrayList<>(members);
+      updated.add(segment);
+      updated.sort(Comparator.comparingLong(each -> each.sequence));
+      buckets.put(bucket, List.copyOf(updated));
     }
   }
 
@@ -59,7 +59,7 @@ final class SegmentTable {
 
   /// Records that the segment being written has grown.
   synchronized void grow(Segment segment, int addedBytes, int addedShreds) {
-    segment.shreds += addedShreds;
+    segment.shredCount += addedShreds;
     segment.length += addedBytes;
     bytes += addedBytes;
   }
@@ -77,8 +77,8 @@ final class SegmentTable {
         buckets.computeIfPresent(
             bucket,
             (_, members) -> {
-              List<Segment> rest = members.stream().filter(each -> each != segment).toList();
-              return rest.isEmpty() ? null : rest;
+              List<Segment> remaining = members.stream().filter(each -> each != segment).toList();
+              return remaining.isEmpty() ? null : remaining;
             });
       }
     }

@@ -32,7 +32,7 @@ public final class ShredStore implements Closeable {
   private static final int BUFFER_BYTES = 1 << 20;
 
   /// A buffered shred, and the offset that it will have in the segment.
-  private record Pending(long slot, int recordAt, int shredBytes, long timeNs) {}
+  private record Pending(long slot, int recordOffset, int shredBytes, long timeNs) {}
 
   private final Path directory;
   private final StoreOptions options;
@@ -47,7 +47,7 @@ public final class ShredStore implements Closeable {
   private long committed;
   private boolean hasSyncFailed;
   private final SegmentTable table;
-  private final SetAside setAside;
+  private final OtherClusterLedger otherCluster;
   private final long firstSequence;
   private final AtomicLong purgedForSpace = new AtomicLong();
 
@@ -57,11 +57,11 @@ public final class ShredStore implements Closeable {
     this.directory = directory;
     this.options = options;
     this.lock = lock;
-    setAside = new SetAside(directory);
+    otherCluster = new OtherClusterLedger(directory);
     content = StoreContent.open(directory);
     table = content.table();
     if (shredVersion.isPresent()) {
-      setAside.moveIfOtherCluster(content, shredVersion.getAsInt());
+      otherCluster.moveIfOtherCluster(content, shredVersion.getAsInt());
     }
     List<Segment> segments = table.all();
     if (segments.isEmpty()) {
@@ -75,7 +75,7 @@ public final class ShredStore implements Closeable {
     PowerFailureRecovery.suspectUnsyncedBlocks(content, segment);
     file = openSegment();
     if (shredVersion.isPresent()
-        && segment.shreds > 0
+        && segment.shredCount > 0
         && Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
       seal(); // so that no segment holds shreds of two process runs
     }
@@ -85,17 +85,17 @@ public final class ShredStore implements Closeable {
 
   /// Moves the data of earlier runs to `other-cluster` if `entry` contradicts their finalized
   /// chain. This happens if a cluster, such as a localnet, is reset but keeps its shred version.
-  void setAsideIfContradicted(ChainEntry entry) throws IOException {
+  void moveAsideIfDiverged(ChainEntry entry) throws IOException {
     if (entry instanceof ChainEntry.Block
         && content
             .finality()
             .from(entry.lastSlot())
-            .filter(known -> !known.equals(entry))
+            .filter(recorded -> !recorded.equals(entry))
             .isPresent()) {
       List<Segment> earlier =
           table.all().stream().filter(each -> each.sequence < firstSequence).toList();
       if (!earlier.isEmpty()) {
-        setAside.moveHere(
+        otherCluster.moveHere(
             content,
             earlier,
             "diverges from the cluster's finalized chain at slot " + entry.lastSlot());
@@ -110,9 +110,9 @@ public final class ShredStore implements Closeable {
   /// @return one message for each corruption that was found
   public List<String> rebuildFinality(Function<BlockRef, Optional<BlockRef>> parentOf)
       throws IOException {
-    List<String> faults = content.finality().faults();
+    List<String> messages = content.finality().corruptionMessages();
     content.finality().rebuild(parentOf);
-    return faults;
+    return messages;
   }
 
   /// Returns the slot last saved through [StoreRecorder#unverified], or -1 if there is none.
@@ -163,8 +163,9 @@ public final class ShredStore implements Closeable {
 
   /// Returns the size in bytes of a ledger's segments, including those in `other-cluster`.
   public static long sizeOf(Path directory) throws IOException {
-    var sizes = SetAside.segmentSizes(directory);
-    sizes.putAll(SetAside.segmentSizes(directory.resolve(SetAside.NAME)));
+    var sizes = OtherClusterLedger.segmentSizes(directory);
+    sizes.putAll(
+        OtherClusterLedger.segmentSizes(directory.resolve(OtherClusterLedger.DIRECTORY_NAME)));
     return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
@@ -208,10 +209,10 @@ public final class ShredStore implements Closeable {
     if (buffer.remaining() < RECORD_HEADER_BYTES + length) {
       commit();
     }
-    int at = (int) segment.length + buffer.position();
+    int fileOffset = (int) segment.length + buffer.position();
     putRecord(buffer, crc, KIND_SHRED, timeNs, bytes, offset, length);
     long slot = buffer.getLong(buffer.position() - length + ShredLayout.SLOT_OFFSET);
-    pending.add(new Pending(slot, at, length, timeNs));
+    pending.add(new Pending(slot, fileOffset, length, timeNs));
   }
 
   /// Writes the buffered shreds, and purges the oldest segments to stay within the limits.
@@ -238,14 +239,14 @@ public final class ShredStore implements Closeable {
     if (segment.length >= options.segmentBytes()) {
       seal();
     }
-    prune();
+    enforceLimits();
   }
 
   private void publish() throws IOException {
     SlotIndex index = table.index(segment);
     for (Pending shred : pending) {
-      int end = shred.recordAt() + RECORD_HEADER_BYTES + shred.shredBytes();
-      if (index.add(shred.slot(), shred.recordAt(), end)) {
+      int end = shred.recordOffset() + RECORD_HEADER_BYTES + shred.shredBytes();
+      if (index.add(shred.slot(), shred.recordOffset(), end)) {
         table.addSlot(segment, shred.slot());
       }
       segment.newestNs = Math.max(segment.newestNs, shred.timeNs());
@@ -282,7 +283,7 @@ public final class ShredStore implements Closeable {
     sealed.inMemoryIndex = null;
     segment = new Segment(directory, sealed.sequence + 1);
     file.close();
-    content.catalog().sealed(sealed);
+    content.catalog().onSealed(sealed);
     file = openSegment();
     saveIndexFiles();
   }
@@ -291,16 +292,16 @@ public final class ShredStore implements Closeable {
   /// sync would skip them. Any pages that it has evicted meanwhile will fail their checksums.
   private void rewriteSegment() throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(BUFFER_BYTES);
-    for (long at = 0;
-        at < segment.length && file.read(chunk.clear(), at) > 0;
-        at += chunk.limit()) {
-      write(file, chunk.flip(), at);
+    for (long fileOffset = 0;
+        fileOffset < segment.length && file.read(chunk.clear(), fileOffset) > 0;
+        fileOffset += chunk.limit()) {
+      write(file, chunk.flip(), fileOffset);
     }
   }
 
-  private void prune() throws IOException {
+  private void enforceLimits() throws IOException {
     long limitBytes = options.maxBytes() - options.segmentBytes();
-    while (table.bytes() + setAside.bytes() > limitBytes && setAside.purgeOldest()) {}
+    while (table.bytes() + otherCluster.bytes() > limitBytes && otherCluster.purgeOldest()) {}
     long oldestNs = nowNs() - options.maxAge().toNanos();
     boolean hasPurged = false;
     for (Segment oldest = table.oldest().orElse(segment);
@@ -341,7 +342,7 @@ public final class ShredStore implements Closeable {
     if (Files.getFileStore(directory).getUsableSpace() >= BUFFER_BYTES) {
       return false;
     }
-    if (!setAside.purgeOldest()) {
+    if (!otherCluster.purgeOldest()) {
       Segment oldest = table.oldest().orElse(segment);
       if (oldest == segment) {
         return false;
@@ -362,10 +363,10 @@ public final class ShredStore implements Closeable {
   }
 
   private void write(FileChannel file, ByteBuffer bytes, long position) throws IOException {
-    long at = position;
+    long fileOffset = position;
     while (bytes.hasRemaining()) {
       try {
-        at += file.write(bytes, at);
+        fileOffset += file.write(bytes, fileOffset);
       } catch (IOException e) {
         if (!freeSpace()) {
           throw e;

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// file and how many shreds it has. The entries are kept in the on-disk layout that [SegmentFormat]
 /// describes. Thread-safe.
 final class SlotIndex {
-  private static final int FIRST = 8;
-  private static final int END = 12;
-  private static final int SHREDS = 16;
+  private static final int FIRST_RECORD_OFFSET = 8;
+  private static final int END_OFFSET = 12;
+  private static final int SHRED_COUNT_OFFSET = 16;
 
   private ByteBuffer entries;
   private int size;
@@ -49,20 +49,31 @@ final class SlotIndex {
 
   /// Adds a shred record, which must lie after all records added before. Returns whether it is the
   /// first record of its slot.
-  synchronized boolean add(long slot, int recordAt, int recordEnd) {
+  synchronized boolean add(long slot, int recordStart, int recordEnd) {
     int position = ceilingPosition(slot);
-    int at = position * INDEX_ENTRY_BYTES;
+    int entryOffset = position * INDEX_ENTRY_BYTES;
     boolean isNew = position == size || slot(position) != slot;
     if (isNew) {
-      int used = size++ * INDEX_ENTRY_BYTES;
-      if (used + INDEX_ENTRY_BYTES > entries.capacity()) {
+      int usedBytes = size++ * INDEX_ENTRY_BYTES;
+      if (usedBytes + INDEX_ENTRY_BYTES > entries.capacity()) {
         byte[] larger = Arrays.copyOf(entries.array(), 2 * size * INDEX_ENTRY_BYTES);
         entries = ByteBuffer.wrap(larger).order(ByteOrder.LITTLE_ENDIAN);
       }
-      System.arraycopy(entries.array(), at, entries.array(), at + INDEX_ENTRY_BYTES, used - at);
-      entries.putLong(at, slot).putInt(at + FIRST, recordAt).putInt(at + SHREDS, 0);
+      System.arraycopy(
+          entries.array(),
+          entryOffset,
+          entries.array(),
+          entryOffset + INDEX_ENTRY_BYTES,
+          usedBytes - entryOffset);
+      entries
+          .putLong(entryOffset, slot)
+          .putInt(entryOffset + FIRST_RECORD_OFFSET, recordStart)
+          .putInt(entryOffset + SHRED_COUNT_OFFSET, 0);
     }
-    entries.putInt(at + END, recordEnd).putInt(at + SHREDS, entries.getInt(at + SHREDS) + 1);
+    entries
+        .putInt(entryOffset + END_OFFSET, recordEnd)
+        .putInt(
+            entryOffset + SHRED_COUNT_OFFSET, entries.getInt(entryOffset + SHRED_COUNT_OFFSET) + 1);
     return isNew;
   }
 
@@ -109,11 +120,11 @@ final class SlotIndex {
   }
 
   private SlotRange get(int position) {
-    int at = position * INDEX_ENTRY_BYTES;
+    int entryOffset = position * INDEX_ENTRY_BYTES;
     return new SlotRange(
-        entries.getLong(at),
-        entries.getInt(at + FIRST),
-        entries.getInt(at + END),
-        entries.getInt(at + SHREDS));
+        entries.getLong(entryOffset),
+        entries.getInt(entryOffset + FIRST_RECORD_OFFSET),
+        entries.getInt(entryOffset + END_OFFSET),
+        entries.getInt(entryOffset + SHRED_COUNT_OFFSET));
   }
 }

@@ -30,7 +30,7 @@ public final class StoreContent {
   private final SuspectSlots suspects = new SuspectSlots();
   private final SegmentCatalog catalog;
   private final Checkpoint checkpoint;
-  private volatile long firstUnsettledSlot = Long.MAX_VALUE;
+  private volatile long firstRepairableSlot = Long.MAX_VALUE;
 
   /// The result of [StoreContent#verify()].
   ///
@@ -90,13 +90,13 @@ public final class StoreContent {
 
   /// Sets the lowest slot for which the node still fetches missing shreds from peers.
   public void repairsFrom(long slot) {
-    firstUnsettledSlot = slot;
+    firstRepairableSlot = slot;
   }
 
   /// Returns whether the slot's block, if it is missing or damaged now, may still be fetched and
   /// stored, so that a reader should wait for it.
   public boolean isBeingRepaired(long slot) {
-    return slot >= firstUnsettledSlot || suspects.isPending(slot);
+    return slot >= firstRepairableSlot || suspects.isPending(slot);
   }
 
   /// Reads the shreds of a slot, and returns whether all its data shreds are stored.

@@ -30,7 +30,7 @@ public record StoreOptions(long maxBytes, Duration maxAge, int segmentBytes) {
 
   /// Returns options with this size limit and, in effect, no age limit.
   public static StoreOptions ofBytes(long maxBytes) {
-    long segment = Math.clamp(maxBytes / 8, MIN_SEGMENT_BYTES, DEFAULT_SEGMENT_BYTES);
-    return new StoreOptions(maxBytes, Duration.ofDays(36_500), (int) segment);
+    long segmentSize = Math.clamp(maxBytes / 8, MIN_SEGMENT_BYTES, DEFAULT_SEGMENT_BYTES);
+    return new StoreOptions(maxBytes, Duration.ofDays(36_500), (int) segmentSize);
   }
 }

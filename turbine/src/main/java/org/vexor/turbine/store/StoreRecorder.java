@@ -27,9 +27,9 @@ public final class StoreRecorder implements ShredSink, Agent {
   private static final int RING_BYTES = 16 << 20;
 
   private static final int MAX_BATCH = 4096;
-  private static final long COMMIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long COMMIT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long BACKOFF_NS = TimeUnit.SECONDS.toNanos(1);
-  private static final long CHECKPOINT_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final long CHECKPOINT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int MAX_CHAIN_ENTRIES = 65_536;
 
@@ -41,7 +41,8 @@ public final class StoreRecorder implements ShredSink, Agent {
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong stored = new AtomicLong();
   private final ByteRing.Reader append = this::append;
-  private final BlockingQueue<ChainEntry> chain = new LinkedBlockingQueue<>(MAX_CHAIN_ENTRIES);
+  private final BlockingQueue<ChainEntry> pendingEntries =
+      new LinkedBlockingQueue<>(MAX_CHAIN_ENTRIES);
   private final AtomicInteger queued = new AtomicInteger();
   private volatile String trouble = "";
 
@@ -77,15 +78,15 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   @Override
   public void accept(byte[] bytes, int offset, int length) {
-    int at = ring.claim(Long.BYTES + length);
-    if (at == ByteRing.FULL) {
+    int position = ring.claim(Long.BYTES + length);
+    if (position == ByteRing.FULL) {
       dropped.incrementAndGet();
       return;
     }
     MemorySegment memory = ring.memory();
-    memory.set(ValueLayout.JAVA_LONG, at, unixNs.getAsLong());
-    MemorySegment.copy(bytes, offset, memory, ValueLayout.JAVA_BYTE, at + Long.BYTES, length);
-    ring.commit(at, Long.BYTES + length);
+    memory.set(ValueLayout.JAVA_LONG, position, unixNs.getAsLong());
+    MemorySegment.copy(bytes, offset, memory, ValueLayout.JAVA_BYTE, position + Long.BYTES, length);
+    ring.commit(position, Long.BYTES + length);
     if (queued.getAndIncrement() == 0) {
       ring.signal();
     }
@@ -94,7 +95,7 @@ public final class StoreRecorder implements ShredSink, Agent {
   /// Records the next entry of the finalized chain, after the shreds accepted so far. A block that
   /// could not be stored is recorded as a gap. Thread-safe.
   public void finalized(ChainEntry entry) {
-    boolean _ = chain.offer(entry); // if the queue is full, the log records a gap
+    boolean _ = pendingEntries.offer(entry); // if the queue is full, the log records a gap
     ring.wakeup();
   }
 
@@ -111,8 +112,8 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   /// Parks the calling thread until there may be work. Call it when [#doWork] returned 0.
   public void await() {
-    if (dequeued > stored.get() + unwritten || !chain.isEmpty() || queued.get() > 0) {
-      LockSupport.parkNanos(COMMIT_NS / 2);
+    if (dequeued > stored.get() + unwritten || !pendingEntries.isEmpty() || queued.get() > 0) {
+      LockSupport.parkNanos(COMMIT_INTERVAL_NS / 2);
     } else {
 
       ring.await(BACKOFF_NS / 4);
@@ -126,20 +127,20 @@ public final class StoreRecorder implements ShredSink, Agent {
       return 0;
     }
     // Count the chain entries before reading the ring, so that their shreds are already in it.
-    int entries = chain.size();
+    int entries = pendingEntries.size();
     long unverified = unverifiedSlot;
     int read = ring.read(append, MAX_BATCH);
     queued.addAndGet(-read);
     boolean isChainDue = entries > 0 && read < MAX_BATCH;
     if (isChainDue || (dequeued > stored.get() + unwritten && now - nextCommitNs >= 0)) {
       commit();
-      nextCommitNs = now + COMMIT_NS;
+      nextCommitNs = now + COMMIT_INTERVAL_NS;
     }
     if (isChainDue) {
-      record(entries);
+      recordFinalized(entries);
     }
     if (unverified >= 0 && read < MAX_BATCH && now - nextCheckpointNs >= 0) {
-      nextCheckpointNs = now + CHECKPOINT_NS;
+      nextCheckpointNs = now + CHECKPOINT_INTERVAL_NS;
       checkpoint(unverified);
     }
     return read;
@@ -154,7 +155,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     }
   }
 
-  private void record(int count) {
+  private void recordFinalized(int count) {
     StoreContent content = store.content();
     long drops = dropped.get();
     if (drops != checkedDrops) {
@@ -166,8 +167,8 @@ public final class StoreRecorder implements ShredSink, Agent {
     List<ChainEntry> entries = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
-        ChainEntry entry = chain.remove();
-        store.setAsideIfContradicted(entry);
+        ChainEntry entry = pendingEntries.remove();
+        store.moveAsideIfDiverged(entry);
         long slot = entry.lastSlot();
         boolean isLost =
             entry instanceof ChainEntry.Block
@@ -184,12 +185,13 @@ public final class StoreRecorder implements ShredSink, Agent {
     }
   }
 
-  private void append(int at, int length) {
+  private void append(int position, int length) {
     dequeued++;
     int bytes = length - Long.BYTES;
-    MemorySegment.copy(ring.memory(), ValueLayout.JAVA_BYTE, at + Long.BYTES, shred, 0, bytes);
+    MemorySegment.copy(
+        ring.memory(), ValueLayout.JAVA_BYTE, position + Long.BYTES, shred, 0, bytes);
     try {
-      store.append(ring.memory().get(ValueLayout.JAVA_LONG, at), shred, 0, bytes);
+      store.append(ring.memory().get(ValueLayout.JAVA_LONG, position), shred, 0, bytes);
     } catch (IOException e) {
       fail(e);
     }

@@ -26,7 +26,7 @@ final class StoreVerifier {
   private final StoreContent content;
   private final FinalityLog finality;
   private final ShredView view = new ShredView();
-  private final List<String> faults = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
   private final NavigableSet<Long> damagedSlots = new TreeSet<>();
   private long shreds;
   private long damagedBytes;
@@ -37,7 +37,9 @@ final class StoreVerifier {
   }
 
   StoreContent.Check run(LongConsumer verifiedBytes) throws IOException {
-    finality.faults().forEach(fault -> faults.add(fault + "; restart the node to rebuild the log"));
+    finality
+        .corruptionMessages()
+        .forEach(problem -> problems.add(problem + "; restart the node to rebuild the log"));
     List<Segment> segments = content.table().all();
     for (Segment segment : segments) {
       try {
@@ -52,7 +54,7 @@ final class StoreVerifier {
           segments.getFirst().sequence > 1 || !Files.exists(segments.getFirst().path()));
     }
     if (!damagedSlots.isEmpty()) {
-      faults.add(
+      problems.add(
           "%d finalized %s shreds, in slots %d to %d"
               .formatted(
                   damagedSlots.size(),
@@ -60,18 +62,18 @@ final class StoreVerifier {
                   damagedSlots.first(),
                   damagedSlots.last()));
     }
-    content.takeReadFailure().ifPresent(why -> faults.add("cannot read an index: " + why));
-    return new StoreContent.Check(shreds, damagedBytes, faults, List.copyOf(damagedSlots));
+    content.takeReadFailure().ifPresent(reason -> problems.add("cannot read an index: " + reason));
+    return new StoreContent.Check(shreds, damagedBytes, problems, List.copyOf(damagedSlots));
   }
 
   private void verify(Segment segment, boolean isNewest) throws IOException {
     if (!segment.damage.isEmpty()) {
       damagedBytes += segment.length;
-      faults.add("%s: %s".formatted(segment.path(), segment.damage));
+      problems.add("%s: %s".formatted(segment.path(), segment.damage));
       return;
     }
-    long intact = 0;
-    long invalid = 0;
+    long intactShreds = 0;
+    long invalidShreds = 0;
     long corruptBytes;
     // Corrupt bytes are harmless if they lie among finalized blocks that are all complete again.
     boolean isRepaired = true;
@@ -83,27 +85,27 @@ final class StoreVerifier {
               : isNewest ? segment.length : file.size();
       var scan = new SegmentScan(file, HEADER_BYTES, end);
       long slot = -1;
-      long expectedAt = HEADER_BYTES;
+      long expectedOffset = HEADER_BYTES;
       while (scan.next()) {
         long previous = slot;
         if (scan.isShred()) {
           byte[] bytes = scan.bytes();
-          intact++;
-          invalid += view.parse(bytes, 0, bytes.length) == ShredRefusal.NONE ? 0 : 1;
+          intactShreds++;
+          invalidShreds += view.parse(bytes, 0, bytes.length) == ShredRefusal.NONE ? 0 : 1;
           slot = scan.slot();
         }
-        if (scan.recordAt() != expectedAt) {
+        if (scan.recordOffset() != expectedOffset) {
           isRepaired &= isInChain(slot) && (previous < 0 || isInChain(previous));
         }
-        expectedAt = scan.intactEnd();
+        expectedOffset = scan.intactEnd();
       }
-      isRepaired &= expectedAt == end;
+      isRepaired &= expectedOffset == end;
       corruptBytes = scan.damagedBytes();
     }
-    shreds += intact;
+    shreds += intactShreds;
     damagedBytes += corruptBytes;
-    if (invalid > 0) {
-      faults.add("%s: %d records are not valid shreds".formatted(segment.path(), invalid));
+    if (invalidShreds > 0) {
+      problems.add("%s: %d records are not valid shreds".formatted(segment.path(), invalidShreds));
     }
     if (corruptBytes > 0) {
       long[] spans = segment.spans;
@@ -113,11 +115,12 @@ final class StoreVerifier {
       if (isRepaired) {
         return;
       }
-      faults.add("%s: %d bytes are corrupt".formatted(segment.path(), corruptBytes));
+      problems.add("%s: %d bytes are corrupt".formatted(segment.path(), corruptBytes));
     }
-    if (intact != segment.shreds) {
-      faults.add(
-          "%s: found %d shreds, expected %d".formatted(segment.path(), intact, segment.shreds));
+    if (intactShreds != segment.shredCount) {
+      problems.add(
+          "%s: found %d shreds, expected %d"
+              .formatted(segment.path(), intactShreds, segment.shredCount));
     }
   }
 
@@ -147,17 +150,17 @@ final class StoreVerifier {
   /// @param hasPurged whether old segments may have been purged, in which case blocks that are
   ///   absent at the start of the log do not count as damaged
   private void findAbsentBlocks(boolean hasPurged) throws IOException {
-    boolean isLeading = hasPurged;
+    boolean isInPurgedPrefix = hasPurged;
     boolean wasAbsent = false;
     for (ChainEntry entry : finality.between(0, Long.MAX_VALUE)) {
       long slot = entry.lastSlot();
       if (entry instanceof ChainEntry.Block) {
         boolean isAbsent = content.shreds(slot) == 0;
-        isLeading &= isAbsent;
-        if (!isLeading && isAbsent) {
+        isInPurgedPrefix &= isAbsent;
+        if (!isInPurgedPrefix && isAbsent) {
           damagedSlots.add(slot);
         }
-        if (!isLeading && isAbsent != wasAbsent) {
+        if (!isInPurgedPrefix && isAbsent != wasAbsent) {
           boolean _ = checkBlocks(slot - NEARBY_SLOTS, slot + NEARBY_SLOTS);
           wasAbsent = isAbsent;
         }

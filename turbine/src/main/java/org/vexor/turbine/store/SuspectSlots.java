@@ -16,7 +16,7 @@ public final class SuspectSlots {
 
   private final NavigableSet<Long> slots = new TreeSet<>();
   private Set<Long> fetching = Set.of();
-  private boolean hasRepair;
+  private boolean isRepairEnabled;
 
   SuspectSlots() {}
 
@@ -40,13 +40,13 @@ public final class SuspectSlots {
   /// Sets the slots that are being fetched from peers. The first call also marks repair as enabled.
   public synchronized void fetching(Set<Long> current) {
     fetching = Set.copyOf(current);
-    hasRepair = true;
+    isRepairEnabled = true;
   }
 
   /// Returns whether the slot is being fetched or is waiting to be checked. Always returns false if
   /// repair is disabled.
   synchronized boolean isPending(long slot) {
-    return hasRepair && (slots.contains(slot) || fetching.contains(slot));
+    return isRepairEnabled && (slots.contains(slot) || fetching.contains(slot));
   }
 
   /// Writes a repair request for these slots to the ledger directory `store`. The node that writes

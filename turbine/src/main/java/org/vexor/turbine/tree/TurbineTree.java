@@ -43,8 +43,8 @@ public final class TurbineTree {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private static final byte DATA = (byte) 0xa5;
-  private static final byte CODE = 0x5a;
+  private static final byte DATA_SHRED_TYPE = (byte) 0xa5;
+  private static final byte CODE_SHRED_TYPE = 0x5a;
 
   /// The size of the data that is hashed to seed the shuffle: the slot, the shred type, the shred
   /// index and the leader.
@@ -65,7 +65,7 @@ public final class TurbineTree {
   /// The number of positions at the start of the shuffle order whose nodes have children.
   private final int innerPositions;
 
-  private int drawn;
+  private int drawnCount;
 
   /// The position in `order` of the node last found.
   private int position;
@@ -91,7 +91,7 @@ public final class TurbineTree {
       indexes.put(this.nodes.get(i).identity(), i);
     }
     shuffle.weights(stakes, order.length);
-    while (childAt(0) < order.length) {
+    while (childPosition(0) < order.length) {
       position++;
     }
     innerPositions = position;
@@ -112,12 +112,12 @@ public final class TurbineTree {
     Set<Endpoint> usedAddresses = new HashSet<>();
     List<TreeNode> arranged = new ArrayList<>();
     for (TreeNode node : sorted) {
-      boolean isFree =
+      boolean hasUsableAddress =
           node.tvu().isPresent()
               && node.tvu().get().isIpv4()
               && usedAddresses.add(onePerIpAddress ? ipOf(node.tvu().get()) : node.tvu().get());
-      if ((isFree || node.stake() != 0) && identities.add(node.identity())) {
-        arranged.add(isFree ? node : node.withoutAddress());
+      if ((hasUsableAddress || node.stake() != 0) && identities.add(node.identity())) {
+        arranged.add(hasUsableAddress ? node : node.withoutAddress());
       }
     }
     return List.copyOf(arranged);
@@ -138,12 +138,12 @@ public final class TurbineTree {
       return false;
     }
     while (position < 0 && draw()) {
-      if (order[drawn - 1] == nodeIndex) {
-        position = drawn - 1;
+      if (order[drawnCount - 1] == nodeIndex) {
+        position = drawnCount - 1;
       }
     }
-    if (position >= 0 && childAt(0) < order.length) {
-      while (drawn <= childAt(fanout - 1) && draw()) {}
+    if (position >= 0 && childPosition(0) < order.length) {
+      while (drawnCount <= childPosition(fanout - 1) && draw()) {}
     }
     return position >= 0;
   }
@@ -157,10 +157,10 @@ public final class TurbineTree {
     if (nodeIndex == null || node.equals(leader)) {
       return false;
     }
-    while (drawn < innerPositions && draw()) {
-      if (order[drawn - 1] == nodeIndex) {
-        position = drawn - 1;
-        while (drawn <= childAt(fanout - 1) && draw()) {}
+    while (drawnCount < innerPositions && draw()) {
+      if (order[drawnCount - 1] == nodeIndex) {
+        position = drawnCount - 1;
+        while (drawnCount <= childPosition(fanout - 1) && draw()) {}
         return children() > 0;
       }
     }
@@ -187,7 +187,7 @@ public final class TurbineTree {
 
   private void begin(Pubkey leader, long slot, int index, ShredKind kind) {
     LONG.set(seed, 0, slot);
-    seed[8] = kind == ShredKind.DATA ? DATA : CODE;
+    seed[8] = kind == ShredKind.DATA ? DATA_SHRED_TYPE : CODE_SHRED_TYPE;
     INT.set(seed, 9, index);
     leader.copyTo(seed, 13);
     sha256.update(seed, 0, SEED_BYTES);
@@ -202,7 +202,7 @@ public final class TurbineTree {
     if (leaderIndex != null) {
       shuffle.remove(leaderIndex);
     }
-    drawn = 0;
+    drawnCount = 0;
   }
 
   private boolean draw() {
@@ -210,19 +210,19 @@ public final class TurbineTree {
     if (next == WeightedShuffle.EXHAUSTED) {
       return false;
     }
-    order[drawn++] = next;
+    order[drawnCount++] = next;
     return true;
   }
 
   /// Returns the number of children of the node last found, including those without an address.
   public int children() {
-    int first = childAt(0);
-    return first >= drawn ? 0 : Math.min(fanout, (drawn - 1 - first) / childStep() + 1);
+    int first = childPosition(0);
+    return first >= drawnCount ? 0 : Math.min(fanout, (drawnCount - 1 - first) / childStep() + 1);
   }
 
   /// Returns a child of the node last found.
   public TreeNode child(int number) {
-    return nodes.get(order[childAt(number)]);
+    return nodes.get(order[childPosition(number)]);
   }
 
   /// Returns the parent of the node last found, or empty for the root.
@@ -234,9 +234,9 @@ public final class TurbineTree {
       return Optional.of(nodes.get(order[0]));
     }
     int offset = (position - 1) % fanout;
-    int above = (position - 1) / fanout;
-    int firstAbove = above - (above - 1) % fanout;
-    return Optional.of(nodes.get(order[firstAbove + offset]));
+    int parentGroup = (position - 1) / fanout;
+    int firstParentPosition = parentGroup - (parentGroup - 1) % fanout;
+    return Optional.of(nodes.get(order[firstParentPosition + offset]));
   }
 
   /// Returns the depth of the node last found: 0 for the root.
@@ -251,7 +251,7 @@ public final class TurbineTree {
 
   /// Returns the position of the found node's child with this zero-based number. The children of
   /// sibling nodes are interleaved in the shuffle order, which spreads the load evenly.
-  private int childAt(int number) {
+  private int childPosition(int number) {
     if (position == 0) {
       return number + 1;
     }

@@ -14,15 +14,15 @@ import org.vexor.turbine.shred.ShredView;
 /// repair and from additional sources.
 final class AssembleAgent implements Stage {
   private static final int RING_BYTES = 16 << 20;
-  private static final int LIMIT = 64;
+  private static final int MAX_SHREDS_PER_POLL = 64;
 
   // Offsets in a queued message, which holds the receive time, Merkle root, leaf hash and shred.
-  private static final long ROOT = Long.BYTES;
-  private static final long LEAF = ROOT + ShredLayout.ROOT_BYTES;
-  private static final int SHRED = (int) LEAF + ShredLayout.ROOT_BYTES;
+  private static final long ROOT_OFFSET = Long.BYTES;
+  private static final long LEAF_OFFSET = ROOT_OFFSET + ShredLayout.ROOT_BYTES;
+  private static final int SHRED_OFFSET = (int) LEAF_OFFSET + ShredLayout.ROOT_BYTES;
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
-  private final ByteRing.Reader read = this::read;
+  private final ByteRing.Reader onMessage = this::onMessage;
   private final ShredView shred = new ShredView();
   private final byte[] root = new byte[ShredLayout.ROOT_BYTES];
   private final byte[] leaf = new byte[ShredLayout.ROOT_BYTES];
@@ -34,32 +34,40 @@ final class AssembleAgent implements Stage {
 
   /// Queues a verified shred, or returns false if the queue is full. Thread-safe.
   boolean offer(ShredView verified, byte[] shredRoot, byte[] shredLeaf, long receivedNs) {
-    int at = ring.claim(SHRED + verified.length());
-    if (at == ByteRing.FULL) {
+    int position = ring.claim(SHRED_OFFSET + verified.length());
+    if (position == ByteRing.FULL) {
       return false;
     }
     MemorySegment memory = ring.memory();
-    memory.set(JAVA_LONG, at, receivedNs);
-    MemorySegment.copy(shredRoot, 0, memory, JAVA_BYTE, at + ROOT, ShredLayout.ROOT_BYTES);
-    MemorySegment.copy(shredLeaf, 0, memory, JAVA_BYTE, at + LEAF, ShredLayout.ROOT_BYTES);
+    memory.set(JAVA_LONG, position, receivedNs);
     MemorySegment.copy(
-        verified.bytes(), verified.base(), memory, JAVA_BYTE, (long) at + SHRED, verified.length());
-    ring.commit(at, SHRED + verified.length());
+        shredRoot, 0, memory, JAVA_BYTE, position + ROOT_OFFSET, ShredLayout.ROOT_BYTES);
+    MemorySegment.copy(
+        shredLeaf, 0, memory, JAVA_BYTE, position + LEAF_OFFSET, ShredLayout.ROOT_BYTES);
+    MemorySegment.copy(
+        verified.bytes(),
+        verified.base(),
+        memory,
+        JAVA_BYTE,
+        (long) position + SHRED_OFFSET,
+        verified.length());
+    ring.commit(position, SHRED_OFFSET + verified.length());
     return true;
   }
 
-  private void read(int at, int length) {
+  private void onMessage(int position, int length) {
     MemorySegment memory = ring.memory();
-    MemorySegment.copy(memory, JAVA_BYTE, at + ROOT, root, 0, root.length);
-    MemorySegment.copy(memory, JAVA_BYTE, at + LEAF, leaf, 0, leaf.length);
-    ShredRefusal _ = shred.parse(memory, (long) at + SHRED, length - SHRED);
+    MemorySegment.copy(memory, JAVA_BYTE, position + ROOT_OFFSET, root, 0, root.length);
+    MemorySegment.copy(memory, JAVA_BYTE, position + LEAF_OFFSET, leaf, 0, leaf.length);
+    ShredRefusal _ = shred.parse(memory, (long) position + SHRED_OFFSET, length - SHRED_OFFSET);
     boolean _ =
-        stage.assemble(shred, root, leaf, BudgetedVerifier.TURBINE, memory.get(JAVA_LONG, at));
+        stage.assemble(
+            shred, root, leaf, BudgetedVerifier.TURBINE, memory.get(JAVA_LONG, position));
   }
 
   @Override
   public int doWork() {
-    return ring.read(read, LIMIT) + stage.poll();
+    return ring.read(onMessage, MAX_SHREDS_PER_POLL) + stage.poll();
   }
 
   @Override
@@ -69,7 +77,7 @@ final class AssembleAgent implements Stage {
 
   @Override
   public void onClose() {
-    int _ = ring.read(read, Integer.MAX_VALUE);
+    int _ = ring.read(onMessage, Integer.MAX_VALUE);
     stage.finish();
   }
 }

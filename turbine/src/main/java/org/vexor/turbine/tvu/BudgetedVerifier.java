@@ -29,7 +29,7 @@ final class BudgetedVerifier {
 
   interface Sink {
     /// Handles a verified shred, and returns whether it was useful rather than a replay.
-    boolean onVerified(ShredView shred, byte[] root, byte[] leaf, int input, long receivedNs);
+    boolean onVerified(ShredView shred, byte[] root, byte[] leaf, int origin, long receivedNs);
   }
 
   private final ShredVerifier verifier;
@@ -37,7 +37,7 @@ final class BudgetedVerifier {
   private final Sink sink;
   private final VerificationBudget budget;
   private final DeferredShreds deferred;
-  private final DeferredShreds.Handler released = this::released;
+  private final DeferredShreds.Handler onReleased = this::onReleased;
   private long nowNs;
 
   BudgetedVerifier(ShredVerifier verifier, IntakeCounters counters, Sink sink, long nowNs) {
@@ -54,50 +54,50 @@ final class BudgetedVerifier {
   ///
   /// @param source the sender's [org.vexor.packet.overload.SourceKey] for a shred from Turbine, and
   ///   otherwise the same value as `origin`
-  void offer(ShredView shred, long source, int input, long receivedNs) {
+  void offer(ShredView shred, long source, int origin, long receivedNs) {
     if (verifier.knowsSetOf(shred)) {
-      boolean _ = verify(shred, source, input, receivedNs);
+      boolean _ = verify(shred, source, origin, receivedNs);
       return;
     }
-    if (input != REPAIR && !budget.admits(source, nowNs)) {
-      long before = deferred.leaves(shred);
-      long leaves = before | 1L << shred.leafIndex();
-      if (leaves == before
+    if (origin != REPAIR && !budget.admits(source, nowNs)) {
+      long previousLeaves = deferred.leafMask(shred);
+      long leaves = previousLeaves | 1L << shred.leafIndex();
+      if (leaves == previousLeaves
           || Long.bitCount(leaves) < SHREDS_FOR_PRIORITY
           || !budget.admitsPriority(nowNs)) {
-        deferred.add(shred, leaves, source, input, receivedNs, nowNs);
+        deferred.add(shred, leaves, source, origin, receivedNs, nowNs);
         return;
       }
     }
-    long checks = verifier.signatureChecks();
-    if (!verify(shred, source, input, receivedNs)
-        && input != REPAIR
-        && verifier.signatureChecks() != checks) {
+    long checksBefore = verifier.signatureChecks();
+    if (!verify(shred, source, origin, receivedNs)
+        && origin != REPAIR
+        && verifier.signatureChecks() != checksBefore) {
       budget.wasted(source, 1);
     }
     if (verifier.knowsSetOf(shred)) {
-      deferred.release(shred, released);
+      deferred.release(shred, onReleased);
     }
   }
 
-  private void released(ShredView shred, long source, int input, long receivedNs) {
+  private void onReleased(ShredView shred, long source, int origin, long receivedNs) {
     if (verifier.knowsSetOf(shred)) {
-      boolean _ = verify(shred, source, input, receivedNs);
+      boolean _ = verify(shred, source, origin, receivedNs);
     } else {
       shed(source); // it matched only through a hash collision
     }
   }
 
-  private boolean verify(ShredView shred, long source, int input, long receivedNs) {
+  private boolean verify(ShredView shred, long source, int origin, long receivedNs) {
     VerifyOutcome outcome = verifier.verify(shred);
     if (outcome != VerifyOutcome.VERIFIED) {
-      counters.unverified(outcome);
+      counters.countUnverified(outcome);
       if (outcome != VerifyOutcome.UNKNOWN_LEADER) {
         recordRejectedSource(source);
       }
       return false;
     }
-    boolean isUseful = sink.onVerified(shred, verifier.root(), verifier.leaf(), input, receivedNs);
+    boolean isUseful = sink.onVerified(shred, verifier.root(), verifier.leaf(), origin, receivedNs);
     if (isUseful) {
       budget.useful(source);
     }

@@ -23,7 +23,7 @@ final class DeferredShreds {
   private static final int MAX_PROBES = 8;
 
   interface Handler {
-    void onShred(ShredView shred, long source, int input, long receivedNs);
+    void onShred(ShredView shred, long source, int origin, long receivedNs);
   }
 
   private static final class Entry {
@@ -31,15 +31,15 @@ final class DeferredShreds {
     private boolean isWaiting;
     private long key;
     private long previous;
-    private long leaves;
+    private long leafMask;
     private long source;
-    private int input;
+    private int origin;
     private long receivedNs;
     private long deferredNs;
   }
 
   private final List<Entry> entries = new ArrayList<>();
-  private final long[] newest = new long[1 << BUCKET_BITS];
+  private final long[] newestByBucket = new long[1 << BUCKET_BITS];
   private final ShredView view = new ShredView();
   private final LongConsumer dropped;
   private final long seed;
@@ -54,28 +54,28 @@ final class DeferredShreds {
   DeferredShreds(long seed, LongConsumer dropped) {
     this.seed = seed;
     this.dropped = dropped;
-    Arrays.fill(newest, -1);
+    Arrays.fill(newestByBucket, -1);
   }
 
   /// Returns a bit mask of the Merkle leaf indexes of the shreds that were deferred with the same
   /// FEC set and signature as this shred.
-  long leaves(ShredView shred) {
+  long leafMask(ShredView shred) {
     long key = key(shred);
-    long at = newest[bucket(key)];
-    for (int probe = 0; probe < MAX_PROBES && at >= tail; probe++) {
-      Entry entry = entry(at);
+    long cursor = newestByBucket[bucket(key)];
+    for (int probe = 0; probe < MAX_PROBES && cursor >= tail; probe++) {
+      Entry entry = entry(cursor);
       if (entry.key == key) {
-        return entry.leaves;
+        return entry.leafMask;
       }
-      at = entry.previous;
+      cursor = entry.previous;
     }
     return 0;
   }
 
   /// Copies a shred into the ring, dropping the oldest one if the ring is full.
   ///
-  /// @param leaves the result of [#leaves] for this shred, with the shred's own bit added
-  void add(ShredView shred, long leaves, long source, int input, long receivedNs, long nowNs) {
+  /// @param leafMask the result of [#leafMask] for this shred, with the shred's own bit added
+  void add(ShredView shred, long leafMask, long source, int origin, long receivedNs, long nowNs) {
     if (head - tail == CAPACITY) {
       dropOldest();
     }
@@ -86,24 +86,26 @@ final class DeferredShreds {
     System.arraycopy(shred.bytes(), shred.base(), entry.bytes, 0, shred.length());
     entry.isWaiting = true;
     entry.key = key(shred);
-    entry.leaves = leaves;
+    entry.leafMask = leafMask;
     entry.source = source;
-    entry.input = input;
+    entry.origin = origin;
     entry.receivedNs = receivedNs;
     entry.deferredNs = nowNs;
-    entry.previous = newest[bucket(entry.key)];
-    newest[bucket(entry.key)] = head++;
+    entry.previous = newestByBucket[bucket(entry.key)];
+    newestByBucket[bucket(entry.key)] = head++;
   }
 
   /// Passes to `handler` the waiting shreds that have the same FEC set and signature as `verified`.
   void release(ShredView verified, Handler handler) {
     long key = key(verified);
-    for (long at = newest[bucket(key)]; at >= tail; at = entry(at).previous) {
-      Entry entry = entry(at);
+    for (long cursor = newestByBucket[bucket(key)];
+        cursor >= tail;
+        cursor = entry(cursor).previous) {
+      Entry entry = entry(cursor);
       if (entry.isWaiting && entry.key == key) {
         entry.isWaiting = false;
         ShredRefusal _ = view.parse(entry.bytes, 0, entry.bytes.length);
-        handler.onShred(view, entry.source, entry.input, entry.receivedNs);
+        handler.onShred(view, entry.source, entry.origin, entry.receivedNs);
       }
     }
   }
@@ -133,8 +135,8 @@ final class DeferredShreds {
 
   private long key(ShredView shred) {
     long key = mix(mix(seed ^ shred.slot()) ^ shred.fecSetIndex());
-    for (int at = 0; at < ShredLayout.SIGNATURE_BYTES; at += Long.BYTES) {
-      key = mix(key ^ shred.longAt(at));
+    for (int cursor = 0; cursor < ShredLayout.SIGNATURE_BYTES; cursor += Long.BYTES) {
+      key = mix(key ^ shred.longAt(cursor));
     }
     return key;
   }

@@ -14,9 +14,9 @@ final class FloodFilter {
 
   private final int shredVersion;
   private final LongSupplier clockNs;
-  private Optional<PacketPort> filtering = Optional.empty();
+  private Optional<PacketPort> filteredPort = Optional.empty();
   private long invalidPackets;
-  private long filteredBefore;
+  private long filteredAtPeriodStart;
   private long periodStartNs;
 
   FloodFilter(int shredVersion, LongSupplier clockNs) {
@@ -26,7 +26,7 @@ final class FloodFilter {
   }
 
   /// Counts a rejected packet, and enables the XDP checks if the flood threshold is reached.
-  void refused(PacketPort port, ShredRefusal refusal) {
+  void onRejected(PacketPort port, ShredRefusal refusal) {
     boolean isFilterable =
         refusal == ShredRefusal.TOO_SHORT
             || refusal == ShredRefusal.UNKNOWN_VARIANT
@@ -34,7 +34,7 @@ final class FloodFilter {
     if (isFilterable
         && ++invalidPackets == FLOOD_PACKETS_PER_PERIOD
         && port.requireShreds(shredVersion)) {
-      filtering = Optional.of(port);
+      filteredPort = Optional.of(port);
     }
   }
 
@@ -45,15 +45,15 @@ final class FloodFilter {
     if (nowNs - periodStartNs < PERIOD_NS) {
       return;
     }
-    if (filtering.isPresent()) {
-      PacketPort port = filtering.get();
+    if (filteredPort.isPresent()) {
+      PacketPort port = filteredPort.get();
       long filtered = port.counters().filteredTooShort() + port.counters().filteredWrongVersion();
-      if (invalidPackets + filtered - filteredBefore < FLOOD_PACKETS_PER_PERIOD) {
+      if (invalidPackets + filtered - filteredAtPeriodStart < FLOOD_PACKETS_PER_PERIOD) {
         // A negative shred version disables the checks.
         boolean _ = port.requireShreds(-1);
-        filtering = Optional.empty();
+        filteredPort = Optional.empty();
       }
-      filteredBefore = filtered;
+      filteredAtPeriodStart = filtered;
     }
     periodStartNs = nowNs;
     invalidPackets = 0;

@@ -20,20 +20,20 @@ public final class IntakeCounters {
   private static final ShredRefusal[] REFUSALS = ShredRefusal.values();
   private static final VerifyOutcome[] OUTCOMES = VerifyOutcome.values();
 
-  private static final ShedReason[] SHEDS = ShedReason.values();
+  private static final ShedReason[] SHED_REASONS = ShedReason.values();
 
   // Indexes into `counts`. The last three each start a range with one counter per enum constant.
   private static final int RECEIVED = 0;
   private static final int REPAIRED = 1;
-  private static final int SOURCED = 2;
+  private static final int FROM_ADDITIONAL_SOURCE = 2;
   private static final int REFUSED = 3;
   private static final int SHED = REFUSED + REFUSALS.length;
-  private static final int UNVERIFIED = SHED + SHEDS.length;
+  private static final int UNVERIFIED = SHED + SHED_REASONS.length;
 
   // Only one thread writes `counts`. Readers add the counts of `otherThreads` and of `ports`.
   private final AtomicLongArray counts = new AtomicLongArray(UNVERIFIED + OUTCOMES.length);
   private final TopSources rejectedSources = new TopSources();
-  private final List<IntakeCounters> others = new CopyOnWriteArrayList<>();
+  private final List<IntakeCounters> otherThreads = new CopyOnWriteArrayList<>();
   private final List<TrafficCounters> ports = new CopyOnWriteArrayList<>();
   private final BlockAssembler assembler;
 
@@ -44,7 +44,7 @@ public final class IntakeCounters {
   /// Creates counters for another thread to write, which are included in this instance's totals.
   IntakeCounters forAnotherThread() {
     var other = new IntakeCounters(assembler);
-    others.add(other);
+    otherThreads.add(other);
     return other;
   }
 
@@ -53,27 +53,27 @@ public final class IntakeCounters {
     ports.add(port);
   }
 
-  void received() {
+  void countReceived() {
     increment(RECEIVED);
   }
 
-  void refuse(ShredRefusal refusal) {
+  void countRefused(ShredRefusal refusal) {
     increment(REFUSED + refusal.ordinal());
   }
 
-  void repaired() {
+  void countRepaired() {
     increment(REPAIRED);
   }
 
-  void sourced() {
-    increment(SOURCED);
+  void countFromAdditionalSource() {
+    increment(FROM_ADDITIONAL_SOURCE);
   }
 
   void shed(ShedReason reason) {
     increment(SHED + reason.ordinal());
   }
 
-  void unverified(VerifyOutcome outcome) {
+  void countUnverified(VerifyOutcome outcome) {
     increment(UNVERIFIED + outcome.ordinal());
   }
 
@@ -87,13 +87,13 @@ public final class IntakeCounters {
 
   private long sum(int counter) {
     long sum = counts.getAcquire(counter);
-    for (int i = 0; i < others.size(); i++) {
-      sum += others.get(i).sum(counter);
+    for (int i = 0; i < otherThreads.size(); i++) {
+      sum += otherThreads.get(i).sum(counter);
     }
     return sum;
   }
 
-  private long filtered(ShredRefusal refusal) {
+  private long filteredInXdp(ShredRefusal refusal) {
     long sum = 0;
     for (int i = 0; i < ports.size(); i++) {
       sum +=
@@ -109,14 +109,14 @@ public final class IntakeCounters {
   /// Returns the number of datagrams that the XDP program dropped. They are included in
   /// [#datagrams] and [#refused].
   public long droppedInXdp() {
-    return filtered(ShredRefusal.TOO_SHORT) + filtered(ShredRefusal.WRONG_VERSION);
+    return filteredInXdp(ShredRefusal.TOO_SHORT) + filteredInXdp(ShredRefusal.WRONG_VERSION);
   }
 
   /// Returns the addresses that sent the most rejected datagrams, highest first. The counts are
   /// lower bounds.
   public Map<String, Long> topRejectedSources(int limit) {
     return TopSources.top(
-        Stream.concat(Stream.of(this), others.stream())
+        Stream.concat(Stream.of(this), otherThreads.stream())
             .map(counters -> counters.rejectedSources)
             .toList(),
         limit);
@@ -129,7 +129,7 @@ public final class IntakeCounters {
 
   /// Returns the number of datagrams from additional sources.
   public long sourcedDatagrams() {
-    return sum(SOURCED);
+    return sum(FROM_ADDITIONAL_SOURCE);
   }
 
   /// Returns the number of shreds from repair.
@@ -151,7 +151,7 @@ public final class IntakeCounters {
 
   /// Returns the number of datagrams that the parser or the filter rejected for the given reason.
   public long refused(ShredRefusal refusal) {
-    return sum(REFUSED + refusal.ordinal()) + filtered(refusal);
+    return sum(REFUSED + refusal.ordinal()) + filteredInXdp(refusal);
   }
 
   /// Returns the number of shreds that were dropped under overload for the given reason.
@@ -166,7 +166,7 @@ public final class IntakeCounters {
     for (ShredRefusal refusal : REFUSALS) {
       put(drops, refusal.name(), refused(refusal));
     }
-    for (ShedReason reason : SHEDS) {
+    for (ShedReason reason : SHED_REASONS) {
       put(drops, reason.name(), shedCount(reason));
     }
     for (VerifyOutcome outcome : OUTCOMES) {

@@ -44,7 +44,8 @@ final class Pipeline {
                 SourceKey.of(datagram),
                 datagram.receivedNs());
     return List.of(
-        new SharedAgent(receive(wiring.engine(), wiring.port(), counters, next), verification));
+        new SharedAgent(
+            openReceiveAgent(wiring.engine(), wiring.port(), counters, next), verification));
   }
 
   /// Returns a receive stage and a stage that verifies and assembles, connected by a queue.
@@ -60,7 +61,7 @@ final class Pipeline {
           }
         };
     return List.of(
-        receive(wiring.engine(), wiring.port(), stageCounters, next),
+        openReceiveAgent(wiring.engine(), wiring.port(), stageCounters, next),
         new VerifyAgent(queue, window, verification, counters));
   }
 
@@ -85,9 +86,9 @@ final class Pipeline {
       // SO_REUSEPORT, both nodes would silently share the port.
       wiring.engine().open(wiring.port(), (_, _) -> {}).close();
     }
-    stages.add(distribute(wiring.engine(), options, workers));
+    stages.add(openDistributingAgent(wiring.engine(), options, workers));
     for (PacketEngine engine : parallelism.moreEngines()) {
-      stages.add(distribute(engine, options.withBind(port().localEndpoint()), workers));
+      stages.add(openDistributingAgent(engine, options.withBind(port().localEndpoint()), workers));
     }
     stages.addAll(workers);
     stages.add(assemble);
@@ -95,7 +96,7 @@ final class Pipeline {
   }
 
   /// Creates a receive stage that sends all shreds of an FEC set to the same worker.
-  private ReceiveAgent distribute(
+  private ReceiveAgent openDistributingAgent(
       PacketEngine engine, PortOptions options, List<VerifyWorker> workers) {
     IntakeCounters stageCounters = counters.forAnotherThread();
     ReceiveAgent.Next next =
@@ -105,10 +106,10 @@ final class Pipeline {
             stageCounters.shed(ShedReason.VERIFY_QUEUE_FULL);
           }
         };
-    return receive(engine, options, stageCounters, next);
+    return openReceiveAgent(engine, options, stageCounters, next);
   }
 
-  private ReceiveAgent receive(
+  private ReceiveAgent openReceiveAgent(
       PacketEngine engine,
       PortOptions options,
       IntakeCounters stageCounters,

@@ -19,7 +19,7 @@ final class ReceiveAgent implements Stage, DatagramHandler {
   private final PacketEngine engine;
   private final SlotWindow window;
   private final IntakeCounters counters;
-  private final FloodFilter flood;
+  private final FloodFilter floodFilter;
   private final Next next;
   private final ShredView headers = new ShredView();
 
@@ -27,18 +27,18 @@ final class ReceiveAgent implements Stage, DatagramHandler {
       PacketEngine engine,
       SlotWindow window,
       IntakeCounters counters,
-      FloodFilter flood,
+      FloodFilter floodFilter,
       Next next) {
     this.engine = engine;
     this.window = window;
     this.counters = counters;
-    this.flood = flood;
+    this.floodFilter = floodFilter;
     this.next = next;
   }
 
   @Override
   public void onDatagram(PacketPort port, Datagram datagram) {
-    counters.received();
+    counters.countReceived();
     ShredRefusal refusal =
         headers.parseHeaders(datagram.segment(), datagram.offset(), datagram.length());
     if (refusal == ShredRefusal.NONE) {
@@ -47,15 +47,15 @@ final class ReceiveAgent implements Stage, DatagramHandler {
     if (refusal == ShredRefusal.NONE) {
       next.accept(datagram, headers);
     } else {
-      counters.refuse(refusal);
+      counters.countRefused(refusal);
       counters.recordRejectedSource(SourceKey.of(datagram));
-      flood.refused(port, refusal);
+      floodFilter.onRejected(port, refusal);
     }
   }
 
   @Override
   public int doWork() {
-    flood.tick();
+    floodFilter.tick();
     return engine.doWork();
   }
 

@@ -31,11 +31,11 @@ final class RepairPlanner {
   /// backlog.
   private static final int LIVE_SLOTS = 8;
 
-  private static final int PROBES = 16;
+  private static final int MAX_PROBES = 16;
 
   /// Probing of old slots pauses while this many backlog slots are being assembled. The limit rises
   /// to `MAX_OPEN_SLOTS` while the backlog makes no progress.
-  private static final int OPEN_SLOTS = 16;
+  private static final int OPEN_SLOTS_LIMIT = 16;
 
   private static final int MAX_OPEN_SLOTS = 80;
 
@@ -60,7 +60,7 @@ final class RepairPlanner {
     this.window = window;
   }
 
-  private static final class Needs implements MissingSink {
+  private static final class NeedCollector implements MissingSink {
     private final List<RepairPlan.Need> list = new ArrayList<>();
 
     @Override
@@ -83,8 +83,8 @@ final class RepairPlanner {
   RepairPlan plan(long nowNs) {
     ChainProgress chain = window.chain();
     long head = window.head();
-    var live = new Needs();
-    var backlog = new Needs();
+    var live = new NeedCollector();
+    var backlog = new NeedCollector();
     int open = 0;
     for (long slot : assembler.openSlots()) {
       if (chain.isSettled(slot)) {
@@ -101,8 +101,9 @@ final class RepairPlanner {
       backlogSize = backlog.list.size();
       backlogChangedNs = nowNs;
     }
-    int limit = nowNs - backlogChangedNs >= NO_PROGRESS_TIMEOUT_NS ? MAX_OPEN_SLOTS : OPEN_SLOTS;
-    discover(chain, open < limit ? PROBES : 0, live, nowNs);
+    int limit =
+        nowNs - backlogChangedNs >= NO_PROGRESS_TIMEOUT_NS ? MAX_OPEN_SLOTS : OPEN_SLOTS_LIMIT;
+    discover(chain, open < limit ? MAX_PROBES : 0, live, nowNs);
     return new RepairPlan(
         live.list,
         backlog.list,
@@ -114,8 +115,8 @@ final class RepairPlanner {
   /// in the missing parent of a finished block.
   ///
   /// @param budget the number of old slots that may be probed
-  private void discover(ChainProgress chain, int budget, Needs probes, long nowNs) {
-    var ends = new TreeSet<>(assembler.unseenParents());
+  private void discover(ChainProgress chain, int budget, NeedCollector probes, long nowNs) {
+    var runEnds = new TreeSet<>(assembler.unseenParents());
     for (ChainProgress.Hole hole : chain.holes()) {
       // Find the last slot of every run in the hole. A slot with shreds may be on an abandoned
       // fork, so the slots before it must be probed too.
@@ -123,21 +124,23 @@ final class RepairPlanner {
       for (long slot = hole.last().slot(); slot >= hole.firstSlot(); slot--) {
         boolean isSeen = assembler.hasSeen(slot);
         if (wasSeen && !isSeen) {
-          ends.add(slot);
+          runEnds.add(slot);
         }
         wasSeen = isSeen;
       }
     }
     Map<Long, Long> probed = new HashMap<>();
-    long left = budget;
+    long remainingBudget = budget;
     boolean maySample = budget > 0;
-    long floor = chain.finalizedSlot() < 0 ? window.root() : chain.nextSlot() - 1;
-    for (long last : ends.headSet(window.head(), true)) {
+    long lowerBound = chain.finalizedSlot() < 0 ? window.root() : chain.nextSlot() - 1;
+    for (long last : runEnds.headSet(window.head(), true)) {
       long first = last + 1;
-      while (first - 1 > floor && !assembler.hasSeen(first - 1) && !chain.isSettled(first - 1)) {
+      while (first - 1 > lowerBound
+          && !assembler.hasSeen(first - 1)
+          && !chain.isSettled(first - 1)) {
         first--;
       }
-      floor = Math.max(floor, last);
+      lowerBound = Math.max(lowerBound, last);
       if (first > last) {
         continue;
       }
@@ -151,14 +154,14 @@ final class RepairPlanner {
           probes.probe(first, last, Math.max(1, last - first));
         }
         if (maySample && last - first > 1) {
-          long step = Math.ceilDiv(last - first, PROBES);
+          long step = Math.ceilDiv(last - first, MAX_PROBES);
           probes.probe(first + 1 + timeouts % step, last - 1, step);
           maySample = false;
         }
-      } else if (left > 0) {
+      } else if (remainingBudget > 0) {
         probed.put(first, sinceNs);
-        probes.probe(first, Math.min(last, first + left - 1), 1);
-        left -= last - first + 1;
+        probes.probe(first, Math.min(last, first + remainingBudget - 1), 1);
+        remainingBudget -= last - first + 1;
       }
     }
     probedSinceNs = probed;

@@ -28,7 +28,7 @@ final class SlotWindow {
   /// The maximum number of slots by which one shred advances the head.
   static final long MAX_STEP = 32;
 
-  private static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// A stalled head jumps to a candidate slot only after the candidate has advanced through this
   /// many slots, which is more than two leaders' turns of four slots each. `JUMP_NS` must also have
@@ -44,7 +44,7 @@ final class SlotWindow {
   private volatile long head = -1;
   private volatile ChainProgress chain = ChainProgress.UNKNOWN;
   private long nowNs;
-  private long movedNs;
+  private long headMovedNs;
 
   // The state of a Boyer-Moore majority vote over the slots of the shreds that arrive in a stall.
   private long candidate;
@@ -79,10 +79,10 @@ final class SlotWindow {
   }
 
   /// Updates the head from the slot of a verified shred that did not come from repair.
-  void seen(long slot) {
+  void onVerifiedShred(long slot) {
     long current = head;
     if (current < 0 || (slot > current && slot - current <= MAX_STEP)) {
-      move(slot);
+      moveHead(slot);
     } else if (isStalled && slot > chain.finalizedSlot()) {
       vote(slot);
     }
@@ -102,7 +102,7 @@ final class SlotWindow {
     if (slot > candidate) {
       candidate = slot;
       if (++candidateSlots >= JUMP_SLOTS && nowNs - candidateSinceNs >= JUMP_NS) {
-        move(slot);
+        moveHead(slot);
       }
     }
   }
@@ -113,8 +113,8 @@ final class SlotWindow {
     nowNs = timeNs;
     ChainProgress progress = chain;
     if (progress.finalizedSlot() > head) {
-      move(progress.finalizedSlot());
-    } else if (nowNs - movedNs >= STALL_NS) {
+      moveHead(progress.finalizedSlot());
+    } else if (nowNs - headMovedNs >= STALL_TIMEOUT_NS) {
       isStalled = true;
     }
     narrowFilter.advanceRoot(root());
@@ -123,9 +123,9 @@ final class SlotWindow {
     }
   }
 
-  private void move(long slot) {
+  private void moveHead(long slot) {
     head = slot;
-    movedNs = nowNs;
+    headMovedNs = nowNs;
     candidateVotes = 0;
     narrowFilter.advanceRoot(root());
     isStalled = false;

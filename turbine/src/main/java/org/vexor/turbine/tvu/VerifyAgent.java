@@ -9,7 +9,7 @@ import org.vexor.turbine.shred.ShredView;
 /// queue, verifies them, and assembles blocks.
 final class VerifyAgent implements Stage, FrameQueue.Taker {
   /// The maximum number of shreds per call of [#doWork]. Each takes a few microseconds.
-  private static final int LIMIT = 64;
+  private static final int MAX_SHREDS_PER_POLL = 64;
 
   private final FrameQueue queue;
   private final SlotWindow window;
@@ -35,13 +35,13 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
     if (refusal == ShredRefusal.NONE) {
       stage.onShred(headers, segment, offset, queue.source(), receivedNs);
     } else {
-      counters.refuse(refusal);
+      counters.countRefused(refusal);
     }
   }
 
   @Override
   public int doWork() {
-    return queue.drain(this, LIMIT) + stage.poll();
+    return queue.drain(this, MAX_SHREDS_PER_POLL) + stage.poll();
   }
 
   @Override
@@ -53,7 +53,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
   @Override
   public void onClose() {
     queue.close();
-    while (queue.drain(this, LIMIT) > 0) {
+    while (queue.drain(this, MAX_SHREDS_PER_POLL) > 0) {
       // The loop ends, because a closed queue accepts no new shreds.
     }
     stage.finish();

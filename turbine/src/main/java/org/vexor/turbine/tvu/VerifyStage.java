@@ -22,7 +22,7 @@ final class VerifyStage {
 
   /// The maximum number of repaired shreds per call of [#poll], so that a large repair backlog
   /// cannot delay the shreds from Turbine.
-  private static final int REPAIRED_LIMIT = 64;
+  private static final int MAX_REPAIRED_PER_POLL = 64;
 
   private final SlotWindow window;
   private final BudgetedVerifier verifier;
@@ -34,11 +34,11 @@ final class VerifyStage {
   private final RepairPlanner planner;
   private final LongSupplier clockNs;
   private final ShredSources sources;
-  private final ShredView received = new ShredView();
-  private final ShredView repaired = new ShredView();
-  private final ShredView sourced = new ShredView();
-  private final FrameQueue.Taker onSourcedShred = this::onSourcedShred;
-  private int source;
+  private final ShredView turbineShred = new ShredView();
+  private final ShredView repairedShred = new ShredView();
+  private final ShredView additionalSourceShred = new ShredView();
+  private final FrameQueue.Taker onAdditionalSourceShred = this::onAdditionalSourceShred;
+  private int currentSourceIndex;
   private long nextPlanNs;
 
   VerifyStage(
@@ -73,31 +73,31 @@ final class VerifyStage {
     if (sources.size() == 0 && assembler.discardIfLate(headers)) {
       return;
     }
-    ShredRefusal _ = received.parse(datagram, offset, headers.datagramBytes());
-    verifier.offer(received, sender, BudgetedVerifier.TURBINE, receivedNs);
+    ShredRefusal _ = turbineShred.parse(datagram, offset, headers.datagramBytes());
+    verifier.offer(turbineShred, sender, BudgetedVerifier.TURBINE, receivedNs);
   }
 
   /// Adds a verified shred to its block, and returns whether it was new.
   ///
-  /// @param input [BudgetedVerifier#TURBINE], [BudgetedVerifier#REPAIR] or the index of an
+  /// @param origin [BudgetedVerifier#TURBINE], [BudgetedVerifier#REPAIR] or the index of an
   ///   additional source
-  boolean assemble(ShredView shred, byte[] root, byte[] leaf, int input, long receivedNs) {
-    boolean forbidsForwarding = input >= 0 && sources.source(input).staysHere();
-    if (input != BudgetedVerifier.REPAIR) {
-      window.seen(shred.slot());
+  boolean assemble(ShredView shred, byte[] root, byte[] leaf, int origin, long receivedNs) {
+    boolean forbidsForwarding = origin >= 0 && sources.source(origin).staysHere();
+    if (origin != BudgetedVerifier.REPAIR) {
+      window.onVerifiedShred(shred.slot());
       if (!forbidsForwarding) {
         turbine.accept(shred.bytes(), shred.base(), shred.length());
       }
     }
     sources.offering(forbidsForwarding);
     boolean isNew = assembler.add(shred, root, leaf, kept);
-    Standing standing =
-        switch (input) {
+    Standing sourceStats =
+        switch (origin) {
           case BudgetedVerifier.TURBINE -> sources.turbine();
           case BudgetedVerifier.REPAIR -> sources.repair();
-          default -> sources.standing(input);
+          default -> sources.standing(origin);
         };
-    sources.offered(shred, isNew ? ShredFate.KEPT : ShredFate.DUPLICATE, standing, receivedNs);
+    sources.offered(shred, isNew ? ShredFate.KEPT : ShredFate.DUPLICATE, sourceStats, receivedNs);
     return isNew;
   }
 
@@ -105,8 +105,8 @@ final class VerifyStage {
   /// repair.
   int poll() {
     int work = 0;
-    for (source = 0; source < sources.size(); source++) {
-      work += sources.drain(source, onSourcedShred);
+    for (currentSourceIndex = 0; currentSourceIndex < sources.size(); currentSourceIndex++) {
+      work += sources.drain(currentSourceIndex, onAdditionalSourceShred);
     }
     work += assembler.expire() + (repair.isPresent() ? repair(repair.get()) : 0);
     long now = clockNs.getAsLong();
@@ -124,16 +124,17 @@ final class VerifyStage {
     return work;
   }
 
-  private void onSourcedShred(MemorySegment segment, long offset, int length, long receivedNs) {
-    counters.sourced();
-    ShredRefusal refusal = sourced.parse(segment, offset, length);
+  private void onAdditionalSourceShred(
+      MemorySegment segment, long offset, int length, long receivedNs) {
+    counters.countFromAdditionalSource();
+    ShredRefusal refusal = additionalSourceShred.parse(segment, offset, length);
     if (refusal == ShredRefusal.NONE) {
-      refusal = window.filter().check(sourced);
+      refusal = window.filter().check(additionalSourceShred);
     }
     if (refusal == ShredRefusal.NONE) {
-      verifier.offer(sourced, source, source, receivedNs);
+      verifier.offer(additionalSourceShred, currentSourceIndex, currentSourceIndex, receivedNs);
     } else {
-      counters.refuse(refusal);
+      counters.countRefused(refusal);
     }
   }
 
@@ -148,7 +149,7 @@ final class VerifyStage {
     }
     for (byte[] bytes = desk.nextRepaired(); bytes != null; bytes = desk.nextRepaired()) {
       onRepairedShred(bytes);
-      if (++work >= REPAIRED_LIMIT) {
+      if (++work >= MAX_REPAIRED_PER_POLL) {
         break;
       }
     }
@@ -156,16 +157,16 @@ final class VerifyStage {
   }
 
   private void onRepairedShred(byte[] bytes) {
-    counters.repaired();
-    ShredRefusal refusal = repaired.parse(bytes, 0, bytes.length);
+    counters.countRepaired();
+    ShredRefusal refusal = repairedShred.parse(bytes, 0, bytes.length);
     if (refusal == ShredRefusal.NONE) {
-      refusal = window.filter().check(repaired);
+      refusal = window.filter().check(repairedShred);
     }
     if (refusal == ShredRefusal.NONE) {
       verifier.offer(
-          repaired, BudgetedVerifier.REPAIR, BudgetedVerifier.REPAIR, clockNs.getAsLong());
+          repairedShred, BudgetedVerifier.REPAIR, BudgetedVerifier.REPAIR, clockNs.getAsLong());
     } else {
-      counters.refuse(refusal);
+      counters.countRefused(refusal);
     }
   }
 

@@ -16,7 +16,7 @@ import org.vexor.turbine.verify.ShredVerifier;
 /// the worker's queue, and the worker copies the verified ones to the [AssembleAgent].
 final class VerifyWorker implements Stage {
   private static final int RING_BYTES = 8 << 20;
-  private static final int LIMIT = 64;
+  private static final int MAX_SHREDS_PER_POLL = 64;
 
   /// A worker cannot tell whether a shred is new. It therefore treats a shred that is more than
   /// this many slots behind the cluster's current slot as a replay, whose signature check counts
@@ -24,11 +24,11 @@ final class VerifyWorker implements Stage {
   private static final int RECENT_SLOTS = 8;
 
   // Offsets in a queued message, which holds the receive time, the sender's key and the shred.
-  private static final long SOURCE = 8;
-  private static final int SHRED = 16;
+  private static final long SOURCE_OFFSET = 8;
+  private static final int SHRED_OFFSET = 16;
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
-  private final ByteRing.Reader read = this::read;
+  private final ByteRing.Reader onMessage = this::onMessage;
   private final ShredView shred = new ShredView();
   private final BudgetedVerifier verifier;
   private final LongSupplier clockNs;
@@ -53,32 +53,36 @@ final class VerifyWorker implements Stage {
   /// Queues the first `length` bytes of a datagram, or returns false if the queue is full.
   /// Thread-safe.
   boolean offer(Datagram datagram, int length) {
-    int at = ring.claim(SHRED + length);
-    if (at == ByteRing.FULL) {
+    int position = ring.claim(SHRED_OFFSET + length);
+    if (position == ByteRing.FULL) {
       return false;
     }
-    ring.memory().set(JAVA_LONG, at, datagram.receivedNs());
-    ring.memory().set(JAVA_LONG, at + SOURCE, SourceKey.of(datagram));
+    ring.memory().set(JAVA_LONG, position, datagram.receivedNs());
+    ring.memory().set(JAVA_LONG, position + SOURCE_OFFSET, SourceKey.of(datagram));
     MemorySegment.copy(
-        datagram.segment(), datagram.offset(), ring.memory(), (long) at + SHRED, length);
-    ring.commit(at, SHRED + length);
+        datagram.segment(),
+        datagram.offset(),
+        ring.memory(),
+        (long) position + SHRED_OFFSET,
+        length);
+    ring.commit(position, SHRED_OFFSET + length);
     return true;
   }
 
-  private void read(int at, int length) {
+  private void onMessage(int position, int length) {
     MemorySegment memory = ring.memory();
-    ShredRefusal _ = shred.parse(memory, (long) at + SHRED, length - SHRED);
+    ShredRefusal _ = shred.parse(memory, (long) position + SHRED_OFFSET, length - SHRED_OFFSET);
     verifier.offer(
         shred,
-        memory.get(JAVA_LONG, at + SOURCE),
+        memory.get(JAVA_LONG, position + SOURCE_OFFSET),
         BudgetedVerifier.TURBINE,
-        memory.get(JAVA_LONG, at));
+        memory.get(JAVA_LONG, position));
   }
 
   @Override
   public int doWork() {
     verifier.tick(clockNs.getAsLong());
-    return ring.read(read, LIMIT);
+    return ring.read(onMessage, MAX_SHREDS_PER_POLL);
   }
 
   @Override
@@ -88,7 +92,7 @@ final class VerifyWorker implements Stage {
 
   @Override
   public void onClose() {
-    int _ = ring.read(read, Integer.MAX_VALUE);
+    int _ = ring.read(onMessage, Integer.MAX_VALUE);
     verifier.finish();
   }
 }

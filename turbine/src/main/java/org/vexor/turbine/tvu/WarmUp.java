@@ -33,7 +33,7 @@ public final class WarmUp {
 
   private static final int SLOTS = 4;
   private static final int BATCH_BYTES = 80_000;
-  private static final int VERSION = 1;
+  private static final int SHRED_VERSION = 1;
 
   /// The packet engines have few buffers, because every round opens two, and zeroing larger ones
   /// would take longer than processing the shreds.
@@ -42,15 +42,15 @@ public final class WarmUp {
   /// Every fifth shred is dropped, to exercise recovery.
   private static final int DROP_EVERY = 5;
 
-  private static final Endpoint FROM = Endpoint.parse("192.0.2.1:1");
-  private static final Endpoint TO = Endpoint.parse("192.0.2.2:1");
+  private static final Endpoint SENDER_ADDRESS = Endpoint.parse("192.0.2.1:1");
+  private static final Endpoint RECEIVER_ADDRESS = Endpoint.parse("192.0.2.2:1");
 
   private final Keypair leader = Keypair.fromSeed(new byte[Keypair.SEED_LENGTH]);
   private final Ed25519Verifier signatures = new Ed25519Verifier();
   private final List<MemorySegment> shreds = new ArrayList<>();
 
   private WarmUp() {
-    var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);
+    var shredder = new Shredder(new Ed25519Signer(leader)::sign, SHRED_VERSION);
     byte[] batch = new byte[BATCH_BYTES];
     for (long slot = 1; slot <= SLOTS; slot++) {
       shredder.startSlot(slot, slot - 1, new byte[32]);
@@ -84,10 +84,11 @@ public final class WarmUp {
     var network = new MemoryNetwork(1, System::nanoTime);
     TvuReceiver receiver = receiver(network, threading);
     try (PacketEngine sender = network.engine(ENGINE_OPTIONS)) {
-      PacketPort from = sender.open(PortOptions.bind(FROM), (_, _) -> {});
+      PacketPort senderPort = sender.open(PortOptions.bind(SENDER_ADDRESS), (_, _) -> {});
       for (int i = 0; i < shreds.size(); i++) {
         MemorySegment shred = shreds.get(i);
-        if (i % DROP_EVERY != 0 && !from.send(shred, 0, (int) shred.byteSize(), TO)) {
+        if (i % DROP_EVERY != 0
+            && !senderPort.send(shred, 0, (int) shred.byteSize(), RECEIVER_ADDRESS)) {
           throw new IllegalStateException("the warm-up send queue is full");
         }
         if (i % 64 == 0) {
@@ -109,8 +110,8 @@ public final class WarmUp {
     return new TvuReceiver(
         new TvuReceiver.Wiring(
             network.engine(ENGINE_OPTIONS),
-            PortOptions.bind(TO),
-            VERSION,
+            PortOptions.bind(RECEIVER_ADDRESS),
+            SHRED_VERSION,
             SlotLeaders.always(leader.publicKey()),
             signatures,
             AssemblerOptions.live(BlockChecks.NONE),

@@ -12,18 +12,24 @@ final class RejectedSignature {
   private final byte[] leader = new byte[Pubkey.LENGTH];
   private final byte[] root = new byte[ROOT_BYTES];
   private final byte[] signature = new byte[SIGNATURE_BYTES];
-  private boolean used;
+  private boolean isSet;
 
   boolean matches(ShredView shred, byte[] shredRoot, byte[] slotLeader) {
-    int at = shred.base();
-    return used
-        && Arrays.equals(signature, 0, SIGNATURE_BYTES, shred.bytes(), at, at + SIGNATURE_BYTES)
+    int shredOffset = shred.base();
+    return isSet
+        && Arrays.equals(
+            signature,
+            0,
+            SIGNATURE_BYTES,
+            shred.bytes(),
+            shredOffset,
+            shredOffset + SIGNATURE_BYTES)
         && Arrays.equals(root, shredRoot)
         && Arrays.equals(leader, slotLeader);
   }
 
   void set(ShredView shred, byte[] shredRoot, byte[] slotLeader) {
-    used = true;
+    isSet = true;
     System.arraycopy(shred.bytes(), shred.base(), signature, 0, SIGNATURE_BYTES);
     System.arraycopy(shredRoot, 0, root, 0, ROOT_BYTES);
     System.arraycopy(slotLeader, 0, leader, 0, Pubkey.LENGTH);

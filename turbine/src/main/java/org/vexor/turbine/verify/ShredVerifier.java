@@ -61,13 +61,13 @@ public final class ShredVerifier {
     int cacheIndex = cacheIndex(shred);
     VerifiedSet set = verified[cacheIndex];
     if (!set.matches(shred)) {
-      return verifyFirst(shred, cacheIndex);
+      return verifySignature(shred, cacheIndex);
     }
-    boolean same =
+    boolean hasSameRoot =
         (shred.proofEntries() == SET_PROOF_ENTRIES && set.hasNodes)
             ? set.nodes.accepts(shred)
             : hasRoot(shred, set.root());
-    if (!same) {
+    if (!hasSameRoot) {
       return VerifyOutcome.OTHER_ROOT;
     }
     System.arraycopy(set.root(), 0, root, 0, ROOT_BYTES);
@@ -86,7 +86,7 @@ public final class ShredVerifier {
     return Arrays.equals(root, expected);
   }
 
-  private VerifyOutcome verifyFirst(ShredView shred, int cacheIndex) {
+  private VerifyOutcome verifySignature(ShredView shred, int cacheIndex) {
     if (!leaders.leader(shred.slot(), leader)) {
       return VerifyOutcome.UNKNOWN_LEADER;
     }

@@ -45,9 +45,15 @@ final class VerifiedSet {
 
   /// Returns whether the shred has this set's slot, FEC set index and signature.
   boolean matches(ShredView shred) {
-    int at = shred.base();
+    int shredOffset = shred.base();
     return slot == shred.slot()
         && fecSetIndex == shred.fecSetIndex()
-        && Arrays.equals(signature, 0, SIGNATURE_BYTES, shred.bytes(), at, at + SIGNATURE_BYTES);
+        && Arrays.equals(
+            signature,
+            0,
+            SIGNATURE_BYTES,
+            shred.bytes(),
+            shredOffset,
+            shredOffset + SIGNATURE_BYTES);
   }
 }

@@ -28,8 +28,8 @@ final class BlockAssemblerFuzzTest {
     for (Geometry geometry : Geometry.values()) {
       BlockAssembler assembler = assembler(geometry, new Recorder());
       FuzzFeed feed = new FuzzFeed(assembler);
-      for (int at = 0; at < input.length; at += 1228) {
-        feed.offer(Arrays.copyOfRange(input, at, Math.min(input.length, at + 1228)));
+      for (int offset = 0; offset < input.length; offset += 1228) {
+        feed.offer(Arrays.copyOfRange(input, offset, Math.min(input.length, offset + 1228)));
       }
       assembler.finish();
       assertEquals(0, assembler.heldBytes());
@@ -55,13 +55,13 @@ final class BlockAssemblerFuzzTest {
   }
 
   static Stream<Arguments> shreds() {
-    byte[] whole = new byte[64 * 1228];
+    byte[] allShreds = new byte[64 * 1228];
     List<byte[]> shreds = block();
     for (int i = 0; i < shreds.size(); i++) {
-      System.arraycopy(shreds.get(i), 0, whole, i * 1228, shreds.get(i).length);
+      System.arraycopy(shreds.get(i), 0, allShreds, i * 1228, shreds.get(i).length);
     }
-    byte[] codeOnly = Arrays.copyOfRange(whole, 32 * 1228, whole.length);
-    return Stream.of(whole, codeOnly, new byte[0], new byte[1228]).map(Arguments::of);
+    byte[] codeOnly = Arrays.copyOfRange(allShreds, 32 * 1228, allShreds.length);
+    return Stream.of(allShreds, codeOnly, new byte[0], new byte[1228]).map(Arguments::of);
   }
 
   static Stream<Arguments> batches() {
@@ -69,9 +69,9 @@ final class BlockAssemblerFuzzTest {
     byte[] entry = new byte[8 + 48 + 9];
     entry[0] = 1;
     byte[] marker = {0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 9, 1, 0, 5};
-    byte[] many = new byte[100];
-    Arrays.fill(many, (byte) 0xff);
-    return Stream.of(entry, marker, many, new byte[0]).map(Arguments::of);
+    byte[] hugeEntryCount = new byte[100];
+    Arrays.fill(hugeEntryCount, (byte) 0xff);
+    return Stream.of(entry, marker, hugeEntryCount, new byte[0]).map(Arguments::of);
   }
 
   private static List<byte[]> block() {

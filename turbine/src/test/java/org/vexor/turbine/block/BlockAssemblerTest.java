@@ -34,13 +34,13 @@ final class BlockAssemblerTest {
   void summaryIsIndependentOfLossOrderAndDuplicates(
       @ForAll long blockSeed, @ForAll long damageSeed, @ForAll boolean offline) {
     SyntheticBlock block = new SyntheticBlock(9, Hash.ZERO, blockSeed);
-    BlockSummary whole = assemble(block.shreds, offline);
+    BlockSummary complete = assemble(block.shreds, offline);
     List<byte[]> damaged = block.damaged(new Random(damageSeed));
     BlockSummary rebuilt = assemble(damaged, offline);
-    assertEquals(whole.content(), rebuilt.content());
-    assertEquals(whole.batches(), rebuilt.batches());
+    assertEquals(complete.content(), rebuilt.content());
+    assertEquals(complete.batches(), rebuilt.batches());
     assertEquals(
-        whole.fecSets().stream().map(SetSummary::merkleRoot).toList(),
+        complete.fecSets().stream().map(SetSummary::merkleRoot).toList(),
         rebuilt.fecSets().stream().map(SetSummary::merkleRoot).toList());
     assertTrue(rebuilt.chained());
     assertEquals(Optional.of(block.lastHash), rebuilt.content().lastEntryHash());
@@ -69,7 +69,7 @@ final class BlockAssemblerTest {
   @Test
   void reportsSlotProgress() {
     SyntheticBlock block = new SyntheticBlock(9, Hash.ZERO, 1);
-    BlockAssembler assembler = live(128, 256 << 20);
+    BlockAssembler assembler = liveAssembler(128, 256 << 20);
     nowNs = 5;
     SyntheticBlock.offer(assembler, block.shreds.get(0));
     SyntheticBlock.offer(assembler, block.shreds.get(2));
@@ -83,17 +83,17 @@ final class BlockAssemblerTest {
         SyntheticBlock.offer(assembler, block.shreds.get(i));
       }
     }
-    SlotProgress.Slot whole = assembler.progress().slots().getFirst();
-    assertEquals(SlotProgress.State.COMPLETE, whole.state());
-    assertEquals(1, whole.recovered());
-    assertEquals(0, whole.missing());
-    assertEquals(7, whole.tookNs());
+    SlotProgress.Slot complete = assembler.progress().slots().getFirst();
+    assertEquals(SlotProgress.State.COMPLETE, complete.state());
+    assertEquals(1, complete.recovered());
+    assertEquals(0, complete.missing());
+    assertEquals(7, complete.tookNs());
   }
 
   @Test
   void finishesALiveSlotWithItsLastMissingDataShred() {
     SyntheticBlock block = new SyntheticBlock(9, Hash.ZERO, 1);
-    BlockAssembler assembler = live(128, 256 << 20);
+    BlockAssembler assembler = liveAssembler(128, 256 << 20);
     for (byte[] shred : block.shreds) {
       SyntheticBlock.offer(assembler, shred);
     }
@@ -110,7 +110,7 @@ final class BlockAssemblerTest {
     SyntheticBlock parent = new SyntheticBlock(9, Hash.ZERO, 1);
     SyntheticBlock child = new SyntheticBlock(10, parent.lastHash, 2);
     SyntheticBlock unrelated = new SyntheticBlock(11, Hash.ZERO, 3);
-    BlockAssembler assembler = live(128, 256 << 20);
+    BlockAssembler assembler = liveAssembler(128, 256 << 20);
     for (SyntheticBlock block : List.of(parent, child, unrelated)) {
       block.shreds.forEach(shred -> SyntheticBlock.offer(assembler, shred));
     }
@@ -121,7 +121,7 @@ final class BlockAssemblerTest {
 
   @Test
   void evictsLowestSlotAtSlotLimit() {
-    BlockAssembler assembler = live(2, 256 << 20);
+    BlockAssembler assembler = liveAssembler(2, 256 << 20);
     byte[][] first = new byte[4][];
     for (int slot = 1; slot <= 3; slot++) {
       first[slot] = new SyntheticBlock(slot, Hash.ZERO, 1).shreds.getFirst();
@@ -140,7 +140,7 @@ final class BlockAssemblerTest {
 
   @Test
   void staysWithinMemoryLimit() {
-    BlockAssembler assembler = live(128, 1 << 20);
+    BlockAssembler assembler = liveAssembler(128, 1 << 20);
     for (int slot = 1; slot <= 30; slot++) {
       SetMaker maker = new SetMaker(slot, SyntheticBlock.VERSION, 1);
       SyntheticBlock.offer(assembler, maker.set(new byte[9], false, true, false).getFirst());
@@ -154,7 +154,7 @@ final class BlockAssemblerTest {
 
   @Test
   void expiresOldSlots() {
-    BlockAssembler assembler = live(128, 256 << 20);
+    BlockAssembler assembler = liveAssembler(128, 256 << 20);
     SyntheticBlock.offer(assembler, new SyntheticBlock(1, Hash.ZERO, 1).shreds.getFirst());
     nowNs = 30_000_000_000L;
     SyntheticBlock.offer(assembler, new SyntheticBlock(2, Hash.ZERO, 1).shreds.getFirst());
@@ -168,7 +168,7 @@ final class BlockAssemblerTest {
 
   @Test
   void reportsEachConflictWithinSlot() {
-    BlockAssembler assembler = live(128, 256 << 20);
+    BlockAssembler assembler = liveAssembler(128, 256 << 20);
     SetMaker maker = new SetMaker(5, SyntheticBlock.VERSION, 1);
     List<byte[]> first = maker.set(new byte[9], false, true, false);
     List<byte[]> last = maker.set(new byte[9], true, true, true);
@@ -184,10 +184,13 @@ final class BlockAssemblerTest {
         ShredFate.LAST_INDEX_CONFLICT, SyntheticBlock.offer(assembler, beyondLast.get(31)));
     assertEquals(ShredFate.VERSION_CONFLICT, SyntheticBlock.offer(assembler, otherVersion.get(1)));
     assertEquals(ShredFate.PARENT_CONFLICT, SyntheticBlock.offer(assembler, otherParent.get(1)));
-    byte[] far = first.get(1).clone();
+    byte[] indexTooHigh = first.get(1).clone();
     // Set the shred index (offset 73) and the FEC set index (offset 79) beyond the maximum.
-    ByteBuffer.wrap(far).order(ByteOrder.LITTLE_ENDIAN).putInt(73, 32_768).putInt(79, 32_768);
-    assertEquals(ShredFate.SLOT_TOO_LARGE, SyntheticBlock.offer(assembler, far));
+    ByteBuffer.wrap(indexTooHigh)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putInt(73, 32_768)
+        .putInt(79, 32_768);
+    assertEquals(ShredFate.SLOT_TOO_LARGE, SyntheticBlock.offer(assembler, indexTooHigh));
     assembler.finish();
     assertEquals(
         Map.of(
@@ -202,7 +205,7 @@ final class BlockAssemblerTest {
   /// The set that is recovered from coding shreds lies after a received shred that ends the slot.
   @Test
   void abandonsSlotWhoseRecoveredShredsContradictReceivedOnes() {
-    BlockAssembler assembler = live(128, 256 << 20);
+    BlockAssembler assembler = liveAssembler(128, 256 << 20);
     SetMaker maker = new SetMaker(5, SyntheticBlock.VERSION, 1);
     List<byte[]> last = maker.set(new byte[9], true, true, true);
     List<byte[]> beyondLast = maker.set(new byte[9], true, true, true);
@@ -213,7 +216,7 @@ final class BlockAssemblerTest {
 
   @Test
   void decodesTheBatchesAroundAGap() {
-    BlockAssembler assembler = live(128, 256 << 20);
+    BlockAssembler assembler = liveAssembler(128, 256 << 20);
     SetMaker maker = new SetMaker(5, SyntheticBlock.VERSION, 1);
     byte[] payload = new byte[8 + 48]; // an entry count, and one 48-byte entry of zeros
     payload[0] = 1;
@@ -265,7 +268,7 @@ final class BlockAssemblerTest {
     assertEquals(0, assembler.heldBytes());
   }
 
-  private BlockAssembler live(int maxSlots, long maxBytes) {
+  private BlockAssembler liveAssembler(int maxSlots, long maxBytes) {
     AssemblerOptions options = AssemblerOptions.live(CHECKS);
     return new BlockAssembler(
         new AssemblerOptions(

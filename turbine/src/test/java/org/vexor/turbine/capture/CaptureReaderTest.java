@@ -71,9 +71,9 @@ final class CaptureReaderTest {
 
   @Test
   void rejectsTruncatedList() throws IOException {
-    byte[] whole = written(List.of(new byte[1203], new byte[1228]), false);
-    Capture cut = CaptureReader.read(Arrays.copyOf(whole, whole.length - 1));
-    String message = assertInstanceOf(Capture.NotRecognised.class, cut).message();
+    byte[] complete = captureFile(List.of(new byte[1203], new byte[1228]), false);
+    Capture truncated = CaptureReader.read(Arrays.copyOf(complete, complete.length - 1));
+    String message = assertInstanceOf(Capture.NotRecognised.class, truncated).message();
     assertTrue(message.contains("truncated item of 1228 bytes at byte 1207"), message);
   }
 
@@ -85,14 +85,14 @@ final class CaptureReaderTest {
     }
     byte[] bytes = compressed.toByteArray();
     assertInstanceOf(Capture.Recognised.class, CaptureReader.read(bytes));
-    Capture cut = CaptureReader.read(Arrays.copyOf(bytes, bytes.length - 9));
-    String message = assertInstanceOf(Capture.NotRecognised.class, cut).message();
+    Capture truncated = CaptureReader.read(Arrays.copyOf(bytes, bytes.length - 9));
+    String message = assertInstanceOf(Capture.NotRecognised.class, truncated).message();
     assertTrue(message.contains("corrupt gzip data"), message);
   }
 
   @Test
   void countsFramesWithoutUdpDatagram() throws IOException {
-    byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
+    byte[] pcap = captureFile(List.of(new byte[40], new byte[50]), true);
     pcap[24 + 16 + 9] = 6; // sets the first packet's IP protocol to TCP
     Capture.Recognised read = assertInstanceOf(Capture.Recognised.class, CaptureReader.read(pcap));
     assertEquals(1, read.framesSkipped());
@@ -102,8 +102,8 @@ final class CaptureReaderTest {
   @Test
   void reportsCaptureTimes() throws IOException {
     assertEquals(
-        List.of(1_000_000_000_123L), times(written(List.of(new byte[40], new byte[50]), true)));
-    assertEquals(List.of(), times(written(List.of(new byte[40]), false)));
+        List.of(1_000_000_000_123L), times(captureFile(List.of(new byte[40], new byte[50]), true)));
+    assertEquals(List.of(), times(captureFile(List.of(new byte[40]), false)));
     ByteBuffer pcapng = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
     pcapng.putInt(0x0a0d0d0a).putInt(28).putInt(0x1a2b3c4d).putInt(1).putLong(-1).putInt(28);
     pcapng.putInt(1).putInt(36).putInt(101).putInt(0); // an interface with nanosecond resolution
@@ -142,7 +142,7 @@ final class CaptureReaderTest {
   /// A pcap is truncated like this if its writer was killed, or the disk filled up.
   @Test
   void readsTruncatedPcapUpToLastRecord() throws IOException {
-    byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
+    byte[] pcap = captureFile(List.of(new byte[40], new byte[50]), true);
     for (int missing : new int[] {1, 50 + 28, 50 + 28 + 3}) {
       Capture.Recognised read = read(Arrays.copyOf(pcap, pcap.length - missing));
       assertEquals(1, read.datagrams().size());
@@ -153,9 +153,8 @@ final class CaptureReaderTest {
 
   @Test
   void countsFramesTruncatedBySnapshotLength() throws IOException {
-    byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
-    pcap[24 + 12] =
-        (byte) (pcap[24 + 12] + 100); // raises the first frame's original length
+    byte[] pcap = captureFile(List.of(new byte[40], new byte[50]), true);
+    pcap[24 + 12] = (byte) (pcap[24 + 12] + 100); // raises the first frame's original length
     pcap[24 + 16 + 25] = (byte) (pcap[24 + 16 + 25] + 100); // raises its UDP length
     Capture.Recognised read = read(pcap);
     assertEquals(1, read.framesCut());
@@ -173,21 +172,22 @@ final class CaptureReaderTest {
         for (byte[] shred : sameSize) {
           joined.write(shred);
         }
-        List<byte[]> read = read(written(List.of(joined.toByteArray()), true)).datagrams();
+        List<byte[]> read = read(captureFile(List.of(joined.toByteArray()), true)).datagrams();
         assertEquals(count, read.size());
         for (int i = 0; i < count; i++) {
           assertArrayEquals(sameSize.get(i), read.get(i));
         }
       }
     }
-    byte[] other = new byte[9_000];
-    assertEquals(1, read(written(List.of(other), true)).datagrams().size());
+    byte[] nonShred = new byte[9_000];
+    assertEquals(1, read(captureFile(List.of(nonShred), true)).datagrams().size());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void readsPcapng(boolean littleEndian) throws IOException {
-    byte[] frame = Arrays.copyOfRange(written(List.of(new byte[41]), true), 24 + 16, 24 + 16 + 69);
+    byte[] frame =
+        Arrays.copyOfRange(captureFile(List.of(new byte[41]), true), 24 + 16, 24 + 16 + 69);
     ByteOrder order = littleEndian ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN;
     ByteBuffer file = ByteBuffer.allocate(4096).order(order);
     // A section header block, and an interface block with link type 101 (raw IP).
@@ -209,15 +209,15 @@ final class CaptureReaderTest {
     assertEquals(2, read.datagrams().size());
     assertArrayEquals(new byte[41], read.datagrams().getFirst());
     assertEquals(Optional.empty(), read.endsShort());
-    Capture.Recognised cut = read(Arrays.copyOf(file.array(), file.position() - 5));
-    assertTrue(cut.endsShort().isPresent());
+    Capture.Recognised truncated = read(Arrays.copyOf(file.array(), file.position() - 5));
+    assertTrue(truncated.endsShort().isPresent());
   }
 
   @Test
   void decompressesXzAndSuggestsFixForZstd() throws IOException {
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     try (XZOutputStream out = new XZOutputStream(compressed, new LZMA2Options(0))) {
-      out.write(written(List.of(new byte[40]), true));
+      out.write(captureFile(List.of(new byte[40]), true));
     }
     assertEquals(1, read(compressed.toByteArray()).datagrams().size());
     Capture zstd = CaptureReader.read(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0, 0});
@@ -248,7 +248,8 @@ final class CaptureReaderTest {
       @ForAll boolean pcap)
       throws IOException {
     Capture.Recognised read =
-        assertInstanceOf(Capture.Recognised.class, CaptureReader.read(written(datagrams, pcap)));
+        assertInstanceOf(
+            Capture.Recognised.class, CaptureReader.read(captureFile(datagrams, pcap)));
     assertEquals(pcap ? CaptureFormat.PCAP : CaptureFormat.U16_LIST, read.format());
     assertEquals(datagrams.size(), read.datagrams().size());
     for (int i = 0; i < datagrams.size(); i++) {
@@ -270,7 +271,7 @@ final class CaptureReaderTest {
   /// Returns a capture file with these datagrams, as a pcap or as a list with u16 lengths. A pcap
   /// has a 24-byte file header, and before each datagram a 16-byte record header and 28 bytes of IP
   /// and UDP headers.
-  private static byte[] written(List<byte[]> datagrams, boolean pcap) throws IOException {
+  private static byte[] captureFile(List<byte[]> datagrams, boolean pcap) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (CaptureWriter writer =
         pcap ? CaptureWriter.pcap(out, 8000, 8001) : CaptureWriter.u16List(out)) {

@@ -47,7 +47,7 @@ final class EntryStreamTest {
   /// Records the batches of each slot, and discards them when the stream says so, as a client
   /// would.
   private static final class Recorder implements EntryListener {
-    final Map<Long, TreeMap<Integer, byte[]>> live = new HashMap<>();
+    final Map<Long, TreeMap<Integer, byte[]>> batchesBySlot = new HashMap<>();
     final Map<Long, Optional<Hash>> finished = new HashMap<>();
     final List<Long> abandoned = new ArrayList<>();
 
@@ -55,12 +55,13 @@ final class EntryStreamTest {
     public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
       byte[] entries = new byte[length - Long.BYTES];
       System.arraycopy(bytes, Long.BYTES, entries, 0, entries.length);
-      assertNull(live.computeIfAbsent(slot, _ -> new TreeMap<>()).put(firstIndex, entries));
+      assertNull(
+          batchesBySlot.computeIfAbsent(slot, _ -> new TreeMap<>()).put(firstIndex, entries));
     }
 
     @Override
     public void voided(long slot, int beforeIndex) {
-      live.computeIfAbsent(slot, _ -> new TreeMap<>()).headMap(beforeIndex).clear();
+      batchesBySlot.computeIfAbsent(slot, _ -> new TreeMap<>()).headMap(beforeIndex).clear();
     }
 
     @Override
@@ -71,7 +72,7 @@ final class EntryStreamTest {
     @Override
     public void abandoned(long slot) {
       abandoned.add(slot);
-      live.remove(slot);
+      batchesBySlot.remove(slot);
     }
   }
 
@@ -108,7 +109,7 @@ final class EntryStreamTest {
         blocks++;
         long slot = block.get("slot").longValue();
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        recorder.live.getOrDefault(slot, new TreeMap<>()).values().forEach(digest::update);
+        recorder.batchesBySlot.getOrDefault(slot, new TreeMap<>()).values().forEach(digest::update);
         assertEquals(
             block.get("live_entries_sha256").textValue(),
             HexFormat.of().formatHex(digest.digest()));
@@ -124,16 +125,16 @@ final class EntryStreamTest {
   @Test
   void aBatchIsDeliveredEarlyAndRetractedWithItsBlock() {
     List<byte[]> shreds = ShredFixtures.datagrams("alpenglow/tower.shreds.gz");
-    for (int i = 0; recorder.live.isEmpty(); i++) {
+    for (int i = 0; recorder.batchesBySlot.isEmpty(); i++) {
       offer(shreds.get(i));
       stream.doWork();
     }
     assertEquals(Map.of(), recorder.finished);
-    List<Long> slots = List.copyOf(recorder.live.keySet());
+    List<Long> slots = List.copyOf(recorder.batchesBySlot.keySet());
     assembler.finish();
     stream.doWork();
     assertEquals(slots, recorder.abandoned);
-    assertEquals(Map.of(), recorder.live);
+    assertEquals(Map.of(), recorder.batchesBySlot);
   }
 
   @ParameterizedTest
@@ -154,13 +155,13 @@ final class EntryStreamTest {
     var scheduled = new EntryStream(recorder, tasks::add);
     int calls = 0;
     for (byte[] shred : isReversed ? batch.reversed() : batch) {
-      assertEquals(Map.of(), recorder.live);
+      assertEquals(Map.of(), recorder.batchesBySlot);
       scheduled.accept(shred, 0, shred.length);
       calls += tasks.size();
       tasks.forEach(Runnable::run);
       tasks.clear();
     }
-    assertEquals(1, recorder.live.size());
+    assertEquals(1, recorder.batchesBySlot.size());
     assertTrue(calls <= 1 + batch.size() / ShredLayout.SET_SHREDS * 2, "calls: " + calls);
   }
 
@@ -199,23 +200,24 @@ final class EntryStreamTest {
     List<byte[]> shreds = new ArrayList<>(ShredFixtures.datagrams("alpenglow/alpenglow.shreds.gz"));
     shreds.removeIf(shred -> shred.length != ShredLayout.DATA_SHRED_BYTES);
     Collections.shuffle(shreds, new Random(seed));
-    var woken = new Recorder();
+    var scheduledRecorder = new Recorder();
     int[] wakeUps = {0};
-    var lazy =
+    var scheduledStream =
         new EntryStream(
-            woken,
+            scheduledRecorder,
             work -> {
               wakeUps[0]++;
               work.run();
             });
     for (byte[] shred : shreds) {
-      lazy.accept(shred, 0, shred.length);
+      scheduledStream.accept(shred, 0, shred.length);
       stream.accept(shred, 0, shred.length);
       stream.doWork();
-      recorder.live.forEach(
+      recorder.batchesBySlot.forEach(
           (slot, batches) ->
               assertEquals(
-                  batches.keySet(), woken.live.getOrDefault(slot, new TreeMap<>()).keySet()));
+                  batches.keySet(),
+                  scheduledRecorder.batchesBySlot.getOrDefault(slot, new TreeMap<>()).keySet()));
     }
     assertTrue(wakeUps[0] < shreds.size() / 8, wakeUps[0] + " of " + shreds.size());
   }

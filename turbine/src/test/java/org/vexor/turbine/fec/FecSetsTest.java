@@ -63,23 +63,23 @@ final class FecSetsTest {
   @AddLifecycleHook(NeedsFixtures.class)
   @Property(tries = 20)
   void recoversSetsOfFiredancerFromAnyHalf(
-      @ForAll @IntRange(max = 7) int number, @ForAll long seed) {
+      @ForAll @IntRange(max = 7) int setNumber, @ForAll long seed) {
     List<byte[]> shreds = Captures.read("firedancer/demo-shreds.pcap");
     recoversFromAny(
-        shreds.stream().filter(shred -> fecSetIndex(shred) == 32 * number).toList(), 32, seed);
+        shreds.stream().filter(shred -> fecSetIndex(shred) == 32 * setNumber).toList(), 32, seed);
   }
 
-  private void recoversFromAny(List<byte[]> whole, int needed, long seed) {
+  private void recoversFromAny(List<byte[]> allShreds, int needed, long seed) {
     sets = sets(Geometry.ANY, CodeRebuild.WITH_MISSING_DATA);
     rebuilt.clear();
-    List<byte[]> order = new ArrayList<>(whole);
+    List<byte[]> order = new ArrayList<>(allShreds);
     Collections.shuffle(order, new Random(seed));
     FecSet set = open(order.getFirst());
     for (byte[] shred : order.subList(0, needed)) {
       assertEquals(ShredFate.KEPT, offer(set, shred));
     }
     assertEquals(State.COMPLETE, set.state());
-    assertEquals(whole.size() - needed, rebuilt.size());
+    assertEquals(allShreds.size() - needed, rebuilt.size());
     for (byte[] lost : order.subList(needed, order.size())) {
       assertTrue(rebuilt.stream().anyMatch(other -> equalsIgnoringRetransmitter(lost, other)));
     }
@@ -241,9 +241,9 @@ final class FecSetsTest {
   /// Returns a copy of a shred with the byte at `offset` XORed with `xorMask`. The header offsets
   /// are 64 variant, 73 index, 77 version, 83 parent offset or data count, and 85 coding count. The
   /// chained Merkle root of a data shred is at 1051.
-  private static byte[] changed(byte[] shred, int offset, int difference) {
+  private static byte[] changed(byte[] shred, int offset, int xorMask) {
     byte[] changed = shred.clone();
-    changed[offset] ^= (byte) difference;
+    changed[offset] ^= (byte) xorMask;
     return changed;
   }
 

@@ -16,7 +16,7 @@ import org.vexor.turbine.shred.ShredView;
 /// production shredder. The numeric offsets are those of [ShredLayout]. The signature is a fake
 /// that is derived from the Merkle root, so it is the same within a set and differs between sets.
 public final class SetMaker {
-  private static final int SET = ShredLayout.SET_SHREDS;
+  private static final int SHREDS_PER_KIND = ShredLayout.SET_SHREDS;
 
   private final long slot;
   private final int version;
@@ -43,16 +43,20 @@ public final class SetMaker {
     List<byte[]> shreds = new ArrayList<>();
     for (int batch = 0; batch < batches.size(); batch++) {
       byte[] payload = batches.get(batch);
-      int at = 0;
+      int offset = 0;
       boolean isLastSet;
       do {
         boolean isLastBatch = batch == batches.size() - 1;
-        isLastSet = isLastBatch && payload.length - at <= SET * capacity(true);
-        int chunk = Math.min(payload.length - at, SET * capacity(isLastSet));
-        boolean endsBatch = at + chunk == payload.length && (!isLastBatch || isLastSet);
+        isLastSet = isLastBatch && payload.length - offset <= SHREDS_PER_KIND * capacity(true);
+        int chunk = Math.min(payload.length - offset, SHREDS_PER_KIND * capacity(isLastSet));
+        boolean endsBatch = offset + chunk == payload.length && (!isLastBatch || isLastSet);
         shreds.addAll(
-            set(Arrays.copyOfRange(payload, at, at + chunk), isLastSet, endsBatch, isLastSet));
-        at += chunk;
+            set(
+                Arrays.copyOfRange(payload, offset, offset + chunk),
+                isLastSet,
+                endsBatch,
+                isLastSet));
+        offset += chunk;
         if (endsBatch) {
           break;
         }
@@ -67,31 +71,34 @@ public final class SetMaker {
   /// @param last whether the set ends the slot
   public List<byte[]> set(byte[] payload, boolean resigned, boolean dataComplete, boolean last) {
     int fecSetIndex = nextIndex;
-    nextIndex += SET;
+    nextIndex += SHREDS_PER_KIND;
     List<byte[]> shreds = new ArrayList<>();
     int capacity = capacity(resigned);
-    for (int i = 0; i < SET; i++) {
+    for (int i = 0; i < SHREDS_PER_KIND; i++) {
       byte[] bytes = new byte[ShredLayout.DATA_SHRED_BYTES];
-      ByteBuffer shred = common(bytes, resigned ? 0xb6 : 0x96, i, fecSetIndex);
+      ByteBuffer shred = writeCommonFields(bytes, resigned ? 0xb6 : 0x96, i, fecSetIndex);
       int from = Math.min(payload.length, i * capacity);
       int size = Math.min(capacity, payload.length - from);
-      boolean isEnd = i == SET - 1;
-      int flags = (isEnd && dataComplete ? 0x40 : 0) | (isEnd && last ? 0xc0 : 0);
+      boolean isLastShred = i == SHREDS_PER_KIND - 1;
+      int flags = (isLastShred && dataComplete ? 0x40 : 0) | (isLastShred && last ? 0xc0 : 0);
       shred.putShort(83, (short) parentOffset).put(85, (byte) flags);
       shred.putShort(86, (short) (88 + size)).put(88, payload, from, size);
       shreds.add(bytes);
     }
-    for (int i = 0; i < SET; i++) {
+    for (int i = 0; i < SHREDS_PER_KIND; i++) {
       byte[] bytes = new byte[ShredLayout.CODE_SHRED_BYTES];
-      ByteBuffer shred = common(bytes, resigned ? 0x76 : 0x66, i, fecSetIndex);
-      shred.putShort(83, (short) SET).putShort(85, (short) SET).putShort(87, (short) i);
+      ByteBuffer shred = writeCommonFields(bytes, resigned ? 0x76 : 0x66, i, fecSetIndex);
+      shred
+          .putShort(83, (short) SHREDS_PER_KIND)
+          .putShort(85, (short) SHREDS_PER_KIND)
+          .putShort(87, (short) i);
       shreds.add(bytes);
     }
     encode(shreds);
     return sign(shreds);
   }
 
-  private ByteBuffer common(byte[] bytes, int variant, int position, int fecSetIndex) {
+  private ByteBuffer writeCommonFields(byte[] bytes, int variant, int position, int fecSetIndex) {
     ByteBuffer shred = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     shred.put(64, (byte) variant).putLong(65, slot).putInt(73, fecSetIndex + position);
     shred.putShort(77, (short) version).putInt(79, fecSetIndex);
@@ -102,9 +109,9 @@ public final class SetMaker {
   /// Computes the Reed-Solomon parity in the coding shreds of a set from its data shreds.
   static void encode(List<byte[]> shreds) {
     ShardTable table = new ShardTable();
-    table.reset(SET, SET);
-    for (int i = 0; i < 2 * SET; i++) {
-      if (i < SET) {
+    table.reset(SHREDS_PER_KIND, SHREDS_PER_KIND);
+    for (int i = 0; i < 2 * SHREDS_PER_KIND; i++) {
+      if (i < SHREDS_PER_KIND) {
         table.present(i, shreds.get(i), 64);
       } else {
         table.missing(i, shreds.get(i), 89);

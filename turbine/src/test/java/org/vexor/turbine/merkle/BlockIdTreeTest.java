@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Hash;
 
 final class BlockIdTreeTest {
-  private static final long PARENT = 460_000_000;
+  private static final long PARENT_SLOT = 460_000_000;
 
   private static byte[] filled(int octet) {
     byte[] bytes = new byte[32];
@@ -34,9 +34,10 @@ final class BlockIdTreeTest {
         tree.add(filled(i), 0);
       }
       assertEquals(
-          expected.get(sets - 1), HexFormat.of().formatHex(tree.blockId(PARENT, parent).bytes()));
+          expected.get(sets - 1),
+          HexFormat.of().formatHex(tree.blockId(PARENT_SLOT, parent).bytes()));
     }
     tree.clear();
-    assertThrows(IllegalArgumentException.class, () -> tree.blockId(PARENT, parent));
+    assertThrows(IllegalArgumentException.class, () -> tree.blockId(PARENT_SLOT, parent));
   }
 }

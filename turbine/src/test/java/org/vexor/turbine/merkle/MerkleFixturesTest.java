@@ -52,19 +52,20 @@ final class MerkleFixturesTest {
     JsonNode sets = ShredFixtures.json(expected).get("fec_sets");
     Map<Integer, JsonNode> byIndex = new HashMap<>();
     sets.forEach(set -> byIndex.put(set.get("fec_set_index").asInt(), set));
-    Map<Integer, Integer> seen = new HashMap<>();
+    Map<Integer, Integer> shredCounts = new HashMap<>();
     for (byte[] shred : ShredFixtures.datagrams(shreds)) {
-      Hash found = root(shred);
+      Hash actualRoot = root(shred);
       JsonNode set = Objects.requireNonNull(byIndex.get(view.fecSetIndex()));
-      assertEquals(set.get("merkle_root").asText(), found.toString());
+      assertEquals(set.get("merkle_root").asText(), actualRoot.toString());
       assertEquals(set.get("chained_root").asText(), Hash.of(shred, view.bodyEnd()).toString());
       assertEquals(set.get("resigned").asBoolean(), view.isResigned());
-      seen.merge(view.fecSetIndex(), 1, Integer::sum);
+      shredCounts.merge(view.fecSetIndex(), 1, Integer::sum);
     }
     byIndex.forEach(
         (index, set) ->
             assertEquals(
-                set.get("data").asInt() + set.get("code").asInt(), seen.getOrDefault(index, 0)));
+                set.get("data").asInt() + set.get("code").asInt(),
+                shredCounts.getOrDefault(index, 0)));
   }
 
   @ParameterizedTest
@@ -80,9 +81,9 @@ final class MerkleFixturesTest {
   void allShredsOfASetHaveOneRoot(String name) {
     Map<String, Hash> roots = new HashMap<>();
     for (byte[] shred : ShredFixtures.datagrams(name)) {
-      Hash found = root(shred);
-      Hash before = roots.putIfAbsent(view.slot() + "/" + view.fecSetIndex(), found);
-      assertTrue(before == null || before.equals(found));
+      Hash actualRoot = root(shred);
+      Hash previousRoot = roots.putIfAbsent(view.slot() + "/" + view.fecSetIndex(), actualRoot);
+      assertTrue(previousRoot == null || previousRoot.equals(actualRoot));
     }
     assertFalse(roots.isEmpty());
   }
@@ -155,24 +156,24 @@ final class MerkleFixturesTest {
   void nodeCacheIsAsStrictAsFullVerification(@ForAll long seed) {
     Random random = new Random(seed);
     List<byte[]> shreds = ShredFixtures.datagrams("firedancer/demo-shreds.pcap").subList(0, 128);
-    KnownNodes known = new KnownNodes(hasher);
-    Hash verified = root(shreds.get(random.nextInt(64)));
-    known.begin(view);
-    assertEquals(verified, Hash.of(known.root()));
+    KnownNodes nodeCache = new KnownNodes(hasher);
+    Hash verifiedRoot = root(shreds.get(random.nextInt(64)));
+    nodeCache.begin(view);
+    assertEquals(verifiedRoot, Hash.of(nodeCache.root()));
     int accepted = 0;
     for (int i = 0; i < 400; i++) {
       byte[] shred = shreds.get(random.nextInt(i % 16 == 0 ? 128 : 64)).clone();
       if (i % 3 == 0) {
-        int at = 64 + random.nextInt(shred.length - 64);
-        shred[at] ^= (byte) (1 << random.nextInt(8));
+        int offset = 64 + random.nextInt(shred.length - 64);
+        shred[offset] ^= (byte) (1 << random.nextInt(8));
       }
       if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE
           || view.proofEntries() != ShredLayout.SET_PROOF_ENTRIES) {
         continue;
       }
-      boolean same = root(shred).equals(verified);
-      assertEquals(same, known.accepts(view), "shred " + i);
-      accepted += same ? 1 : 0;
+      boolean hasVerifiedRoot = root(shred).equals(verifiedRoot);
+      assertEquals(hasVerifiedRoot, nodeCache.accepts(view), "shred " + i);
+      accepted += hasVerifiedRoot ? 1 : 0;
     }
     assertTrue(accepted > 200);
     assertNotEquals(400, accepted);

@@ -44,7 +44,7 @@ final class BlockFetchTest {
   private final List<BlockRef> replacedBy = new ArrayList<>();
   private final RepairDesk desk = new RepairDesk();
 
-  private static BlockRef ref(long slot, List<byte[]> shreds) {
+  private static BlockRef blockRef(long slot, List<byte[]> shreds) {
     StoredBlock block = new StoredBlock(slot);
     shreds.forEach(block::add);
     return new BlockRef(slot, block.identity().orElseThrow().blockId());
@@ -83,12 +83,12 @@ final class BlockFetchTest {
   /// the other. Repair runs with 20% packet loss.
   @Test
   void fetchesTheCertifiedBlockToReplaceAnother(@TempDir Path directory) throws IOException {
-    Map<Long, List<byte[]>> agreed = RepairNode.blocks(LEADER, 100, 3);
-    List<byte[]> other =
+    Map<Long, List<byte[]>> certifiedChain = RepairNode.blocks(LEADER, 100, 3);
+    List<byte[]> conflictingShreds =
         RepairNode.blocks(LEADER, 101, 1).values().stream().findFirst().orElseThrow();
-    BlockRef wanted = ref(101, agreed.getOrDefault(101L, List.of()));
+    BlockRef certifiedBlock = blockRef(101, certifiedChain.getOrDefault(101L, List.of()));
     RepairNode server = new RepairNode(network, 1, directory, () -> nowNs[0]);
-    for (List<byte[]> shreds : agreed.values()) {
+    for (List<byte[]> shreds : certifiedChain.values()) {
       server.store(shreds);
     }
     RepairClient client =
@@ -103,23 +103,23 @@ final class BlockFetchTest {
                 () -> nowNs[0],
                 () -> RepairNode.START_MS + nowNs[0] / 1_000_000,
                 new Random(1),
-                () -> finished.contains(wanted) ? List.of() : List.of(wanted)));
+                () -> finished.contains(certifiedBlock) ? List.of() : List.of(certifiedBlock)));
     TvuReceiver receiver = receiver();
     PacketEngine engine = network.engine(EngineOptions.DEFAULT);
     PacketPort turbine = engine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
-    for (byte[] shred : other) {
+    for (byte[] shred : conflictingShreds) {
       turbine.send(MemorySegment.ofArray(shred), 0, shred.length, receiver.port().localEndpoint());
       engine.doWork();
     }
     network.impair(Impairment.NONE.withLoss(0.2).withDelay(1_000_000, 30_000_000));
-    for (int i = 0; i < 20_000 && !finished.contains(wanted); i++) {
+    for (int i = 0; i < 20_000 && !finished.contains(certifiedBlock); i++) {
       nowNs[0] += 1_000_000;
       receiver.doWork();
       client.doWork();
       server.server.doWork();
     }
-    assertEquals(List.of(ref(101, other), wanted), finished);
-    assertEquals(List.of(wanted), replacedBy);
+    assertEquals(List.of(blockRef(101, conflictingShreds), certifiedBlock), finished);
+    assertEquals(List.of(certifiedBlock), replacedBy);
     assertEquals(0, server.server.refused());
     receiver.onClose();
     client.onClose();

@@ -94,18 +94,18 @@ final class LedgerRepairTest {
     return directory.resolve("segment-%016d.shreds".formatted(number));
   }
 
-  private static void zeroPage(Path file, long at) throws IOException {
+  private static void zeroPage(Path file, long offset) throws IOException {
     try (var out = new RandomAccessFile(file.toFile(), "rw")) {
-      out.seek(at);
+      out.seek(offset);
       out.write(new byte[4_096]);
     }
   }
 
   /// Opens the ledger and runs its repair for a simulated time.
   ///
-  /// @param isServed whether the repair peer has the blocks to serve
-  private LedgerRepair runNode(int seconds, boolean isServed) throws IOException {
-    if (isServed) {
+  /// @param peerHasBlocks whether the repair peer has the blocks to serve
+  private LedgerRepair runNode(int seconds, boolean peerHasBlocks) throws IOException {
+    if (peerHasBlocks) {
       for (List<byte[]> shreds : BLOCKS.values()) {
         peer.store(shreds);
       }
@@ -168,8 +168,8 @@ final class LedgerRepairTest {
   }
 
   @Test
-  void aSetWithTwoSignaturesOfOneRootIsOneSet(@TempDir Path other) throws IOException {
-    try (ShredStore store = ShredStore.open(other, OPTIONS)) {
+  void aSetWithTwoSignaturesOfOneRootIsOneSet(@TempDir Path otherDirectory) throws IOException {
+    try (ShredStore store = ShredStore.open(otherDirectory, OPTIONS)) {
       for (long slot : List.of(100L, 101L)) {
         List<byte[]> shreds = BLOCKS.getOrDefault(slot, List.of());
         for (int i = 0; i < shreds.size(); i++) {

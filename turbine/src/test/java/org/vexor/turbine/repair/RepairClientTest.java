@@ -36,7 +36,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 
 final class RepairClientTest {
   private static final Keypair LEADER = Keypair.fromSeed(new byte[32]);
-  private static final long FIRST = 100;
+  private static final long FIRST_SLOT = 100;
   private static final int SLOTS = 12;
 
   private final long[] nowNs = {0};
@@ -72,8 +72,8 @@ final class RepairClientTest {
   /// packets.
   @Test
   void repairsEveryBlockThatTurbineLost(@TempDir Path directory) throws IOException {
-    Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, FIRST, SLOTS);
-    PacketEngine others = network.engine(EngineOptions.DEFAULT);
+    Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, FIRST_SLOT, SLOTS);
+    PacketEngine turbineEngine = network.engine(EngineOptions.DEFAULT);
     List<RepairNode> servers = new ArrayList<>();
     List<RepairPeer> peers = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
@@ -99,7 +99,8 @@ final class RepairClientTest {
                 () -> 1_800_000_000_000L + nowNs[0] / 1_000_000,
                 new Random(1)));
     TvuReceiver receiver = receiver();
-    PacketPort turbine = others.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
+    PacketPort turbine =
+        turbineEngine.open(PortOptions.bind(Endpoint.parse("10.0.0.1:1")), (_, _) -> {});
     network.impair(Impairment.NONE.withLoss(0.2).withDelay(1_000_000, 30_000_000));
     Random random = new Random(2);
     blocks.forEach(
@@ -109,7 +110,7 @@ final class RepairClientTest {
             if (!isLost && random.nextInt(3) == 0) {
               turbine.send(
                   MemorySegment.ofArray(shred), 0, shred.length, receiver.port().localEndpoint());
-              others.doWork();
+              turbineEngine.doWork();
             }
           }
         });
@@ -132,7 +133,7 @@ final class RepairClientTest {
     assertEquals(client.answered(), receiver.counters().repairedShreds());
     receiver.onClose();
     client.onClose();
-    others.close();
+    turbineEngine.close();
     for (RepairNode server : servers) {
       server.close();
     }

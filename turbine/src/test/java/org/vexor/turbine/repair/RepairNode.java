@@ -68,12 +68,14 @@ final class RepairNode {
           slot,
           new Header(slot - 1, parent),
           shredder.lastRoot(),
-          (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length)));
+          (bytes, offset, length) ->
+              shreds.add(Arrays.copyOfRange(bytes, offset, offset + length)));
       parent =
           shredder.end(
               new Footer(Hash.ZERO, slot, "vexor"),
               chain.tick(1),
-              (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length)));
+              (bytes, offset, length) ->
+                  shreds.add(Arrays.copyOfRange(bytes, offset, offset + length)));
       blocks.put(slot, shreds);
     }
     return blocks;

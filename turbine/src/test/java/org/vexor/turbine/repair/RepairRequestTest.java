@@ -45,9 +45,10 @@ final class RepairRequestTest {
       @ForAll @IntRange(min = 0, max = 300) int length,
       @ForAll @LongRange(min = 600_001, max = 1L << 62) long skewMs) {
     byte[] request = request(5, 6, false, 7);
-    boolean isWhole = length == request.length;
+    boolean hasValidLength = length == request.length;
     assertEquals(
-        isWhole, RepairRequest.read(Arrays.copyOf(request, length), SELF, NOW_MS).isPresent());
+        hasValidLength,
+        RepairRequest.read(Arrays.copyOf(request, length), SELF, NOW_MS).isPresent());
     assertTrue(RepairRequest.read(request, SELF, NOW_MS + skewMs).isEmpty());
     assertTrue(RepairRequest.read(request, SELF, NOW_MS - skewMs).isEmpty());
     assertTrue(RepairRequest.read(request, REQUESTER.publicKey(), NOW_MS).isEmpty());
@@ -58,13 +59,13 @@ final class RepairRequestTest {
   @MethodSource("packets")
   @FuzzTest
   void neverThrows(byte[] packet) {
-    byte[] toUs = packet.clone();
-    if (toUs.length >= 140) {
-      SELF.copyTo(toUs, 100);
-      System.arraycopy(request(0, 0, false, 0), 132, toUs, 132, 8);
+    byte[] addressed = packet.clone();
+    if (addressed.length >= 140) {
+      SELF.copyTo(addressed, 100);
+      System.arraycopy(request(0, 0, false, 0), 132, addressed, 132, 8);
     }
-    RepairRequest.read(toUs, SELF, NOW_MS)
-        .ifPresent(request -> assertTrue(request.slot() >= 0 && toUs.length >= 152));
+    RepairRequest.read(addressed, SELF, NOW_MS)
+        .ifPresent(request -> assertTrue(request.slot() >= 0 && addressed.length >= 152));
   }
 
   static Stream<Arguments> packets() {

@@ -75,10 +75,10 @@ final class RepairServerTest {
   ///
   /// @param tag 8 for a shred, 9 for the highest shred, 10 for an orphan's ancestors, 12 for a
   ///   block's parent, 13 for an FEC set's root, or 14 for a shred by block ID
-  /// @param rest the bytes that follow the slot
-  private static byte[] request(int tag, long slot, byte[] rest) {
+  /// @param fields the bytes that follow the slot
+  private static byte[] request(int tag, long slot, byte[] fields) {
     byte[] packet =
-        ByteBuffer.allocate(152 + rest.length)
+        ByteBuffer.allocate(152 + fields.length)
             .order(ByteOrder.LITTLE_ENDIAN)
             .putInt(tag)
             .position(68)
@@ -87,7 +87,7 @@ final class RepairServerTest {
             .putLong(RepairNode.START_MS)
             .putInt(NONCE)
             .putLong(slot)
-            .put(rest)
+            .put(fields)
             .array();
     byte[] signed = Arrays.copyOf(packet, packet.length - 64);
     System.arraycopy(packet, 68, signed, 4, packet.length - 68);
@@ -106,9 +106,9 @@ final class RepairServerTest {
   }
 
   private static byte[] withNonce(byte[] shred) {
-    byte[] answer = Arrays.copyOf(shred, shred.length + 4);
-    System.arraycopy(new byte[] {4, 3, 2, 1}, 0, answer, shred.length, 4);
-    return answer;
+    byte[] response = Arrays.copyOf(shred, shred.length + 4);
+    System.arraycopy(new byte[] {4, 3, 2, 1}, 0, response, shred.length, 4);
+    return response;
   }
 
   /// Returns the data shreds of a slot in index order. They are the shreds of 1,203 bytes.
@@ -122,8 +122,8 @@ final class RepairServerTest {
   void anUnverifiedRequesterGetsOnlyAPing() {
     for (int i = 0; i < 3; i++) {
       // A ping has 132 bytes.
-      List<byte[]> got = send(request(8, 105, index(3)));
-      assertEquals(List.of(132), got.stream().map(packet -> packet.length).toList());
+      List<byte[]> received = send(request(8, 105, index(3)));
+      assertEquals(List.of(132), received.stream().map(packet -> packet.length).toList());
     }
     byte[] pong = new RepairPackets(new Ed25519Signer(REQUESTER)).pong(new byte[132]);
     assertEquals(List.of(), send(pong));
@@ -168,17 +168,17 @@ final class RepairServerTest {
     assertEquals(NONCE, parent.getInt(56 + 20 * levels));
     assertEquals(60 + 20 * levels, parent.capacity());
     for (int set = 0; set < sets; set++) {
-      byte[] rest = Arrays.copyOf(id.bytes(), 36);
-      rest[32] = (byte) (32 * set);
-      byte[] answer = send(request(13, 105, rest)).getFirst();
+      byte[] fields = Arrays.copyOf(id.bytes(), 36);
+      fields[32] = (byte) (32 * set);
+      byte[] response = send(request(13, 105, fields)).getFirst();
       byte[] root = new byte[32];
       ShredView view = new ShredView();
       var _ = view.parse(data(105).get(32 * set), 0, 1203);
       new MerkleHasher().root(view, root, 0);
-      assertArrayEquals(Arrays.copyOf(root, 20), Arrays.copyOfRange(answer, 4, 24));
+      assertArrayEquals(Arrays.copyOf(root, 20), Arrays.copyOfRange(response, 4, 24));
       byte[] node = root;
       for (int level = 0; level < levels; level++) {
-        byte[] sibling = Arrays.copyOfRange(answer, 32 + 20 * level, 52 + 20 * level);
+        byte[] sibling = Arrays.copyOfRange(response, 32 + 20 * level, 52 + 20 * level);
         boolean isLeft = (set >> level & 1) == 0;
         new MerkleHasher().node(isLeft ? node : sibling, 0, isLeft ? sibling : node, 0, root, 0);
       }

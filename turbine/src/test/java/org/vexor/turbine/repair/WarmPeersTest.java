@@ -17,7 +17,7 @@ final class WarmPeersTest {
   private final WarmPeers peers = new WarmPeers(new Random(1));
 
   /// The peers resemble mainnet's: 3,000 nodes, of which 680 have stake.
-  private final List<RepairPeer> known =
+  private final List<RepairPeer> knownPeers =
       IntStream.range(0, 3_000)
           .mapToObj(
               i ->
@@ -30,39 +30,39 @@ final class WarmPeersTest {
   @Test
   void silentPeersAreReplacedByStakedOnesThatRespond() {
     for (long now = 0; now < 28_000 * MS; now += 1_000 * MS) {
-      peers.refresh(known, now);
+      peers.refresh(knownPeers, now);
       for (WarmPeer peer : peers.all()) {
         if (peer.tryStartHandshake(now) && peer.contact().repair().port() % 3 != 0) {
-          peer.responded(now, now + MS);
+          peer.onResponse(now, now + MS);
         }
       }
     }
-    assertEquals(WarmPeers.SIZE, peers.all().size());
-    assertTrue(peers.responsive() >= WarmPeers.SIZE - 1);
+    assertEquals(WarmPeers.POOL_SIZE, peers.all().size());
+    assertTrue(peers.responsiveCount() >= WarmPeers.POOL_SIZE - 1);
     assertTrue(peers.all().stream().allMatch(peer -> peer.contact().stake() > 0));
   }
 
   @Test
   void theFastestPeerIsPreferredExceptForARetry() {
-    peers.refresh(known.subList(0, 2), 0);
+    peers.refresh(knownPeers.subList(0, 2), 0);
     WarmPeer fast = peers.all().getLast();
-    fast.responded(0, 10 * MS);
-    peers.all().getFirst().responded(0, 200 * MS);
+    fast.onResponse(0, 10 * MS);
+    peers.all().getFirst().onResponse(0, 200 * MS);
     assertSame(fast, peers.select(null, false, 0));
     assertSame(peers.all().getFirst(), peers.select(fast, false, 0));
   }
 
   @Test
   void aPeerIsSentNoMoreThanALeaderServes() {
-    peers.refresh(known.subList(0, 1), 0);
-    peers.all().getFirst().responded(0, MS);
+    peers.refresh(knownPeers.subList(0, 1), 0);
+    peers.all().getFirst().onResponse(0, MS);
     int sent = 0;
     for (long now = 0; now < 1_000 * MS; now += MS) {
       for (WarmPeer peer = peers.select(null, false, now);
           peer != null;
           peer = peers.select(null, false, now)) {
-        peer.sent(now);
-        peer.settled();
+        peer.onRequestSent(now);
+        peer.onRequestCompleted();
         sent++;
       }
     }

@@ -40,7 +40,7 @@ final class RetransmitterTest {
   private static final int NODES = 20;
   private static final int FANOUT = 3;
   private static final int SLOTS = 4;
-  private static final int SHREDS = SLOTS * 2 * 64;
+  private static final int TOTAL_SHREDS = SLOTS * 2 * 64;
   private static final long UNLIMITED = 1 << 30;
 
   private final long[] nowNs = {0};
@@ -133,13 +133,13 @@ final class RetransmitterTest {
             batch.length,
             1,
             isLast,
-            (bytes, at, length) -> {
-              assertEquals(ShredRefusal.NONE, view.parse(bytes, at, length));
+            (bytes, offset, length) -> {
+              assertEquals(ShredRefusal.NONE, view.parse(bytes, offset, length));
               Endpoint root =
                   tree.root(leader.publicKey(), view.slot(), view.index(), view.kind())
                       .flatMap(TreeNode::tvu)
                       .orElseThrow();
-              byte[] copy = Arrays.copyOfRange(bytes, at, at + length);
+              byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
               assertTrue(port.send(MemorySegment.ofArray(copy), 0, length, root));
               engine.doWork();
             });
@@ -168,14 +168,14 @@ final class RetransmitterTest {
   void everyNodeHasEveryBlock() {
     run(UNLIMITED);
     nodes.forEach(node -> assertEquals(SLOTS, node.blocks));
-    assertEquals((NODES - 1L) * SHREDS, packets(), "to each node but the first, once");
+    assertEquals((NODES - 1L) * TOTAL_SHREDS, packets(), "to each node but the first, once");
   }
 
   @Test
   void sendsEachShredOnceDespiteReorderingAndDuplicates() {
     network.impair(Impairment.NONE.withDuplication(0.2).withDelay(1_000_000, 5_000_000));
     run(UNLIMITED);
-    assertEquals((NODES - 1L) * SHREDS, packets());
+    assertEquals((NODES - 1L) * TOTAL_SHREDS, packets());
   }
 
   /// With 10% loss on each of four hops, the deepest nodes miss a third of the shreds and must
@@ -209,17 +209,18 @@ final class RetransmitterTest {
           56,
           1,
           false,
-          (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length)));
+          (bytes, offset, length) ->
+              shreds.add(Arrays.copyOfRange(bytes, offset, offset + length)));
     }
     ShredView view = new ShredView();
     for (int index = 0; index < 64; index++) {
-      List<Boolean> passed = new ArrayList<>();
+      List<Boolean> decisions = new ArrayList<>();
       for (int copy : new int[] {0, 0, 1, 0, 1, 2}) {
         byte[] shred = shreds.get(64 * copy + index);
         assertEquals(ShredRefusal.NONE, view.parse(shred, 0, shred.length));
-        passed.add(deduper.add(view));
+        decisions.add(deduper.add(view));
       }
-      assertEquals(List.of(true, false, true, false, false, false), passed);
+      assertEquals(List.of(true, false, true, false, false, false), decisions);
     }
   }
 
@@ -238,8 +239,9 @@ final class RetransmitterTest {
           }
         };
     run(UNLIMITED);
-    assertEquals((NODES - 1L) * SHREDS / 2, packets());
-    assertEquals(SHREDS / 2, nodes.stream().mapToLong(node -> node.retransmitter.withheld()).sum());
+    assertEquals((NODES - 1L) * TOTAL_SHREDS / 2, packets());
+    assertEquals(
+        TOTAL_SHREDS / 2, nodes.stream().mapToLong(node -> node.retransmitter.withheld()).sum());
   }
 
   @Test

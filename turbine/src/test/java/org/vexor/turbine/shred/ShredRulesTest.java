@@ -21,11 +21,11 @@ import org.vexor.turbine.ShredFixtures;
 final class ShredRulesTest {
   /// The variant byte of a chained data shred with six proof entries. With a retransmitter
   /// signature it is 0xb6.
-  private static final int DATA = 0x96;
+  private static final int DATA_VARIANT = 0x96;
 
   /// The variant byte of a chained coding shred with six proof entries. With a retransmitter
   /// signature it is 0x76.
-  private static final int CODE = 0x66;
+  private static final int CODE_VARIANT = 0x66;
 
   private final ShredView view = new ShredView();
 
@@ -74,7 +74,7 @@ final class ShredRulesTest {
 
   @Test
   void acceptsAllFourChainedVariants() {
-    for (int variant : new int[] {DATA, 0xb6, CODE, 0x76}) {
+    for (int variant : new int[] {DATA_VARIANT, 0xb6, CODE_VARIANT, 0x76}) {
       assertEquals(ShredRefusal.NONE, refusal(variant, s -> {}), "variant " + variant);
     }
   }
@@ -82,9 +82,9 @@ final class ShredRulesTest {
   @Test
   void offsetsMatchWireFormat() {
     int[][] table = {
-      {DATA, 1203, 88, 1051, 1083, 1203, 64, 987},
+      {DATA_VARIANT, 1203, 88, 1051, 1083, 1203, 64, 987},
       {0xb6, 1203, 88, 987, 1019, 1139, 64, 923},
-      {CODE, 1228, 89, 1076, 1108, 1228, 89, 987},
+      {CODE_VARIANT, 1228, 89, 1076, 1108, 1228, 89, 987},
       {0x76, 1228, 89, 1012, 1044, 1164, 89, 923},
     };
     for (int[] row : table) {
@@ -106,44 +106,49 @@ final class ShredRulesTest {
 
   @Test
   void parserRejectsMalformedShreds() {
-    assertRefused(ShredRefusal.UNKNOWN_VARIANT, DATA, 64, 0x16, 1);
-    assertRefused(ShredRefusal.TOO_SHORT, DATA, 64, CODE, 1);
-    assertRefused(ShredRefusal.SLOT_OUT_OF_RANGE, DATA, ShredLayout.SLOT_OFFSET, -1, 8);
-    assertRefused(ShredRefusal.INDEX_OUT_OF_BOUNDS, DATA, ShredLayout.INDEX_OFFSET, -1, 4);
-    assertRefused(ShredRefusal.INDEX_BEFORE_SET, DATA, ShredLayout.INDEX_OFFSET, 31, 4);
-    assertRefused(ShredRefusal.LEAF_OUT_OF_TREE, DATA, ShredLayout.INDEX_OFFSET, 96, 4);
-    assertRefused(ShredRefusal.SIZE_OUT_OF_RANGE, DATA, ShredLayout.SIZE_OFFSET, 87, 2);
-    assertRefused(ShredRefusal.SIZE_OUT_OF_RANGE, DATA, ShredLayout.SIZE_OFFSET, 1052, 2);
-    assertRefused(ShredRefusal.NONE, DATA, ShredLayout.SIZE_OFFSET, 1051, 2);
+    assertRefused(ShredRefusal.UNKNOWN_VARIANT, DATA_VARIANT, 64, 0x16, 1);
+    assertRefused(ShredRefusal.TOO_SHORT, DATA_VARIANT, 64, CODE_VARIANT, 1);
+    assertRefused(ShredRefusal.SLOT_OUT_OF_RANGE, DATA_VARIANT, ShredLayout.SLOT_OFFSET, -1, 8);
+    assertRefused(ShredRefusal.INDEX_OUT_OF_BOUNDS, DATA_VARIANT, ShredLayout.INDEX_OFFSET, -1, 4);
+    assertRefused(ShredRefusal.INDEX_BEFORE_SET, DATA_VARIANT, ShredLayout.INDEX_OFFSET, 31, 4);
+    assertRefused(ShredRefusal.LEAF_OUT_OF_TREE, DATA_VARIANT, ShredLayout.INDEX_OFFSET, 96, 4);
+    assertRefused(ShredRefusal.SIZE_OUT_OF_RANGE, DATA_VARIANT, ShredLayout.SIZE_OFFSET, 87, 2);
+    assertRefused(ShredRefusal.SIZE_OUT_OF_RANGE, DATA_VARIANT, ShredLayout.SIZE_OFFSET, 1052, 2);
+    assertRefused(ShredRefusal.NONE, DATA_VARIANT, ShredLayout.SIZE_OFFSET, 1051, 2);
     assertRefused(ShredRefusal.SIZE_OUT_OF_RANGE, 0xb6, ShredLayout.SIZE_OFFSET, 988, 2);
-    assertRefused(ShredRefusal.PARENT_OFFSET, DATA, ShredLayout.PARENT_OFFSET_OFFSET, 101, 2);
-    assertRefused(ShredRefusal.FLAGS, DATA, ShredLayout.FLAGS_OFFSET, 0x80, 1);
-    assertRefused(ShredRefusal.GEOMETRY, CODE, ShredLayout.DATA_COUNT_OFFSET, 0, 2);
-    assertRefused(ShredRefusal.GEOMETRY, CODE, ShredLayout.CODE_COUNT_OFFSET, 225, 2);
-    assertRefused(ShredRefusal.POSITION, CODE, ShredLayout.POSITION_OFFSET, 32, 2);
-    assertRefused(ShredRefusal.POSITION, CODE, ShredLayout.INDEX_OFFSET, 4, 4);
+    assertRefused(
+        ShredRefusal.PARENT_OFFSET, DATA_VARIANT, ShredLayout.PARENT_OFFSET_OFFSET, 101, 2);
+    assertRefused(ShredRefusal.FLAGS, DATA_VARIANT, ShredLayout.FLAGS_OFFSET, 0x80, 1);
+    assertRefused(ShredRefusal.GEOMETRY, CODE_VARIANT, ShredLayout.DATA_COUNT_OFFSET, 0, 2);
+    assertRefused(ShredRefusal.GEOMETRY, CODE_VARIANT, ShredLayout.CODE_COUNT_OFFSET, 225, 2);
+    assertRefused(ShredRefusal.POSITION, CODE_VARIANT, ShredLayout.POSITION_OFFSET, 32, 2);
+    assertRefused(ShredRefusal.POSITION, CODE_VARIANT, ShredLayout.INDEX_OFFSET, 4, 4);
   }
 
   @Test
   void filterRejectsInvalidShreds() {
-    assertRefused(ShredRefusal.WRONG_VERSION, DATA, ShredLayout.VERSION_OFFSET, 8, 2);
-    assertRefused(ShredRefusal.PROOF_LENGTH, DATA, 64, 0x95, 1);
-    assertRefused(ShredRefusal.UNCHAINED, DATA, 64, 0x86, 1);
-    assertRefused(ShredRefusal.SLOT_TOO_FAR_AHEAD, DATA, ShredLayout.SLOT_OFFSET, 591, 8);
-    assertRefused(ShredRefusal.NONE, DATA, ShredLayout.SLOT_OFFSET, 590, 8);
-    assertRefused(ShredRefusal.SLOT_TOO_OLD, DATA, ShredLayout.SLOT_OFFSET, 90, 8);
-    assertRefused(ShredRefusal.INDEX_OUT_OF_BOUNDS, CODE, ShredLayout.INDEX_OFFSET, 32768, 4);
-    assertRefused(ShredRefusal.FEC_SET_INDEX, DATA, ShredLayout.FEC_SET_INDEX_OFFSET, 33, 4);
-    assertRefused(ShredRefusal.FEC_SET_INDEX, DATA, ShredLayout.FEC_SET_INDEX_OFFSET, 0, 4);
-    assertRefused(ShredRefusal.PARENT_OFFSET, DATA, ShredLayout.PARENT_OFFSET_OFFSET, 0, 2);
-    assertRefused(ShredRefusal.PARENT_TOO_OLD, DATA, ShredLayout.PARENT_OFFSET_OFFSET, 11, 2);
-    assertRefused(ShredRefusal.DATA_COMPLETE_INSIDE_SET, DATA, ShredLayout.FLAGS_OFFSET, 0x41, 1);
-    assertRefused(ShredRefusal.GEOMETRY, CODE, ShredLayout.DATA_COUNT_OFFSET, 31, 2);
-    assertRefused(ShredRefusal.POSITION, CODE, ShredLayout.POSITION_OFFSET, 6, 2);
+    assertRefused(ShredRefusal.WRONG_VERSION, DATA_VARIANT, ShredLayout.VERSION_OFFSET, 8, 2);
+    assertRefused(ShredRefusal.PROOF_LENGTH, DATA_VARIANT, 64, 0x95, 1);
+    assertRefused(ShredRefusal.UNCHAINED, DATA_VARIANT, 64, 0x86, 1);
+    assertRefused(ShredRefusal.SLOT_TOO_FAR_AHEAD, DATA_VARIANT, ShredLayout.SLOT_OFFSET, 591, 8);
+    assertRefused(ShredRefusal.NONE, DATA_VARIANT, ShredLayout.SLOT_OFFSET, 590, 8);
+    assertRefused(ShredRefusal.SLOT_TOO_OLD, DATA_VARIANT, ShredLayout.SLOT_OFFSET, 90, 8);
+    assertRefused(
+        ShredRefusal.INDEX_OUT_OF_BOUNDS, CODE_VARIANT, ShredLayout.INDEX_OFFSET, 32768, 4);
+    assertRefused(
+        ShredRefusal.FEC_SET_INDEX, DATA_VARIANT, ShredLayout.FEC_SET_INDEX_OFFSET, 33, 4);
+    assertRefused(ShredRefusal.FEC_SET_INDEX, DATA_VARIANT, ShredLayout.FEC_SET_INDEX_OFFSET, 0, 4);
+    assertRefused(ShredRefusal.PARENT_OFFSET, DATA_VARIANT, ShredLayout.PARENT_OFFSET_OFFSET, 0, 2);
+    assertRefused(
+        ShredRefusal.PARENT_TOO_OLD, DATA_VARIANT, ShredLayout.PARENT_OFFSET_OFFSET, 11, 2);
+    assertRefused(
+        ShredRefusal.DATA_COMPLETE_INSIDE_SET, DATA_VARIANT, ShredLayout.FLAGS_OFFSET, 0x41, 1);
+    assertRefused(ShredRefusal.GEOMETRY, CODE_VARIANT, ShredLayout.DATA_COUNT_OFFSET, 31, 2);
+    assertRefused(ShredRefusal.POSITION, CODE_VARIANT, ShredLayout.POSITION_OFFSET, 6, 2);
     assertEquals(
         ShredRefusal.NONE,
         refusal(
-            DATA,
+            DATA_VARIANT,
             s -> {
               putLittleEndian(s, ShredLayout.INDEX_OFFSET, 63, 4);
               putLittleEndian(s, ShredLayout.FLAGS_OFFSET, 0xc0, 1);
@@ -152,7 +157,7 @@ final class ShredRulesTest {
 
   @Test
   void theWindowMovesWithTheRoot() {
-    byte[] shred = validShred(DATA);
+    byte[] shred = validShred(DATA_VARIANT);
     view.parse(shred, 0, shred.length);
     ShredFilter filter = filter();
     assertEquals(ShredRefusal.NONE, filter.check(view));
@@ -192,10 +197,10 @@ final class ShredRulesTest {
 
   @Test
   void refusesABareHeaderAndAnEmptyMerkleProof() {
-    byte[] cut = Arrays.copyOf(validShred(DATA), 83);
-    assertNotEquals(ShredRefusal.NONE, view.parse(cut, 0, cut.length));
-    byte[] zeroProof = validShred(DATA);
-    zeroProof[64] = (byte) (DATA & 0xf0); // the variant's low nibble is the proof length
+    byte[] headerOnly = Arrays.copyOf(validShred(DATA_VARIANT), 83);
+    assertNotEquals(ShredRefusal.NONE, view.parse(headerOnly, 0, headerOnly.length));
+    byte[] zeroProof = validShred(DATA_VARIANT);
+    zeroProof[64] = (byte) (DATA_VARIANT & 0xf0); // the variant's low nibble is the proof length
     ShredRefusal refusal = view.parse(zeroProof, 0, zeroProof.length);
     if (refusal == ShredRefusal.NONE) {
       refusal = new ShredFilter(view.version(), 0, Long.MAX_VALUE).check(view);
@@ -205,7 +210,7 @@ final class ShredRulesTest {
 
   @Test
   void refusesEveryTruncation() {
-    for (int variant : new int[] {DATA, 0xb6, CODE, 0x76}) {
+    for (int variant : new int[] {DATA_VARIANT, 0xb6, CODE_VARIANT, 0x76}) {
       byte[] shred = validShred(variant);
       for (int length = 0; length < shred.length; length++) {
         assertEquals(ShredRefusal.TOO_SHORT, view.parse(Arrays.copyOf(shred, length), 0, length));

@@ -41,7 +41,8 @@ final class BlockShredderTest {
             .digest("shred-leader".getBytes(StandardCharsets.US_ASCII));
     var shredder =
         new BlockShredder(
-            (m, o, l, target, at) -> JdkEd25519.sign(seed, m, o, l, target, at), 1234);
+            (m, o, l, target, targetOffset) -> JdkEd25519.sign(seed, m, o, l, target, targetOffset),
+            1234);
     List<byte[]> actual = new ArrayList<>();
     List<Hash> ids = new ArrayList<>();
     ShredOutput output =
@@ -72,7 +73,7 @@ final class BlockShredderTest {
             shredder.begin(view.slot(), header, root, output);
           }
           case UpdateParent update -> shredder.update(update, output);
-          case Footer last -> footer = last;
+          case Footer parsedFooter -> footer = parsedFooter;
           case BlockComponent other -> throw new AssertionError(other);
         }
       }
@@ -98,7 +99,7 @@ final class BlockShredderTest {
 
   @Test
   void rejectsEntriesOutsideBlock() {
-    var shredder = new BlockShredder((message, offset, length, target, at) -> {}, 1);
+    var shredder = new BlockShredder((message, offset, length, target, targetOffset) -> {}, 1);
     Entry tick = new Entry(1, Hash.ZERO, List.of());
     ShredOutput discard = (bytes, offset, length) -> {};
     assertThrows(IllegalStateException.class, () -> shredder.entries(List.of(tick), discard));

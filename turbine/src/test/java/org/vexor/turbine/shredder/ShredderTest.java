@@ -32,11 +32,11 @@ import org.vexor.turbine.shred.ShredView;
 
 final class ShredderTest {
   /// A signer that writes nothing, for tests that ignore signatures.
-  private static final RootSigner UNSIGNED = (message, offset, length, target, at) -> {};
+  private static final RootSigner UNSIGNED = (message, offset, length, target, targetOffset) -> {};
 
   private final ShredView view = new ShredView();
 
-  private static ShredOutput into(List<byte[]> shreds) {
+  private static ShredOutput collectInto(List<byte[]> shreds) {
     return (bytes, offset, length) ->
         shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
   }
@@ -52,10 +52,11 @@ final class ShredderTest {
     }
     List<byte[]> expected = ShredFixtures.datagrams("firedancer/demo-shreds.pcap");
     Shredder shredder =
-        new Shredder((m, o, l, t, at) -> JdkEd25519.sign(seed, m, o, l, t, at), 6051);
+        new Shredder(
+            (m, o, l, t, targetOffset) -> JdkEd25519.sign(seed, m, o, l, t, targetOffset), 6051);
     List<byte[]> actual = new ArrayList<>();
     shredder.startSlot(0, 0, parentRoot);
-    shredder.shred(batch, 0, batch.length, 0, true, into(actual));
+    shredder.shred(batch, 0, batch.length, 0, true, collectInto(actual));
 
     assertEquals(512, actual.size());
     Map<String, byte[]> byId = new TreeMap<>();
@@ -94,21 +95,21 @@ final class ShredderTest {
         slots.computeIfAbsent(view.slot(), s -> new TreeMap<>()).put(view.index(), shred);
       }
     }
-    int data = 0;
-    int equal = 0;
+    int dataShredCount = 0;
+    int matchedCount = 0;
     for (TreeMap<Integer, byte[]> shreds : slots.values()) {
       List<byte[]> actual = reshred(shreds.values());
-      data += shreds.size();
+      dataShredCount += shreds.size();
       for (byte[] shred : actual) {
         byte[] original = expected.get(id(shred));
         if (original != null) {
           assertArrayEquals(original, signedPart(shred), id(shred));
-          equal++;
+          matchedCount++;
         }
       }
     }
-    assertTrue(data > 0);
-    assertEquals(expected.size(), equal);
+    assertTrue(dataShredCount > 0);
+    assertEquals(expected.size(), matchedCount);
   }
 
   private byte[] signedPart(byte[] shred) {
@@ -136,7 +137,7 @@ final class ShredderTest {
             batch.size(),
             view.referenceTick(),
             view.isLastInSlot(),
-            into(actual));
+            collectInto(actual));
         batch.reset();
       }
     }
@@ -155,9 +156,9 @@ final class ShredderTest {
     List<byte[]> actual = new ArrayList<>();
     Shredder shredder = new Shredder(UNSIGNED, 65_535);
     shredder.startSlot(1000, 998, new byte[32]);
-    shredder.shred(batch, 0, Math.min(length, 100), 3, false, into(actual));
+    shredder.shred(batch, 0, Math.min(length, 100), 3, false, collectInto(actual));
     actual.clear();
-    shredder.shred(batch, 0, length, tick, last, into(actual));
+    shredder.shred(batch, 0, length, tick, last, collectInto(actual));
 
     ShredFilter filter = new ShredFilter(65_535, 990, 500);
     MerkleHasher hasher = new MerkleHasher();
@@ -173,9 +174,9 @@ final class ShredderTest {
       assertEquals(last && lastSet, view.isResigned());
       hasher.root(view, root, 0);
       if (view.isData()) {
-        boolean ends = lastSet && i % 64 == 31;
-        assertEquals(ends, view.isDataComplete());
-        assertEquals(ends && last, view.isLastInSlot());
+        boolean endsBatch = lastSet && i % 64 == 31;
+        assertEquals(endsBatch, view.isDataComplete());
+        assertEquals(endsBatch && last, view.isLastInSlot());
         assertEquals(Math.min(tick, 63), view.referenceTick());
         payload.write(shred, ShredLayout.DATA_HEADER_BYTES, view.payloadBytes());
       }
@@ -192,7 +193,7 @@ final class ShredderTest {
     List<byte[]> actual = new ArrayList<>();
     Shredder shredder = new Shredder(UNSIGNED, 1);
     shredder.startSlot(1, 0, new byte[32]);
-    shredder.shred(new byte[length], 0, length, 0, true, into(actual));
+    shredder.shred(new byte[length], 0, length, 0, true, collectInto(actual));
     int plainSets = Math.ceilDiv(Math.max(0, length - 28_768), 30_816);
     assertEquals((plainSets + 1) * 64, actual.size());
   }
@@ -207,7 +208,7 @@ final class ShredderTest {
     byte[] expected = parentRoot;
     for (int set = 0; set < 3; set++) {
       actual.clear();
-      shredder.shred(new byte[] {1, 2, 3}, 0, 3, set, set == 2, into(actual));
+      shredder.shred(new byte[] {1, 2, 3}, 0, 3, set, set == 2, collectInto(actual));
       view.parse(actual.getFirst(), 0, actual.getFirst().length);
       assertEquals(Hash.of(expected), Hash.of(actual.getFirst(), view.bodyEnd()));
       expected = shredder.lastRoot();
@@ -221,15 +222,17 @@ final class ShredderTest {
     byte[] batch = new byte[10];
     List<byte[]> actual = new ArrayList<>();
     assertThrows(
-        IllegalStateException.class, () -> shredder.shred(batch, 0, 10, 0, false, into(actual)));
+        IllegalStateException.class,
+        () -> shredder.shred(batch, 0, 10, 0, false, collectInto(actual)));
     assertThrows(IllegalArgumentException.class, () -> shredder.startSlot(5, 5, root));
     assertThrows(IllegalArgumentException.class, () -> shredder.startSlot(5, 6, root));
     assertThrows(IllegalArgumentException.class, () -> shredder.startSlot(65_537, 1, root));
     assertThrows(IllegalArgumentException.class, () -> new Shredder(UNSIGNED, 65_536));
     shredder.startSlot(5, 4, root);
-    shredder.shred(batch, 0, 10, 0, true, into(actual));
+    shredder.shred(batch, 0, 10, 0, true, collectInto(actual));
     assertThrows(
-        IllegalStateException.class, () -> shredder.shred(batch, 0, 10, 0, true, into(actual)));
+        IllegalStateException.class,
+        () -> shredder.shred(batch, 0, 10, 0, true, collectInto(actual)));
     assertFalse(actual.isEmpty());
   }
 
@@ -242,7 +245,7 @@ final class ShredderTest {
     List<byte[]> actual = new ArrayList<>();
     Shredder shredder = new Shredder(UNSIGNED, 1);
     shredder.startSlot(1, 0, new byte[32]);
-    shredder.shred(new byte[100], 0, 100, 0, true, into(actual));
+    shredder.shred(new byte[100], 0, 100, 0, true, collectInto(actual));
     MerkleHasher hasher = new MerkleHasher();
     byte[] root = new byte[32];
     for (byte[] shred : List.of(actual.get(0), actual.get(63))) {

@@ -58,13 +58,14 @@ final class ShredSourcesTest {
   private final TvuReceiver receiver;
 
   ShredSourcesTest(ThreadingMode threading) {
-    ShredSink retransmit = (bytes, at, length) -> retransmitted.add(name(bytes, at, length));
+    ShredSink retransmit =
+        (bytes, offset, length) -> retransmitted.add(name(bytes, offset, length));
     var sources =
         new ShredSources(
             List.of(publicSource, privateSource),
-            (bytes, at, length) -> forwarded.add(name(bytes, at, length)),
+            (bytes, offset, length) -> forwarded.add(name(bytes, offset, length)),
             retransmit);
-    ShredSink keep = (bytes, at, length) -> kept.add(name(bytes, at, length));
+    ShredSink keep = (bytes, offset, length) -> kept.add(name(bytes, offset, length));
     receiver =
         new TvuReceiver(
             new TvuReceiver.Wiring(
@@ -102,17 +103,17 @@ final class ShredSourcesTest {
   void creditsSourceOfFirstCopy() {
     List<byte[]> shreds = shreds(100);
     deliver(publicSource, shreds, 5 * MS);
-    turbine(shreds.subList(0, 100)); // arrives a millisecond later
+    sendOverTurbine(shreds.subList(0, 100)); // arrives a millisecond later
     deliver(privateSource, shreds.subList(0, 50), 9 * MS);
     deliver(publicSource, shreds.subList(0, 10), 9 * MS); // duplicates from the same source
     assertEquals(1, finished.size());
-    assertEquals(shreds.size(), standing("open").shreds());
-    assertEquals(shreds.size(), standing("open").first());
-    assertEquals(1.0, standing("open").medianLeadNs().orElseThrow() / 1e6, 0.1);
-    assertEquals(100, standing("turbine").shreds());
-    assertEquals(0, standing("turbine").first());
-    assertTrue(standing("turbine").medianLeadNs().isEmpty());
-    assertEquals(50, standing("secret").shreds());
+    assertEquals(shreds.size(), statistics("open").shreds());
+    assertEquals(shreds.size(), statistics("open").first());
+    assertEquals(1.0, statistics("open").medianLeadNs().orElseThrow() / 1e6, 0.1);
+    assertEquals(100, statistics("turbine").shreds());
+    assertEquals(0, statistics("turbine").first());
+    assertTrue(statistics("turbine").medianLeadNs().isEmpty());
+    assertEquals(50, statistics("secret").shreds());
     assertEquals(0, receiver.counters().unaccounted());
     assertEquals(Map.of(), receiver.counters().drops());
     assertEquals(names(shreds), Set.copyOf(forwarded));
@@ -129,14 +130,14 @@ final class ShredSourcesTest {
         subset.add(shreds.get(i));
       }
     }
-    turbine(subset.subList(0, 1));
+    sendOverTurbine(subset.subList(0, 1));
     deliver(privateSource, subset, 7 * MS);
     assertEquals(1, finished.size());
     assertTrue(finished.getFirst().recovered() > 0);
     assertTrue(kept.size() > subset.size(), "rebuilt shreds are kept, too");
     assertEquals(names(subset.subList(0, 1)), Set.copyOf(forwarded));
     assertEquals(names(subset.subList(0, 1)), retransmitted);
-    turbine(shreds);
+    sendOverTurbine(shreds);
     assertEquals(names(shreds), retransmitted);
     assertEquals(names(shreds), Set.copyOf(forwarded), "each when somebody else brought it");
     assertEquals(forwarded.size(), Set.copyOf(forwarded).size(), "and once");
@@ -158,21 +159,21 @@ final class ShredSourcesTest {
     assertFalse(privateSource.name().isEmpty());
   }
 
-  private Standing standing(String name) {
+  private Standing statistics(String name) {
     return receiver.standings().stream()
         .filter(element -> element.name().equals(name))
         .findFirst()
         .orElseThrow();
   }
 
-  private void deliver(ShredSource source, List<byte[]> datagrams, long atNs) {
+  private void deliver(ShredSource source, List<byte[]> datagrams, long receivedNs) {
     for (byte[] bytes : datagrams) {
-      assertTrue(source.offer(MemorySegment.ofArray(bytes), 0, bytes.length, atNs));
+      assertTrue(source.offer(MemorySegment.ofArray(bytes), 0, bytes.length, receivedNs));
     }
     drain();
   }
 
-  private void turbine(List<byte[]> datagrams) {
+  private void sendOverTurbine(List<byte[]> datagrams) {
     for (byte[] bytes : datagrams) {
       assertTrue(
           sender.send(
@@ -191,8 +192,8 @@ final class ShredSourcesTest {
   }
 
   /// Returns a string that identifies a shred by its size, variant, slot and index.
-  private static String name(byte[] bytes, int at, int length) {
-    return length + " " + Arrays.toString(Arrays.copyOfRange(bytes, at + 64, at + 77));
+  private static String name(byte[] bytes, int offset, int length) {
+    return length + " " + Arrays.toString(Arrays.copyOfRange(bytes, offset + 64, offset + 77));
   }
 
   private static Set<String> names(Collection<byte[]> shreds) {

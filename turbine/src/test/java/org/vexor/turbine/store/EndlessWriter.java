@@ -26,7 +26,7 @@ final class EndlessWriter {
   public static void main(String[] args) throws IOException {
     try (ShredStore store = ShredStore.open(Path.of(args[0]), OPTIONS)) {
       for (long slot = Long.parseLong(args[1]); slot >= 0; slot++) {
-        for (int i = 0; i < shreds(slot); i++) {
+        for (int i = 0; i < shredCount(slot); i++) {
           byte[] shred = shred(slot, i);
           store.append(slot, shred, 0, shred.length);
         }
@@ -37,7 +37,7 @@ final class EndlessWriter {
   }
 
   /// Returns the number of shreds that this process writes for a slot.
-  static int shreds(long slot) {
+  static int shredCount(long slot) {
     return (int) (slot * 7 % SHREDS.size()) + 1;
   }
 

@@ -77,9 +77,10 @@ final class FinalityLogFormatTest {
   }
 
   @Property(tries = 56)
-  void aDamagedRecordReadsAsAGap(@ForAll @IntRange(min = 72, max = 127) int at) throws IOException {
+  void aDamagedRecordReadsAsAGap(@ForAll @IntRange(min = 72, max = 127) int offset)
+      throws IOException {
     byte[] bytes = sample();
-    bytes[at] ^= 4;
+    bytes[offset] ^= 4;
     assertEquals(
         List.of(
             CHAIN.getFirst(),

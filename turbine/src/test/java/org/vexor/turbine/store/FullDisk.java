@@ -32,26 +32,26 @@ final class FullDisk {
     System.out.println(recorder.trouble());
     Files.delete(ballast);
     nowNs[0] += TimeUnit.SECONDS.toNanos(2);
-    long before = recorder.stored();
-    long dropped = recorder.dropped();
-    while (recorder.stored() < 3_000 && recorder.dropped() == dropped) {
+    long storedBefore = recorder.stored();
+    long droppedBefore = recorder.dropped();
+    while (recorder.stored() < 3_000 && recorder.dropped() == droppedBefore) {
       store(recorder, ++slot, nowNs);
     }
     recorder.onClose();
     System.out.println(
         "goes on: "
             + (recorder.trouble().isEmpty()
-                && recorder.stored() > before
-                && recorder.dropped() == dropped));
+                && recorder.stored() > storedBefore
+                && recorder.dropped() == droppedBefore));
     StoreContent.Check check = StoreContent.open(directory).verify();
     System.out.println(
         "newest kept: "
-            + (StoreContent.open(directory).shreds(slot) == EndlessWriter.shreds(slot))
+            + (StoreContent.open(directory).shreds(slot) == EndlessWriter.shredCount(slot))
             + check.faults());
   }
 
   private static void store(StoreRecorder recorder, long slot, long[] nowNs) {
-    for (int i = 0; i < EndlessWriter.shreds(slot); i++) {
+    for (int i = 0; i < EndlessWriter.shredCount(slot); i++) {
       byte[] shred = EndlessWriter.shred(slot, i);
       recorder.accept(shred, 0, shred.length);
     }

@@ -133,14 +133,14 @@ final class LongLedgerTest {
     corrupt(FinalityLog.FILE, 0);
     corrupt(FinalityLog.FILE, 9);
     FinalityLog log = log();
-    assertEquals(6, log.faults().size());
+    assertEquals(6, log.corruptionMessages().size());
     assertEquals(
         List.of(notStored(10, 11), notStored(500, 500), notStored(20_000, 20_001)), log.gaps());
 
     log.rebuild(block -> Optional.of(ref(block.slot() - 1)).filter(_ -> block.slot() != 500));
 
     for (FinalityLog each : List.of(log, log())) {
-      assertEquals(List.of(), each.faults());
+      assertEquals(List.of(), each.corruptionMessages());
       List<ChainEntry> expected = new ArrayList<>(chain(1, 20_009));
       expected.set(499, notStored(500, 500));
       List<ChainEntry> actual = new ArrayList<>();

@@ -49,7 +49,7 @@ final class ShredStoreTest {
     }
   }
 
-  private static Path newest(Path directory) throws IOException {
+  private static Path newestSegment(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(f -> f.toString().endsWith(".shreds")).sorted().toList().getLast();
     }
@@ -57,13 +57,13 @@ final class ShredStoreTest {
 
   @Test
   void readsEverySlotAcrossSegmentsAndRestarts() throws IOException {
-    for (int opening = 0; opening < 3; opening++) {
+    for (int run = 0; run < 3; run++) {
       try (ShredStore store = ShredStore.open(directory, SMALL)) {
         for (int i = 0; i < 3; i++) {
-          append(store, slot(100L * (opening + 1) + i));
+          append(store, slot(100L * (run + 1) + i));
           store.commit();
         }
-        assertShredsEqual(slot(100L * (opening + 1)), read(store.content(), 100L * (opening + 1)));
+        assertShredsEqual(slot(100L * (run + 1)), read(store.content(), 100L * (run + 1)));
       }
     }
     StoreContent content = StoreContent.open(directory);
@@ -104,8 +104,8 @@ final class ShredStoreTest {
       assertTrue(first > 20 && first < 35, "first " + first);
       assertShredsEqual(slot(39), read(store.content(), 39));
     }
-    StoreOptions hour = new StoreOptions(1 << 20, Duration.ofHours(1), 64 << 10);
-    try (ShredStore store = ShredStore.open(directory, hour)) {
+    StoreOptions oneHourRetention = new StoreOptions(1 << 20, Duration.ofHours(1), 64 << 10);
+    try (ShredStore store = ShredStore.open(directory, oneHourRetention)) {
       append(store, slot(50));
       store.commit();
       // The earlier shreds are dated 1970, so only the current segment remains.
@@ -122,11 +122,11 @@ final class ShredStoreTest {
       try (ShredStore store = ShredStore.open(directory, SMALL)) {
         append(store, slot(kill));
       }
-      try (RandomAccessFile file = new RandomAccessFile(newest(directory).toFile(), "rw")) {
+      try (RandomAccessFile file = new RandomAccessFile(newestSegment(directory).toFile(), "rw")) {
         byte[] part = new byte[random.nextInt(3000)];
         random.nextBytes(part);
-        boolean isFull = StoreContent.open(directory).table().all().getLast().isSealed;
-        if (!isFull) {
+        boolean isSealed = StoreContent.open(directory).table().all().getLast().isSealed;
+        if (!isSealed) {
           file.seek(file.length());
           file.write(part);
         }
@@ -148,7 +148,7 @@ final class ShredStoreTest {
     try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 20))) {
       append(store, slot(5));
     }
-    Path file = newest(directory);
+    Path file = newestSegment(directory);
     try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
       // Seek into the eleventh record: the file header has 32 bytes, each record header 16, and
       // each data shred 1,203.
@@ -183,7 +183,7 @@ final class ShredStoreTest {
     }
     byte[] noise = new byte[8 << 20];
     new Random(4).nextBytes(noise);
-    try (RandomAccessFile damaged = new RandomAccessFile(newest(directory).toFile(), "rw")) {
+    try (RandomAccessFile damaged = new RandomAccessFile(newestSegment(directory).toFile(), "rw")) {
       damaged.seek(1 << 20);
       damaged.write(noise);
     }
@@ -218,7 +218,7 @@ final class ShredStoreTest {
           assertThrows(IOException.class, () -> ShredStore.open(directory, SMALL)).getMessage();
       assertEquals(directory + ": the ledger is locked by another process", message);
     }
-    try (RandomAccessFile newer = new RandomAccessFile(newest(directory).toFile(), "rw")) {
+    try (RandomAccessFile newer = new RandomAccessFile(newestSegment(directory).toFile(), "rw")) {
       // The format version is at offset 8.
       newer.seek(8);
       newer.write(2);
@@ -247,12 +247,12 @@ final class ShredStoreTest {
     StoreRecorder recorder =
         new StoreRecorder(ShredStore.open(directory, SMALL), System::nanoTime, () -> 5);
     byte[] shred = slot(1).getFirst();
-    int given = 20_000;
-    for (int i = 0; i < given; i++) {
+    int offered = 20_000;
+    for (int i = 0; i < offered; i++) {
       recorder.accept(shred, 0, shred.length);
     }
     recorder.onClose();
     assertTrue(recorder.dropped() > 0);
-    assertEquals(given, recorder.stored() + recorder.dropped());
+    assertEquals(offered, recorder.stored() + recorder.dropped());
   }
 }

@@ -38,33 +38,33 @@ final class StoreProcessTest {
   void committedSlotsSurviveSigkill() throws Exception {
     Random random = new Random(11);
     List<Long> committed = new ArrayList<>();
-    long next = 100;
+    long nextSlot = 100;
     for (int kill = 0; kill < KILLS; kill++) {
-      Process writer = start(List.of(), EndlessWriter.class, directory.toString(), "" + next);
-      int kept = committed.size() + 1 + random.nextInt(60);
+      Process writer = start(List.of(), EndlessWriter.class, directory.toString(), "" + nextSlot);
+      int killAfter = committed.size() + 1 + random.nextInt(60);
       try (BufferedReader lines = writer.inputReader()) {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
           if (line.matches("[0-9]+;")) { // the last line may be incomplete
             committed.add(Long.parseLong(line.substring(0, line.length() - 1)));
           }
-          if (committed.size() == kept) {
+          if (committed.size() == killAfter) {
             writer.toHandle().destroyForcibly();
           }
         }
       }
-      assertTrue(committed.size() >= kept, "it ended by itself");
+      assertTrue(committed.size() >= killAfter, "it ended by itself");
       StoreContent content = StoreContent.open(directory);
       assertEquals(List.of(), content.verify().faults());
       for (long slot : committed) {
-        assertEquals(EndlessWriter.shreds(slot), content.shreds(slot), "slot " + slot);
+        assertEquals(EndlessWriter.shredCount(slot), content.shreds(slot), "slot " + slot);
       }
-      next = content.slots().lastKey() + 1;
+      nextSlot = content.slots().lastKey() + 1;
     }
     StoreContent content = StoreContent.open(directory);
     long last = committed.getLast();
     List<byte[]> shreds = new ArrayList<>();
     assertEquals(
-        EndlessWriter.shreds(last), content.read(last, (timeNs, shred) -> shreds.add(shred)));
+        EndlessWriter.shredCount(last), content.read(last, (timeNs, shred) -> shreds.add(shred)));
     assertArrayEquals(EndlessWriter.shred(last, 0), shreds.getFirst());
   }
 

@@ -47,7 +47,7 @@ final class StoreRecoveryTest {
 
   @Test
   void anotherClustersLedgerIsSetAsideWithinTheSizeLimit() throws IOException {
-    Path aside = directory.resolve(SetAside.NAME);
+    Path otherClusterDirectory = directory.resolve(OtherClusterLedger.DIRECTORY_NAME);
     write(1, 1_000, 5);
     write(1, 1_005, 5);
     FinalityLog.open(directory, Assertions::fail)
@@ -55,11 +55,11 @@ final class StoreRecoveryTest {
     write(2, 100, 2);
     assertEquals(Set.of(100L, 101L), StoreContent.open(directory).slots().keySet());
     assertEquals(Optional.empty(), StoreContent.open(directory).finality().last());
-    assertEquals(10, StoreContent.open(aside).slots().size());
+    assertEquals(10, StoreContent.open(otherClusterDirectory).slots().size());
     write(3, 200, 1);
-    assertEquals(Set.of(100L, 101L), StoreContent.open(aside).slots().keySet());
+    assertEquals(Set.of(100L, 101L), StoreContent.open(otherClusterDirectory).slots().keySet());
     write(3, 201, 100);
-    assertEquals(0, StoreContent.open(aside).files());
+    assertEquals(0, StoreContent.open(otherClusterDirectory).files());
     assertTrue(ShredStore.sizeOf(directory) <= SMALL.maxBytes());
   }
 
@@ -83,11 +83,11 @@ final class StoreRecoveryTest {
             .put(SegmentFormat.header(1));
     byte[] shred = Arrays.copyOf(input, Segment.MIN_SHRED_BYTES);
     SegmentFormat.putRecord(file, crc, SegmentFormat.KIND_SHRED, 0, shred, 0, shred.length);
-    int indexAt = file.put(input).position();
+    int indexOffset = file.put(input).position();
     if (input.length % 2 == 0) {
       SegmentFormat.putRecord(
           file, crc, SegmentFormat.KIND_INDEX, 0, shred, 0, SegmentFormat.INDEX_ENTRY_BYTES);
-      file.putLong(indexAt).putLong(SegmentFormat.TRAILER_MAGIC);
+      file.putLong(indexOffset).putLong(SegmentFormat.TRAILER_MAGIC);
     }
     Path path =
         Files.write(new Segment(directory, 1).path(), Arrays.copyOf(file.array(), file.position()));
@@ -102,17 +102,17 @@ final class StoreRecoveryTest {
 
   @Test
   void aContradictedChainIsSetAside() throws IOException {
-    var known = new ChainEntry.Block(new BlockRef(100, Hash.ZERO), 99);
+    var recordedBlock = new ChainEntry.Block(new BlockRef(100, Hash.ZERO), 99);
     write(1, 100, 2);
     try (var store = ShredStore.open(directory, SMALL, OptionalInt.of(1))) {
-      store.content().finality().append(List.of(known));
+      store.content().finality().append(List.of(recordedBlock));
       byte[] shred = EndlessWriter.shred(50, 0);
       store.append(0, shred, 0, shred.length);
       store.commit();
-      store.setAsideIfContradicted(known);
-      store.setAsideIfContradicted(new ChainEntry.Block(new BlockRef(101, Hash.ZERO), 100));
+      store.moveAsideIfDiverged(recordedBlock);
+      store.moveAsideIfDiverged(new ChainEntry.Block(new BlockRef(101, Hash.ZERO), 100));
       assertEquals(Set.of(50L, 100L, 101L), store.content().slots().keySet());
-      store.setAsideIfContradicted(new ChainEntry.Block(new BlockRef(50, Hash.ZERO), 49));
+      store.moveAsideIfDiverged(new ChainEntry.Block(new BlockRef(50, Hash.ZERO), 49));
       assertEquals(Set.of(50L), store.content().slots().keySet());
       assertEquals(Optional.empty(), store.content().finality().last());
     }

@@ -134,21 +134,21 @@ final class TurbineTreeTest {
 
   /// Returns the nodes that receive any shred, each identified by the first byte of its key.
   private static List<Integer> reachable(TurbineTree tree, List<TreeNode> nodes) {
-    Set<Pubkey> roots = new HashSet<>();
+    Set<Pubkey> recipients = new HashSet<>();
     for (int index = 0; index < 200; index++) {
       tree.root(Pubkey.ZERO, 1, index, ShredKind.DATA)
           .filter(root -> root.tvu().isPresent())
-          .ifPresent(root -> roots.add(root.identity()));
+          .ifPresent(root -> recipients.add(root.identity()));
       for (TreeNode node : nodes) {
         if (tree.find(node.identity(), Pubkey.ZERO, 1, index, ShredKind.DATA)) {
           for (int i = 0; i < tree.children(); i++) {
             if (tree.child(i).tvu().isPresent()) {
-              roots.add(tree.child(i).identity());
+              recipients.add(tree.child(i).identity());
             }
           }
         }
       }
     }
-    return roots.stream().map(key -> (int) key.byteAt(0)).sorted().toList();
+    return recipients.stream().map(key -> (int) key.byteAt(0)).sorted().toList();
   }
 }

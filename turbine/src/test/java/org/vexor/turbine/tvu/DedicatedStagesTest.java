@@ -1,15 +1,11 @@
 package org.vexor.turbine.tvu;
 
-import org.vexor.linux.Syscall;
-import org.vexor.testkit.Allocations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import com.sun.management.ThreadMXBean;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -20,6 +16,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.vexor.linux.Syscall;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Backend;
 import org.vexor.packet.DropReason;
@@ -37,6 +34,7 @@ import org.vexor.packet.uring.UringEngine;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.Allocations;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.turbine.block.AssemblerOptions;

@@ -49,7 +49,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 final class ExactlyOnceTest {
   private static final int VERSION = 7;
   private static final Keypair LEADER = Keypair.fromSeed(new byte[32]);
-  private static final int SET = 64;
+  private static final int SHREDS_PER_SET = 64;
   private static final int SETS = 3;
 
   private final MemoryNetwork network = new MemoryNetwork(11, () -> 0);
@@ -118,7 +118,7 @@ final class ExactlyOnceTest {
   void forwardsCodingShredsThatArriveAfterTheBlockIsComplete() {
     send(shreds());
     assertDeliveredOnce();
-    assertEquals(SET / 2, receiver.counters().surplus());
+    assertEquals(SHREDS_PER_SET / 2, receiver.counters().surplus());
   }
 
   @Test
@@ -135,10 +135,10 @@ final class ExactlyOnceTest {
   @Test
   void countsLateShredsAsReceivedInTheBlockSummary() {
     List<byte[]> shreds = shreds();
-    Collections.reverse(shreds.subList(0, SET));
+    Collections.reverse(shreds.subList(0, SHREDS_PER_SET));
     send(shreds);
     assertEquals(0, blocks.getFirst().recovered());
-    assertEquals(SET / 2, blocks.getFirst().fecSets().getFirst().data());
+    assertEquals(SHREDS_PER_SET / 2, blocks.getFirst().fecSets().getFirst().data());
   }
 
   @Test
@@ -155,7 +155,7 @@ final class ExactlyOnceTest {
   @Test
   void verifiesALateShredWithAnotherSignature() {
     List<byte[]> shreds = shreds();
-    send(shreds.subList(SET / 2, SET));
+    send(shreds.subList(SHREDS_PER_SET / 2, SHREDS_PER_SET));
     byte[] forged = shreds.getFirst();
     forged[1] ^= 1;
     send(List.of(forged));
@@ -166,12 +166,13 @@ final class ExactlyOnceTest {
     assertEquals(1, blocks.size());
     assertEquals(Map.of(), receiver.counters().drops());
     assertEquals(0, receiver.counters().unaccounted());
-    Map<String, Long> once = count(shreds().stream().map(each -> name(each, 0)).toList());
-    assertEquals(once, count(forwarded));
+    Map<String, Long> expectedCounts = count(shreds().stream().map(each -> name(each, 0)).toList());
+    assertEquals(expectedCounts, count(forwarded));
     // The sink for retransmission may get duplicates, because the retransmitter filters them.
-    assertEquals(once.keySet(), count(retransmitted).keySet());
+    assertEquals(expectedCounts.keySet(), count(retransmitted).keySet());
     assertTrue(count(stored).values().stream().allMatch(count -> count == 1), stored::toString);
-    assertEquals(SETS * SET / 2, stored.stream().filter(name -> name.startsWith("DATA")).count());
+    assertEquals(
+        SETS * SHREDS_PER_SET / 2, stored.stream().filter(name -> name.startsWith("DATA")).count());
   }
 
   private static Map<String, Long> count(List<String> names) {
@@ -183,12 +184,12 @@ final class ExactlyOnceTest {
   private static SignatureVerifier verifier() {
     var strict = new Ed25519Verifier();
     return (message, offset, length, signature, signatureOffset, key, keyOffset) -> {
-      byte[] other =
+      byte[] flipped =
           Arrays.copyOfRange(
               signature, signatureOffset, signatureOffset + ShredLayout.SIGNATURE_BYTES);
-      other[0] ^= 1;
+      flipped[0] ^= 1;
       return strict.verify(message, offset, length, signature, signatureOffset, key, keyOffset)
-          || strict.verify(message, offset, length, other, 0, key, keyOffset);
+          || strict.verify(message, offset, length, flipped, 0, key, keyOffset);
     };
   }
 

@@ -41,20 +41,20 @@ import org.vexor.turbine.verify.SlotLeaders;
 final class OverloadTest {
   private static final int BLOCKS = 10;
   private static final Endpoint TVU = Endpoint.parse("10.0.0.2:9004");
-  private static final int SENDER = 0x0a000001;
+  private static final int SENDER_IPV4 = 0x0a000001;
 
   private final Random random = new Random(1);
   private final List<DatagramHandler> handlers = new ArrayList<>();
   private final MemorySegment frame = MemorySegment.ofArray(new byte[ShredLayout.MAX_SHRED_BYTES]);
   private final FrameDatagram datagram = new FrameDatagram(frame, new FrameLedger(2, 1));
   private long nowNs;
-  private int checks;
+  private int signatureChecks;
 
   /// The flood comes from `addressCount` consecutive addresses, which start `addressOffset` above
   /// the valid sender's. With an offset of 0, the valid sender shares its address with the flood.
   @ParameterizedTest
   @CsvSource({"1,1,0", "1,5000,0", "1,10000000,0", "0,1,0", "1,5000,3"})
-  void everyBlockCompletes(int offset, int addresses, int workers) {
+  void everyBlockCompletes(int addressOffset, int addressCount, int workers) {
     TvuReceiver receiver = receiver(workers);
     List<byte[]> valid = shreds();
     int sent = 0;
@@ -62,11 +62,11 @@ final class OverloadTest {
       for (int k = 0; k < 16; k++, sent++) {
         byte[] damaged = valid.get(random.nextInt(valid.size())).clone();
         ByteBuffer.wrap(damaged).putLong(0, random.nextLong());
-        deliver(receiver, damaged, SENDER + offset + random.nextInt(addresses));
+        deliver(receiver, damaged, SENDER_IPV4 + addressOffset + random.nextInt(addressCount));
       }
       // Half of the valid shreds are lost, so FEC recovery needs every one that arrives.
       if (i >= 0 && i % 2 == 0) {
-        deliver(receiver, valid.get(i), SENDER);
+        deliver(receiver, valid.get(i), SENDER_IPV4);
         sent++;
       }
       nowNs += 200_000;
@@ -74,12 +74,14 @@ final class OverloadTest {
     }
     receiver.onClose();
     assertEquals(BLOCKS, receiver.finishedBlocks());
-    assertTrue(checks < 1000 * Math.max(1, workers), checks + " signature checks");
+    assertTrue(
+        signatureChecks < 1000 * Math.max(1, workers), signatureChecks + " signature checks");
     assertEquals(sent, receiver.counters().datagrams());
     assertEquals(0, receiver.counters().unaccounted());
-    if (addresses == 1) {
+    if (addressCount == 1) {
       assertEquals(
-          Set.of("10.0.0." + (1 + offset)), receiver.counters().topRejectedSources(3).keySet());
+          Set.of("10.0.0." + (1 + addressOffset)),
+          receiver.counters().topRejectedSources(3).keySet());
     }
   }
 
@@ -101,9 +103,9 @@ final class OverloadTest {
         };
     var real = new Ed25519Verifier();
     SignatureVerifier counting =
-        (message, at, length, signature, signatureAt, key, keyAt) -> {
-          checks++;
-          return real.verify(message, at, length, signature, signatureAt, key, keyAt);
+        (message, at, length, signature, signatureOffset, key, keyOffset) -> {
+          signatureChecks++;
+          return real.verify(message, at, length, signature, signatureOffset, key, keyOffset);
         };
     var listener =
         new BlockListener() {

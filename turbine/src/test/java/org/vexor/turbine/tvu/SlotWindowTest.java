@@ -12,16 +12,16 @@ final class SlotWindowTest {
 
   /// Simulates `slots` consecutive slots of 200 ms, with eight shreds each.
   ///
-  /// @param alsoSeen the first slots of other sequences, each of which gets one shred per step
-  private void advanceSlots(long first, int slots, long... alsoSeen) {
+  /// @param outlierSlots the first slots of other sequences, each of which gets one shred per step
+  private void advanceSlots(long first, int slots, long... outlierSlots) {
     for (int i = 0; i < slots; i++) {
       nowNs += 200_000_000;
       window.tick(nowNs);
-      for (long other : alsoSeen) {
-        window.seen(other + i);
+      for (long other : outlierSlots) {
+        window.onVerifiedShred(other + i);
       }
       for (int shred = 0; shred < 8; shred++) {
-        window.seen(first + i);
+        window.onVerifiedShred(first + i);
       }
     }
   }
@@ -37,7 +37,7 @@ final class SlotWindowTest {
   void aBurstDoesNotMoveAStalledHead() {
     advanceSlots(1_000, 1);
     window.tick(60_000_000_000L);
-    LongStream.range(90_000, 90_100).forEach(window::seen);
+    LongStream.range(90_000, 90_100).forEach(window::onVerifiedShred);
     assertEquals(1_000, window.head());
   }
 

@@ -52,7 +52,7 @@ final class TvuReceiverTest {
   }
 
   @BeforeEach
-  void unimpaired() {
+  void resetNetwork() {
     network.impair(Impairment.NONE);
   }
 

@@ -29,7 +29,7 @@ final class ShredVerifierTest {
     return Pubkey.of(Fixtures.solanaBytes("firedancer/demo-shreds.key"), 32);
   }
 
-  private static List<byte[]> demo() {
+  private static List<byte[]> demoShreds() {
     return ShredFixtures.datagrams("firedancer/demo-shreds.pcap");
   }
 
@@ -45,7 +45,7 @@ final class ShredVerifierTest {
   @Test
   void oneSignatureCheckServesASet() {
     ShredVerifier verifier = verifier();
-    List<byte[]> shreds = new ArrayList<>(demo());
+    List<byte[]> shreds = new ArrayList<>(demoShreds());
     Collections.shuffle(shreds, new Random(1));
     MerkleHasher hasher = new MerkleHasher();
     byte[] root = new byte[32];
@@ -75,7 +75,7 @@ final class ShredVerifierTest {
   @Test
   void ignoresRetransmitterSignature() {
     ShredVerifier verifier = verifier();
-    byte[] resigned = demo().getLast().clone();
+    byte[] resigned = demoShreds().getLast().clone();
     verify(verifier, resigned);
     assertTrue(view.isResigned());
     resigned[resigned.length - 1] ^= 1;
@@ -86,7 +86,7 @@ final class ShredVerifierTest {
   @Test
   void corruptShredOfVerifiedSetCostsNoSignatureCheck() {
     ShredVerifier verifier = verifier();
-    List<byte[]> shreds = demo();
+    List<byte[]> shreds = demoShreds();
     verify(verifier, shreds.get(0));
     byte[] damaged = shreds.get(1).clone();
     damaged[500] ^= 1;
@@ -98,7 +98,7 @@ final class ShredVerifierTest {
   @Test
   void aBadSignatureIsCheckedOnceAndDoesNotDisturbTheSet() {
     ShredVerifier verifier = verifier();
-    List<byte[]> shreds = demo();
+    List<byte[]> shreds = demoShreds();
     byte[] forged = shreds.get(2).clone();
     forged[10] ^= 1;
     assertEquals(VerifyOutcome.BAD_SIGNATURE, verify(verifier, forged));
@@ -110,20 +110,20 @@ final class ShredVerifierTest {
 
   @Test
   void rejectsShredOfAnotherLeader() {
-    SlotLeaders own = SlotLeaders.always(leader());
-    ShredVerifier right = new ShredVerifier(own, JdkEd25519::verify);
-    assertEquals(VerifyOutcome.VERIFIED, verify(right, demo().getFirst()));
-    ShredVerifier wrong =
+    SlotLeaders actualLeader = SlotLeaders.always(leader());
+    ShredVerifier matchingVerifier = new ShredVerifier(actualLeader, JdkEd25519::verify);
+    assertEquals(VerifyOutcome.VERIFIED, verify(matchingVerifier, demoShreds().getFirst()));
+    ShredVerifier otherLeaderVerifier =
         new ShredVerifier(
             SlotLeaders.always(Pubkey.fromBase58("Ga8BBM7XdyckQFVY2as6nPTqHr2Ve7mPFtnasFTH3FCd")),
             JdkEd25519::verify);
-    assertEquals(VerifyOutcome.BAD_SIGNATURE, verify(wrong, demo().getFirst()));
+    assertEquals(VerifyOutcome.BAD_SIGNATURE, verify(otherLeaderVerifier, demoShreds().getFirst()));
   }
 
   @Test
   void reportsUnknownLeaderAndLegacyShred() {
     ShredVerifier verifier = new ShredVerifier((slot, target) -> false, JdkEd25519::verify);
-    assertEquals(VerifyOutcome.UNKNOWN_LEADER, verify(verifier, demo().getFirst()));
+    assertEquals(VerifyOutcome.UNKNOWN_LEADER, verify(verifier, demoShreds().getFirst()));
     byte[] legacy = Fixtures.solanaBytes("radiance/mainnet-slot0-d000.bin");
     assertEquals(VerifyOutcome.NO_ROOT, verify(verifier, legacy));
     assertEquals(0, verifier.signatureChecks());
@@ -158,7 +158,7 @@ final class ShredVerifierTest {
   @Property(tries = 6)
   void cacheNeverChangesTheResult(@ForAll long seed) {
     Random random = new Random(seed);
-    List<byte[]> shreds = demo();
+    List<byte[]> shreds = demoShreds();
     byte[] key = leader().bytes();
     MerkleHasher hasher = new MerkleHasher();
     ShredVerifier verifier = new ShredVerifier(SlotLeaders.always(leader()), JdkEd25519::verify, 4);
@@ -172,8 +172,8 @@ final class ShredVerifierTest {
         continue;
       }
       hasher.root(view, root, 0);
-      boolean good = JdkEd25519.verify(root, 0, 32, shred, 0, key, 0);
-      assertEquals(good, verifier.verify(view) == VerifyOutcome.VERIFIED);
+      boolean isValid = JdkEd25519.verify(root, 0, 32, shred, 0, key, 0);
+      assertEquals(isValid, verifier.verify(view) == VerifyOutcome.VERIFIED);
     }
   }
 }

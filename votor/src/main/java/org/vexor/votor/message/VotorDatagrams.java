@@ -101,8 +101,8 @@ public final class VotorDatagrams {
 
   private static byte[] write(
       Vote vote, BlsSignature signature, OptionalInt rank, int shredVersion) {
-    int tail = BlsSignature.LENGTH + (rank.isPresent() ? 2 : 1) * Short.BYTES;
-    WireWriter writer = header(vote.kind().tag(), vote.slot(), vote.blockId(), tail);
+    int tailLength = BlsSignature.LENGTH + (rank.isPresent() ? 2 : 1) * Short.BYTES;
+    WireWriter writer = header(vote.kind().tag(), vote.slot(), vote.blockId(), tailLength);
     writer.bytes(signature.bytes());
     rank.ifPresent(writer::u16);
     return writer.u16(shredVersion).toByteArray();
@@ -111,8 +111,8 @@ public final class VotorDatagrams {
   /// Encodes a certificate.
   public static byte[] write(Certificate certificate, int shredVersion) {
     byte[] signers = certificate.signers().bytes();
-    int tail = BlsSignature.LENGTH + Long.BYTES + signers.length + Short.BYTES;
-    return header(certificate.kind().tag(), certificate.slot(), certificate.blockId(), tail)
+    int tailLength = BlsSignature.LENGTH + Long.BYTES + signers.length + Short.BYTES;
+    return header(certificate.kind().tag(), certificate.slot(), certificate.blockId(), tailLength)
         .bytes(certificate.signature().bytes())
         .vecLength(signers.length)
         .bytes(signers)

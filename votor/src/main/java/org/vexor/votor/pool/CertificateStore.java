@@ -25,7 +25,7 @@ final class CertificateStore {
     this.parents = new ParentTracker(root, events);
   }
 
-  boolean has(CertificateKind kind, long slot, Optional<Hash> block) {
+  boolean contains(CertificateKind kind, long slot, Optional<Hash> block) {
     return bySlot.getOrDefault(slot, List.of()).stream()
         .anyMatch(each -> each.kind() == kind && each.blockId().equals(block));
   }
@@ -41,7 +41,7 @@ final class CertificateStore {
     bySlot.computeIfAbsent(slot, _ -> new ArrayList<>()).add(certificate);
     highestSlot = Math.max(highestSlot, slot);
     events.add(new PoolEvent.Certified(certificate));
-    certificate.block().ifPresent(block -> parents.certified(block, events));
+    certificate.block().ifPresent(block -> parents.onCertified(block, events));
     if (certificate.kind() == CertificateKind.SKIP) {
       parents.skipped(slot, events);
     }
@@ -59,17 +59,17 @@ final class CertificateStore {
             () ->
                 find(CertificateKind.FINALIZE, slot)
                     .flatMap(
-                        last ->
+                        finalizing ->
                             find(CertificateKind.NOTARIZE, slot)
-                                .map(block -> List.of(last, block))));
+                                .map(block -> List.of(finalizing, block))));
   }
 
   /// Makes the block that `finalityProof` finalizes the new root, and discards older state.
   private void advanceRoot(List<Certificate> finalityProof, RankMap ranks, List<PoolEvent> events) {
-    Certificate last = finalityProof.getFirst();
+    Certificate finalizing = finalityProof.getFirst();
     root = finalityProof.getLast().block().orElseThrow();
-    long stake = ranks.stakeOf(last.signers().votes());
-    boolean isFast = last.kind() == CertificateKind.FAST_FINALIZE;
+    long stake = ranks.stakeOf(finalizing.signers().votes());
+    boolean isFast = finalizing.kind() == CertificateKind.FAST_FINALIZE;
     events.add(
         new PoolEvent.Finalized(
             new Finality(root, isFast, stake, ranks.totalStake(), finalityProof)));

@@ -10,7 +10,7 @@ import org.vexor.solana.certificate.BlockRef;
 /// certificate and every slot in between has a skip certificate. When the first slot of a leader
 /// window gains a parent, a [PoolEvent.ParentReady] is appended to the caller's `events`.
 final class ParentTracker {
-  private static final int WINDOW_SLOTS = 4;
+  private static final int LEADER_WINDOW_SLOTS = 4;
 
   private final TreeMap<Long, SlotState> slots = new TreeMap<>();
 
@@ -25,7 +25,7 @@ final class ParentTracker {
   /// Creates a tracker in which `root` is a valid parent of the slot that follows it.
   ParentTracker(BlockRef root, List<PoolEvent> events) {
     firstSlot = root.slot() + 1;
-    certified(root, events);
+    onCertified(root, events);
   }
 
   private SlotState state(long slot) {
@@ -33,7 +33,7 @@ final class ParentTracker {
   }
 
   /// Records a certified block as a valid parent of the next slot.
-  void certified(BlockRef block, List<PoolEvent> events) {
+  void onCertified(BlockRef block, List<PoolEvent> events) {
     addParent(block, block.slot() + 1, events);
   }
 
@@ -49,9 +49,9 @@ final class ParentTracker {
 
   /// Adds `parent` to the slot `fromSlot`, and to each later slot up to the first that is not
   /// skipped.
-  private void addParent(BlockRef parent, long from, List<PoolEvent> events) {
-    for (long slot = from; state(slot).parents.add(parent); slot++) {
-      if (slot % WINDOW_SLOTS == 0 || slot == firstSlot) {
+  private void addParent(BlockRef parent, long fromSlot, List<PoolEvent> events) {
+    for (long slot = fromSlot; state(slot).parents.add(parent); slot++) {
+      if (slot % LEADER_WINDOW_SLOTS == 0 || slot == firstSlot) {
         events.add(new PoolEvent.ParentReady(slot, parent));
       }
       if (!state(slot).skipped) {

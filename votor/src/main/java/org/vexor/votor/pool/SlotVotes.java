@@ -31,17 +31,17 @@ final class SlotVotes {
   private static final int SAFE_PERCENT = 40;
 
   /// A block with only this share of the stake is also safe to notarize, if its votes and the skip
-  /// votes together reach [#SKIPS_PERCENT].
-  private static final int SAFE_WITH_SKIPS_PERCENT = 20;
+  /// votes together reach [#NOTARIZE_PLUS_SKIP_PERCENT].
+  private static final int MIN_NOTARIZE_PERCENT = 20;
 
-  private static final int SKIPS_PERCENT = 60;
+  private static final int NOTARIZE_PLUS_SKIP_PERCENT = 60;
 
   private final long slot;
   private final RankMap ranks;
   private final int shredVersion;
-  private final Map<Integer, CastVotes> voters = new HashMap<>();
+  private final Map<Integer, CastVotes> votesByRank = new HashMap<>();
   private final Map<Vote, VoteTally> tallies = new LinkedHashMap<>();
-  private final Set<Hash> safeBlocks = new HashSet<>();
+  private final Set<Hash> safeToNotarizeBlocks = new HashSet<>();
   private boolean safeToSkip;
 
   SlotVotes(long slot, RankMap ranks, int shredVersion) {
@@ -56,14 +56,14 @@ final class SlotVotes {
 
   /// Adds a vote, unless it repeats or conflicts with an earlier vote of the same validator.
   CastVotes.Joining add(int rank, VoteMessage message) {
-    CastVotes.Joining joining =
-        voters.computeIfAbsent(rank, _ -> new CastVotes()).add(message.vote());
-    if (joining == CastVotes.Joining.NEW) {
+    CastVotes.Joining result =
+        votesByRank.computeIfAbsent(rank, _ -> new CastVotes()).add(message.vote());
+    if (result == CastVotes.Joining.NEW) {
       tallies
           .computeIfAbsent(message.vote(), vote -> new VoteTally(vote, ranks, shredVersion))
           .add(rank, message);
     }
-    return joining;
+    return result;
   }
 
   private Optional<VoteTally> tally(VoteKind kind, Optional<Hash> block) {
@@ -78,7 +78,9 @@ final class SlotVotes {
       CertificateKind kind, Optional<Hash> block, Map<Integer, Vote> forged) {
     List<VoteTally> contributing = new ArrayList<>();
     tally(kind.votes(), block).ifPresent(contributing::add);
-    kind.fallbacks().flatMap(other -> tally(other, block)).ifPresent(contributing::add);
+    kind.fallbacks()
+        .flatMap(fallbackKind -> tally(fallbackKind, block))
+        .ifPresent(contributing::add);
     if (!isReached(kind, contributing.stream().mapToLong(VoteTally::claimedStake).sum())) {
       return Optional.empty();
     }
@@ -101,7 +103,7 @@ final class SlotVotes {
             Signers.of(
                 signers(contributing, kind.votes()),
                 kind.fallbacks()
-                    .map(other -> signers(contributing, other))
+                    .map(fallbackKind -> signers(contributing, fallbackKind))
                     .orElseGet(BitSet::new))));
   }
 
@@ -113,7 +115,7 @@ final class SlotVotes {
     return contributing.stream()
         .filter(contribution -> contribution.vote().kind() == kind)
         .findFirst()
-        .map(VoteTally::verified)
+        .map(VoteTally::verifiedRanks)
         .orElseGet(BitSet::new);
   }
 
@@ -127,24 +129,24 @@ final class SlotVotes {
   /// @param rank this node's rank
   /// @param forged receives the votes found to have invalid signatures, keyed by the voter's rank
   void checkFallbacks(int rank, List<PoolEvent> events, Map<Integer, Vote> forged) {
-    CastVotes own = voters.get(rank);
-    if (own == null || !own.hasVoted()) {
+    CastVotes ownVotes = votesByRank.get(rank);
+    if (ownVotes == null || !ownVotes.hasVoted()) {
       return;
     }
     for (VoteTally tally : notarizations().toList()) {
       Hash block = tally.vote().blockId().orElseThrow();
-      if (!own.notarized().equals(Optional.of(block))
-          && !safeBlocks.contains(block)
+      if (!ownVotes.notarized().equals(Optional.of(block))
+          && !safeToNotarizeBlocks.contains(block)
           && isSafeToNotarize(tally)) {
         verify(tally, forged);
-        tally(VoteKind.SKIP, Optional.empty()).ifPresent(skipStake -> verify(skipStake, forged));
+        tally(VoteKind.SKIP, Optional.empty()).ifPresent(skipTally -> verify(skipTally, forged));
         if (isSafeToNotarize(tally)) {
-          safeBlocks.add(block);
+          safeToNotarizeBlocks.add(block);
           events.add(new PoolEvent.SafeToNotarize(new BlockRef(slot, block)));
         }
       }
     }
-    if (own.notarized().isPresent() && !safeToSkip && isSafeToSkip()) {
+    if (ownVotes.notarized().isPresent() && !safeToSkip && isSafeToSkip()) {
       List.copyOf(tallies.values()).forEach(tally -> verify(tally, forged));
       if (isSafeToSkip()) {
         safeToSkip = true;
@@ -164,16 +166,16 @@ final class SlotVotes {
   private boolean isSafeToNotarize(VoteTally block) {
     long stake = block.claimedStake();
     return isAtLeast(stake, SAFE_PERCENT)
-        || (isAtLeast(stake, SAFE_WITH_SKIPS_PERCENT)
-            && isAtLeast(stake + skipStake(), SKIPS_PERCENT));
+        || (isAtLeast(stake, MIN_NOTARIZE_PERCENT)
+            && isAtLeast(stake + skipStake(), NOTARIZE_PLUS_SKIP_PERCENT));
   }
 
   /// Returns whether enough stake has voted to skip, or for blocks other than the one with the most
   /// stake.
   private boolean isSafeToSkip() {
-    long all = notarizations().mapToLong(VoteTally::claimedStake).sum();
-    long largest = notarizations().mapToLong(VoteTally::claimedStake).max().orElse(0);
-    return isAtLeast(skipStake() + all - largest, SAFE_PERCENT);
+    long notarizeStake = notarizations().mapToLong(VoteTally::claimedStake).sum();
+    long leadingBlockStake = notarizations().mapToLong(VoteTally::claimedStake).max().orElse(0);
+    return isAtLeast(skipStake() + notarizeStake - leadingBlockStake, SAFE_PERCENT);
   }
 
   private boolean isAtLeast(long stake, int percent) {

@@ -56,15 +56,15 @@ public final class VotePool {
     if (slot <= certificates.root().slot()) {
       return PoolVerdict.TOO_OLD;
     }
-    long newest = certificates.highestSlot();
-    if (newest >= 0 && slot > newest + MAX_SLOTS_AHEAD) {
+    long highestCertifiedSlot = certificates.highestSlot();
+    if (highestCertifiedSlot >= 0 && slot > highestCertifiedSlot + MAX_SLOTS_AHEAD) {
       return PoolVerdict.TOO_NEW;
     }
-    Optional<RankMap> map = ranks.apply(slot);
-    if (map.isEmpty()) {
+    Optional<RankMap> rankMap = ranks.apply(slot);
+    if (rankMap.isEmpty()) {
       return PoolVerdict.NO_RANKS;
     }
-    OptionalInt rank = map.get().rankOf(sender);
+    OptionalInt rank = rankMap.get().rankOf(sender);
     if (rank.isEmpty()) {
       return PoolVerdict.NOT_STAKED;
     }
@@ -72,7 +72,7 @@ public final class VotePool {
       return PoolVerdict.WRONG_RANK;
     }
     SlotVotes slotVotes =
-        votes.computeIfAbsent(slot, _ -> new SlotVotes(slot, map.get(), shredVersion));
+        votes.computeIfAbsent(slot, _ -> new SlotVotes(slot, rankMap.get(), shredVersion));
     return switch (slotVotes.add(rank.getAsInt(), message)) {
       case REPEATED -> PoolVerdict.KNOWN;
       case CONTRADICTING -> PoolVerdict.CONTRADICTING;
@@ -87,17 +87,17 @@ public final class VotePool {
   private void onNewVote(SlotVotes slotVotes, Vote vote) {
     Map<Integer, Vote> forged = new HashMap<>();
     for (CertificateKind kind : CertificateKind.values()) {
-      boolean counts =
+      boolean contributes =
           kind.votes() == vote.kind() || kind.fallbacks().equals(Optional.of(vote.kind()));
-      if (counts && isNeeded(kind, vote)) {
+      if (contributes && isNeeded(kind, vote)) {
         slotVotes
             .certify(kind, vote.blockId(), forged)
             .ifPresent(certificate -> accept(certificate, slotVotes.ranks()));
       }
     }
-    OptionalInt own = slotVotes.ranks().rankOf(self);
-    if (own.isPresent()) {
-      slotVotes.checkFallbacks(own.getAsInt(), events, forged);
+    OptionalInt ownRank = slotVotes.ranks().rankOf(self);
+    if (ownRank.isPresent()) {
+      slotVotes.checkFallbacks(ownRank.getAsInt(), events, forged);
     }
     forged.forEach(
         (rank, forgedVote) ->
@@ -110,9 +110,9 @@ public final class VotePool {
   /// A notarize certificate makes a notarize-fallback certificate unnecessary.
   private boolean isNeeded(CertificateKind kind, Vote vote) {
     return vote.slot() > certificates.root().slot()
-        && !certificates.has(kind, vote.slot(), vote.blockId())
+        && !certificates.contains(kind, vote.slot(), vote.blockId())
         && !(kind == CertificateKind.NOTARIZE_FALLBACK
-            && certificates.has(CertificateKind.NOTARIZE, vote.slot(), vote.blockId()));
+            && certificates.contains(CertificateKind.NOTARIZE, vote.slot(), vote.blockId()));
   }
 
   /// Adds a received certificate, which is parsed and verified only if it is new.
@@ -144,18 +144,18 @@ public final class VotePool {
       return PoolVerdict.TOO_OLD;
     }
 
-    return certificates.has(kind, slot, block) ? PoolVerdict.KNOWN : PoolVerdict.TAKEN;
+    return certificates.contains(kind, slot, block) ? PoolVerdict.KNOWN : PoolVerdict.TAKEN;
   }
 
   private PoolVerdict check(Certificate certificate) {
-    Optional<RankMap> map = ranks.apply(certificate.slot());
-    if (map.isEmpty()) {
+    Optional<RankMap> rankMap = ranks.apply(certificate.slot());
+    if (rankMap.isEmpty()) {
       return PoolVerdict.NO_RANKS;
     }
-    CertificateCheck check = certificate.check(map.get(), shredVersion);
+    CertificateCheck check = certificate.check(rankMap.get(), shredVersion);
     return switch (check.verdict()) {
       case VALID -> {
-        accept(certificate, map.get());
+        accept(certificate, rankMap.get());
         yield PoolVerdict.TAKEN;
       }
       case TOO_LITTLE_STAKE -> PoolVerdict.TOO_LITTLE_STAKE;
@@ -163,8 +163,8 @@ public final class VotePool {
     };
   }
 
-  private void accept(Certificate certificate, RankMap map) {
-    certificates.add(certificate, map, events);
+  private void accept(Certificate certificate, RankMap rankMap) {
+    certificates.add(certificate, rankMap, events);
     votes.headMap(certificates.root().slot(), true).clear();
   }
 

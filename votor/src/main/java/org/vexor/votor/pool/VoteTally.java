@@ -19,7 +19,7 @@ final class VoteTally {
   private final RankMap ranks;
   private final int shredVersion;
   private final TreeMap<Integer, VoteMessage> pending = new TreeMap<>();
-  private final BitSet verified = new BitSet();
+  private final BitSet verifiedRanks = new BitSet();
   private Optional<BlsSignature> aggregate = Optional.empty();
   private long verifiedStake;
   private long pendingStake;
@@ -53,8 +53,8 @@ final class VoteTally {
     return vote;
   }
 
-  BitSet verified() {
-    return verified;
+  BitSet verifiedRanks() {
+    return verifiedRanks;
   }
 
   /// Returns the aggregate of the verified signatures.
@@ -85,14 +85,14 @@ final class VoteTally {
     forged.removeAll(signatures.keySet());
     pending.clear();
     pendingStake = 0;
-    var parts = new ArrayList<>(signatures.values());
-    aggregate.ifPresent(parts::add);
-    aggregate = BlsSignature.sum(parts);
+    var toAggregate = new ArrayList<>(signatures.values());
+    aggregate.ifPresent(toAggregate::add);
+    aggregate = BlsSignature.sum(toAggregate);
     signatures
         .keySet()
         .forEach(
             rank -> {
-              verified.set(rank);
+              verifiedRanks.set(rank);
               verifiedStake += stakeOf(rank);
             });
     return forged;
@@ -102,7 +102,7 @@ final class VoteTally {
     var signerRanks = new BitSet();
     signatures.keySet().forEach(signerRanks::set);
     return BlsSignature.sum(signatures.values())
-        .flatMap(all -> ranks.keyOf(signerRanks).map(key -> all.verifies(key, payload)))
+        .flatMap(sum -> ranks.keyOf(signerRanks).map(key -> sum.verifies(key, payload)))
         .orElse(false);
   }
 }

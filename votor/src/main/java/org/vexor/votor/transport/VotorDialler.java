@@ -46,7 +46,7 @@ public final class VotorDialler implements AutoCloseable {
   private final Timer timer;
 
   /// Limits the number of concurrent handshakes.
-  private final Turns handshakes;
+  private final Turns handshakePermits;
 
   private final Backoff backoff =
       new Backoff(RECONNECT_DELAY, MAX_RECONNECT_DELAY, new SecureRandom());
@@ -59,7 +59,7 @@ public final class VotorDialler implements AutoCloseable {
   private VotorDialler(
       PortLoops loops, InetSocketAddress local, Keypair identity, Consumer<Pubkey> opened) {
     this.opened = opened;
-    this.handshakes = loops.handshakes();
+    this.handshakePermits = loops.handshakes();
     this.timer = Timer.on(loops.executor(), System::nanoTime);
     this.endpoint =
         QuicClient.bind(loops.transport(), local, 1, VotorQuic.tls(identity), VotorQuic.OPTIONS);
@@ -89,7 +89,7 @@ public final class VotorDialler implements AutoCloseable {
         (peer, address) -> {
           var link = new Link(peer, address);
           if (links.putIfAbsent(peer, link) == null) {
-            link.dial();
+            link.queueConnect();
           }
         });
   }
@@ -140,7 +140,7 @@ public final class VotorDialler implements AutoCloseable {
     private final InetSocketAddress address;
     private volatile Optional<QuicConnection> connection = Optional.empty();
     private volatile Optional<VotorClose> lastClose = Optional.empty();
-    private volatile Optional<Sent> last = Optional.empty();
+    private volatile Optional<Sent> lastSent = Optional.empty();
 
     /// The number of consecutive failed connection attempts.
     private volatile int failures;
@@ -150,13 +150,13 @@ public final class VotorDialler implements AutoCloseable {
       this.address = address;
     }
 
-    private void dial() {
-      handshakes.take(this::connect);
+    private void queueConnect() {
+      handshakePermits.take(this::connect);
     }
 
     private void connect() {
       if (closed || links.get(peer) != this) {
-        handshakes.end();
+        handshakePermits.end();
         return;
       }
       var _ =
@@ -166,14 +166,14 @@ public final class VotorDialler implements AutoCloseable {
                       address, Ed25519Key.of(peer.bytes()), Application.sendOnly()))
               .whenComplete(
                   (established, failure) -> {
-                    handshakes.end();
+                    handshakePermits.end();
                     if (failure == null) {
                       failures = 0;
                       open(established);
                     } else {
                       int failureCount = failures + 1;
                       failures = failureCount;
-                      timer.after(backoff.pause(failureCount), this::dial);
+                      timer.after(backoff.pause(failureCount), this::queueConnect);
                     }
                   });
     }
@@ -195,7 +195,8 @@ public final class VotorDialler implements AutoCloseable {
       if (!connection.equals(Optional.of(open))) {
         return;
       }
-      last.filter(sent -> timer.nowNs() - sent.atNs() >= KEEP_ALIVE_IDLE_NS)
+      lastSent
+          .filter(sent -> timer.nowNs() - sent.atNs() >= KEEP_ALIVE_IDLE_NS)
           .ifPresent(sent -> send(sent.datagram()));
       timer.after(KEEP_ALIVE_CHECK_INTERVAL, () -> keepAlive(open));
     }
@@ -204,7 +205,7 @@ public final class VotorDialler implements AutoCloseable {
       connection = Optional.empty();
       lastClose = VotorClose.of(reason).or(() -> lastClose);
       boolean rejected = reason.kind() == CloseReason.Kind.PEER_APPLICATION;
-      timer.after(rejected ? REJECTED_RECONNECT_DELAY : RECONNECT_DELAY, this::dial);
+      timer.after(rejected ? REJECTED_RECONNECT_DELAY : RECONNECT_DELAY, this::queueConnect);
     }
 
     private void send(ByteBuffer datagram) {
@@ -212,12 +213,12 @@ public final class VotorDialler implements AutoCloseable {
           connection.filter(open -> open.sendDatagram(datagram.duplicate())).isPresent();
       (accepted ? sent : unsent).increment();
       if (accepted) {
-        last = Optional.of(new Sent(datagram, timer.nowNs()));
+        lastSent = Optional.of(new Sent(datagram, timer.nowNs()));
       }
     }
 
-    private void disconnect(VotorClose why) {
-      connection.ifPresent(open -> open.close(why.code(), why.name()));
+    private void disconnect(VotorClose reason) {
+      connection.ifPresent(open -> open.close(reason.code(), reason.name()));
     }
   }
 

@@ -30,7 +30,7 @@ public final class VotorServer implements AutoCloseable {
   /// times out.
   private static final int MAX_CONNECTIONS_PER_PEER = 2;
 
-  private static final long BAN_NS = 10_000_000_000L;
+  private static final long BAN_DURATION_NS = 10_000_000_000L;
 
   private final Predicate<Pubkey> isExpected;
   private final DatagramReceiver receiver;
@@ -63,7 +63,7 @@ public final class VotorServer implements AutoCloseable {
             // Many validators may share an IP address, so the per-address limit equals the total.
             // The admit method limits the connections per identity instead.
             ConnectionLimits.DEFAULT.withConnections(maxConnections, maxConnections),
-            new Application.Callbacks(_ -> new Inbound()));
+            new Application.Callbacks(_ -> new InboundHandler()));
   }
 
   /// Binds the port and starts accepting connections.
@@ -84,7 +84,7 @@ public final class VotorServer implements AutoCloseable {
   public void ban(Pubkey peer) {
     List<QuicConnection> connections;
     synchronized (peers) {
-      bannedUntilNs.put(peer, System.nanoTime() + BAN_NS);
+      bannedUntilNs.put(peer, System.nanoTime() + BAN_DURATION_NS);
       connections = List.copyOf(peers.getOrDefault(peer, List.of()));
     }
     connections.forEach(each -> close(each, VotorClose.BANNED));
@@ -102,7 +102,7 @@ public final class VotorServer implements AutoCloseable {
     }
     synchronized (peers) {
       long nowNs = System.nanoTime();
-      bannedUntilNs.values().removeIf(end -> nowNs - end >= 0);
+      bannedUntilNs.values().removeIf(untilNs -> nowNs - untilNs >= 0);
       if (bannedUntilNs.containsKey(peer)) {
         return Optional.of(VotorClose.BANNED);
       }
@@ -116,21 +116,22 @@ public final class VotorServer implements AutoCloseable {
   }
 
   /// Handles one connection, on its event loop.
-  private final class Inbound implements ConnectionHandler {
+  private final class InboundHandler implements ConnectionHandler {
     private final DatagramRateLimiter rateLimiter = new DatagramRateLimiter(System.nanoTime());
     private Optional<Pubkey> peer = Optional.empty();
 
     @Override
     public void opened(QuicConnection connection) {
-      Optional<Pubkey> claimed = connection.peer().ed25519().map(key -> Pubkey.of(key.bytes()));
-      Optional<VotorClose> refusal =
-          claimed.isEmpty()
+      Optional<Pubkey> peerIdentity =
+          connection.peer().ed25519().map(key -> Pubkey.of(key.bytes()));
+      Optional<VotorClose> rejection =
+          peerIdentity.isEmpty()
               ? Optional.of(VotorClose.INVALID_IDENTITY)
-              : admit(claimed.get(), connection);
-      if (refusal.isPresent()) {
-        close(connection, refusal.get());
+              : admit(peerIdentity.get(), connection);
+      if (rejection.isPresent()) {
+        close(connection, rejection.get());
       } else {
-        peer = claimed;
+        peer = peerIdentity;
       }
     }
 

@@ -40,9 +40,10 @@ final class JournalRecord {
         vote.kind().tag(), vote.slot(), vote.blockId().orElse(Hash.ZERO).bytes(), voteAccount);
   }
 
-  private static ByteBuffer encode(long first, long slot, byte[] rest, Pubkey voteAccount) {
+  private static ByteBuffer encode(
+      long magicOrType, long slot, byte[] accountOrBlockId, Pubkey voteAccount) {
     ByteBuffer record = ByteBuffer.allocate(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-    record.putLong(first).putLong(slot).put(rest);
+    record.putLong(magicOrType).putLong(slot).put(accountOrBlockId);
     return record.put(checksum(record.array(), voteAccount)).flip();
   }
 

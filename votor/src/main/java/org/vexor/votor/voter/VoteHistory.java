@@ -38,16 +38,16 @@ public final class VoteHistory implements AutoCloseable {
   public static VoteHistory open(Path directory, Pubkey voteAccount) throws IOException {
     VoteJournal journal = VoteJournal.open(directory, voteAccount);
     VoteHistory history = new VoteHistory(Optional.of(journal), journal.root());
-    journal.votes().forEach(history::remember);
+    journal.votes().forEach(history::addToMemory);
     return history;
   }
 
-  private CastVotes.Joining remember(Vote vote) {
-    CastVotes.Joining joining = bySlot.computeIfAbsent(vote.slot(), _ -> new CastVotes()).add(vote);
-    if (joining == CastVotes.Joining.NEW) {
+  private CastVotes.Joining addToMemory(Vote vote) {
+    CastVotes.Joining result = bySlot.computeIfAbsent(vote.slot(), _ -> new CastVotes()).add(vote);
+    if (result == CastVotes.Joining.NEW) {
       votes.add(vote);
     }
-    return joining;
+    return result;
   }
 
   /// Checks a vote against the history. An admitted vote is recorded, and synced to disk before
@@ -60,7 +60,7 @@ public final class VoteHistory implements AutoCloseable {
       return Admission.TOO_OLD;
     }
     // Record the vote in memory first, because a write that fails may still have reached the disk.
-    return switch (remember(vote)) {
+    return switch (addToMemory(vote)) {
       case REPEATED -> Admission.REPEATED;
       case CONTRADICTING -> Admission.CONTRADICTING;
       case NEW -> {
@@ -100,7 +100,7 @@ public final class VoteHistory implements AutoCloseable {
     // Keep the votes in the root slot itself, which determine how to vote in the next slot.
     bySlot.headMap(slot).clear();
     votes.removeIf(vote -> vote.slot() < slot);
-    if (journal.isPresent() && journal.get().records() > COMPACTION_THRESHOLD) {
+    if (journal.isPresent() && journal.get().voteCount() > COMPACTION_THRESHOLD) {
       journal.get().rewrite(root, votes);
     }
   }

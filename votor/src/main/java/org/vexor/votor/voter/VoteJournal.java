@@ -23,7 +23,7 @@ final class VoteJournal implements AutoCloseable {
   private final List<Vote> votes = new ArrayList<>();
   private FileChannel channel;
   private long root;
-  private long records;
+  private long voteCount;
 
   private VoteJournal(Path file, Pubkey voteAccount, FileChannel lock) throws IOException {
     this.file = file;
@@ -98,17 +98,17 @@ final class VoteJournal implements AutoCloseable {
       // sent.
       sawInvalid = vote.isEmpty();
       vote.filter(each -> each.slot() >= root).ifPresent(votes::add);
-      records = sawInvalid ? records : index;
+      voteCount = sawInvalid ? voteCount : index;
     }
-    channel.truncate((records + 1) * JournalRecord.LENGTH);
+    channel.truncate((voteCount + 1) * JournalRecord.LENGTH);
     channel.position(channel.size());
   }
 
   private byte[] recordBytes(long index) throws IOException {
     ByteBuffer recordBytes = ByteBuffer.allocate(JournalRecord.LENGTH);
-    long at = index * JournalRecord.LENGTH;
+    long position = index * JournalRecord.LENGTH;
     while (recordBytes.hasRemaining()
-        && channel.read(recordBytes, at + recordBytes.position()) >= 0) {
+        && channel.read(recordBytes, position + recordBytes.position()) >= 0) {
       // Read until the record is complete. At the end of the file, the rest stays zero and fails
       // the checksum.
     }
@@ -126,13 +126,13 @@ final class VoteJournal implements AutoCloseable {
   }
 
   /// Returns the number of votes in the file.
-  long records() {
-    return records;
+  long voteCount() {
+    return voteCount;
   }
 
   void append(Vote vote) throws IOException {
     write(JournalRecord.vote(vote, voteAccount));
-    records++;
+    voteCount++;
   }
 
   private void write(ByteBuffer recordBytes) throws IOException {
@@ -145,14 +145,14 @@ final class VoteJournal implements AutoCloseable {
   /// Compacts the file: atomically replaces it with one that holds only `newRoot` and the votes in
   /// `kept`.
   void rewrite(long newRoot, List<Vote> kept) throws IOException {
-    ByteBuffer all = ByteBuffer.allocate((kept.size() + 1) * JournalRecord.LENGTH);
-    all.put(JournalRecord.header(newRoot, voteAccount));
-    kept.forEach(vote -> all.put(JournalRecord.vote(vote, voteAccount)));
+    ByteBuffer content = ByteBuffer.allocate((kept.size() + 1) * JournalRecord.LENGTH);
+    content.put(JournalRecord.header(newRoot, voteAccount));
+    kept.forEach(vote -> content.put(JournalRecord.vote(vote, voteAccount)));
     channel.close(); // If the replacement fails, later appends must fail too.
-    DurableFile.replace(file, all.array());
+    DurableFile.replace(file, content.array());
     channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
     root = newRoot;
-    records = kept.size();
+    voteCount = kept.size();
   }
 
   @Override

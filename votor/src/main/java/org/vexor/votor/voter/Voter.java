@@ -41,7 +41,7 @@ public final class Voter {
   /// Maps each complete block that is not yet finalized to its parent.
   private final Map<BlockRef, BlockRef> parents = new HashMap<>();
 
-  private final Set<BlockRef> notarized = new HashSet<>();
+  private final Set<BlockRef> notarizedBlocks = new HashSet<>();
   private final Set<BlockRef> safeToNotarize = new HashSet<>();
   private boolean standsStill;
   private Optional<IOException> failure = Optional.empty();
@@ -73,7 +73,7 @@ public final class Voter {
       case PoolEvent.Certified certified -> {
         if (certified.certificate().kind() == CertificateKind.NOTARIZE) {
           BlockRef block = certified.certificate().block().orElseThrow();
-          notarized.add(block);
+          notarizedBlocks.add(block);
           tryFinalize(block);
         }
         tryNotarizeFallback();
@@ -83,15 +83,15 @@ public final class Voter {
         timeouts.start(ready.slot(), slotTimeNs.applyAsLong(ready.slot()), stalledWindows, nowNs);
         tryNotarize();
       }
-      case PoolEvent.SafeToNotarize found -> {
-        safeToNotarize.add(found.block());
+      case PoolEvent.SafeToNotarize safe -> {
+        safeToNotarize.add(safe.block());
         tryNotarizeFallback();
       }
-      case PoolEvent.SafeToSkip found -> {
-        skipWindow(found.slot());
-        vote(Vote.of(VoteKind.SKIP_FALLBACK, found.slot()));
+      case PoolEvent.SafeToSkip safe -> {
+        skipWindow(safe.slot());
+        vote(Vote.of(VoteKind.SKIP_FALLBACK, safe.slot()));
       }
-      case PoolEvent.Finalized last -> forgetBefore(last.finality().block().slot());
+      case PoolEvent.Finalized finalized -> forgetBefore(finalized.finality().block().slot());
       case PoolEvent.Forged _ -> {}
     }
   }
@@ -140,10 +140,10 @@ public final class Voter {
   }
 
   private void tryFinalize(BlockRef block) {
-    CastVotes own = history.of(block.slot());
-    if (notarized.contains(block)
-        && own.notarized().equals(Optional.of(block.id()))
-        && !own.isBad()) {
+    CastVotes ownVotes = history.of(block.slot());
+    if (notarizedBlocks.contains(block)
+        && ownVotes.notarized().equals(Optional.of(block.id()))
+        && !ownVotes.isBad()) {
       vote(Vote.of(VoteKind.FINALIZE, block.slot()));
     }
   }
@@ -192,7 +192,7 @@ public final class Voter {
   private void forgetBefore(long slot) {
     timeouts.forgetBefore(slot);
     parents.keySet().removeIf(block -> block.slot() <= slot);
-    notarized.removeIf(block -> block.slot() <= slot);
+    notarizedBlocks.removeIf(block -> block.slot() <= slot);
     safeToNotarize.removeIf(block -> block.slot() <= slot);
     try {
       history.finish(slot);

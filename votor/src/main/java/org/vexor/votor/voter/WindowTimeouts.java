@@ -12,7 +12,7 @@ final class WindowTimeouts {
 
   /// The factor by which [#BASE_TIMEOUT_NS] grows with each window during a standstill, a period in
   /// which no blocks are finalized.
-  private static final double GROWTH = 1.05;
+  private static final double GROWTH_FACTOR = 1.05;
 
   private static final long MAX_TIMEOUT_NS = 3_600_000_000_000L;
 
@@ -37,10 +37,10 @@ final class WindowTimeouts {
   /// @param stalledWindows during a standstill, the number of windows since the last finalized
   ///   block; otherwise 0
   void start(long firstSlot, long slotNs, long stalledWindows, long nowNs) {
-    double timeoutNs = BASE_TIMEOUT_NS * Math.pow(GROWTH, (double) stalledWindows);
-    long endNs = nowNs + slotNs + (long) Math.min(timeoutNs, MAX_TIMEOUT_NS);
+    double timeoutNs = BASE_TIMEOUT_NS * Math.pow(GROWTH_FACTOR, (double) stalledWindows);
+    long firstDeadlineNs = nowNs + slotNs + (long) Math.min(timeoutNs, MAX_TIMEOUT_NS);
     windows.computeIfAbsent(
-        firstSlot, first -> new Window(first, Windows.lastSlot(first), slotNs, endNs));
+        firstSlot, first -> new Window(first, Windows.lastSlot(first), slotNs, firstDeadlineNs));
   }
 
   /// Returns the slots whose timeouts have expired since the last call.

@@ -35,8 +35,8 @@ final class VotorDatagramsTest {
   private static final int SHRED_VERSION = 0xc3ad;
   private static final long SLOT = 460_000_001;
   private static final Hash BLOCK = Hash.of(filled(0xaa));
-  private static final BlsSecretKey FIRST = BlsSecretKey.generate(filled(1));
-  private static final BlsSecretKey SECOND = BlsSecretKey.generate(filled(2));
+  private static final BlsSecretKey FIRST_KEY = BlsSecretKey.generate(filled(1));
+  private static final BlsSecretKey SECOND_KEY = BlsSecretKey.generate(filled(2));
 
   private static byte[] filled(int value) {
     byte[] bytes = new byte[32];
@@ -56,36 +56,40 @@ final class VotorDatagramsTest {
   @Test
   void encodingMatchesAgave() throws Exception {
     Vote vote = Vote.of(VoteKind.NOTARIZE, SLOT, BLOCK);
-    byte[] sent = VotorDatagrams.write(vote, sign(FIRST, vote), SHRED_VERSION);
-    assertEquals(236, sent.length);
-    assertEquals("412837ba8cc4e545f392ee4a7903fd1d8412ab850793609e283cb07220853e87", sha256(sent));
-    Certificate both =
+    byte[] encodedVote = VotorDatagrams.write(vote, sign(FIRST_KEY, vote), SHRED_VERSION);
+    assertEquals(236, encodedVote.length);
+    assertEquals(
+        "412837ba8cc4e545f392ee4a7903fd1d8412ab850793609e283cb07220853e87", sha256(encodedVote));
+    Certificate twoSignerCertificate =
         Certificate.sum(
             CertificateKind.FAST_FINALIZE,
             SLOT,
             Optional.of(BLOCK),
-            Map.of(0, sign(FIRST, vote), 1, sign(SECOND, vote)),
+            Map.of(0, sign(FIRST_KEY, vote), 1, sign(SECOND_KEY, vote)),
             Map.of());
-    byte[] proof = VotorDatagrams.write(both, SHRED_VERSION);
-    assertEquals(248, proof.length);
-    assertEquals("4566f120f2a1a8e8c0476bbbc4b493c4d84e2a50b20c2425e677f47e4a232772", sha256(proof));
+    byte[] encodedCertificate = VotorDatagrams.write(twoSignerCertificate, SHRED_VERSION);
+    assertEquals(248, encodedCertificate.length);
     assertEquals(
-        Optional.of(both),
-        assertInstanceOf(CertificateMessage.class, VotorDatagrams.read(proof)).certificate());
+        "4566f120f2a1a8e8c0476bbbc4b493c4d84e2a50b20c2425e677f47e4a232772",
+        sha256(encodedCertificate));
+    assertEquals(
+        Optional.of(twoSignerCertificate),
+        assertInstanceOf(CertificateMessage.class, VotorDatagrams.read(encodedCertificate))
+            .certificate());
   }
 
   @Test
   void votesAreReadWithARankAndWithout() {
     Vote vote = Vote.of(VoteKind.SKIP, SLOT);
-    byte[] withoutRank = VotorDatagrams.write(vote, sign(FIRST, vote), SHRED_VERSION);
-    byte[] withRank = VotorDatagrams.write(vote, sign(FIRST, vote), 1_999, SHRED_VERSION);
+    byte[] withoutRank = VotorDatagrams.write(vote, sign(FIRST_KEY, vote), SHRED_VERSION);
+    byte[] withRank = VotorDatagrams.write(vote, sign(FIRST_KEY, vote), 1_999, SHRED_VERSION);
     assertEquals(204, withoutRank.length);
     assertEquals(206, withRank.length);
     for (byte[] each : new byte[][] {withoutRank, withRank}) {
       VoteMessage message = assertInstanceOf(VoteMessage.class, VotorDatagrams.read(each));
       assertEquals(vote, message.vote());
       assertEquals(SHRED_VERSION, message.shredVersion());
-      assertEquals(Optional.of(sign(FIRST, vote)), message.signature());
+      assertEquals(Optional.of(sign(FIRST_KEY, vote)), message.signature());
       assertEquals(
           each.length == 206 ? OptionalInt.of(1_999) : OptionalInt.empty(), message.rank());
     }
@@ -94,38 +98,38 @@ final class VotorDatagramsTest {
   @Test
   void rejectsMalformedDatagramsWithReason() {
     Vote vote = Vote.of(VoteKind.SKIP, SLOT);
-    byte[] good = VotorDatagrams.write(vote, sign(FIRST, vote), SHRED_VERSION);
+    byte[] datagram = VotorDatagrams.write(vote, sign(FIRST_KEY, vote), SHRED_VERSION);
     assertRefused(Reason.WRONG_LENGTH, new byte[0]);
-    assertRefused(Reason.WRONG_LENGTH, Arrays.copyOf(good, good.length - 1));
-    assertRefused(Reason.WRONG_LENGTH, Arrays.copyOf(good, good.length + 1));
-    good[1] = 13;
-    assertRefused(Reason.UNKNOWN_KIND, good);
-    good[0] = 2;
-    assertRefused(Reason.UNKNOWN_VERSION, good);
+    assertRefused(Reason.WRONG_LENGTH, Arrays.copyOf(datagram, datagram.length - 1));
+    assertRefused(Reason.WRONG_LENGTH, Arrays.copyOf(datagram, datagram.length + 1));
+    datagram[1] = 13;
+    assertRefused(Reason.UNKNOWN_KIND, datagram);
+    datagram[0] = 2;
+    assertRefused(Reason.UNKNOWN_VERSION, datagram);
   }
 
-  private static void assertRefused(Reason why, byte[] datagram) {
-    assertEquals(new Refused(why), VotorDatagrams.read(datagram));
+  private static void assertRefused(Reason reason, byte[] datagram) {
+    assertEquals(new Refused(reason), VotorDatagrams.read(datagram));
   }
 
   /// Checks messages that Agave generated. `votor.datagrams` holds the datagrams, each preceded by
   /// its length as a u16, and `votor.json` describes each of them.
   @Test
   void agaveMessagesVerifyAndRoundTrip() throws IOException {
-    JsonNode lines = new JsonMapper().readTree(Fixtures.solanaBytes("alpenglow/votor.json"));
-    RankMap ranks = RankMapJson.parse(lines.get(0).path("rank_map"));
-    int shredVersion = lines.get(0).path("shred_version").asInt();
-    ByteBuffer all =
+    JsonNode entries = new JsonMapper().readTree(Fixtures.solanaBytes("alpenglow/votor.json"));
+    RankMap ranks = RankMapJson.parse(entries.get(0).path("rank_map"));
+    int shredVersion = entries.get(0).path("shred_version").asInt();
+    ByteBuffer datagrams =
         ByteBuffer.wrap(Fixtures.solanaBytes("alpenglow/votor.datagrams"))
             .order(ByteOrder.LITTLE_ENDIAN);
     int messages = 0;
-    for (int line = 1; line < lines.size(); line++) {
-      JsonNode expected = lines.get(line);
+    for (int index = 1; index < entries.size(); index++) {
+      JsonNode expected = entries.get(index);
       if (!expected.has("message")) {
         continue;
       }
-      byte[] datagram = new byte[all.getShort()];
-      all.get(datagram);
+      byte[] datagram = new byte[datagrams.getShort()];
+      datagrams.get(datagram);
       messages++;
       switch (VotorDatagrams.read(datagram)) {
         case VoteMessage vote -> {
@@ -152,7 +156,7 @@ final class VotorDatagramsTest {
         case Refused refused -> throw new AssertionError(refused + ": " + expected);
       }
     }
-    assertTrue(messages > 12 && !all.hasRemaining(), messages + " messages");
+    assertTrue(messages > 12 && !datagrams.hasRemaining(), messages + " messages");
   }
 
   @FuzzTest

@@ -24,7 +24,7 @@ import org.vexor.votor.message.VotorDatagrams;
 
 final class VotePoolTest {
   private static final BlockRef BLOCK = TestValidators.block(4, 0);
-  private static final BlockRef OTHER = TestValidators.block(4, 1);
+  private static final BlockRef OTHER_BLOCK = TestValidators.block(4, 1);
   private static final Vote NOTARIZE = Vote.of(VoteKind.NOTARIZE, 4, BLOCK.id());
   private static final Vote SKIP = Vote.of(VoteKind.SKIP, 4);
 
@@ -84,15 +84,17 @@ final class VotePoolTest {
     assertEquals(PoolVerdict.TAKEN, vote(1, NOTARIZE));
     assertEquals(PoolVerdict.KNOWN, vote(1, NOTARIZE));
     assertEquals(PoolVerdict.CONTRADICTING, vote(1, SKIP));
-    assertEquals(PoolVerdict.CONTRADICTING, vote(1, Vote.of(VoteKind.NOTARIZE, 4, OTHER.id())));
+    assertEquals(
+        PoolVerdict.CONTRADICTING, vote(1, Vote.of(VoteKind.NOTARIZE, 4, OTHER_BLOCK.id())));
     assertEquals(PoolVerdict.TOO_NEW, vote(1, Vote.of(VoteKind.SKIP, 41)));
-    Pubkey stranger = Keypair.generate().publicKey();
-    assertEquals(PoolVerdict.NOT_STAKED, pool.add(stranger, message(1, SKIP)));
-    Pubkey second = validators.identity(2).publicKey();
-    byte[] otherRank = VotorDatagrams.write(SKIP, sign(2, SKIP), 3, TestValidators.SHRED_VERSION);
-    assertEquals(PoolVerdict.WRONG_RANK, pool.add(second, read(otherRank)));
-    byte[] otherCluster = VotorDatagrams.write(SKIP, sign(2, SKIP), 1);
-    assertEquals(PoolVerdict.WRONG_SHRED_VERSION, pool.add(second, read(otherCluster)));
+    Pubkey unstakedNode = Keypair.generate().publicKey();
+    assertEquals(PoolVerdict.NOT_STAKED, pool.add(unstakedNode, message(1, SKIP)));
+    Pubkey sender = validators.identity(2).publicKey();
+    byte[] wrongRankVote =
+        VotorDatagrams.write(SKIP, sign(2, SKIP), 3, TestValidators.SHRED_VERSION);
+    assertEquals(PoolVerdict.WRONG_RANK, pool.add(sender, read(wrongRankVote)));
+    byte[] wrongShredVersionVote = VotorDatagrams.write(SKIP, sign(2, SKIP), 1);
+    assertEquals(PoolVerdict.WRONG_SHRED_VERSION, pool.add(sender, read(wrongShredVersionVote)));
   }
 
   @Test
@@ -111,23 +113,23 @@ final class VotePoolTest {
 
   @Test
   void verifiesOnlyNewCertificates() {
-    Certificate good =
+    Certificate valid =
         Certificate.sum(
             CertificateKind.NOTARIZE,
             4,
             Optional.of(BLOCK.id()),
             Map.of(0, sign(0, NOTARIZE), 1, sign(1, NOTARIZE), 2, sign(2, NOTARIZE)),
             Map.of());
-    assertEquals(PoolVerdict.TAKEN, pool.add(good));
-    byte[] damaged = VotorDatagrams.write(good, TestValidators.SHRED_VERSION);
-    damaged[100] ^= 1;
+    assertEquals(PoolVerdict.TAKEN, pool.add(valid));
+    byte[] corrupted = VotorDatagrams.write(valid, TestValidators.SHRED_VERSION);
+    corrupted[100] ^= 1;
     assertEquals(
         PoolVerdict.KNOWN,
-        pool.add(assertInstanceOf(CertificateMessage.class, VotorDatagrams.read(damaged))));
-    damaged[2]++;
+        pool.add(assertInstanceOf(CertificateMessage.class, VotorDatagrams.read(corrupted))));
+    corrupted[2]++;
     assertEquals(
         PoolVerdict.FORGED,
-        pool.add(assertInstanceOf(CertificateMessage.class, VotorDatagrams.read(damaged))));
+        pool.add(assertInstanceOf(CertificateMessage.class, VotorDatagrams.read(corrupted))));
     assertEquals(
         PoolVerdict.TOO_LITTLE_STAKE,
         pool.add(
@@ -151,8 +153,8 @@ final class VotePoolTest {
     assertEquals(PoolVerdict.TAKEN, vote(2, SKIP));
     assertEquals(1, events(PoolEvent.SafeToSkip.class).size());
     assertEquals(List.of(), events(PoolEvent.SafeToNotarize.class));
-    assertEquals(PoolVerdict.TAKEN, vote(3, Vote.of(VoteKind.NOTARIZE, 4, OTHER.id())));
+    assertEquals(PoolVerdict.TAKEN, vote(3, Vote.of(VoteKind.NOTARIZE, 4, OTHER_BLOCK.id())));
     assertEquals(
-        List.of(new PoolEvent.SafeToNotarize(OTHER)), events(PoolEvent.SafeToNotarize.class));
+        List.of(new PoolEvent.SafeToNotarize(OTHER_BLOCK)), events(PoolEvent.SafeToNotarize.class));
   }
 }

@@ -25,21 +25,21 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
 final class VotorTransportTest {
-  private static final InetSocketAddress ANY =
+  private static final InetSocketAddress EPHEMERAL_ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final PortLoops loops =
       PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-  private final Keypair listener = Keypair.generate();
-  private final Keypair peer = Keypair.generate();
+  private final Keypair serverIdentity = Keypair.generate();
+  private final Keypair clientIdentity = Keypair.generate();
   private final Queue<Map.Entry<Pubkey, byte[]>> received = new ConcurrentLinkedQueue<>();
   private final VotorServer server =
       VotorServer.start(
           loops,
-          ANY,
-          listener,
-          peer.publicKey()::equals,
+          EPHEMERAL_ADDRESS,
+          serverIdentity,
+          clientIdentity.publicKey()::equals,
           (sender, datagram) -> received.add(Map.entry(sender, datagram)));
 
   @AfterEach
@@ -50,17 +50,17 @@ final class VotorTransportTest {
   }
 
   private VotorDialler dial(Keypair identity) {
-    VotorDialler dialler = VotorDialler.bind(loops, ANY, identity, _ -> {});
+    VotorDialler dialler = VotorDialler.bind(loops, EPHEMERAL_ADDRESS, identity, _ -> {});
     closers.push(dialler::close);
-    dialler.peers(Map.of(listener.publicKey(), server.localAddress()));
+    dialler.peers(Map.of(serverIdentity.publicKey(), server.localAddress()));
     return dialler;
   }
 
-  private static void await(String what, BooleanSupplier condition) {
+  private static void await(String description, BooleanSupplier condition) {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("waited in vain: " + what);
+        throw new AssertionError("waited in vain: " + description);
       }
       LockSupport.parkNanos(1_000_000);
     }
@@ -68,24 +68,24 @@ final class VotorTransportTest {
 
   @Test
   void deliversDatagramsWithSenderIdentity() {
-    VotorDialler dialler = dial(peer);
+    VotorDialler dialler = dial(clientIdentity);
     await("a connection", () -> dialler.reachable() == 1);
     byte[] datagram = new byte[236];
     Arrays.fill(datagram, (byte) 5);
     dialler.broadcast(datagram);
     await("the datagram", () -> !received.isEmpty());
-    assertEquals(peer.publicKey(), received.element().getKey());
+    assertEquals(clientIdentity.publicKey(), received.element().getKey());
     assertArrayEquals(datagram, received.element().getValue());
   }
 
   @Test
   void keepsIdleConnectionAlive() {
-    VotorDialler dialler = dial(peer);
+    VotorDialler dialler = dial(clientIdentity);
     await("a connection", () -> dialler.reachable() == 1);
     dialler.broadcast(new byte[236]);
     await("the datagram, and twice again", () -> received.size() >= 3);
-    assertEquals(List.of(peer.publicKey()), server.peers());
-    assertTrue(dialler.lastClose(listener.publicKey()).isEmpty());
+    assertEquals(List.of(clientIdentity.publicKey()), server.peers());
+    assertTrue(dialler.lastClose(serverIdentity.publicKey()).isEmpty());
   }
 
   @Test
@@ -96,7 +96,7 @@ final class VotorTransportTest {
         "its reason",
         () ->
             dialler
-                .lastClose(listener.publicKey())
+                .lastClose(serverIdentity.publicKey())
                 .filter(VotorClose.NOT_ADMITTED::equals)
                 .isPresent());
     assertEquals(0, received.size());
@@ -104,14 +104,18 @@ final class VotorTransportTest {
 
   @Test
   void rejectsBannedPeer() {
-    VotorDialler first = dial(peer);
-    await("a connection", () -> server.peers().contains(peer.publicKey()));
-    server.ban(peer.publicKey());
+    VotorDialler first = dial(clientIdentity);
+    await("a connection", () -> server.peers().contains(clientIdentity.publicKey()));
+    server.ban(clientIdentity.publicKey());
     await("its end", () -> first.reachable() == 0 && server.peers().isEmpty());
-    VotorDialler second = dial(peer);
+    VotorDialler second = dial(clientIdentity);
     await(
         "the reason",
-        () -> second.lastClose(listener.publicKey()).filter(VotorClose.BANNED::equals).isPresent());
+        () ->
+            second
+                .lastClose(serverIdentity.publicKey())
+                .filter(VotorClose.BANNED::equals)
+                .isPresent());
   }
 
   @Test
@@ -129,11 +133,11 @@ final class VotorTransportTest {
     }
     assertEquals(50, accepted, "a second's worth at once");
     assertEquals(500, dropped, "ten seconds' worth too many");
-    var steady = new DatagramRateLimiter(0);
+    var steadyLimiter = new DatagramRateLimiter(0);
     for (int i = 0; i < 10_000; i++) {
       assertEquals(
           DatagramRateLimiter.Action.ACCEPT,
-          steady.onDatagram(i * 20_000_000L),
+          steadyLimiter.onDatagram(i * 20_000_000L),
           "50 a second for ever");
     }
   }

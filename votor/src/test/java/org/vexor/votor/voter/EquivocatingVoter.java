@@ -23,7 +23,7 @@ final class EquivocatingVoter {
     byte[] id = new byte[32];
     Arrays.fill(id, (byte) (run + 1));
     Hash block = Hash.of(id);
-    var wire = new FileOutputStream(FileDescriptor.out);
+    var out = new FileOutputStream(FileDescriptor.out);
     var history = VoteHistory.open(Path.of(arguments[0]), Pubkey.fromBase58(arguments[1]));
     for (long slot = 1; slot < 100_000; slot++) {
       Vote[] attempts = {
@@ -32,7 +32,7 @@ final class EquivocatingVoter {
       };
       for (Vote attempt : attempts) {
         if (history.admit(attempt) == Admission.ADMITTED) {
-          wire.write((attempt + "\n").getBytes(StandardCharsets.UTF_8));
+          out.write((attempt + "\n").getBytes(StandardCharsets.UTF_8));
         }
       }
     }

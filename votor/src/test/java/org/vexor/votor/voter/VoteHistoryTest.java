@@ -23,8 +23,8 @@ import org.vexor.solana.certificate.VoteKind;
 
 final class VoteHistoryTest {
   private static final Pubkey ACCOUNT = Pubkey.of(filled(7));
-  private static final Hash ONE = Hash.of(filled(1));
-  private static final Hash OTHER = Hash.of(filled(2));
+  private static final Hash BLOCK = Hash.of(filled(1));
+  private static final Hash OTHER_BLOCK = Hash.of(filled(2));
 
   @TempDir private Path directory;
 
@@ -45,7 +45,7 @@ final class VoteHistoryTest {
 
   /// The hex dump of a history file in format version 1, with a notarize vote for slot 10 and a
   /// skip vote for slot 11.
-  private static final String VERSION_1 =
+  private static final String VERSION_1_FILE =
       "5658564f54523031ffffffffffffffff070707070707070707070707070707070707070707070707"
           + "0707070707070707187d4939350fb469f61fcec3b6af9baa01000000000000000a00000000000000"
           + "0101010101010101010101010101010101010101010101010101010101010101376b9245dda926bc"
@@ -54,27 +54,29 @@ final class VoteHistoryTest {
 
   @Test
   void opensAFileOfVersion1() throws IOException {
-    Files.write(file(), HexFormat.of().parseHex(VERSION_1));
+    Files.write(file(), HexFormat.of().parseHex(VERSION_1_FILE));
     try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
-      assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 10, OTHER));
-      assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 11, ONE));
-      assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 12, ONE));
+      assertAdmission(
+          Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 10, OTHER_BLOCK));
+      assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 11, BLOCK));
+      assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 12, BLOCK));
     }
   }
 
   @Test
   void votesSurviveRestart() throws IOException {
     try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
-      assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 5, ONE));
+      assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 5, BLOCK));
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.SKIP, 6));
       assertThrows(IOException.class, () -> VoteHistory.open(directory, ACCOUNT), "in use");
     }
     try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
-      assertAdmission(Admission.REPEATED, history, Vote.of(VoteKind.NOTARIZE, 5, ONE));
-      assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 5, OTHER));
+      assertAdmission(Admission.REPEATED, history, Vote.of(VoteKind.NOTARIZE, 5, BLOCK));
+      assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 5, OTHER_BLOCK));
       assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.SKIP, 5));
       assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.FINALIZE, 6));
-      assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE_FALLBACK, 5, OTHER));
+      assertAdmission(
+          Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE_FALLBACK, 5, OTHER_BLOCK));
       assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.FINALIZE, 5));
       assertEquals(3, history.votes().size());
     }
@@ -86,15 +88,15 @@ final class VoteHistoryTest {
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.SKIP, 5));
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.SKIP, 6));
     }
-    byte[] whole = Files.readAllBytes(file());
-    Files.write(file(), Arrays.copyOf(whole, whole.length - 10));
+    byte[] fileBytes = Files.readAllBytes(file());
+    Files.write(file(), Arrays.copyOf(fileBytes, fileBytes.length - 10));
     try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertEquals(List.of(Vote.of(VoteKind.SKIP, 5)), history.votes());
-      assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 6, ONE));
+      assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 6, BLOCK));
     }
-    whole = Files.readAllBytes(file());
-    whole[JournalRecord.LENGTH + 9] ^= 1;
-    Files.write(file(), whole);
+    fileBytes = Files.readAllBytes(file());
+    fileBytes[JournalRecord.LENGTH + 9] ^= 1;
+    Files.write(file(), fileBytes);
     assertThrows(IOException.class, () -> VoteHistory.open(directory, ACCOUNT), "damaged inside");
     Files.write(file(), new byte[] {1}, StandardOpenOption.TRUNCATE_EXISTING);
     assertThrows(IOException.class, () -> VoteHistory.open(directory, ACCOUNT), "no history");
@@ -112,7 +114,7 @@ final class VoteHistoryTest {
     assertEquals(12 * JournalRecord.LENGTH, Files.size(file()));
     try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertEquals(11, history.votes().size());
-      assertAdmission(Admission.TOO_OLD, history, Vote.of(VoteKind.NOTARIZE, 9, ONE));
+      assertAdmission(Admission.TOO_OLD, history, Vote.of(VoteKind.NOTARIZE, 9, BLOCK));
       assertAdmission(Admission.REPEATED, history, Vote.of(VoteKind.SKIP, 520));
     }
   }
@@ -141,7 +143,7 @@ final class VoteHistoryTest {
       try (var lines = process.inputReader()) {
         String line = lines.readLine();
         for (int count = 0; line != null; line = lines.readLine()) {
-          assertEquals(CastVotes.Joining.NEW, join(sent, line), line);
+          assertEquals(CastVotes.Joining.NEW, addPrintedVote(sent, line), line);
           votes++;
           if (++count == 1 + run % 7) {
             // Process.destroyForcibly would also close the pipe and lose the last votes.
@@ -154,12 +156,12 @@ final class VoteHistoryTest {
     assertTrue(votes >= 100, votes + " votes");
   }
 
-  private static CastVotes.Joining join(Map<Long, CastVotes> sent, String line) {
-    String[] words = line.split(" ", -1);
-    long slot = Long.parseLong(words[1]);
-    VoteKind kind = VoteKind.valueOf(words[0]);
+  private static CastVotes.Joining addPrintedVote(Map<Long, CastVotes> sent, String line) {
+    String[] fields = line.split(" ", -1);
+    long slot = Long.parseLong(fields[1]);
+    VoteKind kind = VoteKind.valueOf(fields[0]);
     Vote vote =
-        kind.isOfBlock() ? Vote.of(kind, slot, Hash.fromBase58(words[2])) : Vote.of(kind, slot);
+        kind.isOfBlock() ? Vote.of(kind, slot, Hash.fromBase58(fields[2])) : Vote.of(kind, slot);
     return sent.computeIfAbsent(slot, _ -> new CastVotes()).add(vote);
   }
 }

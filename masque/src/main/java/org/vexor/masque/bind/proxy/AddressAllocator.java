@@ -14,7 +14,7 @@ final class AddressAllocator {
 
   private static final class Lease {
     private final BindAddress address;
-    private int ports;
+    private int portCount;
 
     private Lease(BindAddress address) {
       this.address = address;
@@ -33,12 +33,14 @@ final class AddressAllocator {
             client,
             _ ->
                 new Lease(
-                    addresses.stream().min(Comparator.comparingLong(this::clients)).orElseThrow()));
-    lease.ports++;
+                    addresses.stream()
+                        .min(Comparator.comparingLong(this::clientCount))
+                        .orElseThrow()));
+    lease.portCount++;
     return lease.address;
   }
 
-  private long clients(BindAddress address) {
+  private long clientCount(BindAddress address) {
     return leases.values().stream().filter(lease -> lease.address.equals(address)).count();
   }
 
@@ -46,8 +48,8 @@ final class AddressAllocator {
   /// port.
   synchronized void release(String client) {
     Lease lease = Objects.requireNonNull(leases.get(client));
-    lease.ports--;
-    if (lease.ports == 0) {
+    lease.portCount--;
+    if (lease.portCount == 0) {
       leases.remove(client);
     }
   }

@@ -19,7 +19,7 @@ public record BindAddress(InetAddress local, InetAddress announced) {
     return new BindAddress(local, equals < 0 ? local : address(text, text.substring(equals + 1)));
   }
 
-  private static InetAddress address(String whole, String text) {
+  private static InetAddress address(String argument, String text) {
     byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
     try {
       if (bytes != null) {
@@ -32,6 +32,8 @@ public record BindAddress(InetAddress local, InetAddress announced) {
       throw new AssertionError("invalid IP address length", e);
     }
     throw new IllegalArgumentException(
-        "'" + whole + "' is not a valid bind address: use a specific IP address, or LOCAL=PUBLIC");
+        "'"
+            + argument
+            + "' is not a valid bind address: use a specific IP address, or LOCAL=PUBLIC");
   }
 }

@@ -37,11 +37,11 @@ public final class BindDesk implements TunnelService {
   /// hold ports of the configured range.
   private static final int MAX_BIND_ATTEMPTS = 32;
 
-  private final Gatekeeper gate;
+  private final Gatekeeper gatekeeper;
   private final TargetSockets sockets;
   private final AddressAllocator addresses;
   private final BindService service;
-  private final AtomicInteger nextPort = new AtomicInteger();
+  private final AtomicInteger nextPortOffset = new AtomicInteger();
 
   /// Maps the public address of each open bound port to its local address; `publicByLocal` is the
   /// inverse. Datagrams to these ports bypass access control, so that clients can always reach each
@@ -50,8 +50,8 @@ public final class BindDesk implements TunnelService {
 
   private final Map<Endpoint, Endpoint> publicByLocal = new ConcurrentHashMap<>();
 
-  public BindDesk(Gatekeeper gate, TargetSockets sockets, BindService service) {
-    this.gate = gate;
+  public BindDesk(Gatekeeper gatekeeper, TargetSockets sockets, BindService service) {
+    this.gatekeeper = gatekeeper;
     this.service = service;
     this.sockets = sockets;
     this.addresses = new AddressAllocator(service.addresses());
@@ -68,7 +68,7 @@ public final class BindDesk implements TunnelService {
 
   /// Returns the target host and port in `path`, or empty if the path matches no URI template.
   private Optional<List<String>> target(String path) {
-    return gate.settings().templates().stream()
+    return gatekeeper.settings().templates().stream()
         .flatMap(template -> template.match(path).stream())
         .findFirst()
         .map(BindDesk::target);
@@ -85,7 +85,7 @@ public final class BindDesk implements TunnelService {
   /// @deprecated pass this service to `FrontDesk.requests`
   @Deprecated
   public StreamListener request(ServerStream stream, RequestHead head, Client client) {
-    return new Admission(gate, AccessLog.NONE).admit(stream, head, client, this);
+    return new Admission(gatekeeper, AccessLog.NONE).admit(stream, head, client, this);
   }
 
   @Override
@@ -120,12 +120,12 @@ public final class BindDesk implements TunnelService {
   private CompletionStage<PublicPort> openInRange(
       EventLoop loop, InetAddress local, PublicPort.Listener listener, int attempt) {
     int size = service.maxPort() - service.minPort();
-    int first = nextPort.get();
+    int first = nextPortOffset.get();
     for (int i = 0; i < size; i++) {
       int offset = (first + i) % size;
       Endpoint bind = Endpoint.of(local, service.minPort() + offset);
       if (!publicByLocal.containsKey(bind)) {
-        nextPort.set(offset + 1);
+        nextPortOffset.set(offset + 1);
         CompletionStage<PublicPort> opened = sockets.openPublic(loop, bind, listener);
         return attempt == MAX_BIND_ATTEMPTS
             ? opened
@@ -160,13 +160,13 @@ public final class BindDesk implements TunnelService {
 
   /// Returns the local address of the bound port whose public or local address is `peer`, or null
   /// if `peer` is not a bound port of this proxy.
-  @Nullable Endpoint localPort(Endpoint peer) {
+  @Nullable Endpoint localEndpointOf(Endpoint peer) {
     return publicByLocal.containsKey(peer) ? peer : localByPublic.get(peer);
   }
 
   /// Returns the public address of the bound port whose local address is `peer`, or null if `peer`
   /// is not a bound port of this proxy.
-  @Nullable Endpoint publicPort(Endpoint peer) {
+  @Nullable Endpoint publicEndpointOf(Endpoint peer) {
     return publicByLocal.get(peer);
   }
 

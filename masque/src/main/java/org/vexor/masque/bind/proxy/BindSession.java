@@ -55,8 +55,8 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private final BindAddress address;
   private final UdpFlow flow;
   private final PeerHeader header = new PeerHeader();
-  private final Long2ObjectHashMap<Endpoint> peers = new Long2ObjectHashMap<>();
-  private final Map<Endpoint, Long> contexts = new HashMap<>();
+  private final Long2ObjectHashMap<Endpoint> peersByContext = new Long2ObjectHashMap<>();
+  private final Map<Endpoint, Long> contextsByPeer = new HashMap<>();
   private int blockedResponses;
 
   /// The ID of the uncompressed context, or [#NO_CONTEXT] if none is registered.
@@ -102,11 +102,12 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
                 });
   }
 
-  private void refuse(String why) {
+  private void refuse(String reason) {
     if (!isClosed) {
       System.getLogger(BindSession.class.getName())
           .log(
-              System.Logger.Level.WARNING, "cannot bind a port on " + address.local() + ": " + why);
+              System.Logger.Level.WARNING,
+              "cannot bind a port on " + address.local() + ": " + reason);
       session.refuse(Refusal.of(RefusalReason.NO_SOCKET, "the proxy cannot bind a port"));
       flow.close();
     }
@@ -147,11 +148,11 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// @return false if the capsule violates the protocol or the stream was aborted
   private boolean assign(BindCapsule.Assign request) {
     long context = request.context();
-    boolean even = context != 0 && (context & 1) == 0;
-    boolean known = context == uncompressedContext || peers.containsKey(context);
+    boolean isClientAllocated = context != 0 && (context & 1) == 0;
+    boolean isIdInUse = context == uncompressedContext || peersByContext.containsKey(context);
     boolean isDuplicate =
-        request.peer().map(contexts::containsKey).orElse(uncompressedContext != NO_CONTEXT);
-    if (!even || known || isDuplicate) {
+        request.peer().map(contextsByPeer::containsKey).orElse(uncompressedContext != NO_CONTEXT);
+    if (!isClientAllocated || isIdInUse || isDuplicate) {
       return false;
     }
     blockedResponses = stream.isWritable() ? 0 : blockedResponses + 1;
@@ -161,19 +162,19 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
     boolean allowed =
         request.peer().isEmpty()
-            || (peers.size() < MAX_CONTEXTS && route(request.peer().get()) != null);
+            || (peersByContext.size() < MAX_CONTEXTS && route(request.peer().get()) != null);
     if (allowed) {
       request
           .peer()
           .ifPresentOrElse(
               peer -> {
-                peers.put(context, peer);
-                contexts.put(peer, context);
+                peersByContext.put(context, peer);
+                contextsByPeer.put(peer, context);
               },
               () -> uncompressedContext = context);
     }
-    BindCapsule answer = allowed ? new BindCapsule.Ack(context) : new BindCapsule.Close(context);
-    stream.write(answer.encode(stream.allocator()));
+    BindCapsule response = allowed ? new BindCapsule.Ack(context) : new BindCapsule.Close(context);
+    stream.write(response.encode(stream.allocator()));
     stream.flush();
     return true;
   }
@@ -182,9 +183,9 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     if (context == uncompressedContext) {
       uncompressedContext = NO_CONTEXT;
     }
-    Endpoint peer = peers.remove(context);
+    Endpoint peer = peersByContext.remove(context);
     if (peer != null) {
-      contexts.remove(peer);
+      contextsByPeer.remove(peer);
     }
   }
 
@@ -194,9 +195,9 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     if (peer.port() == 0 || peer.isIpv4() != (address.local() instanceof Inet4Address)) {
       return null;
     }
-    Endpoint client = service.localPort(peer);
-    if (client != null) {
-      return client;
+    Endpoint boundPort = service.localEndpointOf(peer);
+    if (boundPort != null) {
+      return boundPort;
     }
     return filter.allows(peer.high(), peer.low(), peer.port(), System.nanoTime()) ? peer : null;
   }
@@ -210,21 +211,21 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
 
   @Override
   public boolean payload(long context, ByteBuf payload) {
-    Endpoint peer = context == uncompressedContext ? null : peers.get(context);
+    Endpoint peer = context == uncompressedContext ? null : peersByContext.get(context);
     if (peer == null && (context != uncompressedContext || !header.read(payload))) {
       return false;
     }
-    Endpoint to = route(peer == null ? header.endpoint() : peer);
+    Endpoint destination = route(peer == null ? header.endpoint() : peer);
     if (port.isEmpty()) {
       session.dropped(TunnelDrop.EARLY_FULL);
-    } else if (to == null) {
+    } else if (destination == null) {
       session.dropped(TunnelDrop.PROHIBITED);
-    } else if (!filter.maySend(to.high(), to.low())) {
+    } else if (!filter.maySend(destination.high(), destination.low())) {
       session.dropped(TunnelDrop.UNANSWERED);
     } else if (!session.withinRate(payload.readableBytes())) {
       session.dropped(TunnelDrop.RATE);
     } else {
-      port.get().send(payload, to);
+      port.get().send(payload, destination);
     }
     return true;
   }
@@ -243,22 +244,22 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
     filter.received(header.high(), header.low());
     // If the sender is another bound port of this proxy, report its public address.
-    Endpoint translated = behindNat ? service.publicPort(header.endpoint()) : null;
+    Endpoint publicSender = behindNat ? service.publicEndpointOf(header.endpoint()) : null;
     Long context =
-        contexts.isEmpty()
+        contextsByPeer.isEmpty()
             ? null
-            : contexts.get(translated == null ? header.endpoint() : translated);
+            : contextsByPeer.get(publicSender == null ? header.endpoint() : publicSender);
     if (context == null && uncompressedContext == NO_CONTEXT) {
       session.dropped(TunnelDrop.NO_CONTEXT);
     } else if (!session.withinRate(packet.readableBytes())) {
       session.dropped(TunnelDrop.RATE);
     } else if (context != null) {
       UdpFlow.Sent _ = flow.send(context, packet);
-    } else if (translated == null) {
+    } else if (publicSender == null) {
       UdpFlow.Sent _ = flow.send(uncompressedContext, packet.readerIndex(start));
     } else {
       ByteBuf copy = stream.allocator().directBuffer(PeerHeader.MAX_BYTES + packet.readableBytes());
-      PeerHeader.write(copy, translated.high(), translated.low(), translated.port());
+      PeerHeader.write(copy, publicSender.high(), publicSender.low(), publicSender.port());
       UdpFlow.Sent _ = flow.send(uncompressedContext, copy.writeBytes(packet));
       boolean _ = copy.release();
     }

@@ -55,11 +55,11 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private final IpPort port;
   private final IpTunnelListener listener;
   private final IpHeader header = new IpHeader();
-  private final Consumer<ByteBuf> fragments = this::send;
-  private final ErrorLimit errors = new ErrorLimit(System.nanoTime());
-  private volatile Optional<PacketQueue> outbound = Optional.empty();
+  private final Consumer<ByteBuf> fragmentSender = this::send;
+  private final ErrorLimit icmpRateLimit = new ErrorLimit(System.nanoTime());
+  private volatile Optional<PacketQueue> outboundQueue = Optional.empty();
   private volatile Optional<IpFlow> flow = Optional.empty();
-  private Optional<Ipv6Room> ipv6Mtu = Optional.empty();
+  private Optional<Ipv6Room> ipv6MtuTracker = Optional.empty();
 
   /// All addresses that the proxy assigned and all routes that it advertised.
   private IpRules advertisedRules = IpRules.NONE;
@@ -70,12 +70,12 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   /// Addresses that the proxy assigned, but that are not applied yet because the client has
   /// requested its previous addresses instead.
-  private List<Network> offered = List.of();
+  private List<Network> offeredAddresses = List.of();
 
   /// Whether the proxy has assigned any address on this stream.
   private boolean wasAssigned;
 
-  private boolean up;
+  private boolean isConfigured;
 
   IpLink(IpTunnel tunnel, IpPort port, IpTunnelListener listener) {
     this.tunnel = tunnel;
@@ -85,35 +85,35 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   @Override
   public StreamListener response(RequestStream stream, ResponseHead head) {
-    var opened = new IpFlow(stream, this, new FlowCounters());
-    flow = Optional.of(opened);
-    Optional<String> obstacle =
+    var newFlow = new IpFlow(stream, this, new FlowCounters());
+    flow = Optional.of(newFlow);
+    Optional<String> failureReason =
         head.isSuccess()
             ? head.capsuleObstacle()
-            : Optional.of("the proxy answered " + refusal(head));
-    if (obstacle.isPresent()) {
-      opened.packets().abort(StreamError.CANCELLED, obstacle.get());
-      return opened;
+            : Optional.of("the proxy answered " + describeRefusal(head));
+    if (failureReason.isPresent()) {
+      newFlow.packets().abort(StreamError.CANCELLED, failureReason.get());
+      return newFlow;
     }
-    outbound = Optional.of(new PacketQueue(stream.eventLoop(), this, tunnel.dropped));
-    opened.packets().open();
+    outboundQueue = Optional.of(new PacketQueue(stream.eventLoop(), this, tunnel.dropped));
+    newFlow.packets().open();
     tunnel.onOpen(this);
-    var ipv6 = new Ipv6Room(opened.packets(), Ipv6Room.PATH_KNOWN, this::configure);
-    ipv6Mtu = Optional.of(ipv6);
+    var ipv6 = new Ipv6Room(newFlow.packets(), Ipv6Room.PATH_KNOWN, this::configure);
+    ipv6MtuTracker = Optional.of(ipv6);
     ipv6.pathChanged();
     var _ =
         stream
             .eventLoop()
             .schedule(this::requestAddresses, ASSIGNMENT_WAIT_MS, TimeUnit.MILLISECONDS);
-    return opened;
+    return newFlow;
   }
 
-  private static String refusal(ResponseHead head) {
+  private static String describeRefusal(ResponseHead head) {
     return head.status()
         + head.proxyStatus().stream()
             .flatMap(member -> member.details().or(member::error).stream())
             .findFirst()
-            .map(why -> ": " + why)
+            .map(reason -> ": " + reason)
             .orElse("");
   }
 
@@ -123,16 +123,16 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   }
 
   private void requestAddresses() {
-    if (advertisedRules.sources().isEmpty() && offered.isEmpty()) {
+    if (advertisedRules.sources().isEmpty() && offeredAddresses.isEmpty()) {
       flow.ifPresent(each -> each.send(new IpCapsule.AddressRequest(ANY_ADDRESSES)));
     }
   }
 
   /// Requests the addresses that the tunnel had before it reconnected, so that the host's open
   /// connections survive. If the proxy does not respond in time, the offered addresses are applied.
-  private void requestPrevious(List<Network> before) {
+  private void requestPrevious(List<Network> previousAddresses) {
     var requests = new ArrayList<AssignedAddress>();
-    before.forEach(
+    previousAddresses.forEach(
         each ->
             requests.add(new AssignedAddress(ANY_ADDRESSES.size() + requests.size() + 1, each)));
     flow.ifPresent(
@@ -146,13 +146,13 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   }
 
   private void acceptOffered() {
-    if (!offered.isEmpty() && isOpen()) {
-      assigned(offered);
+    if (!offeredAddresses.isEmpty() && isOpen()) {
+      assigned(offeredAddresses);
     }
   }
 
   private void assigned(List<Network> addresses) {
-    offered = List.of();
+    offeredAddresses = List.of();
     advertisedRules = advertisedRules.withSources(addresses);
     configure();
   }
@@ -161,20 +161,20 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   public void capsule(IpCapsule capsule) {
     switch (capsule) {
       case IpCapsule.AddressAssign assigned -> {
-        List<Network> now =
+        List<Network> newAddresses =
             assigned.addresses().stream()
                 .filter(each -> !each.isNone())
                 .map(AssignedAddress::network)
                 .distinct()
                 .toList();
-        List<Network> before =
-            wasAssigned || now.isEmpty() ? List.of() : tunnel.takePreviousAddresses();
-        wasAssigned |= !now.isEmpty();
-        if (now.containsAll(before)) {
-          assigned(now);
+        List<Network> previousAddresses =
+            wasAssigned || newAddresses.isEmpty() ? List.of() : tunnel.takePreviousAddresses();
+        wasAssigned |= !newAddresses.isEmpty();
+        if (newAddresses.containsAll(previousAddresses)) {
+          assigned(newAddresses);
         } else {
-          offered = now;
-          requestPrevious(before);
+          offeredAddresses = newAddresses;
+          requestPrevious(previousAddresses);
         }
       }
       case IpCapsule.RouteAdvertisement advertised -> {
@@ -195,26 +195,27 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   /// starts once there are both addresses and routes.
   private void configure() {
     rules =
-        ipv6Mtu.isEmpty() || ipv6Mtu.get().isThere()
+        ipv6MtuTracker.isEmpty() || ipv6MtuTracker.get().isThere()
             ? advertisedRules
             : advertisedRules.withoutIpv6();
-    up |= !rules.sources().isEmpty() && !rules.routes().isEmpty();
-    if (up) {
+    isConfigured |= !rules.sources().isEmpty() && !rules.routes().isEmpty();
+    if (isConfigured) {
       tunnel.onConfigured(advertisedRules.sources());
       listener.configured(new IpConfiguration(rules.sources(), rules.routes(), mtu()));
     }
   }
 
   private int mtu() {
-    int fits = flow.map(each -> each.packets().maxPayloadBytes()).orElse(Ipv6Room.LEAST_BYTES);
+    int maxPayloadBytes =
+        flow.map(each -> each.packets().maxPayloadBytes()).orElse(Ipv6Room.LEAST_BYTES);
     boolean ipv6 =
         rules.sources().stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
-    return Math.clamp(fits, ipv6 ? Ipv6Room.LEAST_BYTES : MIN_IPV4_MTU, MAX_MTU);
+    return Math.clamp(maxPayloadBytes, ipv6 ? Ipv6Room.LEAST_BYTES : MIN_IPV4_MTU, MAX_MTU);
   }
 
   @Override
   public void maxPayloadChanged() {
-    ipv6Mtu.ifPresent(Ipv6Room::pathChanged);
+    ipv6MtuTracker.ifPresent(Ipv6Room::pathChanged);
     configure();
   }
 
@@ -231,15 +232,16 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
       rules.sources().stream()
           .filter(each -> !Endpoint.isIpv4(each.high(), each.low()))
           .findFirst()
-          .ifPresent(own -> sendEchoReply(packet, own));
+          .ifPresent(localAddress -> sendEchoReply(packet, localAddress));
     } else {
       tunnel.dropped.increment();
     }
   }
 
-  private void sendEchoReply(ByteBuf packet, Network own) {
-    if (flow.isPresent() && errors.take(System.nanoTime())) {
-      ByteBuf reply = LinkEcho.answer(packet.alloc(), packet, header, own.high(), own.low());
+  private void sendEchoReply(ByteBuf packet, Network localAddress) {
+    if (flow.isPresent() && icmpRateLimit.take(System.nanoTime())) {
+      ByteBuf reply =
+          LinkEcho.answer(packet.alloc(), packet, header, localAddress.high(), localAddress.low());
       UdpFlow.Sent _ = flow.get().packets().send(reply);
       flow.get().packets().flush();
       boolean _ = reply.release();
@@ -248,7 +250,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   /// Queues a packet from the host. Called on the port's thread.
   void onHostPacket(ByteBuf packet) {
-    outbound.ifPresent(queue -> queue.add(packet));
+    outboundQueue.ifPresent(queue -> queue.add(packet));
   }
 
   @Override
@@ -262,7 +264,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
       case NO_ROUTE -> sendIcmpError(packet, IcmpError.NO_ROUTE, 0);
       case ALLOWED -> {
         if (!Ipv4Fragmenter.split(
-            packet, header, flow.get().packets().maxPayloadBytes(), fragments)) {
+            packet, header, flow.get().packets().maxPayloadBytes(), fragmentSender)) {
           send(packet);
         }
       }
@@ -285,7 +287,9 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private void sendIcmpError(ByteBuf packet, IcmpError error, int mtu) {
     tunnel.dropped.increment();
     // Before the proxy has sent its configuration, an error would break connections needlessly.
-    if (up && IcmpError.isAllowed(packet, header) && errors.take(System.nanoTime())) {
+    if (isConfigured
+        && IcmpError.isAllowed(packet, header)
+        && icmpRateLimit.take(System.nanoTime())) {
       ByteBuf reply =
           error.about(packet.alloc(), packet, header, header.targetHigh(), header.targetLow(), mtu);
       port.send(reply);
@@ -300,8 +304,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   @Override
   public void ended(FlowEnd end) {
-    outbound.ifPresent(PacketQueue::close);
-    outbound = Optional.empty();
+    outboundQueue.ifPresent(PacketQueue::close);
+    outboundQueue = Optional.empty();
     tunnel.onLost(end.text().isEmpty() ? "the tunnel closed: " + end : end.text());
   }
 
@@ -311,16 +315,16 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   }
 
   @Override
-  public void move(String why) {
-    run(packets -> packets.abort(StreamError.CANCELLED, why));
+  public void move(String reason) {
+    runOnEventLoop(packets -> packets.abort(StreamError.CANCELLED, reason));
   }
 
   /// Closes the stream cleanly. Thread-safe.
   void close() {
-    run(UdpFlow::close);
+    runOnEventLoop(UdpFlow::close);
   }
 
-  private void run(Consumer<UdpFlow> task) {
+  private void runOnEventLoop(Consumer<UdpFlow> task) {
     flow.ifPresent(
         each -> each.packets().stream().eventLoop().execute(() -> task.accept(each.packets())));
   }

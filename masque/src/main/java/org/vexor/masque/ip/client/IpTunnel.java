@@ -34,7 +34,7 @@ public final class IpTunnel implements AutoCloseable {
   final LongAdder dropped = new LongAdder();
   private volatile Optional<IpLink> link = Optional.empty();
   private volatile boolean closed;
-  private volatile int failures;
+  private volatile int consecutiveFailures;
   private volatile List<Network> previousAddresses = List.of();
 
   private IpTunnel(
@@ -75,7 +75,7 @@ public final class IpTunnel implements AutoCloseable {
 
   private static IpTunnel open(
       MasqueClient client,
-      Optional<EngineThread> tunnels,
+      Optional<EngineThread> engineThread,
       UriTemplate template,
       IpScope scope,
       IpPort port,
@@ -86,7 +86,7 @@ public final class IpTunnel implements AutoCloseable {
             template.expand(scope.values()),
             client.options().credentials().fields(true));
     var tunnel = new IpTunnel(client, request, port, listener);
-    port.start(tunnel::onHostPacket, tunnels);
+    port.start(tunnel::onHostPacket, engineThread);
     tunnel.connect();
     return tunnel;
   }
@@ -113,13 +113,13 @@ public final class IpTunnel implements AutoCloseable {
     }
   }
 
-  private static void schedule(Duration pause, Runnable task) {
-    CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS).execute(task);
+  private static void schedule(Duration delay, Runnable task) {
+    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);
   }
 
   /// Called when the proxy has configured the tunnel.
   void onConfigured(List<Network> addresses) {
-    failures = 0;
+    consecutiveFailures = 0;
     previousAddresses = addresses;
   }
 
@@ -141,14 +141,14 @@ public final class IpTunnel implements AutoCloseable {
   }
 
   /// Called when a request fails or its tunnel ends; schedules a retry.
-  void onLost(String why) {
+  void onLost(String reason) {
     link = Optional.empty();
     if (closed) {
       return;
     }
-    int attempts = failures + 1;
-    failures = attempts;
-    listener.lost(why);
+    int attempts = consecutiveFailures + 1;
+    consecutiveFailures = attempts;
+    listener.lost(reason);
     schedule(backoff.pause(attempts), this::connect);
   }
 

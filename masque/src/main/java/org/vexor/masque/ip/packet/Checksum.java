@@ -13,15 +13,15 @@ final class Checksum {
   static int sum(ByteBuf bytes, int from, int length) {
     int sum = 0;
     int end = from + (length & ~1);
-    for (int at = from; at < end; at += 2) {
-      sum += bytes.getUnsignedShort(at);
+    for (int index = from; index < end; index += 2) {
+      sum += bytes.getUnsignedShort(index);
     }
     return (length & 1) == 0 ? fold(sum) : fold(sum + (bytes.getUnsignedByte(end) << Byte.SIZE));
   }
 
   private static int fold(int sum) {
-    int once = (sum & 0xffff) + (sum >>> 16);
-    return (once & 0xffff) + (once >>> 16);
+    int folded = (sum & 0xffff) + (sum >>> 16);
+    return (folded & 0xffff) + (folded >>> 16);
   }
 
   /// Returns the value for a checksum field, given the sum of the data with that field set to zero.

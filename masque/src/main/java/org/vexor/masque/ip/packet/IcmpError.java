@@ -16,9 +16,9 @@ public enum IcmpError {
   BAD_SOURCE(3, 13, 1, 5),
   TOO_BIG(3, 4, 2, 0);
 
-  private static final int IPV4_BYTES = 20;
-  private static final int IPV6_BYTES = 40;
-  private static final int ICMP_BYTES = 8;
+  private static final int IPV4_HEADER_BYTES = 20;
+  private static final int IPV6_HEADER_BYTES = 40;
+  private static final int ICMP_HEADER_BYTES = 8;
 
   /// The maximum size of an error packet (RFC 1812 §4.3.2.3, RFC 4443 §2.4).
   private static final int IPV4_MAX_BYTES = 576;
@@ -90,33 +90,34 @@ public enum IcmpError {
       long fromLow,
       int mtu) {
     boolean ipv4 = header.isIpv4();
-    int headerBytes = ipv4 ? IPV4_BYTES : IPV6_BYTES;
+    int headerBytes = ipv4 ? IPV4_HEADER_BYTES : IPV6_HEADER_BYTES;
     int maxBytes = ipv4 ? IPV4_MAX_BYTES : IPV6_MAX_BYTES;
-    int quoted = Math.min(packet.readableBytes(), maxBytes - headerBytes - ICMP_BYTES);
-    ByteBuf out = allocator.directBuffer(headerBytes + ICMP_BYTES + quoted);
+    int quotedBytes = Math.min(packet.readableBytes(), maxBytes - headerBytes - ICMP_HEADER_BYTES);
+    ByteBuf out = allocator.directBuffer(headerBytes + ICMP_HEADER_BYTES + quotedBytes);
     if (ipv4) {
-      writeIpv4(out, header, fromLow, ICMP_BYTES + quoted);
+      writeIpv4(out, header, fromLow, ICMP_HEADER_BYTES + quotedBytes);
     } else {
-      writeIpv6(out, header, fromHigh, fromLow, ICMP_BYTES + quoted);
+      writeIpv6(out, header, fromHigh, fromLow, ICMP_HEADER_BYTES + quotedBytes);
     }
     out.writeByte(ipv4 ? type4 : type6).writeByte(ipv4 ? code4 : code6).writeShort(0).writeInt(mtu);
-    out.writeBytes(packet, packet.readerIndex(), quoted);
-    int pseudo = ipv4 ? 0 : Checksum.sum(out, 8, 32) + IpHeader.ICMPV6 + ICMP_BYTES + quoted;
-    int sum = Checksum.sum(out, headerBytes, ICMP_BYTES + quoted);
-    return out.setShort(headerBytes + 2, Checksum.of(pseudo + sum));
+    out.writeBytes(packet, packet.readerIndex(), quotedBytes);
+    int pseudoHeaderSum =
+        ipv4 ? 0 : Checksum.sum(out, 8, 32) + IpHeader.ICMPV6 + ICMP_HEADER_BYTES + quotedBytes;
+    int sum = Checksum.sum(out, headerBytes, ICMP_HEADER_BYTES + quotedBytes);
+    return out.setShort(headerBytes + 2, Checksum.of(pseudoHeaderSum + sum));
   }
 
-  private static void writeIpv4(ByteBuf out, IpHeader header, long from, int payload) {
-    out.writeByte(0x45).writeByte(0).writeShort(IPV4_BYTES + payload);
+  private static void writeIpv4(ByteBuf out, IpHeader header, long from, int payloadBytes) {
+    out.writeByte(0x45).writeByte(0).writeShort(IPV4_HEADER_BYTES + payloadBytes);
     out.writeInt(0).writeByte(INITIAL_HOP_LIMIT).writeByte(IpHeader.ICMP).writeShort(0);
     out.writeInt((int) from).writeInt((int) header.sourceLow());
-    out.setShort(10, Checksum.of(Checksum.sum(out, 0, IPV4_BYTES)));
+    out.setShort(10, Checksum.of(Checksum.sum(out, 0, IPV4_HEADER_BYTES)));
   }
 
   private static void writeIpv6(
-      ByteBuf out, IpHeader header, long fromHigh, long fromLow, int payload) {
+      ByteBuf out, IpHeader header, long fromHigh, long fromLow, int payloadBytes) {
     out.writeInt(6 << 28)
-        .writeShort(payload)
+        .writeShort(payloadBytes)
         .writeByte(IpHeader.ICMPV6)
         .writeByte(INITIAL_HOP_LIMIT);
     out.writeLong(fromHigh).writeLong(fromLow);

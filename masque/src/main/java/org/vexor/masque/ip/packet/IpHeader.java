@@ -14,8 +14,8 @@ public final class IpHeader {
   /// The protocol number of ICMPv6.
   public static final int ICMPV6 = 58;
 
-  private static final int IPV4_MIN_BYTES = 20;
-  private static final int IPV6_BYTES = 40;
+  private static final int IPV4_MIN_HEADER_BYTES = 20;
+  private static final int IPV6_HEADER_BYTES = 40;
 
   // The Next Header values of the IPv6 extension headers.
   private static final int HOP_BY_HOP = 0;
@@ -55,7 +55,7 @@ public final class IpHeader {
   /// @param packet exactly one IP packet
   /// @return false if its version or lengths are invalid
   public boolean read(ByteBuf packet) {
-    if (packet.readableBytes() < IPV4_MIN_BYTES) {
+    if (packet.readableBytes() < IPV4_MIN_HEADER_BYTES) {
       return false;
     }
     return switch (packet.getByte(packet.readerIndex()) >> 4) {
@@ -65,37 +65,40 @@ public final class IpHeader {
     };
   }
 
-  private boolean readIpv4(ByteBuf packet, int at) {
-    int headerBytes = (packet.getByte(at) & 0xf) * 4;
-    int length = packet.getUnsignedShort(at + 2);
-    if (headerBytes < IPV4_MIN_BYTES || length < headerBytes || length != packet.readableBytes()) {
+  private boolean readIpv4(ByteBuf packet, int start) {
+    int headerBytes = (packet.getByte(start) & 0xf) * 4;
+    int length = packet.getUnsignedShort(start + 2);
+    if (headerBytes < IPV4_MIN_HEADER_BYTES
+        || length < headerBytes
+        || length != packet.readableBytes()) {
       return false;
     }
     ipv4 = true;
     truncated = false;
     sourceHigh = 0;
-    sourceLow = Endpoint.ipv4Low(packet.getInt(at + 12));
+    sourceLow = Endpoint.ipv4Low(packet.getInt(start + 12));
     targetHigh = 0;
-    targetLow = Endpoint.ipv4Low(packet.getInt(at + 16));
-    hopLimit = packet.getUnsignedByte(at + 8);
-    protocol = packet.getUnsignedByte(at + 9);
+    targetLow = Endpoint.ipv4Low(packet.getInt(start + 16));
+    hopLimit = packet.getUnsignedByte(start + 8);
+    protocol = packet.getUnsignedByte(start + 9);
     payloadOffset = headerBytes;
-    laterFragment = (packet.getUnsignedShort(at + 6) & 0x1fff) != 0;
+    laterFragment = (packet.getUnsignedShort(start + 6) & 0x1fff) != 0;
     return true;
   }
 
-  private boolean readIpv6(ByteBuf packet, int at) {
+  private boolean readIpv6(ByteBuf packet, int start) {
     int length = packet.readableBytes();
-    if (length < IPV6_BYTES || length != IPV6_BYTES + packet.getUnsignedShort(at + 4)) {
+    if (length < IPV6_HEADER_BYTES
+        || length != IPV6_HEADER_BYTES + packet.getUnsignedShort(start + 4)) {
       return false;
     }
     ipv4 = false;
-    sourceHigh = packet.getLong(at + 8);
-    sourceLow = packet.getLong(at + 16);
-    targetHigh = packet.getLong(at + 24);
-    targetLow = packet.getLong(at + 32);
-    hopLimit = packet.getUnsignedByte(at + 7);
-    skipExtensionHeaders(packet, at, packet.getUnsignedByte(at + 6));
+    sourceHigh = packet.getLong(start + 8);
+    sourceLow = packet.getLong(start + 16);
+    targetHigh = packet.getLong(start + 24);
+    targetLow = packet.getLong(start + 32);
+    hopLimit = packet.getUnsignedByte(start + 7);
+    skipExtensionHeaders(packet, start, packet.getUnsignedByte(start + 6));
     truncated =
         switch (protocol) {
           case HOP_BY_HOP,
@@ -115,19 +118,19 @@ public final class IpHeader {
 
   /// Skips the IPv6 extension headers (RFC 9484 §4.8). If one is truncated, its type is left as the
   /// packet's protocol.
-  private void skipExtensionHeaders(ByteBuf packet, int at, int first) {
-    protocol = first;
-    payloadOffset = IPV6_BYTES;
+  private void skipExtensionHeaders(ByteBuf packet, int start, int nextHeader) {
+    protocol = nextHeader;
+    payloadOffset = IPV6_HEADER_BYTES;
     laterFragment = false;
     int end = packet.readableBytes();
     while (!laterFragment && payloadOffset + 8 <= end) {
-      int header = at + payloadOffset;
-      int units = packet.getUnsignedByte(header + 1);
+      int header = start + payloadOffset;
+      int lengthField = packet.getUnsignedByte(header + 1);
       int bytes;
       switch (protocol) {
         case HOP_BY_HOP, ROUTING, DESTINATION_OPTIONS, MOBILITY, HOST_IDENTITY, SHIM ->
-            bytes = (units + 1) * 8;
-        case AUTHENTICATION -> bytes = (units + 2) * 4;
+            bytes = (lengthField + 1) * 8;
+        case AUTHENTICATION -> bytes = (lengthField + 2) * 4;
         case FRAGMENT -> {
           bytes = 8;
           laterFragment = (packet.getUnsignedShort(header + 2) & 0xfff8) != 0;
@@ -146,15 +149,15 @@ public final class IpHeader {
 
   /// Decrements the hop limit of the parsed packet, and updates the IPv4 checksum (RFC 1624).
   public void takeHop(ByteBuf packet) {
-    int at = packet.readerIndex();
+    int start = packet.readerIndex();
     hopLimit--;
     if (!ipv4) {
-      packet.setByte(at + 7, hopLimit);
+      packet.setByte(start + 7, hopLimit);
       return;
     }
-    packet.setByte(at + 8, hopLimit);
-    int sum = packet.getUnsignedShort(at + 10) + 0x100;
-    packet.setShort(at + 10, (sum & 0xffff) + (sum >>> 16));
+    packet.setByte(start + 8, hopLimit);
+    int sum = packet.getUnsignedShort(start + 10) + 0x100;
+    packet.setShort(start + 10, (sum & 0xffff) + (sum >>> 16));
   }
 
   public boolean isIpv4() {

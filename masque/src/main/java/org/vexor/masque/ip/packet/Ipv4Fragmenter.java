@@ -8,16 +8,16 @@ import java.util.function.Consumer;
 public final class Ipv4Fragmenter {
   private static final int MIN_MTU = 68;
   private static final int FIXED_HEADER_BYTES = 20;
-  private static final int LENGTH = 2;
-  private static final int FLAGS = 6;
-  private static final int CHECKSUM = 10;
+  private static final int TOTAL_LENGTH_OFFSET = 2;
+  private static final int FLAGS_OFFSET = 6;
+  private static final int CHECKSUM_OFFSET = 10;
   private static final int DONT_FRAGMENT = 0x4000;
   private static final int MORE_FRAGMENTS = 0x2000;
-  private static final int OFFSET_MASK = 0x1fff;
-  private static final int UNIT = 8;
+  private static final int FRAGMENT_OFFSET_MASK = 0x1fff;
+  private static final int FRAGMENT_UNIT_BYTES = 8;
   private static final int END_OF_OPTIONS = 0;
   private static final int NO_OPERATION = 1;
-  private static final int COPIED = 0x80;
+  private static final int COPIED_FLAG = 0x80;
 
   private Ipv4Fragmenter() {}
 
@@ -32,27 +32,29 @@ public final class Ipv4Fragmenter {
       return false;
     }
     int start = packet.readerIndex();
-    int flags = packet.getUnsignedShort(start + FLAGS);
+    int flags = packet.getUnsignedShort(start + FLAGS_OFFSET);
     if ((flags & DONT_FRAGMENT) != 0
-        || (flags & OFFSET_MASK) * UNIT + packet.readableBytes() > 0xffff) {
+        || (flags & FRAGMENT_OFFSET_MASK) * FRAGMENT_UNIT_BYTES + packet.readableBytes() > 0xffff) {
       return false;
     }
     int headerBytes = header.payloadOffset();
     int payloadBytes = packet.readableBytes() - headerBytes;
-    int step = (mtu - headerBytes) / UNIT * UNIT;
+    int maxFragmentPayload = (mtu - headerBytes) / FRAGMENT_UNIT_BYTES * FRAGMENT_UNIT_BYTES;
     ByteBuf out = PooledByteBufAllocator.DEFAULT.directBuffer(mtu);
     try {
-      for (int offset = 0; offset < payloadBytes; offset += step) {
-        int length = Math.min(step, payloadBytes - offset);
+      for (int offset = 0; offset < payloadBytes; offset += maxFragmentPayload) {
+        int length = Math.min(maxFragmentPayload, payloadBytes - offset);
         out.clear().writeBytes(packet, start, headerBytes);
         if (offset > 0) {
           clearUncopiedOptions(out, headerBytes);
         }
-        out.setShort(LENGTH, headerBytes + length);
+        out.setShort(TOTAL_LENGTH_OFFSET, headerBytes + length);
         out.setShort(
-            FLAGS, (flags + offset / UNIT) | (offset + length < payloadBytes ? MORE_FRAGMENTS : 0));
-        out.setShort(CHECKSUM, 0);
-        out.setShort(CHECKSUM, Checksum.of(Checksum.sum(out, 0, headerBytes)));
+            FLAGS_OFFSET,
+            (flags + offset / FRAGMENT_UNIT_BYTES)
+                | (offset + length < payloadBytes ? MORE_FRAGMENTS : 0));
+        out.setShort(CHECKSUM_OFFSET, 0);
+        out.setShort(CHECKSUM_OFFSET, Checksum.of(Checksum.sum(out, 0, headerBytes)));
         fragments.accept(out.writeBytes(packet, start + headerBytes + offset, length));
       }
     } finally {
@@ -64,15 +66,15 @@ public final class Ipv4Fragmenter {
   /// Overwrites with no-ops the IP options that belong only in the first fragment, which are those
   /// without the "copied" flag.
   private static void clearUncopiedOptions(ByteBuf header, int end) {
-    int at = FIXED_HEADER_BYTES;
-    while (at + 1 < end && header.getByte(at) != END_OF_OPTIONS) {
-      int type = header.getUnsignedByte(at);
+    int index = FIXED_HEADER_BYTES;
+    while (index + 1 < end && header.getByte(index) != END_OF_OPTIONS) {
+      int type = header.getUnsignedByte(index);
       int length =
-          type == NO_OPERATION ? 1 : Math.clamp(header.getUnsignedByte(at + 1), 2, end - at);
-      for (int i = 0; i < length && (type & COPIED) == 0; i++) {
-        header.setByte(at + i, NO_OPERATION);
+          type == NO_OPERATION ? 1 : Math.clamp(header.getUnsignedByte(index + 1), 2, end - index);
+      for (int i = 0; i < length && (type & COPIED_FLAG) == 0; i++) {
+        header.setByte(index + i, NO_OPERATION);
       }
-      at += length;
+      index += length;
     }
   }
 }

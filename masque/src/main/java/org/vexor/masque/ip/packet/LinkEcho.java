@@ -6,10 +6,10 @@ import io.netty.buffer.ByteBufAllocator;
 /// Answers the link-local ICMPv6 echo request with which a CONNECT-IP peer verifies that the tunnel
 /// carries 1,280-byte packets. A peer that gets no reply closes the tunnel (RFC 9484 §7.2).
 public final class LinkEcho {
-  private static final int REQUEST = 128;
-  private static final int REPLY = 129;
-  private static final int HEADER_BYTES = 40;
-  private static final int ICMP_BYTES = 8;
+  private static final int ECHO_REQUEST = 128;
+  private static final int ECHO_REPLY = 129;
+  private static final int IPV6_HEADER_BYTES = 40;
+  private static final int ICMP_HEADER_BYTES = 8;
   private static final int HOP_LIMIT = 64;
 
   /// The upper 64 bits of the multicast addresses ff02::1 (all nodes) and ff02::2 (all routers).
@@ -23,9 +23,9 @@ public final class LinkEcho {
         && header.targetHigh() == GROUP_HIGH
         && (header.targetLow() == 1 || header.targetLow() == 2)
         && header.protocol() == IpHeader.ICMPV6
-        && header.payloadOffset() == HEADER_BYTES
-        && packet.readableBytes() >= HEADER_BYTES + ICMP_BYTES
-        && packet.getUnsignedByte(packet.readerIndex() + HEADER_BYTES) == REQUEST;
+        && header.payloadOffset() == IPV6_HEADER_BYTES
+        && packet.readableBytes() >= IPV6_HEADER_BYTES + ICMP_HEADER_BYTES
+        && packet.getUnsignedByte(packet.readerIndex() + IPV6_HEADER_BYTES) == ECHO_REQUEST;
   }
 
   /// Builds the echo reply.
@@ -35,15 +35,15 @@ public final class LinkEcho {
   /// @return a buffer of the request's size, which the caller must release
   public static ByteBuf answer(
       ByteBufAllocator allocator, ByteBuf packet, IpHeader header, long fromHigh, long fromLow) {
-    int payload = packet.readableBytes() - HEADER_BYTES;
-    ByteBuf out = allocator.directBuffer(HEADER_BYTES + payload);
-    out.writeInt(6 << 28).writeShort(payload).writeByte(IpHeader.ICMPV6).writeByte(HOP_LIMIT);
+    int payloadBytes = packet.readableBytes() - IPV6_HEADER_BYTES;
+    ByteBuf out = allocator.directBuffer(IPV6_HEADER_BYTES + payloadBytes);
+    out.writeInt(6 << 28).writeShort(payloadBytes).writeByte(IpHeader.ICMPV6).writeByte(HOP_LIMIT);
     out.writeLong(fromHigh).writeLong(fromLow);
     out.writeLong(header.sourceHigh()).writeLong(header.sourceLow());
-    out.writeBytes(packet, packet.readerIndex() + HEADER_BYTES, payload);
-    out.setByte(HEADER_BYTES, REPLY).setShort(HEADER_BYTES + 2, 0);
-    int pseudo = Checksum.sum(out, 8, 32) + IpHeader.ICMPV6 + payload;
-    int sum = Checksum.sum(out, HEADER_BYTES, payload);
-    return out.setShort(HEADER_BYTES + 2, Checksum.of(pseudo + sum));
+    out.writeBytes(packet, packet.readerIndex() + IPV6_HEADER_BYTES, payloadBytes);
+    out.setByte(IPV6_HEADER_BYTES, ECHO_REPLY).setShort(IPV6_HEADER_BYTES + 2, 0);
+    int pseudoHeaderSum = Checksum.sum(out, 8, 32) + IpHeader.ICMPV6 + payloadBytes;
+    int sum = Checksum.sum(out, IPV6_HEADER_BYTES, payloadBytes);
+    return out.setShort(IPV6_HEADER_BYTES + 2, Checksum.of(pseudoHeaderSum + sum));
   }
 }

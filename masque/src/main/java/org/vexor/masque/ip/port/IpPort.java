@@ -15,9 +15,9 @@ public interface IpPort extends AutoCloseable {
 
   /// Starts delivering packets. Call it once.
   ///
-  /// @param tunnels the packet engine thread on which all tunnels run, if they share one.
+  /// @param engineThread the packet engine thread on which all tunnels run, if they share one.
   ///   Reading the port on that thread avoids a thread handoff for each packet.
-  void start(Receiver receiver, Optional<EngineThread> tunnels);
+  void start(Receiver receiver, Optional<EngineThread> engineThread);
 
   /// Writes a packet, or drops it. Thread-safe.
   ///

@@ -21,7 +21,7 @@ import org.vexor.packet.PacketEngine;
 /// tunnels if possible, and otherwise on a dedicated thread.
 public final class TunPort implements IpPort {
   /// The maximum size of an IP packet.
-  private static final int PACKET_BYTES = 1 << 16;
+  private static final int MAX_PACKET_BYTES = 1 << 16;
 
   /// The maximum number of packets per read batch, so that a shared thread also gets to process
   /// network input.
@@ -32,7 +32,7 @@ public final class TunPort implements IpPort {
   private final TunDevice device;
   private final LongAdder refused = new LongAdder();
   private volatile boolean closed;
-  private volatile Runnable stop = () -> {};
+  private volatile Runnable stopReader = () -> {};
 
   /// Creates a port that takes ownership of `device`, and closes it in [#close].
   public TunPort(TunDevice device) {
@@ -40,8 +40,8 @@ public final class TunPort implements IpPort {
   }
 
   @Override
-  public void start(Receiver receiver, Optional<EngineThread> tunnels) {
-    tunnels.ifPresentOrElse(
+  public void start(Receiver receiver, Optional<EngineThread> engineThread) {
+    engineThread.ifPresentOrElse(
         thread -> startOn(thread, receiver), () -> startDedicatedThread(receiver));
   }
 
@@ -52,7 +52,7 @@ public final class TunPort implements IpPort {
             .daemon()
             .name("tun-" + device.name())
             .start(() -> read(new Reader(receiver, _ -> {}), wakeup));
-    stop =
+    stopReader =
         () -> {
           wakeup.signal();
           try {
@@ -79,11 +79,11 @@ public final class TunPort implements IpPort {
   }
 
   /// Registers a reader with the engine, or starts a dedicated thread if the engine cannot poll it.
-  private void startOn(EngineThread tunnels, Receiver receiver) {
-    PacketEngine engine = tunnels.engine();
+  private void startOn(EngineThread engineThread, Receiver receiver) {
+    PacketEngine engine = engineThread.engine();
     var reader = new Reader(receiver, engine::leave);
-    Executor loop = tunnels.executor();
-    stop = () -> CompletableFuture.runAsync(() -> detach(reader, engine), loop).join();
+    Executor loop = engineThread.executor();
+    stopReader = () -> CompletableFuture.runAsync(() -> detach(reader, engine), loop).join();
     loop.execute(
         () -> {
           if (!engine.attend(reader)) {
@@ -136,7 +136,7 @@ public final class TunPort implements IpPort {
     }
     closed = true;
     try {
-      stop.run();
+      stopReader.run();
     } catch (RejectedExecutionException _) {
       // The engine thread has already stopped, so nothing reads the device any more.
     }
@@ -146,7 +146,7 @@ public final class TunPort implements IpPort {
   /// Reads packets from the interface, and passes them to the receiver.
   private final class Reader implements Companion, AutoCloseable {
     private final ByteBuf packet =
-        PooledByteBufAllocator.DEFAULT.directBuffer(PACKET_BYTES, PACKET_BYTES);
+        PooledByteBufAllocator.DEFAULT.directBuffer(MAX_PACKET_BYTES, MAX_PACKET_BYTES);
     private final Receiver receiver;
     private final Consumer<Reader> onFailure;
 
@@ -166,15 +166,15 @@ public final class TunPort implements IpPort {
     @Override
     public int doWork() {
       for (int i = 0; i < MAX_BATCH; i++) {
-        int length = device.read(packet.memoryAddress(), PACKET_BYTES);
+        int length = device.read(packet.memoryAddress(), MAX_PACKET_BYTES);
         if (length > 0) {
           receiver.packet(packet.setIndex(0, length));
         } else if (length != -Errno.EINTR) {
           if (length != -Errno.EAGAIN) {
-            String why = Errno.name(-length);
+            String errorName = Errno.name(-length);
             LOG.log(
                 System.Logger.Level.WARNING,
-                () -> "stopped reading from " + device.name() + ": " + why);
+                () -> "stopped reading from " + device.name() + ": " + errorName);
             hasFailed = true;
             onFailure.accept(this);
           }

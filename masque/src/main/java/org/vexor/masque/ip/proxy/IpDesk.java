@@ -32,11 +32,11 @@ import org.vexor.packet.EngineThread;
 /// The proxy's CONNECT-IP service: accepts requests, leases addresses, and routes packets to their
 /// tunnels. Thread-safe.
 public final class IpDesk implements TunnelService, AutoCloseable {
-  private final Gatekeeper gate;
+  private final Gatekeeper gatekeeper;
   private final IpService service;
   private final HostResolver resolver;
   private final IpCounters counters = new IpCounters();
-  private final Map<String, Integer> leasesByClient = new HashMap<>();
+  private final Map<String, Integer> leaseCountByClient = new HashMap<>();
 
   /// The session that holds each lease, indexed by lease number. Index 0 is always empty, and is
   /// the number of any address outside the pool.
@@ -45,8 +45,8 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   /// Creates the service. Call [#start] before it handles requests.
   ///
   /// @param resolver resolves the target of a request whose scope is a host name
-  public IpDesk(Gatekeeper gate, IpService service, HostResolver resolver) {
-    this.gate = gate;
+  public IpDesk(Gatekeeper gatekeeper, IpService service, HostResolver resolver) {
+    this.gatekeeper = gatekeeper;
     this.service = service;
     this.resolver = resolver;
     sessions = new AtomicReferenceArray<>(service.pool().tableSize());
@@ -57,10 +57,10 @@ public final class IpDesk implements TunnelService, AutoCloseable {
 
   /// Starts reading packets from the egress port, [IpService#port]. Call it once.
   ///
-  /// @param tunnels the packet engine thread on which all tunnels run, if they share one
-  public void start(Optional<EngineThread> tunnels) {
+  /// @param engineThread the packet engine thread on which all tunnels run, if they share one
+  public void start(Optional<EngineThread> engineThread) {
     var header = new IpHeader();
-    service.port().start(packet -> onEgressPacket(packet, header), tunnels);
+    service.port().start(packet -> onEgressPacket(packet, header), engineThread);
   }
 
   @Override
@@ -73,7 +73,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   /// @deprecated pass this service to `FrontDesk.requests`
   @Deprecated
   public StreamListener request(ServerStream stream, RequestHead head, Client client) {
-    return new Admission(gate, AccessLog.NONE).admit(stream, head, client, this);
+    return new Admission(gatekeeper, AccessLog.NONE).admit(stream, head, client, this);
   }
 
   @Override
@@ -141,15 +141,15 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   ///
   /// @return false if there is none
   boolean deliver(ByteBuf packet, IpHeader header) {
-    int number = service.pool().number(header.targetHigh(), header.targetLow());
-    Optional<IpSession> session = sessions.get(number);
+    int leaseNumber = service.pool().number(header.targetHigh(), header.targetLow());
+    Optional<IpSession> session = sessions.get(leaseNumber);
     session.ifPresent(each -> each.deliver(packet));
     return session.isPresent();
   }
 
   /// Returns whether a client holds the maximum number of leases.
   synchronized boolean isAtQuota(String client) {
-    return leasesByClient.getOrDefault(client, 0) >= service.pool().perClient();
+    return leaseCountByClient.getOrDefault(client, 0) >= service.pool().perClient();
   }
 
   /// Leases addresses to a session. Returns empty if the pool or the client's quota is exhausted.
@@ -158,7 +158,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
         isAtQuota(session.owner()) ? Optional.empty() : service.pool().lend(session.owner());
     if (lease.isPresent()) {
       sessions.set(lease.get().number(), Optional.of(session));
-      leasesByClient.merge(session.owner(), 1, Integer::sum);
+      leaseCountByClient.merge(session.owner(), 1, Integer::sum);
     }
     return lease;
   }
@@ -168,23 +168,24 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   /// reconnected from another network.
   ///
   /// @return the new lease, or empty if the session keeps its current lease
-  synchronized Optional<IpPool.Lease> move(IpPool.Lease old, Network wanted, IpSession session) {
-    int number = service.pool().number(wanted.high(), wanted.low());
-    if (number == old.number() || !holds(session, old)) {
+  synchronized Optional<IpPool.Lease> move(
+      IpPool.Lease currentLease, Network requested, IpSession session) {
+    int leaseNumber = service.pool().number(requested.high(), requested.low());
+    if (leaseNumber == currentLease.number() || !holds(session, currentLease)) {
       return Optional.empty();
     }
     Optional<IpSession> stale =
         sessions
-            .get(number)
+            .get(leaseNumber)
             .filter(holder -> holder.owner().equals(session.owner()) && holder.isSilent());
     Optional<IpPool.Lease> lease =
         stale.isPresent()
-            ? Optional.of(service.pool().lease(number))
-            : service.pool().lend(session.owner(), wanted.high(), wanted.low());
+            ? Optional.of(service.pool().lease(leaseNumber))
+            : service.pool().lend(session.owner(), requested.high(), requested.low());
     if (lease.isPresent()) {
-      sessions.set(number, Optional.of(session));
-      sessions.set(old.number(), Optional.empty());
-      service.pool().discard(old);
+      sessions.set(leaseNumber, Optional.of(session));
+      sessions.set(currentLease.number(), Optional.empty());
+      service.pool().discard(currentLease);
       stale.ifPresent(IpSession::onReplaced);
     }
     return lease;
@@ -197,7 +198,8 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   /// Ends a session's lease. The addresses return to the pool unless another session has taken them
   /// over.
   synchronized void release(IpPool.Lease lease, IpSession session) {
-    leasesByClient.computeIfPresent(session.owner(), (_, count) -> count == 1 ? null : count - 1);
+    leaseCountByClient.computeIfPresent(
+        session.owner(), (_, count) -> count == 1 ? null : count - 1);
     if (holds(session, lease)) {
       sessions.set(lease.number(), Optional.empty());
       service.pool().giveBack(lease, session.owner());

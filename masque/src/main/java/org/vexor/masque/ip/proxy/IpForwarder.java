@@ -24,12 +24,12 @@ import org.vexor.packet.Endpoint;
 final class IpForwarder implements PacketQueue.Consumer {
   private static final int TCP = 6;
   private static final int UDP = 17;
-  private static final int PORT_BYTES = 4;
+  private static final int PORT_FIELDS_BYTES = 4;
 
   /// The number of access control decisions that are cached.
   private static final int CACHED_VERDICTS = 256;
 
-  private final IpDesk service;
+  private final IpDesk ipDesk;
   private final IpFlow flow;
   private final Session session;
 
@@ -37,21 +37,21 @@ final class IpForwarder implements PacketQueue.Consumer {
   private final IpHeader header = new IpHeader();
 
   private final PeerFilter filter;
-  private final Consumer<ByteBuf> fragments = this::toClient;
-  private final ErrorLimit errors = new ErrorLimit(System.nanoTime());
+  private final Consumer<ByteBuf> fragmentSender = this::sendToClient;
+  private final ErrorLimit icmpRateLimit = new ErrorLimit(System.nanoTime());
   private IpRules rules = IpRules.NONE;
   private boolean forwarded;
 
-  IpForwarder(IpDesk service, IpFlow flow, Session session) {
-    this.service = service;
+  IpForwarder(IpDesk ipDesk, IpFlow flow, Session session) {
+    this.ipDesk = ipDesk;
     this.flow = flow;
     this.session = session;
     filter = new PeerFilter(session, CACHED_VERDICTS);
   }
 
   /// Sets the client's assigned addresses and the routes advertised to it.
-  void setRules(IpRules now) {
-    rules = now;
+  void setRules(IpRules newRules) {
+    rules = newRules;
   }
 
   IpRules rules() {
@@ -96,7 +96,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     if (header.isLaterFragment()) {
       port = PeerFilter.FRAGMENT;
     } else if (header.protocol() == TCP || header.protocol() == UDP) {
-      if (packet.readableBytes() < header.payloadOffset() + PORT_BYTES) {
+      if (packet.readableBytes() < header.payloadOffset() + PORT_FIELDS_BYTES) {
         return false; // a tiny fragment could hide its port (RFC 1858)
       }
       port = packet.getUnsignedShort(packet.readerIndex() + header.payloadOffset() + Short.BYTES);
@@ -107,23 +107,23 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// Returns whether the packet's protocol is enabled. If the proxy is restricted to TCP or to UDP,
   /// it forwards only that protocol and ICMP. Otherwise it forwards all protocols.
   private boolean isTransportEnabled() {
-    Set<Transport> offered = session.settings().transports();
+    Set<Transport> enabledTransports = session.settings().transports();
     return switch (header.protocol()) {
-      case TCP -> offered.contains(Transport.TCP);
-      case UDP -> offered.contains(Transport.UDP);
-      default -> header.isIcmp() || offered.size() > 1;
+      case TCP -> enabledTransports.contains(Transport.TCP);
+      case UDP -> enabledTransports.contains(Transport.UDP);
+      default -> header.isIcmp() || enabledTransports.size() > 1;
     };
   }
 
   private void drop(IpDrop reason) {
-    service.counters().drops(reason).increment();
+    ipDesk.counters().drops(reason).increment();
   }
 
   /// Returns whether the current packet is ICMP addressed to the proxy's own address in the tunnel.
   /// Clients may ping that address regardless of access control.
   private boolean isForProxy() {
     return header.isIcmp()
-        && service.service().pool().own().stream()
+        && ipDesk.service().pool().own().stream()
             .anyMatch(each -> each.contains(header.targetHigh(), header.targetLow()));
   }
 
@@ -131,15 +131,15 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// pool, directly to the tunnel of that client.
   private void forward(ByteBuf packet, long nowNs) {
     forwarded = true;
-    service.counters().fromClients.increment();
-    service.counters().fromClientsBytes.add(packet.readableBytes());
-    if (service.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
-      service.service().port().send(packet); // the kernel decrements the hop limit
+    ipDesk.counters().fromClients.increment();
+    ipDesk.counters().fromClientsBytes.add(packet.readableBytes());
+    if (ipDesk.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
+      ipDesk.service().port().send(packet); // the kernel decrements the hop limit
     } else if (header.hopLimit() <= 1) {
       refuse(packet, IpDrop.HOP_LIMIT, IcmpError.HOP_LIMIT, nowNs);
     } else {
       header.takeHop(packet);
-      if (!service.deliver(packet, header)) {
+      if (!ipDesk.deliver(packet, header)) {
         drop(IpDrop.NOBODY);
       }
     }
@@ -147,14 +147,14 @@ final class IpForwarder implements PacketQueue.Consumer {
 
   /// Returns the proxy's own address in the tunnel that has the IP version of the current packet.
   private Optional<Network> proxyAddress() {
-    return service.service().pool().own().stream()
+    return ipDesk.service().pool().own().stream()
         .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == header.isIpv4())
         .findFirst();
   }
 
   private void sendEchoReply(ByteBuf packet, long nowNs) {
     Optional<Network> proxyAddress = proxyAddress();
-    if (proxyAddress.isPresent() && errors.take(nowNs)) {
+    if (proxyAddress.isPresent() && icmpRateLimit.take(nowNs)) {
       send(
           LinkEcho.answer(
               packet.alloc(), packet, header, proxyAddress.get().high(), proxyAddress.get().low()));
@@ -170,7 +170,9 @@ final class IpForwarder implements PacketQueue.Consumer {
   private void refuse(ByteBuf packet, IpDrop drop, IcmpError error, long nowNs) {
     drop(drop);
     Optional<Network> proxyAddress = proxyAddress();
-    if (proxyAddress.isPresent() && IcmpError.isAllowed(packet, header) && errors.take(nowNs)) {
+    if (proxyAddress.isPresent()
+        && IcmpError.isAllowed(packet, header)
+        && icmpRateLimit.take(nowNs)) {
       send(
           error.about(
               packet.alloc(),
@@ -187,7 +189,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   /// has the proxy's own address as its source.
   private void sendTooBig(ByteBuf packet) {
     drop(IpDrop.TOO_BIG);
-    if (IcmpError.isAllowed(packet, header) && errors.take(System.nanoTime())) {
+    if (IcmpError.isAllowed(packet, header) && icmpRateLimit.take(System.nanoTime())) {
       ByteBuf reply =
           IcmpError.TOO_BIG.about(
               packet.alloc(),
@@ -196,7 +198,7 @@ final class IpForwarder implements PacketQueue.Consumer {
               header.targetHigh(),
               header.targetLow(),
               flow.packets().maxPayloadBytes());
-      service.service().port().send(reply);
+      ipDesk.service().port().send(reply);
       boolean _ = reply.release();
     }
   }
@@ -216,17 +218,18 @@ final class IpForwarder implements PacketQueue.Consumer {
       drop(IpDrop.PROHIBITED);
     } else if (!session.withinRate(packet.readableBytes())) {
       drop(IpDrop.RATE);
-    } else if (!Ipv4Fragmenter.split(packet, header, flow.packets().maxPayloadBytes(), fragments)) {
-      toClient(packet);
+    } else if (!Ipv4Fragmenter.split(
+        packet, header, flow.packets().maxPayloadBytes(), fragmentSender)) {
+      sendToClient(packet);
     }
   }
 
-  private void toClient(ByteBuf packet) {
+  private void sendToClient(ByteBuf packet) {
     int length = packet.readableBytes();
     UdpFlow.Sent sent = flow.packets().send(packet);
     if (sent == UdpFlow.Sent.QUEUED) {
-      service.counters().toClients.increment();
-      service.counters().toClientsBytes.add(length);
+      ipDesk.counters().toClients.increment();
+      ipDesk.counters().toClientsBytes.add(length);
     } else if (sent == UdpFlow.Sent.TOO_LARGE) {
       packet.readerIndex(packet.writerIndex() - length);
       sendTooBig(packet);

@@ -27,11 +27,11 @@ public final class IpPool {
   private static final int FIRST_OFFSET = 2;
 
   private final List<Network> networks;
-  private final int highest;
+  private final int maxOffset;
   private final int perClient;
 
   /// Released leases, oldest first.
-  private final Deque<ReleasedLease> free = new ArrayDeque<>();
+  private final Deque<ReleasedLease> releasedLeases = new ArrayDeque<>();
 
   /// The offsets that are leased, or are released but still reserved for their last client.
   private final BitSet allocated = new BitSet();
@@ -84,8 +84,8 @@ public final class IpPool {
           "expected at most one IPv4 and one IPv6 network: " + networks);
     }
     // The last address of an IPv4 network is its broadcast address.
-    highest = Math.min(minSize, MAX_SIZE) - 2;
-    this.perClient = perClient > 0 ? perClient : Math.max(2, highest / 4);
+    maxOffset = Math.min(minSize, MAX_SIZE) - 2;
+    this.perClient = perClient > 0 ? perClient : Math.max(2, maxOffset / 4);
   }
 
   private static boolean isIpv4(Network network) {
@@ -97,21 +97,21 @@ public final class IpPool {
   /// @param client the client's name or address, which must be stable across reconnects
   /// @return the lease, or empty if the pool is exhausted
   public synchronized Optional<Lease> lend(String client) {
-    Optional<ReleasedLease> last =
-        free.stream()
+    Optional<ReleasedLease> previous =
+        releasedLeases.stream()
             .filter(released -> released.lastClient.equals(client))
             .reduce((_, next) -> next);
-    if (last.isPresent()) {
-      boolean _ = free.remove(last.get());
-      return Optional.of(lease(last.get().number()));
+    if (previous.isPresent()) {
+      boolean _ = releasedLeases.remove(previous.get());
+      return Optional.of(lease(previous.get().number()));
     }
     // Prefer offsets that are not reserved, so that returning clients get their previous addresses.
     int next = allocated.nextClearBit(FIRST_OFFSET);
-    if (next <= highest) {
+    if (next <= maxOffset) {
       allocated.set(next);
       return Optional.of(lease(next));
     }
-    ReleasedLease oldest = free.poll();
+    ReleasedLease oldest = releasedLeases.poll();
     return oldest == null ? Optional.empty() : Optional.of(lease(oldest.number()));
   }
 
@@ -122,7 +122,8 @@ public final class IpPool {
   ///   another client
   synchronized Optional<Lease> lend(String client, long high, long low) {
     int number = number(high, low);
-    if (number == 0 || (allocated.get(number) && !free.remove(new ReleasedLease(number, client)))) {
+    if (number == 0
+        || (allocated.get(number) && !releasedLeases.remove(new ReleasedLease(number, client)))) {
       return Optional.empty();
     }
     allocated.set(number);
@@ -153,7 +154,7 @@ public final class IpPool {
 
   /// Releases a lease, and reserves it for `client` in case it reconnects.
   public synchronized void giveBack(Lease lease, String client) {
-    free.add(new ReleasedLease(lease.number(), client));
+    releasedLeases.add(new ReleasedLease(lease.number(), client));
   }
 
   /// The proxy's address in each network.
@@ -172,7 +173,7 @@ public final class IpPool {
     for (Network each : networks) {
       if (high == each.high() && each.contains(high, low)) {
         long number = low - each.low();
-        return number >= FIRST_OFFSET && number <= highest ? (int) number : 0;
+        return number >= FIRST_OFFSET && number <= maxOffset ? (int) number : 0;
       }
     }
     return 0;
@@ -180,6 +181,6 @@ public final class IpPool {
 
   /// Returns the length of an array that can be indexed by every lease number.
   int tableSize() {
-    return highest + 1;
+    return maxOffset + 1;
   }
 }

@@ -34,31 +34,31 @@ import org.vexor.packet.Endpoint;
 final class IpSession implements IpFlowHandler {
   /// How long a tunnel must have received no packet before a new tunnel of the same client may take
   /// over its address.
-  private static final long SILENT_NS = 1_000_000_000;
+  private static final long TAKEOVER_IDLE_NS = 1_000_000_000;
 
-  private final IpDesk service;
+  private final IpDesk ipDesk;
   private final ServerStream stream;
   private final Session session;
   private final String owner;
-  private final AtomicLong receivedNs = new AtomicLong(System.nanoTime());
+  private final AtomicLong lastReceivedNs = new AtomicLong(System.nanoTime());
   private final IpFlow flow;
   private final IpForwarder forwarder;
-  private final PacketQueue inbound;
-  private final Ipv6Room ipv6Mtu;
+  private final PacketQueue queueToClient;
+  private final Ipv6Room ipv6MtuTracker;
   private Optional<IpPool.Lease> lease = Optional.empty();
   private List<IpRange> routes = List.of();
   private boolean isClosed;
 
-  IpSession(IpDesk service, ServerStream stream, Session session) {
-    this.service = service;
+  IpSession(IpDesk ipDesk, ServerStream stream, Session session) {
+    this.ipDesk = ipDesk;
     this.stream = stream;
     this.session = session;
     owner = session.owner();
     flow = new IpFlow(stream, this, new FlowCounters());
-    forwarder = new IpForwarder(service, flow, session);
-    ipv6Mtu = new Ipv6Room(flow.packets(), service.service().pathKnown(), this::onMtuChanged);
-    inbound =
-        new PacketQueue(stream.eventLoop(), forwarder, service.counters().drops(IpDrop.QUEUE_FULL));
+    forwarder = new IpForwarder(ipDesk, flow, session);
+    ipv6MtuTracker = new Ipv6Room(flow.packets(), ipDesk.service().pathKnown(), this::onMtuChanged);
+    queueToClient =
+        new PacketQueue(stream.eventLoop(), forwarder, ipDesk.counters().drops(IpDrop.QUEUE_FULL));
   }
 
   StreamListener listener() {
@@ -84,28 +84,28 @@ final class IpSession implements IpFlowHandler {
       refuse(Refusal.of(RefusalReason.DNS_ERROR, "the target's host name does not resolve"));
       return;
     }
-    routes = scope.of(service.service().routes(), hosts);
+    routes = scope.of(ipDesk.service().routes(), hosts);
     if (routes.isEmpty()) {
       refuse(
           Refusal.of(
               RefusalReason.PROHIBITED, "the proxy has no route within the requested scope"));
       return;
     }
-    lease = service.assign(this);
+    lease = ipDesk.assign(this);
     if (lease.isEmpty()) {
       refuse(
-          service.isAtQuota(owner)
+          ipDesk.isAtQuota(owner)
               ? Refusal.of(
                   RefusalReason.TOO_MANY_TUNNELS_OF_CLIENT, "per-client address limit reached")
               : Refusal.of(
                   RefusalReason.TOO_MANY_TUNNELS, "the proxy's address pool is exhausted"));
       return;
     }
-    service.counters().opened.increment();
+    ipDesk.counters().opened.increment();
     session.granted();
     stream.respond(ResponseHead.tunnel(FieldLines.EMPTY), false);
     advertise();
-    ipv6Mtu.pathChanged();
+    ipv6MtuTracker.pathChanged();
   }
 
   private void refuse(Refusal refusal) {
@@ -115,7 +115,7 @@ final class IpSession implements IpFlowHandler {
 
   /// Sends the current addresses and routes.
   private void advertise() {
-    assign(List.of());
+    sendAddressAssign(List.of());
     flow.send(IpCapsule.RouteAdvertisement.of(forwarder.rules().routes()));
   }
 
@@ -123,7 +123,7 @@ final class IpSession implements IpFlowHandler {
   ///
   /// @param answers the entries that respond to an ADDRESS_REQUEST; empty for an unsolicited
   ///   assignment
-  private void assign(List<AssignedAddress> answers) {
+  private void sendAddressAssign(List<AssignedAddress> answers) {
     forwarder.setRules(rules());
     var all = new ArrayList<>(answers);
     forwarder.rules().sources().stream()
@@ -134,7 +134,7 @@ final class IpSession implements IpFlowHandler {
 
   private IpRules rules() {
     var all = new IpRules(lease.map(IpPool.Lease::addresses).orElse(List.of()), routes);
-    return ipv6Mtu.isThere() ? all : all.withoutIpv6();
+    return ipv6MtuTracker.isThere() ? all : all.withoutIpv6();
   }
 
   private static boolean isIpv4(Network network) {
@@ -143,7 +143,7 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void maxPayloadChanged() {
-    ipv6Mtu.pathChanged();
+    ipv6MtuTracker.pathChanged();
   }
 
   /// Withdraws or restores IPv6 according to the MTU. An IPv6-only tunnel whose MTU is too small is
@@ -167,12 +167,12 @@ final class IpSession implements IpFlowHandler {
       // final lease, so it then accounts for all traffic.
       requested.stream()
           .filter(each -> !each.isNone() && !forwarder.hasForwarded())
-          .flatMap(each -> service.move(lease.get(), each.network(), this).stream())
+          .flatMap(each -> ipDesk.move(lease.get(), each.network(), this).stream())
           .findFirst()
           .ifPresent(other -> lease = Optional.of(other));
       var answers = new ArrayList<AssignedAddress>();
       requested.forEach(each -> answers.add(answer(each, answers)));
-      assign(answers);
+      sendAddressAssign(answers);
     }
   }
 
@@ -190,7 +190,7 @@ final class IpSession implements IpFlowHandler {
   @Override
   public void payload(ByteBuf packet) {
     long nowNs = System.nanoTime();
-    receivedNs.lazySet(nowNs);
+    lastReceivedNs.lazySet(nowNs);
     forwarder.fromClient(packet, nowNs);
   }
 
@@ -201,21 +201,21 @@ final class IpSession implements IpFlowHandler {
 
   /// Queues a packet for the client. Thread-safe.
   void deliver(ByteBuf packet) {
-    inbound.add(packet);
+    queueToClient.add(packet);
   }
 
   @Override
   public void ended(FlowEnd end) {
     isClosed = true;
-    inbound.close();
+    queueToClient.close();
     lease.ifPresent(
-        own -> {
-          service.release(own, this);
+        currentLease -> {
+          ipDesk.release(currentLease, this);
           session.assigned(
-              own.addresses().stream()
+              currentLease.addresses().stream()
                   .map(each -> NetUtil.toAddressString(Endpoint.address(each.high(), each.low())))
                   .toList());
-          service.counters().closed.increment();
+          ipDesk.counters().closed.increment();
         });
     FlowCounters counters = flow.packets().counters();
     session.over(end.toString(), counters.receivedBytes(), counters.sentBytes());
@@ -226,9 +226,9 @@ final class IpSession implements IpFlowHandler {
     return owner;
   }
 
-  /// Whether the client has sent no packet for [#SILENT_NS]. Thread-safe.
+  /// Whether the client has sent no packet for [#TAKEOVER_IDLE_NS]. Thread-safe.
   boolean isSilent() {
-    return System.nanoTime() - receivedNs.get() >= SILENT_NS;
+    return System.nanoTime() - lastReceivedNs.get() >= TAKEOVER_IDLE_NS;
   }
 
   /// Closes the tunnel because another one took over its address. Thread-safe.

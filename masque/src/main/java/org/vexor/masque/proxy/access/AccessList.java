@@ -20,21 +20,22 @@ public final class AccessList {
   /// The maximum length of an authorization field.
   private static final int MAX_FIELD_LENGTH = 8_192;
 
-  private final boolean open;
+  private final boolean authenticationDisabled;
   private final boolean trustsClientCa;
   private final List<Credential> credentials;
 
   /// Maps the digest of a public key to its client's name. Unlike secrets, keys are looked up in a
   /// hash map: they need no constant-time comparison, and there may be thousands.
-  private final Map<String, String> keys = new HashMap<>();
+  private final Map<String, String> namesByKeyDigest = new HashMap<>();
 
-  private AccessList(boolean open, boolean trustsClientCa, List<Credential> credentials) {
-    this.open = open;
+  private AccessList(
+      boolean authenticationDisabled, boolean trustsClientCa, List<Credential> credentials) {
+    this.authenticationDisabled = authenticationDisabled;
     this.trustsClientCa = trustsClientCa;
     this.credentials = List.copyOf(credentials);
     credentials.stream()
         .filter(each -> each.kind() == CredentialLine.Kind.KEY)
-        .forEach(each -> keys.put(each.digest(), each.name()));
+        .forEach(each -> namesByKeyDigest.put(each.digest(), each.name()));
   }
 
   /// Returns a list that admits every client without authentication. Use it only for a proxy that
@@ -63,12 +64,12 @@ public final class AccessList {
 
   /// Whether any client is identified by its key, so that TLS must request a certificate.
   public boolean usesKeys() {
-    return !keys.isEmpty();
+    return !namesByKeyDigest.isEmpty();
   }
 
   /// Whether authentication is disabled.
   public boolean isOpen() {
-    return open;
+    return authenticationDisabled;
   }
 
   /// The number of credentials.
@@ -79,24 +80,24 @@ public final class AccessList {
   /// Authenticates a request by the client's TLS certificate or, failing that, by its header
   /// fields.
   public AccessDecision judge(FieldLines fields, PeerIdentity peer) {
-    if (open) {
+    if (authenticationDisabled) {
       return new AccessDecision.Granted("");
     }
     if (trustsClientCa && !peer.untrustedIssuer() && !peer.certificates().isEmpty()) {
       return new AccessDecision.Granted(
           peer.certificates().getFirst().getSubjectX500Principal().getName());
     }
-    Optional<String> byKey =
+    Optional<String> keyOwner =
         peer.ed25519()
             .map(key -> HexFormat.of().formatHex(Credential.sha256(key.bytes())))
-            .flatMap(digest -> Optional.ofNullable(keys.get(digest)));
-    if (byKey.isPresent()) {
-      return new AccessDecision.Granted(byKey.get());
+            .flatMap(digest -> Optional.ofNullable(namesByKeyDigest.get(digest)));
+    if (keyOwner.isPresent()) {
+      return new AccessDecision.Granted(keyOwner.get());
     }
     for (String name : FIELDS) {
       List<String> values = fields.values(name);
       if (!values.isEmpty()) {
-        return byField(values)
+        return authenticateField(values)
             .<AccessDecision>map(AccessDecision.Granted::new)
             .orElseGet(AccessDecision.Wrong::new);
       }
@@ -104,7 +105,7 @@ public final class AccessList {
     return new AccessDecision.Missing();
   }
 
-  private Optional<String> byField(List<String> values) {
+  private Optional<String> authenticateField(List<String> values) {
     String value = values.getFirst();
     int space = value.indexOf(' ');
     if (values.size() != 1 || space < 0 || value.length() > MAX_FIELD_LENGTH) {
@@ -117,12 +118,12 @@ public final class AccessList {
               CredentialLine.Kind.BEARER,
               Optional.empty(),
               secret.getBytes(StandardCharsets.UTF_8));
-      case "basic" -> basic(secret);
+      case "basic" -> authenticateBasic(secret);
       default -> Optional.empty();
     };
   }
 
-  private Optional<String> basic(String encoded) {
+  private Optional<String> authenticateBasic(String encoded) {
     try {
       String decoded = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
       int colon = decoded.indexOf(':');
@@ -143,9 +144,9 @@ public final class AccessList {
     byte[] digest = Credential.sha256(secret);
     Optional<String> found = Optional.empty();
     for (Credential each : credentials) {
-      boolean named = name.isEmpty() || name.get().equals(each.name());
+      boolean nameMatches = name.isEmpty() || name.get().equals(each.name());
       boolean matches = each.matches(kind, digest);
-      if (matches && named) {
+      if (matches && nameMatches) {
         found = Optional.of(each.name());
       }
     }

@@ -19,7 +19,7 @@ final class Credential {
   /// Matches password hashes in the unsupported formats of crypt(3), htpasswd and LDAP. These are
   /// rejected, because a hash would otherwise be treated as a plain password, and anyone who knew
   /// the hash could log in.
-  private static final Pattern OTHER_HASH =
+  private static final Pattern UNSUPPORTED_HASH =
       Pattern.compile(
           "\\$(apr1|1|2[abxy]?|5|6|7|g?y|md5|sha1|scrypt|pbkdf2[\\w-]*|argon2\\w+)\\$\\S{20,}"
               + "|(?i:\\{(S?SHA\\d*|S?MD5|CRYPT|BCRYPT|ARGON2\\w*|PBKDF2[\\w-]*)})\\S{13,}"
@@ -44,12 +44,12 @@ final class Credential {
   ///
   /// @throws IllegalArgumentException if the secret is malformed; the message does not contain it
   static List<Credential> of(CredentialLine line) {
-    Credential plain = of(line.kind(), line.name(), line.secret());
+    Credential withoutComment = of(line.kind(), line.name(), line.secret());
     boolean isAmbiguous =
         line.kind() == Kind.BASIC
             && !line.whole().equals(line.secret())
             && !isHashed(line.secret());
-    var accepted = new ArrayList<>(List.of(plain));
+    var accepted = new ArrayList<>(List.of(withoutComment));
     if (isAmbiguous) {
       accepted.add(of(line.kind(), line.name(), line.whole()));
     }
@@ -77,7 +77,7 @@ final class Credential {
       }
       return new Credential(kind, name, sha256(hex(name, secret)));
     }
-    if (OTHER_HASH.matcher(secret).matches()) {
+    if (UNSUPPORTED_HASH.matcher(secret).matches()) {
       throw new IllegalArgumentException(
           "'%s' has an unsupported hash; use the password, or sha256: and 64 hex digits"
               .formatted(name));

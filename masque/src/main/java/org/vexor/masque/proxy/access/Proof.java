@@ -16,19 +16,19 @@ public final class Proof {
   /// @param fields the request's header fields, of which only the authorization fields are kept
   /// @param peer the client's TLS identity
   public Proof(FieldLines fields, PeerIdentity peer) {
-    FieldLines kept = FieldLines.EMPTY;
+    FieldLines authorizationFields = FieldLines.EMPTY;
     for (String name : AccessList.FIELDS) {
       List<String> values = fields.values(name);
       for (String value : values) {
-        kept = kept.with(name, value);
+        authorizationFields = authorizationFields.with(name, value);
       }
     }
-    this.credentials = kept;
+    this.credentials = authorizationFields;
     this.peer = peer;
   }
 
   /// Returns whether the given access list accepts these credentials.
-  public boolean holds(AccessList now) {
-    return now.judge(credentials, peer) instanceof AccessDecision.Granted;
+  public boolean holds(AccessList accessList) {
+    return accessList.judge(credentials, peer) instanceof AccessDecision.Granted;
   }
 }

@@ -44,13 +44,13 @@ final class IdleTimeouts {
   /// `timeout`.
   static void closeWhenIdle(Http2Connection connection, Duration timeout) {
     Channel channel = connection.channel();
-    Future<?> checks =
+    Future<?> idleCheck =
         channel
             .eventLoop()
             .scheduleWithFixedDelay(
                 () -> {
-                  long silentNs = System.nanoTime() - connection.lastReceivedNs();
-                  if (connection.openStreams() == 0 && silentNs >= timeout.toNanos()) {
+                  long idleNs = System.nanoTime() - connection.lastReceivedNs();
+                  if (connection.openStreams() == 0 && idleNs >= timeout.toNanos()) {
                     connection.refuseFurtherRequests();
                     connection.close();
                   }
@@ -58,6 +58,6 @@ final class IdleTimeouts {
                 timeout.toNanos(),
                 timeout.toNanos() / 2,
                 TimeUnit.NANOSECONDS);
-    channel.closeFuture().addListener(_ -> checks.cancel(false));
+    channel.closeFuture().addListener(_ -> idleCheck.cancel(false));
   }
 }

@@ -15,18 +15,18 @@ import java.util.List;
 final class PrefaceDetector extends ByteToMessageDecoder {
   private static final String PREFACE_START = "PRI";
 
-  private final Future<?> deadline;
-  private final Runnable http2;
-  private final Runnable http1;
+  private final Future<?> timeoutTask;
+  private final Runnable installHttp2;
+  private final Runnable installHttp1;
 
   /// Creates a detector that runs either `installHttp2` or `installHttp1` on the event loop. The
   /// handlers that this task installs then receive all bytes, including those already read.
   ///
   /// @param timeout how long to wait for the first bytes before closing the channel
-  PrefaceDetector(Channel channel, Duration timeout, Runnable http2, Runnable http1) {
-    this.http2 = http2;
-    this.http1 = http1;
-    deadline = IdleTimeouts.closeAfter(channel, timeout);
+  PrefaceDetector(Channel channel, Duration timeout, Runnable installHttp2, Runnable installHttp1) {
+    this.installHttp2 = installHttp2;
+    this.installHttp1 = installHttp1;
+    timeoutTask = IdleTimeouts.closeAfter(channel, timeout);
   }
 
   @Override
@@ -34,10 +34,10 @@ final class PrefaceDetector extends ByteToMessageDecoder {
     if (bytes.readableBytes() < PREFACE_START.length()) {
       return;
     }
-    boolean _ = deadline.cancel(false);
+    boolean _ = timeoutTask.cancel(false);
     String start =
         bytes.toString(bytes.readerIndex(), PREFACE_START.length(), StandardCharsets.ISO_8859_1);
-    (start.equals(PREFACE_START) ? http2 : http1).run();
+    (start.equals(PREFACE_START) ? installHttp2 : installHttp1).run();
     context.pipeline().remove(this);
   }
 }

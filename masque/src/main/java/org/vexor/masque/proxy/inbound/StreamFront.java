@@ -60,7 +60,7 @@ public final class StreamFront implements AutoCloseable {
 
   /// Limits the output that is queued for a slow client. Datagrams for the client are dropped while
   /// the limit is exceeded.
-  private static final WriteBufferWaterMark WRITE_MARKS =
+  private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK =
       new WriteBufferWaterMark(128 << 10, 512 << 10);
 
   private final ProxyLimits limits;
@@ -68,10 +68,10 @@ public final class StreamFront implements AutoCloseable {
   private final Function<Client, RequestHandler> requests;
   private final Channel server;
   private final Set<Http2Connection> http2 = ConcurrentHashMap.newKeySet();
-  private final Map<InetAddress, Integer> perAddress = new HashMap<>();
+  private final Map<InetAddress, Integer> connectionsByAddress = new HashMap<>();
   private final LongAdder refused = new LongAdder();
   private final LongAdder failedHandshakes = new LongAdder();
-  private final Set<Channel> open = ConcurrentHashMap.newKeySet();
+  private final Set<Channel> openChannels = ConcurrentHashMap.newKeySet();
 
   /// Binds the address.
   ///
@@ -100,7 +100,7 @@ public final class StreamFront implements AutoCloseable {
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER_WATER_MARK)
             .childHandler(new Acceptor())
             .bind(address)
             .awaitUninterruptibly();
@@ -118,56 +118,59 @@ public final class StreamFront implements AutoCloseable {
   private final class Acceptor extends ChannelInitializer<SocketChannel> {
     @Override
     protected void initChannel(SocketChannel channel) {
-      InetAddress from = channel.remoteAddress().getAddress();
-      if (!admit(from)) {
+      InetAddress clientAddress = channel.remoteAddress().getAddress();
+      if (!admit(clientAddress)) {
         refused.increment();
         var _ = channel.close();
         return;
       }
-      open.add(channel);
+      openChannels.add(channel);
       channel
           .closeFuture()
           .addListener(
               _ -> {
-                open.remove(channel);
-                release(from);
+                openChannels.remove(channel);
+                release(clientAddress);
               });
-      SslHandler handshake = tls.accept(channel.alloc());
-      handshake.setHandshakeTimeout(HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-      channel.pipeline().addLast(handshake, new HandshakeHandler(handshake));
+      SslHandler sslHandler = tls.accept(channel.alloc());
+      sslHandler.setHandshakeTimeout(HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      channel.pipeline().addLast(sslHandler, new HandshakeHandler(sslHandler));
     }
   }
 
-  private boolean admit(InetAddress from) {
-    synchronized (perAddress) {
-      int fromAddress = perAddress.getOrDefault(from, 0);
-      if (open.size() >= limits.connections() || fromAddress >= limits.connectionsPerAddress()) {
+  private boolean admit(InetAddress clientAddress) {
+    synchronized (connectionsByAddress) {
+      int connectionCount = connectionsByAddress.getOrDefault(clientAddress, 0);
+      if (openChannels.size() >= limits.connections()
+          || connectionCount >= limits.connectionsPerAddress()) {
         return false;
       }
-      perAddress.put(from, fromAddress + 1);
+      connectionsByAddress.put(clientAddress, connectionCount + 1);
       return true;
     }
   }
 
-  private void release(InetAddress from) {
-    synchronized (perAddress) {
-      var _ = perAddress.computeIfPresent(from, (_, count) -> count == 1 ? null : count - 1);
+  private void release(InetAddress clientAddress) {
+    synchronized (connectionsByAddress) {
+      var _ =
+          connectionsByAddress.computeIfPresent(
+              clientAddress, (_, count) -> count == 1 ? null : count - 1);
     }
   }
 
   /// Installs the handlers for the negotiated HTTP version once the TLS handshake has succeeded.
   private final class HandshakeHandler extends ChannelInboundHandlerAdapter {
-    private final SslHandler handshake;
+    private final SslHandler sslHandler;
 
-    private HandshakeHandler(SslHandler handshake) {
-      this.handshake = handshake;
+    private HandshakeHandler(SslHandler sslHandler) {
+      this.sslHandler = sslHandler;
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof SslHandshakeCompletionEvent done) {
         Optional<PeerIdentity> peer =
-            done.isSuccess() ? tls.verify(handshake.engine()) : Optional.empty();
+            done.isSuccess() ? tls.verify(sslHandler.engine()) : Optional.empty();
         if (peer.isPresent()) {
           serve(context.channel(), peer.get());
           var _ = context.pipeline().remove(this);
@@ -188,7 +191,7 @@ public final class StreamFront implements AutoCloseable {
     private void serve(Channel channel, PeerIdentity peer) {
       var address = (InetSocketAddress) channel.remoteAddress();
       RequestHandler handler = requests.apply(new Client(() -> address, () -> peer));
-      if (HttpVersion.HTTP_2.alpn().equals(handshake.applicationProtocol())) {
+      if (HttpVersion.HTTP_2.alpn().equals(sslHandler.applicationProtocol())) {
         channel
             .pipeline()
             .addLast(
@@ -219,7 +222,7 @@ public final class StreamFront implements AutoCloseable {
 
   /// The number of open connections.
   public int connections() {
-    return open.size();
+    return openChannels.size();
   }
 
   /// Connections that were closed because a connection limit was reached.
@@ -241,7 +244,7 @@ public final class StreamFront implements AutoCloseable {
   @Override
   public void close() {
     server.close().awaitUninterruptibly();
-    open.forEach(
+    openChannels.forEach(
         channel -> {
           var _ = channel.close();
         });

@@ -6,13 +6,13 @@ import org.vexor.base.TokenBucket;
 /// datagrams and one for bytes, each with a capacity of one second of traffic. A rate of 0 means no
 /// limit. Thread-safe; [#take] does not lock if there is no limit.
 public final class Allowance {
-  private static final double NANOS = 1e9;
+  private static final double NANOS_PER_SECOND = 1e9;
 
   private volatile boolean limited;
   private long datagramsPerSecond;
   private long bytesPerSecond;
-  private TokenBucket datagrams = bucket(0);
-  private TokenBucket bytes = bucket(0);
+  private TokenBucket datagramBucket = bucket(0);
+  private TokenBucket byteBucket = bucket(0);
 
   /// The latest timestamp that any caller has supplied. The buckets use it so that time never goes
   /// backwards when threads race.
@@ -22,13 +22,13 @@ public final class Allowance {
     setRates(datagramsPerSecond, bytesPerSecond);
   }
 
-  synchronized void setRates(long newDatagrams, long newBytes) {
-    if (newDatagrams != datagramsPerSecond || newBytes != bytesPerSecond) {
-      datagramsPerSecond = newDatagrams;
-      bytesPerSecond = newBytes;
-      datagrams = bucket(newDatagrams);
-      bytes = bucket(newBytes);
-      limited = newDatagrams > 0 || newBytes > 0;
+  synchronized void setRates(long newDatagramRate, long newByteRate) {
+    if (newDatagramRate != datagramsPerSecond || newByteRate != bytesPerSecond) {
+      datagramsPerSecond = newDatagramRate;
+      bytesPerSecond = newByteRate;
+      datagramBucket = bucket(newDatagramRate);
+      byteBucket = bucket(newByteRate);
+      limited = newDatagramRate > 0 || newByteRate > 0;
     }
   }
 
@@ -47,11 +47,11 @@ public final class Allowance {
     synchronized (this) {
       latestNs = Math.max(latestNs, nowNs);
       boolean enough =
-          (datagramsPerSecond == 0 || datagrams.available(latestNs) >= 1)
-              && (bytesPerSecond == 0 || bytes.available(latestNs) >= length);
+          (datagramsPerSecond == 0 || datagramBucket.available(latestNs) >= 1)
+              && (bytesPerSecond == 0 || byteBucket.available(latestNs) >= length);
       if (enough) {
-        datagrams.take(1, latestNs);
-        bytes.take(length, latestNs);
+        datagramBucket.take(1, latestNs);
+        byteBucket.take(length, latestNs);
       }
       return enough;
     }
@@ -67,15 +67,16 @@ public final class Allowance {
       return 0;
     }
     latestNs = Math.max(latestNs, nowNs);
-    bytes.take(length, latestNs);
-    return (long) Math.max(0, (0.5 - bytes.available(latestNs) / bytesPerSecond) * NANOS);
+    byteBucket.take(length, latestNs);
+    return (long)
+        Math.max(0, (0.5 - byteBucket.available(latestNs) / bytesPerSecond) * NANOS_PER_SECOND);
   }
 
   /// Returns whether both buckets are full, so that this object is equivalent to a new one.
   synchronized boolean isFull(long nowNs) {
     latestNs = Math.max(latestNs, nowNs);
-    return (datagramsPerSecond == 0 || datagrams.available(latestNs) >= datagramsPerSecond)
-        && (bytesPerSecond == 0 || bytes.available(latestNs) >= bytesPerSecond);
+    return (datagramsPerSecond == 0 || datagramBucket.available(latestNs) >= datagramsPerSecond)
+        && (bytesPerSecond == 0 || byteBucket.available(latestNs) >= bytesPerSecond);
   }
 
   /// Whether any limit is set.

@@ -38,8 +38,8 @@ public record ProxyLimits(
     Duration connectTime,
     Duration silenceTime,
     Duration idleTime) {
-  private static final Duration MIN_IDLE = Duration.ofMinutes(2);
-  private static final Duration MIN_SILENCE = Duration.ofSeconds(1);
+  private static final Duration MIN_IDLE_TIME = Duration.ofMinutes(2);
+  private static final Duration MIN_SILENCE_TIME = Duration.ofSeconds(1);
 
   /// The defaults, which suit a home or a small company: 10,000 tunnels, and no rate limits.
   public static final ProxyLimits DEFAULT =
@@ -68,7 +68,7 @@ public record ProxyLimits(
     requirePositive("look_ups", lookUps);
     requirePositive("look_up_seconds", lookUpTime.toNanos());
     requirePositive("connect_seconds", connectTime.toNanos());
-    if (silenceTime.compareTo(MIN_SILENCE) < 0) {
+    if (silenceTime.compareTo(MIN_SILENCE_TIME) < 0) {
       throw new IllegalArgumentException(
           "silence_seconds: "
               + silenceTime.toMillis()
@@ -77,7 +77,7 @@ public record ProxyLimits(
     if (datagramsPerSecond < 0 || bytesPerSecond < 0 || unanswered < 0 || earlyDatagrams < 0) {
       throw new IllegalArgumentException("rates and counts cannot be negative");
     }
-    if (idleTime.compareTo(MIN_IDLE) < 0) {
+    if (idleTime.compareTo(MIN_IDLE_TIME) < 0) {
       throw new IllegalArgumentException(
           "idle_seconds: " + idleTime.toSeconds() + " s is below the minimum of 120 s (RFC 9298)");
     }

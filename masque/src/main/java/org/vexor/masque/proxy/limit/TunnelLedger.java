@@ -18,14 +18,14 @@ import org.vexor.masque.proxy.access.Proof;
 /// Enforces the total and per-client limits on the number of tunnels. Each admitted tunnel holds a
 /// permit, called a [Place]. Thread-safe; the lock is not taken per datagram.
 public final class TunnelLedger {
-  private static final int IPV6_NETWORK_BYTES = 8;
+  private static final int IPV6_PREFIX_BYTES = 8;
 
   private final Map<String, ClientState> clientStates = new HashMap<>();
-  private final Set<Place> places = new HashSet<>();
+  private final Set<Place> permits = new HashSet<>();
 
   /// The rate limit state of clients whose last tunnel has closed, oldest first. It is kept until
   /// the token buckets have refilled, so that a client cannot reset its rate limit by reconnecting.
-  private final SequencedMap<String, Allowance> refilling = new LinkedHashMap<>();
+  private final SequencedMap<String, Allowance> retainedAllowances = new LinkedHashMap<>();
 
   private ProxyLimits limits;
   private int tunnels;
@@ -66,20 +66,21 @@ public final class TunnelLedger {
       return "user " + name;
     }
     byte[] bytes = address.getAddress();
-    return bytes.length > IPV6_NETWORK_BYTES
-        ? "net " + HexFormat.of().formatHex(Arrays.copyOf(bytes, IPV6_NETWORK_BYTES))
+    return bytes.length > IPV6_PREFIX_BYTES
+        ? "net " + HexFormat.of().formatHex(Arrays.copyOf(bytes, IPV6_PREFIX_BYTES))
         : "address " + address.getHostAddress();
   }
 
   /// Applies new limits. The rate limits also apply to open tunnels, while the tunnel quotas apply
   /// only to new tunnels.
-  public synchronized void limits(ProxyLimits changed) {
-    limits = changed;
+  public synchronized void limits(ProxyLimits newLimits) {
+    limits = newLimits;
     clientStates
         .values()
         .forEach(
             each ->
-                each.allowance.setRates(changed.datagramsPerSecond(), changed.bytesPerSecond()));
+                each.allowance.setRates(
+                    newLimits.datagramsPerSecond(), newLimits.bytesPerSecond()));
   }
 
   /// Requests a permit for a tunnel that has no credentials, and so cannot be revoked.
@@ -109,7 +110,7 @@ public final class TunnelLedger {
     state.tunnels++;
     tunnels++;
     var place = new Place(client, state, proof);
-    places.add(place);
+    permits.add(place);
     return new Outcome.Admitted(place);
   }
 
@@ -117,14 +118,14 @@ public final class TunnelLedger {
   /// all others.
   ///
   /// @return the number of ended tunnels for each affected client
-  public Map<String, Integer> revoke(Predicate<Proof> holds) {
+  public Map<String, Integer> revoke(Predicate<Proof> isStillValid) {
     Set<Place> open;
     synchronized (this) {
-      open = Set.copyOf(places);
+      open = Set.copyOf(permits);
     }
     var revoked = new TreeMap<String, Integer>();
     for (Place place : open) {
-      if (!place.proof.map(holds::test).orElse(true)) {
+      if (!place.proof.map(isStillValid::test).orElse(true)) {
         revoked.merge(place.client, 1, Integer::sum);
         place.revoke();
       } else {
@@ -136,18 +137,18 @@ public final class TunnelLedger {
 
   private Allowance allowance(String client) {
     Allowance allowance =
-        Objects.requireNonNullElseGet(refilling.remove(client), () -> new Allowance(0, 0));
+        Objects.requireNonNullElseGet(retainedAllowances.remove(client), () -> new Allowance(0, 0));
     allowance.setRates(limits.datagramsPerSecond(), limits.bytesPerSecond());
     return allowance;
   }
 
   private void retain(String client, Allowance allowance) {
-    refilling.put(client, allowance);
+    retainedAllowances.put(client, allowance);
     long nowNs = System.nanoTime();
-    while (!refilling.isEmpty()
-        && (refilling.size() > limits.tunnels()
-            || refilling.firstEntry().getValue().isFull(nowNs))) {
-      var _ = refilling.pollFirstEntry();
+    while (!retainedAllowances.isEmpty()
+        && (retainedAllowances.size() > limits.tunnels()
+            || retainedAllowances.firstEntry().getValue().isFull(nowNs))) {
+      var _ = retainedAllowances.pollFirstEntry();
     }
   }
 
@@ -166,7 +167,7 @@ public final class TunnelLedger {
     private final String client;
     private final ClientState state;
     private final Optional<Proof> proof;
-    private Optional<Runnable> end = Optional.empty();
+    private Optional<Runnable> onRevoked = Optional.empty();
     private boolean revoked;
     private boolean released;
     private volatile Runnable onReload = () -> {};
@@ -182,7 +183,7 @@ public final class TunnelLedger {
     public void endBy(Runnable task) {
       synchronized (TunnelLedger.this) {
         if (!revoked) {
-          end = Optional.of(task);
+          onRevoked = Optional.of(task);
           return;
         }
       }
@@ -205,7 +206,7 @@ public final class TunnelLedger {
     private void revoke() {
       Optional<Runnable> task;
       synchronized (TunnelLedger.this) {
-        task = revoked || released ? Optional.empty() : end;
+        task = revoked || released ? Optional.empty() : onRevoked;
         revoked = true;
       }
       task.ifPresent(Runnable::run);
@@ -222,7 +223,7 @@ public final class TunnelLedger {
       synchronized (TunnelLedger.this) {
         if (!released) {
           released = true;
-          places.remove(this);
+          permits.remove(this);
           tunnels--;
           state.tunnels--;
           if (state.tunnels == 0) {

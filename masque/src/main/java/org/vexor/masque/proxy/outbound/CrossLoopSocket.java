@@ -54,9 +54,9 @@ final class CrossLoopSocket implements TargetSocket {
             () -> {
               try {
                 bridge.socket = sockets.open(target, bridge.new SocketListener());
-                bridge.toStream(() -> result.complete(bridge));
+                bridge.runOnStreamLoop(() -> result.complete(bridge));
               } catch (PortException e) {
-                bridge.toStream(() -> result.completeExceptionally(e));
+                bridge.runOnStreamLoop(() -> result.completeExceptionally(e));
               }
             });
     return result;
@@ -80,7 +80,7 @@ final class CrossLoopSocket implements TargetSocket {
     socket = opened;
   }
 
-  private void toStream(Runnable task) {
+  private void runOnStreamLoop(Runnable task) {
     try {
       streamLoop.execute(task);
     } catch (RejectedExecutionException _) {
@@ -141,7 +141,7 @@ final class CrossLoopSocket implements TargetSocket {
         return;
       }
       ByteBuf copy = payload.alloc().directBuffer(payload.readableBytes()).writeBytes(payload);
-      toStream(
+      runOnStreamLoop(
           () -> {
             int _ = pendingIn.decrementAndGet();
             if (!closed) {
@@ -153,7 +153,7 @@ final class CrossLoopSocket implements TargetSocket {
 
     @Override
     public void batchRead() {
-      toStream(
+      runOnStreamLoop(
           () -> {
             if (!closed) {
               listener.batchRead();
@@ -163,7 +163,7 @@ final class CrossLoopSocket implements TargetSocket {
 
     @Override
     public void failed(int errno) {
-      toStream(
+      runOnStreamLoop(
           () -> {
             if (!closed) {
               listener.failed(errno);

@@ -74,15 +74,15 @@ final class LoopPort implements PublicPort {
                 loopPort.port = opened;
                 sockets.boundPorts.opened(opened.counters());
                 loopPort.local = opened.localEndpoint();
-                loopPort.toStream(() -> result.complete(loopPort));
+                loopPort.runOnStreamLoop(() -> result.complete(loopPort));
               } catch (PortException e) {
-                loopPort.toStream(() -> result.completeExceptionally(e));
+                loopPort.runOnStreamLoop(() -> result.completeExceptionally(e));
               }
             });
     return result;
   }
 
-  private void toStream(Runnable task) {
+  private void runOnStreamLoop(Runnable task) {
     try {
       streamLoop.execute(task);
     } catch (RejectedExecutionException _) {
@@ -104,17 +104,18 @@ final class LoopPort implements PublicPort {
   /// the packet event loop.
   private void received(Datagram datagram) {
     int length = datagram.length();
-    ByteBuf framed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + length);
-    PeerHeader.write(framed, datagram.sourceHigh(), datagram.sourceLow(), datagram.sourcePort());
+    ByteBuf withHeader = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + length);
+    PeerHeader.write(
+        withHeader, datagram.sourceHigh(), datagram.sourceLow(), datagram.sourcePort());
     MemorySegment.copy(
         datagram.segment(),
         datagram.offset(),
-        MemorySegment.ofBuffer(framed.internalNioBuffer(framed.writerIndex(), length)),
+        MemorySegment.ofBuffer(withHeader.internalNioBuffer(withHeader.writerIndex(), length)),
         0,
         length);
-    framed.writerIndex(framed.writerIndex() + length);
+    withHeader.writerIndex(withHeader.writerIndex() + length);
     if (streamLoop.inEventLoop()) {
-      listener.received(framed);
+      listener.received(withHeader);
       if (!batchReadScheduled) {
         batchReadScheduled = true;
         streamLoop.execute(
@@ -124,9 +125,9 @@ final class LoopPort implements PublicPort {
             });
       }
     } else {
-      inbound.add(framed);
+      inbound.add(withHeader);
     }
-    boolean _ = framed.release();
+    boolean _ = withHeader.release();
   }
 
   @Override
@@ -135,30 +136,30 @@ final class LoopPort implements PublicPort {
       transmit(payload, to.high(), to.low(), to.port());
       return;
     }
-    ByteBuf framed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + payload.readableBytes());
-    PeerHeader.write(framed, to.high(), to.low(), to.port());
-    framed.writeBytes(payload);
-    outbound.add(framed);
-    boolean _ = framed.release();
+    ByteBuf withHeader = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + payload.readableBytes());
+    PeerHeader.write(withHeader, to.high(), to.low(), to.port());
+    withHeader.writeBytes(payload);
+    outbound.add(withHeader);
+    boolean _ = withHeader.release();
   }
 
   /// Copies a datagram into the port's send queue. Called on the packet event loop.
-  private void transmit(ByteBuf payload, long high, long low, int number) {
+  private void transmit(ByteBuf payload, long high, long low, int destinationPort) {
     PacketPort open = port;
     if (open == null) {
       return;
     }
     int length = payload.readableBytes();
-    long at = open.reserve(length);
-    if (at == PacketPort.FULL) {
+    long offset = open.reserve(length);
+    if (offset == PacketPort.FULL) {
       int _ = open.flush();
-      at = open.reserve(length);
+      offset = open.reserve(length);
     }
-    if (at >= 0) {
+    if (offset >= 0) {
       MemorySegment.copy(
-          MemorySegment.ofBuffer(payload.nioBuffer()), 0, open.sendSegment(), at, length);
-      open.commit(length, high, low, number);
-    } else if (at == PacketPort.FULL) {
+          MemorySegment.ofBuffer(payload.nioBuffer()), 0, open.sendSegment(), offset, length);
+      open.commit(length, high, low, destinationPort);
+    } else if (offset == PacketPort.FULL) {
       open.counters().dropped(DropReason.SEND_REFUSED, 1);
     }
   }
@@ -197,9 +198,9 @@ final class LoopPort implements PublicPort {
 
   private final class OutboundConsumer implements PacketQueue.Consumer {
     @Override
-    public void packet(ByteBuf framed) {
-      if (header.read(framed)) {
-        transmit(framed, header.high(), header.low(), header.port());
+    public void packet(ByteBuf withHeader) {
+      if (header.read(withHeader)) {
+        transmit(withHeader, header.high(), header.low(), header.port());
       }
     }
 
@@ -211,8 +212,8 @@ final class LoopPort implements PublicPort {
 
   private final class InboundConsumer implements PacketQueue.Consumer {
     @Override
-    public void packet(ByteBuf framed) {
-      listener.received(framed);
+    public void packet(ByteBuf withHeader) {
+      listener.received(withHeader);
     }
 
     @Override

@@ -24,19 +24,19 @@ public final class LoopSockets {
 
   /// A reusable view of the sockets' receive memory, whose indices are set to each received
   /// payload.
-  private final ByteBuf window;
+  private final ByteBuf payloadView;
 
   private @Nullable EventLoop loop;
 
   LoopSockets(LoopEngine engine) {
     this.engine = engine.engine();
     this.sockets = engine.sockets();
-    this.window = Unpooled.wrappedBuffer(sockets.memory());
+    this.payloadView = Unpooled.wrappedBuffer(sockets.memory());
   }
 
   /// Sets the event loop, which is created only after this object.
-  void loop(EventLoop own) {
-    loop = own;
+  void loop(EventLoop eventLoop) {
+    loop = eventLoop;
   }
 
   /// The event loop. Thread-safe.
@@ -82,7 +82,7 @@ public final class LoopSockets {
 
     @Override
     public void received(ConnectedSocket socket, ByteBuffer payload) {
-      listener.received(window.setIndex(payload.position(), payload.limit()));
+      listener.received(payloadView.setIndex(payload.position(), payload.limit()));
     }
 
     @Override

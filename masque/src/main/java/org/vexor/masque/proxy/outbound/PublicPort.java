@@ -24,9 +24,9 @@ public interface PublicPort extends AutoCloseable {
   interface Listener {
     /// Called with a received datagram.
     ///
-    /// @param headed the datagram's source address as a [org.vexor.masque.bind.PeerHeader],
+    /// @param packet the datagram's source address as a [org.vexor.masque.bind.PeerHeader],
     ///   followed by its payload; valid only during the call
-    void received(ByteBuf headed);
+    void received(ByteBuf packet);
 
     /// Called after each batch of datagrams, so that the listener can flush its output.
     void batchRead();

@@ -28,7 +28,7 @@ public final class TargetSockets {
   private final Map<Object, LoopSockets> byLoop = new ConcurrentHashMap<>();
   private final List<LoopSockets> all = new CopyOnWriteArrayList<>();
   private final Map<EventLoop, FlowCounters> flows = new ConcurrentHashMap<>();
-  private final AtomicInteger next = new AtomicInteger();
+  private final AtomicInteger nextLoopIndex = new AtomicInteger();
   private final LongAdder handOverDrops = new LongAdder();
 
   /// Starts the event loops.
@@ -99,17 +99,18 @@ public final class TargetSockets {
         return CompletableFuture.failedFuture(e);
       }
     }
-    LoopSockets other = all.get(Math.floorMod(next.getAndIncrement(), all.size()));
-    return CrossLoopSocket.open(loop, other, target, listener, handOverDrops);
+    LoopSockets selected = all.get(Math.floorMod(nextLoopIndex.getAndIncrement(), all.size()));
+    return CrossLoopSocket.open(loop, selected, target, listener, handOverDrops);
   }
 
   /// Opens a bound UDP port for a stream. The stage completes on the stream's `loop`, or fails with
   /// [PortException].
   public CompletionStage<PublicPort> openPublic(
       EventLoop loop, Endpoint bind, PublicPort.Listener listener) {
-    LoopSockets other =
-        on(loop).orElseGet(() -> all.get(Math.floorMod(next.getAndIncrement(), all.size())));
-    return LoopPort.open(loop, other, bind, listener, handOverDrops);
+    LoopSockets selected =
+        on(loop)
+            .orElseGet(() -> all.get(Math.floorMod(nextLoopIndex.getAndIncrement(), all.size())));
+    return LoopPort.open(loop, selected, bind, listener, handOverDrops);
   }
 
   /// The number of open target sockets.

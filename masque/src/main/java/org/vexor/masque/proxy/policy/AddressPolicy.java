@@ -20,23 +20,23 @@ public final class AddressPolicy {
 
   private final List<Rule> allow;
   private final List<Rule> deny;
-  private final OwnAddresses own;
+  private final OwnAddresses proxyAddresses;
 
   /// Creates a policy.
   ///
   /// @param allow destinations to allow although they are denied by default
   /// @param deny destinations to deny; these take precedence over `allow`
-  /// @param own the proxy's addresses, which are denied by default because local services often
-  ///   trust connections from their own host
-  public AddressPolicy(List<Rule> allow, List<Rule> deny, OwnAddresses own) {
+  /// @param proxyAddresses the proxy's addresses, which are denied by default because local
+  ///   services often trust connections from their own host
+  public AddressPolicy(List<Rule> allow, List<Rule> deny, OwnAddresses proxyAddresses) {
     this.allow = List.copyOf(allow);
     this.deny = List.copyOf(deny);
-    this.own = own;
+    this.proxyAddresses = proxyAddresses;
   }
 
   /// A policy with a fixed set of proxy addresses.
-  public AddressPolicy(List<Rule> allow, List<Rule> deny, Set<InetAddress> own) {
-    this(allow, deny, OwnAddresses.fixed(own));
+  public AddressPolicy(List<Rule> allow, List<Rule> deny, Set<InetAddress> proxyAddresses) {
+    this(allow, deny, OwnAddresses.fixed(proxyAddresses));
   }
 
   /// Returns the current addresses of this host's interfaces.
@@ -56,8 +56,8 @@ public final class AddressPolicy {
   /// Checks a resolved address.
   public Verdict judge(InetAddress address, int port) {
     Endpoint target = Endpoint.of(address, port);
-    Optional<String> denial = denial(target.high(), target.low(), port);
-    return denial.<Verdict>map(Verdict.Denied::new).orElse(ALLOWED);
+    Optional<String> denialReason = denialReason(target.high(), target.low(), port);
+    return denialReason.<Verdict>map(Verdict.Denied::new).orElse(ALLOWED);
   }
 
   /// Whether a port is denied regardless of the address, so that a name need not be resolved.
@@ -69,13 +69,13 @@ public final class AddressPolicy {
   /// no port, so it is allowed if the address is allowed on any port. The packet's first fragment
   /// is still checked with its port.
   public boolean allowsFragment(long high, long low) {
-    return denial(high, low, 0).isEmpty()
+    return denialReason(high, low, 0).isEmpty()
         || (!matches(deny, high, low, 0)
             && allow.stream().anyMatch(rule -> rule.hasAddress(high, low)));
   }
 
   /// Returns the reason why a destination is denied, or empty if it is allowed.
-  private Optional<String> denial(long high, long low, int port) {
+  private Optional<String> denialReason(long high, long low, int port) {
     List<EmbeddedIpv4> embedded = EmbeddedIpv4.in(high, low);
     if (matches(deny, high, low, port)
         || embedded.stream().anyMatch(each -> matches(deny, 0, each.low(), port))) {
@@ -84,21 +84,21 @@ public final class AddressPolicy {
     if (matches(allow, high, low, port)) {
       return Optional.empty();
     }
-    Optional<String> range = special(high, low);
+    Optional<String> reason = defaultDenialReason(high, low);
     for (EmbeddedIpv4 each : embedded) {
-      if (range.isEmpty()) {
-        range = special(0, each.low()).map(inner -> each.form() + " form of " + inner);
+      if (reason.isEmpty()) {
+        reason = defaultDenialReason(0, each.low()).map(inner -> each.form() + " form of " + inner);
       }
     }
-    return range;
+    return reason;
   }
 
   /// Returns the reason why an address is denied by default, or empty if it is not.
-  private Optional<String> special(long high, long low) {
-    Optional<String> range = SpecialRange.of(high, low);
-    return range.isEmpty() && own.contains(new Endpoint(high, low, 0))
+  private Optional<String> defaultDenialReason(long high, long low) {
+    Optional<String> reason = SpecialRange.of(high, low);
+    return reason.isEmpty() && proxyAddresses.contains(new Endpoint(high, low, 0))
         ? Optional.of("the proxy's own address")
-        : range;
+        : reason;
   }
 
   private static boolean matches(List<Rule> rules, long high, long low, int port) {

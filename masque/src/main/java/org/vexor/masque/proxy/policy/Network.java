@@ -12,8 +12,8 @@ import org.vexor.packet.Subnet;
 /// @param prefixBits the prefix length within the 128 bits; for IPv4, this is the usual length plus
 ///   96
 public record Network(long high, long low, int prefixBits) {
-  private static final int MAPPED_BITS = 96;
-  private static final int BITS = 128;
+  private static final int IPV4_MAPPED_PREFIX_BITS = 96;
+  private static final int ADDRESS_BITS = 128;
 
   /// Matches an IPv6 address, or an IPv4 address of exactly four decimal numbers. Leading zeros are
   /// not allowed, because some parsers read them as octal.
@@ -22,7 +22,7 @@ public record Network(long high, long low, int prefixBits) {
           "(?:(?:0|[1-9]\\d*)\\.){3}(?:0|[1-9]\\d*)|\\[?[\\p{XDigit}.]*:[\\p{XDigit}:.]*]?");
 
   public Network {
-    if (prefixBits < 0 || prefixBits > BITS) {
+    if (prefixBits < 0 || prefixBits > ADDRESS_BITS) {
       throw new IllegalArgumentException("invalid prefix length " + prefixBits);
     }
   }
@@ -43,7 +43,7 @@ public record Network(long high, long low, int prefixBits) {
     if (network.hasHostBits()) {
       throw new IllegalArgumentException(
           "'%s' has bits set beyond its prefix of %d bits"
-              .formatted(text, subnet.bits() - (address.isIpv4() ? MAPPED_BITS : 0)));
+              .formatted(text, subnet.bits() - (address.isIpv4() ? IPV4_MAPPED_PREFIX_BITS : 0)));
     }
     return network;
   }
@@ -67,9 +67,9 @@ public record Network(long high, long low, int prefixBits) {
 
   @Override
   public String toString() {
-    boolean ipv4 = prefixBits >= MAPPED_BITS && Endpoint.isIpv4(high, low);
+    boolean ipv4 = prefixBits >= IPV4_MAPPED_PREFIX_BITS && Endpoint.isIpv4(high, low);
     return Endpoint.address(high, low).getHostAddress()
         + "/"
-        + (ipv4 ? prefixBits - MAPPED_BITS : prefixBits);
+        + (ipv4 ? prefixBits - IPV4_MAPPED_PREFIX_BITS : prefixBits);
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 /// @param ports the port ranges; an empty list matches all ports
 public record Rule(List<Network> networks, List<Ports> ports) {
   private static final String ANY = "*";
-  private static final List<Network> EVERYWHERE =
+  private static final List<Network> ALL_NETWORKS =
       List.of(Network.parse("0.0.0.0/0"), Network.parse("::/0"));
 
   public Rule {
@@ -51,22 +51,23 @@ public record Rule(List<Network> networks, List<Ports> ports) {
   public static Rule parse(String text) {
     String network = text;
     String ports = "";
-    int close = text.lastIndexOf(']');
+    int closingBracket = text.lastIndexOf(']');
     int colon = text.lastIndexOf(':');
     if (text.startsWith("[")) {
-      if (close < 0 || (close + 1 < text.length() && text.charAt(close + 1) != ':')) {
+      if (closingBracket < 0
+          || (closingBracket + 1 < text.length() && text.charAt(closingBracket + 1) != ':')) {
         throw new IllegalArgumentException("'" + text + "': expected [NETWORK]:PORTS");
       }
-      network = text.substring(1, close);
-      ports = close + 1 < text.length() ? text.substring(close + 2) : "";
+      network = text.substring(1, closingBracket);
+      ports = closingBracket + 1 < text.length() ? text.substring(closingBracket + 2) : "";
     } else if (colon >= 0 && text.indexOf(':') == colon) {
       network = text.substring(0, colon);
       ports = text.substring(colon + 1);
     }
     boolean everyPort =
-        network.equals(text) || (text.startsWith("[") && close + 1 == text.length());
+        network.equals(text) || (text.startsWith("[") && closingBracket + 1 == text.length());
     return new Rule(
-        network.equals(ANY) ? EVERYWHERE : List.of(Network.parse(network)),
+        network.equals(ANY) ? ALL_NETWORKS : List.of(Network.parse(network)),
         everyPort ? List.of() : ports(ports));
   }
 
@@ -80,7 +81,7 @@ public record Rule(List<Network> networks, List<Ports> ports) {
 
   /// Whether the rule matches this port on all IPv4 addresses, or on all addresses.
   boolean matchesEveryHost(int port) {
-    return (ports.isEmpty() || hasPort(port)) && networks.stream().anyMatch(EVERYWHERE::contains);
+    return (ports.isEmpty() || hasPort(port)) && networks.stream().anyMatch(ALL_NETWORKS::contains);
   }
 
   private boolean hasPort(int port) {
@@ -103,7 +104,7 @@ public record Rule(List<Network> networks, List<Ports> ports) {
 
   @Override
   public String toString() {
-    String network = networks.equals(EVERYWHERE) ? ANY : networks.getFirst().toString();
+    String network = networks.equals(ALL_NETWORKS) ? ANY : networks.getFirst().toString();
     if (ports.isEmpty()) {
       return network;
     }

@@ -32,7 +32,7 @@ enum SpecialRange {
 
   /// The NAT64 well-known prefix (RFC 6052). Its addresses are not treated as special, because
   /// [AddressPolicy] checks the IPv4 address that they embed.
-  private static final Network TRANSLATION = Network.parse("64:ff9b::/96");
+  private static final Network NAT64_PREFIX = Network.parse("64:ff9b::/96");
 
   /// The Teredo prefix. Although it lies within [#PROTOCOLS], its addresses are not treated as
   /// special, because [AddressPolicy] checks the IPv4 addresses that they embed.
@@ -52,7 +52,7 @@ enum SpecialRange {
   /// or empty for a global unicast address.
   static Optional<String> of(long high, long low) {
     boolean ipv4 = Endpoint.isIpv4(high, low);
-    if (!ipv4 && (TEREDO.contains(high, low) || TRANSLATION.contains(high, low))) {
+    if (!ipv4 && (TEREDO.contains(high, low) || NAT64_PREFIX.contains(high, low))) {
       return Optional.empty();
     }
     for (SpecialRange range : values()) {

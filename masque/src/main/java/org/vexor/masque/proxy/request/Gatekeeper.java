@@ -29,12 +29,12 @@ public final class Gatekeeper {
   private static final Set<String> CONTENT_FIELDS =
       Set.of("content-length", "content-type", "transfer-encoding");
 
-  private static final Refusal FULL =
+  private static final Refusal TUNNEL_LIMIT_REACHED =
       Refusal.of(RefusalReason.TOO_MANY_TUNNELS, "the proxy's tunnel limit is reached");
-  private static final Refusal CLIENT_FULL =
+  private static final Refusal CLIENT_LIMIT_REACHED =
       Refusal.of(RefusalReason.TOO_MANY_TUNNELS_OF_CLIENT, "per-client tunnel limit reached");
 
-  private final String proxy;
+  private final String proxyName;
 
   /// The name that this proxy adds to `Via`. A random suffix distinguishes it from other proxies
   /// with the same name.
@@ -46,10 +46,10 @@ public final class Gatekeeper {
 
   /// Creates a gatekeeper with no open tunnels.
   ///
-  /// @param proxy the proxy's name in `Proxy-Status` and `Via`
-  public Gatekeeper(String proxy, ProxySettings settings) {
-    this.proxy = proxy;
-    this.pseudonym = proxy + "-" + Integer.toHexString(new SecureRandom().nextInt());
+  /// @param proxyName the proxy's name in `Proxy-Status` and `Via`
+  public Gatekeeper(String proxyName, ProxySettings settings) {
+    this.proxyName = proxyName;
+    this.pseudonym = proxyName + "-" + Integer.toHexString(new SecureRandom().nextInt());
     this.settings = settings;
     this.ledger = new TunnelLedger(settings.limits());
   }
@@ -79,7 +79,7 @@ public final class Gatekeeper {
 
   /// Returns the proxy's name, as used in `Proxy-Status`.
   public String proxy() {
-    return proxy;
+    return proxyName;
   }
 
   /// The `Via` entries for forwarding this request, with this proxy last (RFC 9110 §7.6.3).
@@ -99,18 +99,18 @@ public final class Gatekeeper {
   }
 
   /// Applies new settings, like [#change].
-  public void settings(ProxySettings changed) {
-    var _ = change(changed);
+  public void settings(ProxySettings newSettings) {
+    var _ = change(newSettings);
   }
 
   /// Applies new settings, and ends the tunnels of clients whose credentials are no longer
   /// accepted.
   ///
   /// @return the number of ended tunnels for each such client
-  public Map<String, Integer> change(ProxySettings changed) {
-    settings = changed;
-    ledger.limits(changed.limits());
-    return ledger.revoke(proof -> proof.holds(changed.access()));
+  public Map<String, Integer> change(ProxySettings newSettings) {
+    settings = newSettings;
+    ledger.limits(newSettings.limits());
+    return ledger.revoke(proof -> proof.holds(newSettings.access()));
   }
 
   /// Refuses all further requests.
@@ -143,14 +143,14 @@ public final class Gatekeeper {
   ///
   /// @param peer the client's TLS identity
   public Decision judge(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
-    ProxySettings now = settings;
+    ProxySettings currentSettings = settings;
     // In a forwarded request, `Authorization` is meant for the origin server.
     FieldLines fields = head.isPage() ? head.fields().without("authorization") : head.fields();
-    AccessDecision access = now.access().judge(fields, peer);
+    AccessDecision access = currentSettings.access().judge(fields, peer);
     Optional<Refusal> refusal = refusal(head, access);
     return refusal.isPresent()
         ? new Decision.Refused(refusal.get())
-        : judge(head, client, name(access), new Proof(fields, peer), now);
+        : judge(head, client, name(access), new Proof(fields, peer), currentSettings);
   }
 
   /// Like [#judge], for a request without a single target: CONNECT-IP or bound UDP.
@@ -172,8 +172,8 @@ public final class Gatekeeper {
     }
     return switch (ledger.open(
         TunnelLedger.client(name(access), client.getAddress()), new Proof(head.fields(), peer))) {
-      case TunnelLedger.Outcome.Full _ -> new IpDecision.Refused(FULL);
-      case TunnelLedger.Outcome.ClientFull _ -> new IpDecision.Refused(CLIENT_FULL);
+      case TunnelLedger.Outcome.Full _ -> new IpDecision.Refused(TUNNEL_LIMIT_REACHED);
+      case TunnelLedger.Outcome.ClientFull _ -> new IpDecision.Refused(CLIENT_LIMIT_REACHED);
       case TunnelLedger.Outcome.Admitted admitted ->
           new IpDecision.Admitted(name(access), admitted.place());
     };
@@ -210,7 +210,11 @@ public final class Gatekeeper {
   }
 
   private Decision judge(
-      RequestHead head, InetSocketAddress client, String name, Proof proof, ProxySettings now) {
+      RequestHead head,
+      InetSocketAddress client,
+      String name,
+      Proof proof,
+      ProxySettings currentSettings) {
     if (head.protocol().isPresent() && !head.isConnectUdp()) {
       return refused(RefusalReason.UNKNOWN_PROTOCOL, "this tunnel protocol is not enabled");
     }
@@ -219,7 +223,7 @@ public final class Gatekeeper {
       return new Decision.Refused(loop.get());
     }
     Wanted.Transport transport = head.isConnectUdp() ? Wanted.Transport.UDP : Wanted.Transport.TCP;
-    if (!now.transports().contains(transport)) {
+    if (!currentSettings.transports().contains(transport)) {
       return refused(RefusalReason.NOT_OFFERED, transport + " tunnels are not enabled");
     }
     Optional<String> error = head.isPage() ? OriginHead.obstacle(head) : contentError(head);
@@ -228,13 +232,13 @@ public final class Gatekeeper {
     }
     String authority = head.isPage() ? PageUrl.target(head.authority()) : head.authority();
     UdpTarget.Parsed parsed =
-        head.isConnectUdp() ? udpTarget(head, now.templates()) : tcpTarget(authority);
+        head.isConnectUdp() ? udpTarget(head, currentSettings.templates()) : tcpTarget(authority);
     return switch (parsed) {
       case UdpTarget.Parsed.Invalid invalid -> refused(RefusalReason.BAD_REQUEST, invalid.reason());
       case UdpTarget.Parsed.Valid valid ->
           switch (ledger.open(TunnelLedger.client(name, client.getAddress()), proof)) {
-            case TunnelLedger.Outcome.Full _ -> new Decision.Refused(FULL);
-            case TunnelLedger.Outcome.ClientFull _ -> new Decision.Refused(CLIENT_FULL);
+            case TunnelLedger.Outcome.Full _ -> new Decision.Refused(TUNNEL_LIMIT_REACHED);
+            case TunnelLedger.Outcome.ClientFull _ -> new Decision.Refused(CLIENT_LIMIT_REACHED);
             case TunnelLedger.Outcome.Admitted admitted ->
                 new Decision.Admitted(
                     new Wanted(transport, valid.target(), name, admitted.place()));
@@ -262,7 +266,7 @@ public final class Gatekeeper {
       // The words of the entry; the second is the name of a proxy.
       String[] reason = hop.strip().split("\\s+", -1);
       if (reason.length > 1
-          && (reason[1].equalsIgnoreCase(proxy) || reason[1].equalsIgnoreCase(pseudonym))) {
+          && (reason[1].equalsIgnoreCase(proxyName) || reason[1].equalsIgnoreCase(pseudonym))) {
         return true;
       }
     }

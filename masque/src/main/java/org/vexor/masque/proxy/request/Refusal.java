@@ -24,8 +24,10 @@ public record Refusal(RefusalReason reason, String details, Optional<String> rco
     for (ProxyStatus member : upstream.proxyStatus()) {
       Optional<ProxyError> error = member.error().flatMap(ProxyError::of);
       for (RefusalReason reason : RefusalReason.values()) {
-        boolean same = error.equals(Optional.of(reason.error()));
-        if (same && reason.status() == upstream.status() && !isAuthenticationFailure(upstream)) {
+        boolean isSameError = error.equals(Optional.of(reason.error()));
+        if (isSameError
+            && reason.status() == upstream.status()
+            && !isAuthenticationFailure(upstream)) {
           return new Refusal(reason, member.details().orElse(""), member.rcode());
         }
       }

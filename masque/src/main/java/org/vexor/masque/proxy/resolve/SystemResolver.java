@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 public final class SystemResolver implements HostResolver {
   /// Parts of the `gai_strerror` messages for EAI_AGAIN, EAI_FAIL and EAI_SYSTEM. Failures are
   /// classified by message, because the JDK does not expose the error code.
-  private static final List<String> FAILURES =
+  private static final List<String> FAILURE_MESSAGES =
       List.of("Temporary failure", "Non-recoverable failure", "System error");
 
   /// Parts of the messages for EAI_NODATA and EAI_ADDRFAMILY, which mean that the name exists but
   /// has no address.
-  private static final List<String> WITHOUT_ADDRESS =
+  private static final List<String> NO_ADDRESS_MESSAGES =
       List.of("No address associated", "Address family for hostname");
 
   private final Semaphore permits;
@@ -69,10 +69,10 @@ public final class SystemResolver implements HostResolver {
   ///
   /// @param message the message of the JDK's exception, which includes the C library's error text
   static Resolution classify(String message) {
-    if (FAILURES.stream().anyMatch(message::contains)) {
+    if (FAILURE_MESSAGES.stream().anyMatch(message::contains)) {
       return new Resolution.Failed(message);
     }
-    boolean exists = WITHOUT_ADDRESS.stream().anyMatch(message::contains);
+    boolean exists = NO_ADDRESS_MESSAGES.stream().anyMatch(message::contains);
     return new Resolution.NotFound(exists ? "NOERROR" : "NXDOMAIN");
   }
 }

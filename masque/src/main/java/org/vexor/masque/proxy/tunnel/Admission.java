@@ -16,12 +16,12 @@ import org.vexor.masque.proxy.request.Wanted;
 /// admitted request gets a [Session]. Thread-safe; each request is handled on its stream's event
 /// loop.
 public final class Admission {
-  private final Gatekeeper gate;
+  private final Gatekeeper gatekeeper;
   private final AccessLog log;
   private final ProxyCounters counters = new ProxyCounters();
 
-  public Admission(Gatekeeper gate, AccessLog log) {
-    this.gate = gate;
+  public Admission(Gatekeeper gatekeeper, AccessLog log) {
+    this.gatekeeper = gatekeeper;
     this.log = log;
   }
 
@@ -33,10 +33,10 @@ public final class Admission {
       ServerStream stream, RequestHead head, Client client, TunnelService service) {
     counters.addRequest(stream.version());
     InetSocketAddress address = client.address().get();
-    return switch (gate.judgeIp(head, address, client.identity().get())) {
+    return switch (gatekeeper.judgeIp(head, address, client.identity().get())) {
       case Gatekeeper.IpDecision.Refused(var refusal) -> refuse(stream, address, refusal);
-      case Gatekeeper.IpDecision.Admitted(var user, var place) ->
-          new Session(this, stream, service.kind(), address, user, place)
+      case Gatekeeper.IpDecision.Admitted(var user, var permit) ->
+          new Session(this, stream, service.kind(), address, user, permit)
               .start(session -> service.open(stream, head, session));
     };
   }
@@ -49,27 +49,27 @@ public final class Admission {
       ServerStream stream,
       RequestHead head,
       Client client,
-      BiFunction<Wanted, Session, StreamListener> open) {
+      BiFunction<Wanted, Session, StreamListener> openTunnel) {
     counters.addRequest(stream.version());
     InetSocketAddress address = client.address().get();
-    return switch (gate.judge(head, address, client.identity().get())) {
+    return switch (gatekeeper.judge(head, address, client.identity().get())) {
       case Gatekeeper.Decision.Refused(var refusal) -> refuse(stream, address, refusal);
-      case Gatekeeper.Decision.Admitted(var wanted) ->
+      case Gatekeeper.Decision.Admitted(var request) ->
           new Session(
                   this,
                   stream,
-                  TunnelKind.of(wanted.transport()),
+                  TunnelKind.of(request.transport()),
                   address,
-                  wanted.client(),
-                  wanted.place())
-              .start(session -> open.apply(wanted, session));
+                  request.client(),
+                  request.place())
+              .start(session -> openTunnel.apply(request, session));
     };
   }
 
   private StreamListener refuse(ServerStream stream, InetSocketAddress client, Refusal refusal) {
     counters.addRefused(refusal.reason());
     stream.refuseDatagrams();
-    stream.respond(refusal.response(gate.proxy()), true);
+    stream.respond(refusal.response(gatekeeper.proxy()), true);
     log.ended(
         new TunnelRecord(
             stream.version(),
@@ -85,8 +85,8 @@ public final class Admission {
     return Unheard.STREAM;
   }
 
-  Gatekeeper gate() {
-    return gate;
+  Gatekeeper gatekeeper() {
+    return gatekeeper;
   }
 
   AccessLog log() {

@@ -21,7 +21,7 @@ import org.vexor.masque.proxy.request.Wanted;
 /// opens the matching type of tunnel for each. Thread-safe; each request is handled on its stream's
 /// event loop.
 public final class FrontDesk {
-  private final Gatekeeper gate;
+  private final Gatekeeper gatekeeper;
   private final TargetFinder finder;
   private final TargetSockets sockets;
   private final TcpDialer dialer;
@@ -29,29 +29,29 @@ public final class FrontDesk {
   private final Optional<Upstream> upstream;
 
   public FrontDesk(
-      Gatekeeper gate,
+      Gatekeeper gatekeeper,
       TargetFinder finder,
       TargetSockets sockets,
       TcpDialer dialer,
       AccessLog log) {
-    this(gate, finder, sockets, dialer, log, Optional.empty());
+    this(gatekeeper, finder, sockets, dialer, log, Optional.empty());
   }
 
   /// Creates a dispatcher.
   ///
   /// @param upstream if present, another proxy through which all UDP and TCP targets are reached
   public FrontDesk(
-      Gatekeeper gate,
+      Gatekeeper gatekeeper,
       TargetFinder finder,
       TargetSockets sockets,
       TcpDialer dialer,
       AccessLog log,
       Optional<Upstream> upstream) {
-    this.gate = gate;
+    this.gatekeeper = gatekeeper;
     this.finder = finder;
     this.sockets = sockets;
     this.dialer = dialer;
-    this.admission = new Admission(gate, log);
+    this.admission = new Admission(gatekeeper, log);
     this.upstream = upstream;
   }
 
@@ -70,64 +70,69 @@ public final class FrontDesk {
         }
       }
       return admission.admitTarget(
-          stream, head, client, (wanted, session) -> open(stream, head, wanted, session));
+          stream, head, client, (request, session) -> open(stream, head, request, session));
     };
   }
 
   private StreamListener open(
-      ServerStream stream, RequestHead head, Wanted wanted, Session session) {
-    session.target(wanted.target().toString());
-    session.setPolicyCheck(policy -> finder.judgeUnresolved(wanted.target(), policy).isEmpty());
-    List<String> via = upstream.isPresent() ? gate.via(head) : List.of();
-    if (wanted.transport() == Wanted.Transport.UDP) {
-      var tunnel = new UdpTunnel(this, stream, session, wanted, via);
+      ServerStream stream, RequestHead head, Wanted request, Session session) {
+    session.target(request.target().toString());
+    session.setPolicyCheck(policy -> finder.judgeUnresolved(request.target(), policy).isEmpty());
+    List<String> via = upstream.isPresent() ? gatekeeper.via(head) : List.of();
+    if (request.transport() == Wanted.Transport.UDP) {
+      var tunnel = new UdpTunnel(this, stream, session, request, via);
       // Deferred, because the stream gets its listener only when this method returns.
       stream.eventLoop().execute(tunnel::begin);
       return tunnel.listener();
     }
     stream.refuseDatagrams();
     if (!head.isPage()) {
-      return tcp(stream, session, wanted, via);
+      return openTcpTunnel(stream, session, request, via);
     }
     var page =
         new PageStream(
-            stream, head, gate.proxy(), gate.via(head).getLast(), session::setOriginStatus);
-    return page.begin(tcp(page, session, wanted, via));
+            stream,
+            head,
+            gatekeeper.proxy(),
+            gatekeeper.via(head).getLast(),
+            session::setOriginStatus);
+    return page.begin(openTcpTunnel(page, session, request, via));
   }
 
-  private TcpTunnel tcp(ServerStream stream, Session session, Wanted wanted, List<String> via) {
-    var tunnel = new TcpTunnel(this, stream, session, wanted, via);
+  private TcpTunnel openTcpTunnel(
+      ServerStream stream, Session session, Wanted request, List<String> via) {
+    var tunnel = new TcpTunnel(this, stream, session, request, via);
     tunnel.begin();
     return tunnel;
   }
 
   /// Resolves and checks the target of an admitted request, and then calls `callback` on `loop`.
-  void find(Wanted wanted, EventLoop loop, Consumer<TargetFinder.Found> then) {
+  void resolveTarget(Wanted request, EventLoop loop, Consumer<TargetFinder.Found> callback) {
     var _ =
         finder
-            .find(wanted.target(), gate.settings().policy())
+            .find(request.target(), gatekeeper.settings().policy())
             .thenAccept(
                 found -> {
                   if (loop.inEventLoop()) {
-                    then.accept(found);
+                    callback.accept(found);
                   } else {
-                    loop.execute(() -> then.accept(found));
+                    loop.execute(() -> callback.accept(found));
                   }
                 });
   }
 
   /// Checks a target that will be reached through the upstream proxy, and returns the refusal if it
   /// is denied.
-  Optional<Refusal> refusal(Wanted wanted) {
-    return finder.judgeUnresolved(wanted.target(), gate.settings().policy());
+  Optional<Refusal> checkUpstreamTarget(Wanted request) {
+    return finder.judgeUnresolved(request.target(), gatekeeper.settings().policy());
   }
 
   Optional<Upstream> upstream() {
     return upstream;
   }
 
-  Gatekeeper gate() {
-    return gate;
+  Gatekeeper gatekeeper() {
+    return gatekeeper;
   }
 
   TargetSockets sockets() {

@@ -19,11 +19,11 @@ public final class PeerFilter {
   public static final int FRAGMENT = -1;
 
   /// 2^64 divided by the golden ratio, the multiplier for Fibonacci hashing.
-  private static final long MIXER = 0x9e3779b97f4a7c15L;
+  private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
 
   /// How long a decision is cached. Decisions must expire because the host's own addresses, which
   /// are denied, can change without a reload.
-  private static final long VERDICT_NS = 1_000_000_000;
+  private static final long VERDICT_TTL_NS = 1_000_000_000;
 
   private static final int MAX_PEERS = 16_384;
   private static final long ANSWERED = -1;
@@ -34,14 +34,14 @@ public final class PeerFilter {
 
   /// The number of datagrams sent to each peer, or [#ANSWERED] once the peer has responded. The key
   /// is the hash of the peer's address. The map is cleared when it reaches [#MAX_PEERS] entries.
-  private final Long2LongHashMap unanswered = new Long2LongHashMap(0);
+  private final Long2LongHashMap sentCountByPeer = new Long2LongHashMap(0);
 
   private static final class Entry {
     private @Nullable AddressPolicy policy;
     private long high;
     private long low;
     private int port;
-    private long untilNs;
+    private long expiresNs;
     private boolean allowed;
   }
 
@@ -54,14 +54,14 @@ public final class PeerFilter {
   }
 
   private long hash(long high, long low) {
-    return (Long.rotateLeft((high ^ seed) * MIXER, Integer.SIZE) ^ low) * MIXER;
+    return (Long.rotateLeft((high ^ seed) * HASH_MULTIPLIER, Integer.SIZE) ^ low) * HASH_MULTIPLIER;
   }
 
   /// Whether access control allows the destination. Allocates only on a cache miss.
   ///
   /// @param port 0 for a protocol without ports, or [#FRAGMENT]
   public boolean allows(long high, long low, int port, long nowNs) {
-    long mixed = ((hash(high, low) + port) * MIXER) >>> Integer.SIZE;
+    long mixed = ((hash(high, low) + port) * HASH_MULTIPLIER) >>> Integer.SIZE;
     int index = (int) ((mixed * verdicts.length) >>> Integer.SIZE);
     Entry entry = verdicts[index];
     if (entry == null) {
@@ -73,12 +73,12 @@ public final class PeerFilter {
         || entry.low != low
         || entry.high != high
         || entry.port != port
-        || entry.untilNs - nowNs <= 0) {
+        || entry.expiresNs - nowNs <= 0) {
       entry.policy = policy;
       entry.high = high;
       entry.low = low;
       entry.port = port;
-      entry.untilNs = nowNs + VERDICT_NS;
+      entry.expiresNs = nowNs + VERDICT_TTL_NS;
       entry.allowed =
           port == FRAGMENT
               ? policy.allowsFragment(high, low)
@@ -96,20 +96,20 @@ public final class PeerFilter {
       return true;
     }
     long key = hash(high, low);
-    long sent = unanswered.get(key);
-    if (sent == 0 && unanswered.size() >= MAX_PEERS) {
-      unanswered.clear();
+    long sent = sentCountByPeer.get(key);
+    if (sent == 0 && sentCountByPeer.size() >= MAX_PEERS) {
+      sentCountByPeer.clear();
     }
     if (sent != ANSWERED) {
-      unanswered.put(key, sent + 1);
+      sentCountByPeer.put(key, sent + 1);
     }
     return sent < limit;
   }
 
   /// Records that a peer has responded, which lifts the limit for it.
   public void received(long high, long low) {
-    if (!unanswered.isEmpty()) {
-      long _ = unanswered.replace(hash(high, low), ANSWERED);
+    if (!sentCountByPeer.isEmpty()) {
+      long _ = sentCountByPeer.replace(hash(high, low), ANSWERED);
     }
   }
 }

@@ -18,7 +18,7 @@ public final class ProxyCounters {
   private final Map<TunnelDrop, LongAdder> drops = adders(TunnelDrop.class);
   private final LongAdder abandoned = new LongAdder();
   private final LongAdder endedByTarget = new LongAdder();
-  private final LongAdder idle = new LongAdder();
+  private final LongAdder endedIdle = new LongAdder();
   private final LongAdder tcpToTarget = new LongAdder();
   private final LongAdder tcpToClient = new LongAdder();
 
@@ -31,8 +31,8 @@ public final class ProxyCounters {
   }
 
   @SuppressWarnings("NullAway") // the map has every constant
-  private static <E extends Enum<E>> LongAdder of(Map<E, LongAdder> adders, E which) {
-    return adders.get(which);
+  private static <E extends Enum<E>> LongAdder of(Map<E, LongAdder> adders, E key) {
+    return adders.get(key);
   }
 
   void addRequest(HttpVersion version) {
@@ -64,7 +64,7 @@ public final class ProxyCounters {
   }
 
   void addIdle() {
-    idle.increment();
+    endedIdle.increment();
   }
 
   void addTcp(long toTarget, long toClient) {
@@ -117,7 +117,7 @@ public final class ProxyCounters {
 
   /// Tunnels that reached the idle timeout.
   public long endedAsIdle() {
-    return idle.sum();
+    return endedIdle.sum();
   }
 
   /// Bytes sent to TCP targets.

@@ -23,17 +23,17 @@ import org.vexor.masque.proxy.request.Wanted;
 /// limit, aborts the tunnel if a settings reload revokes its access, and updates the metrics and
 /// the access log. Confined to the stream's event loop.
 public final class Session {
-  private static final int GRANTED = 200;
+  private static final int STATUS_OK = 200;
 
   private final Admission admission;
   private final ServerStream stream;
   private final TunnelKind kind;
   private final InetSocketAddress client;
   private final String user;
-  private final TunnelLedger.Place place;
-  private final long beganNs = System.nanoTime();
+  private final TunnelLedger.Place permit;
+  private final long startNs = System.nanoTime();
   private StreamListener listener = Unheard.STREAM;
-  private Predicate<AddressPolicy> permitted = _ -> true;
+  private Predicate<AddressPolicy> policyCheck = _ -> true;
   private Optional<String> target = Optional.empty();
   private List<String> assigned = List.of();
 
@@ -41,8 +41,8 @@ public final class Session {
   private int status;
 
   private int originStatus;
-  private boolean denied;
-  private boolean over;
+  private boolean isDeniedAfterReload;
+  private boolean isEnded;
 
   Session(
       Admission admission,
@@ -50,34 +50,34 @@ public final class Session {
       TunnelKind kind,
       InetSocketAddress client,
       String user,
-      TunnelLedger.Place place) {
+      TunnelLedger.Place permit) {
     this.admission = admission;
     this.stream = stream;
     this.kind = kind;
     this.client = client;
     this.user = user;
-    this.place = place;
+    this.permit = permit;
   }
 
   /// Creates the tunnel's listener with `open`, and subscribes to revocations and reloads.
   StreamListener start(Function<Session, StreamListener> open) {
     listener = open.apply(this);
-    Gatekeeper.endWithCredentials(place, stream, listener);
-    place.onReload(() -> stream.eventLoop().execute(this::recheck));
+    Gatekeeper.endWithCredentials(permit, stream, listener);
+    permit.onReload(() -> stream.eventLoop().execute(this::recheck));
     return listener;
   }
 
   /// Aborts the tunnel if the reloaded settings disable its type or deny its destination.
   private void recheck() {
-    ProxySettings now = settings();
+    ProxySettings currentSettings = settings();
     boolean isEnabled =
         switch (kind) {
-          case UDP, BIND -> now.transports().contains(Wanted.Transport.UDP);
-          case TCP -> now.transports().contains(Wanted.Transport.TCP);
+          case UDP, BIND -> currentSettings.transports().contains(Wanted.Transport.UDP);
+          case TCP -> currentSettings.transports().contains(Wanted.Transport.TCP);
           case IP -> true; // IP tunnels check each packet instead
         };
-    if (!over && !(isEnabled && permitted.test(now.policy()))) {
-      denied = true;
+    if (!isEnded && !(isEnabled && policyCheck.test(currentSettings.policy()))) {
+      isDeniedAfterReload = true;
       listener.aborted(StreamError.CANCELLED.http3());
       stream.abort(StreamError.CANCELLED);
     }
@@ -86,7 +86,7 @@ public final class Session {
   /// Sets the check that is applied to the new policy after each reload. The tunnel is aborted if
   /// the check fails.
   void setPolicyCheck(Predicate<AddressPolicy> check) {
-    permitted = check;
+    policyCheck = check;
   }
 
   /// Records the tunnel's destination, so that the tunnel is aborted if a reloaded policy denies
@@ -97,7 +97,7 @@ public final class Session {
 
   /// The current settings.
   public ProxySettings settings() {
-    return admission.gate().settings();
+    return admission.gatekeeper().settings();
   }
 
   /// Returns the client's authenticated name or, on a proxy without authentication, its IP address.
@@ -109,7 +109,7 @@ public final class Session {
   ///
   /// @return false if the limit is exceeded and the datagram must be dropped
   public boolean withinRate(int length) {
-    return !place.allowance().isLimited() || place.allowance().take(length, System.nanoTime());
+    return !permit.allowance().isLimited() || permit.allowance().take(length, System.nanoTime());
   }
 
   /// Counts a dropped datagram.
@@ -134,7 +134,7 @@ public final class Session {
 
   /// Counts the tunnel as open.
   public void granted() {
-    status = GRANTED;
+    status = STATUS_OK;
     admission.counters().addGranted(kind);
   }
 
@@ -143,24 +143,24 @@ public final class Session {
     status = refusal.reason().status();
     admission.counters().addRefused(refusal.reason());
     over(refusal.reason().word(), 0, 0);
-    stream.respond(refusal.response(admission.gate().proxy()), true);
+    stream.respond(refusal.response(admission.gatekeeper().proxy()), true);
   }
 
   /// Ends the session: releases the quota permit and writes the access log record. Idempotent.
   ///
-  /// @param how how the tunnel ended, for the access log
-  public void over(String how, long toTargetBytes, long toClientBytes) {
-    if (over) {
+  /// @param endReason how the tunnel ended, for the access log
+  public void over(String endReason, long toTargetBytes, long toClientBytes) {
+    if (isEnded) {
       return;
     }
-    over = true;
-    place.close();
-    if (status == GRANTED) {
+    isEnded = true;
+    permit.close();
+    if (status == STATUS_OK) {
       admission.counters().addEnded(kind);
     } else if (status == 0) {
       admission.counters().addAbandoned();
     }
-    String end = denied ? "denied after reload" : how;
+    String end = isDeniedAfterReload ? "denied after reload" : endReason;
     admission
         .log()
         .ended(
@@ -171,10 +171,10 @@ public final class Session {
                 user,
                 settings().logTargets() ? target : Optional.empty(),
                 originStatus == 0 ? status : originStatus,
-                place.isRevoked() ? "credentials revoked" : end,
+                permit.isRevoked() ? "credentials revoked" : end,
                 toTargetBytes,
                 toClientBytes,
-                System.nanoTime() - beganNs,
+                System.nanoTime() - startNs,
                 assigned));
   }
 }

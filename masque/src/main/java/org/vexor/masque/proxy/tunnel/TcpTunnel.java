@@ -42,7 +42,7 @@ final class TcpTunnel implements StreamListener {
 
   /// Data that the client sent before the response. There is little, because reading is paused
   /// until then.
-  private final Queue<ByteBuf> early = new ArrayDeque<>(0);
+  private final Queue<ByteBuf> earlyData = new ArrayDeque<>(0);
 
   /// Whether the client closed its sending direction during the setup phase.
   private boolean finishedEarly;
@@ -71,7 +71,7 @@ final class TcpTunnel implements StreamListener {
     stream.setReading(false);
     if (dispatcher.upstream().isPresent()) {
       dispatcher
-          .refusal(request)
+          .checkUpstreamTarget(request)
           .ifPresentOrElse(
               this::refuse,
               () ->
@@ -80,13 +80,13 @@ final class TcpTunnel implements StreamListener {
                       .get()
                       .connect(request.target(), via, new UpstreamResponse()));
     } else {
-      dispatcher.find(request, stream.eventLoop(), this::onResolved);
+      dispatcher.resolveTarget(request, stream.eventLoop(), this::resolved);
     }
   }
 
   /// Handles the upstream proxy's response, on the upstream stream's event loop.
   private final class UpstreamResponse implements ResponseHandler {
-    private void onStream(Runnable task) {
+    private void runOnStreamLoop(Runnable task) {
       if (stream.eventLoop().inEventLoop()) {
         task.run();
       } else {
@@ -98,11 +98,11 @@ final class TcpTunnel implements StreamListener {
     public StreamListener response(RequestStream upstreamStream, ResponseHead head) {
       if (!head.isSuccess()) {
         upstreamStream.abort(StreamError.CANCELLED);
-        onStream(() -> refuseIfOpen(Refusal.of(head)));
+        runOnStreamLoop(() -> refuseIfOpen(Refusal.of(head)));
         return Unheard.STREAM;
       }
       var newRelay = new StreamRelay(stream, upstreamStream, TcpTunnel.this::over);
-      onStream(
+      runOnStreamLoop(
           () -> {
             if (over) {
               newRelay.near().closed();
@@ -115,7 +115,7 @@ final class TcpTunnel implements StreamListener {
 
     @Override
     public void failed(RequestFailure failure) {
-      onStream(
+      runOnStreamLoop(
           () ->
               refuseIfOpen(
                   Refusal.of(
@@ -130,11 +130,11 @@ final class TcpTunnel implements StreamListener {
     }
   }
 
-  private void onResolved(TargetFinder.Found onResolved) {
+  private void resolved(TargetFinder.Found resolved) {
     if (over) {
       return;
     }
-    switch (onResolved) {
+    switch (resolved) {
       case TargetFinder.Found.Refused refused -> refuse(refused.refusal());
       case TargetFinder.Found.Addresses addresses -> dial(addresses.endpoints());
     }
@@ -146,7 +146,7 @@ final class TcpTunnel implements StreamListener {
             .dialer()
             .dial(
                 endpoints,
-                dispatcher.gate().settings().limits().connectTime(),
+                dispatcher.gatekeeper().settings().limits().connectTime(),
                 ChannelInboundHandlerAdapter::new)
             .whenComplete(
                 (channel, failure) -> {
@@ -190,15 +190,15 @@ final class TcpTunnel implements StreamListener {
   }
 
   private void refuse(Refusal refusal) {
-    endPending();
+    endSetup();
     session.refuse(refusal);
     stream.setReading(true);
   }
 
   private void granted(Channel channel) {
     String nextHop =
-        channel.remoteAddress() instanceof InetSocketAddress at
-            ? at.getAddress().getHostAddress()
+        channel.remoteAddress() instanceof InetSocketAddress socketAddress
+            ? socketAddress.getAddress().getHostAddress()
             : "";
     if (channel.remoteAddress() instanceof InetSocketAddress remote) {
       session.connectedTo(remote.getAddress(), remote.getPort());
@@ -215,14 +215,14 @@ final class TcpTunnel implements StreamListener {
             200,
             FieldLines.EMPTY.with(
                 ProxyStatus.NAME,
-                ProxyStatus.success(dispatcher.gate().proxy(), nextHop).format())),
+                ProxyStatus.success(dispatcher.gatekeeper().proxy(), nextHop).format())),
         false);
     relay = newRelay;
-    for (ByteBuf bytes : early) {
+    for (ByteBuf bytes : earlyData) {
       relay.data(bytes);
     }
     relay.dataRead();
-    endPending();
+    endSetup();
     if (finishedEarly) {
       relay.finished();
     }
@@ -230,19 +230,19 @@ final class TcpTunnel implements StreamListener {
   }
 
   /// Updates the counters and ends the session when the relay has ended.
-  private void over(String how, boolean byTarget, long toTarget, long toClient) {
-    if (byTarget) {
+  private void over(String reason, boolean targetFailed, long toTarget, long toClient) {
+    if (targetFailed) {
       dispatcher.counters().addEndedByTarget();
     }
     dispatcher.counters().addTcp(toTarget, toClient);
-    session.over(how, toTarget, toClient);
+    session.over(reason, toTarget, toClient);
   }
 
   /// Ends the setup phase, and releases the buffered early data.
-  private void endPending() {
+  private void endSetup() {
     over = true;
-    early.forEach(ByteBuf::release);
-    early.clear();
+    earlyData.forEach(ByteBuf::release);
+    earlyData.clear();
   }
 
   @Override
@@ -251,7 +251,7 @@ final class TcpTunnel implements StreamListener {
     if (over) {
       relay.data(bytes);
     } else {
-      early.add(bytes.retainedSlice());
+      earlyData.add(bytes.retainedSlice());
     }
   }
 
@@ -294,10 +294,10 @@ final class TcpTunnel implements StreamListener {
     relay.closed();
   }
 
-  private void abandon(String how) {
+  private void abandon(String reason) {
     if (!over) {
-      endPending();
-      session.over(how, 0, 0);
+      endSetup();
+      session.over(reason, 0, 0);
     }
   }
 }

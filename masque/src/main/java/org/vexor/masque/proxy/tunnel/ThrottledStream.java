@@ -15,8 +15,8 @@ import org.vexor.masque.proxy.limit.Allowance;
 final class ThrottledStream implements ServerStream {
   private final ServerStream stream;
   private final Allowance allowance;
-  private final Pause reads;
-  private final Pause writes;
+  private final Pause readPause;
+  private final Pause writePause;
   private boolean reading = true;
 
   /// Wraps `stream`, charging its traffic to `allowance`.
@@ -25,8 +25,8 @@ final class ThrottledStream implements ServerStream {
   ThrottledStream(ServerStream stream, Allowance allowance, Runnable writable) {
     this.stream = stream;
     this.allowance = allowance;
-    reads = new Pause(() -> stream.setReading(reading));
-    writes =
+    readPause = new Pause(() -> stream.setReading(reading));
+    writePause =
         new Pause(
             () -> {
               if (stream.isWritable()) {
@@ -37,31 +37,31 @@ final class ThrottledStream implements ServerStream {
 
   /// Charges bytes that the client sent to the rate limit, and pauses reading if necessary.
   void received(int length) {
-    reads.charge(length);
-    if (reads.active) {
+    readPause.charge(length);
+    if (readPause.active) {
       stream.setReading(false);
     }
   }
 
   boolean isWritePaused() {
-    return writes.active;
+    return writePause.active;
   }
 
   @Override
   public void write(ByteBuf bytes) {
-    writes.charge(bytes.readableBytes());
+    writePause.charge(bytes.readableBytes());
     stream.write(bytes);
   }
 
   @Override
   public boolean isWritable() {
-    return !writes.active && stream.isWritable();
+    return !writePause.active && stream.isWritable();
   }
 
   @Override
-  public void setReading(boolean wanted) {
-    reading = wanted;
-    stream.setReading(wanted && !reads.active);
+  public void setReading(boolean enabled) {
+    reading = enabled;
+    stream.setReading(enabled && !readPause.active);
   }
 
   @Override
@@ -113,7 +113,7 @@ final class ThrottledStream implements ServerStream {
   private final class Pause {
     private final Runnable resume;
     private boolean active;
-    private long untilNs;
+    private long resumeAtNs;
 
     private Pause(Runnable resume) {
       this.resume = resume;
@@ -125,7 +125,7 @@ final class ThrottledStream implements ServerStream {
       }
       long nowNs = System.nanoTime();
       long delayNs = allowance.charge(length, nowNs);
-      untilNs = nowNs + delayNs;
+      resumeAtNs = nowNs + delayNs;
       if (delayNs > 0 && !active) {
         active = true;
         schedule(delayNs);
@@ -137,9 +137,9 @@ final class ThrottledStream implements ServerStream {
     }
 
     private void expire() {
-      long leftNs = untilNs - System.nanoTime();
-      if (leftNs > 0) {
-        schedule(leftNs);
+      long remainingNs = resumeAtNs - System.nanoTime();
+      if (remainingNs > 0) {
+        schedule(remainingNs);
       } else {
         active = false;
         resume.run();

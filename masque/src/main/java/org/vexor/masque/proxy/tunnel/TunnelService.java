@@ -14,7 +14,7 @@ public interface TunnelService {
   boolean takes(RequestHead head);
 
   /// Opens the tunnel for an admitted request. Called on the stream's event loop. The service must
-  /// eventually call [Session#refuse] or [Session#over].
+  /// eventually call [Session#refuse] or [Session#isEnded].
   ///
   /// @return the listener for the stream
   StreamListener open(ServerStream stream, RequestHead head, Session session);

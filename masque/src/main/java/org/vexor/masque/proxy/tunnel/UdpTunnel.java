@@ -43,7 +43,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   private final UdpFlow flow;
 
   /// Payloads from the client that arrived before the socket to the target was open.
-  private final Queue<ByteBuf> early = new ArrayDeque<>(0);
+  private final Queue<ByteBuf> earlyPayloads = new ArrayDeque<>(0);
 
   private @Nullable TargetSocket socket;
   private @Nullable Future<?> idleCheck;
@@ -61,7 +61,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     this.dispatcher = dispatcher;
     this.stream = stream;
     this.session = session;
-    this.limits = dispatcher.gate().settings().limits();
+    this.limits = dispatcher.gatekeeper().settings().limits();
 
     this.flow =
         new UdpFlow(stream, this, new FlowCounters(dispatcher.sockets().flows(stream.eventLoop())));
@@ -79,10 +79,10 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     flow.open();
     if (dispatcher.upstream().isPresent()) {
       dispatcher
-          .refusal(request)
+          .checkUpstreamTarget(request)
           .ifPresentOrElse(this::refuse, () -> openUpstream(dispatcher.upstream().get()));
     } else {
-      dispatcher.find(request, stream.eventLoop(), this::onResolved);
+      dispatcher.resolveTarget(request, stream.eventLoop(), this::resolved);
     }
   }
 
@@ -101,11 +101,11 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
                 });
   }
 
-  private void onResolved(TargetFinder.Found onResolved) {
+  private void resolved(TargetFinder.Found resolved) {
     if (isClosed) {
       return;
     }
-    switch (onResolved) {
+    switch (resolved) {
       case TargetFinder.Found.Refused refused -> refuse(refused.refusal());
       case TargetFinder.Found.Addresses addresses -> open(addresses.endpoints().iterator());
     }
@@ -153,10 +153,11 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     stream.respond(
         ResponseHead.tunnel(
             FieldLines.EMPTY.with(
-                ProxyStatus.NAME, ProxyStatus.success(dispatcher.gate().proxy(), next).format())),
+                ProxyStatus.NAME,
+                ProxyStatus.success(dispatcher.gatekeeper().proxy(), next).format())),
         false);
-    while (!early.isEmpty()) {
-      ByteBuf payload = early.remove();
+    while (!earlyPayloads.isEmpty()) {
+      ByteBuf payload = earlyPayloads.remove();
       forward(opened, payload);
       payload.release();
     }
@@ -175,12 +176,12 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     if (isClosed) {
       return;
     }
-    long now = flow.counters().received() + flow.counters().sent();
-    if (now == datagramsAtLastCheck) {
+    long datagramCount = flow.counters().received() + flow.counters().sent();
+    if (datagramCount == datagramsAtLastCheck) {
       dispatcher.counters().addIdle();
       flow.close();
     } else {
-      datagramsAtLastCheck = now;
+      datagramsAtLastCheck = datagramCount;
       scheduleIdleCheck();
     }
   }
@@ -189,21 +190,21 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   public void payload(ByteBuf payload) {
     if (socket != null) {
       forward(socket, payload);
-    } else if (early.size() < limits.earlyDatagrams()) {
-      early.add(payload.copy());
+    } else if (earlyPayloads.size() < limits.earlyDatagrams()) {
+      earlyPayloads.add(payload.copy());
     } else {
       dispatcher.counters().addDropped(TunnelDrop.EARLY_FULL, 1);
     }
   }
 
-  private void forward(TargetSocket to, ByteBuf payload) {
+  private void forward(TargetSocket targetSocket, ByteBuf payload) {
     FlowCounters counters = flow.counters();
     if (limits.unanswered() > 0
         && counters.sent() == 0
         && counters.received() > limits.unanswered()) {
       dispatcher.counters().addDropped(TunnelDrop.UNANSWERED, 1);
     } else if (withinRate(payload)) {
-      to.send(payload);
+      targetSocket.send(payload);
     }
   }
 
@@ -255,10 +256,10 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     if (idleCheck != null) {
       boolean _ = idleCheck.cancel(false);
     }
-    if (!early.isEmpty()) {
-      dispatcher.counters().addDropped(TunnelDrop.EARLY_UNUSED, early.size());
-      early.forEach(ByteBuf::release);
-      early.clear();
+    if (!earlyPayloads.isEmpty()) {
+      dispatcher.counters().addDropped(TunnelDrop.EARLY_UNUSED, earlyPayloads.size());
+      earlyPayloads.forEach(ByteBuf::release);
+      earlyPayloads.clear();
     }
     session.over(end.toString(), flow.counters().receivedBytes(), flow.counters().sentBytes());
   }

@@ -50,8 +50,8 @@ final class IcmpErrorTest {
             UnpooledByteBufAllocator.DEFAULT, packet, header, 0x20010db8L << 32, 1, 0);
     assertEquals(1_280, icmp.readableBytes());
     assertEquals(0x0300, icmp.getUnsignedShort(40));
-    int pseudo = Checksum.sum(icmp, 8, 32) + IpHeader.ICMPV6 + 1_240;
-    assertEquals(0, Checksum.of(pseudo + Checksum.sum(icmp, 40, 1_240)));
+    int pseudoHeaderSum = Checksum.sum(icmp, 8, 32) + IpHeader.ICMPV6 + 1_240;
+    assertEquals(0, Checksum.of(pseudoHeaderSum + Checksum.sum(icmp, 40, 1_240)));
     assertTrue(icmp.release());
   }
 
@@ -70,12 +70,12 @@ final class IcmpErrorTest {
     "::, fd00::7, 17, 0, false"
   })
   void suppressesForbiddenErrors(
-      String source, String target, int protocol, int type, boolean answered) {
-    byte[] payload = {(byte) type, 0, 0, 0, 0, 0, 0, 0};
+      String source, String target, int protocol, int icmpType, boolean errorAllowed) {
+    byte[] payload = {(byte) icmpType, 0, 0, 0, 0, 0, 0, 0};
     ByteBuf packet =
         source.indexOf(':') < 0
             ? IpPackets.ipv4(source, target, 64, protocol, payload)
             : IpPackets.ipv6(source, target, 64, protocol, payload);
-    assertEquals(answered, isAllowed(packet));
+    assertEquals(errorAllowed, isAllowed(packet));
   }
 }

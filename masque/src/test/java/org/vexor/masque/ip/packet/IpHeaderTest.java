@@ -21,14 +21,14 @@ final class IpHeaderTest {
 
   @Property
   void decrementingTheTtlUpdatesTheChecksum(
-      @ForAll @IntRange(min = 1, max = 255) int hops, @ForAll int id) {
-    ByteBuf packet = IpPackets.ipv4("10.0.0.1", "192.0.2.7", hops, 17, new byte[9]);
+      @ForAll @IntRange(min = 1, max = 255) int ttl, @ForAll int id) {
+    ByteBuf packet = IpPackets.ipv4("10.0.0.1", "192.0.2.7", ttl, 17, new byte[9]);
     packet.setInt(4, id).setShort(10, 0);
     packet.setShort(10, Checksum.of(Checksum.sum(packet, 0, 20)));
     assertTrue(header.read(packet));
     header.takeHop(packet);
-    assertEquals(hops - 1, packet.getUnsignedByte(8));
-    assertEquals(hops - 1, header.hopLimit());
+    assertEquals(ttl - 1, packet.getUnsignedByte(8));
+    assertEquals(ttl - 1, header.hopLimit());
     assertEquals(0xffff, Checksum.sum(packet, 0, 20));
   }
 
@@ -48,12 +48,12 @@ final class IpHeaderTest {
           0  | 11ff010400000000                                | 0  | 40 | false
           """)
   void extensionHeadersAreWalked(
-      int next, String payload, int protocol, int offset, boolean later) {
+      int nextHeader, String payload, int protocol, int offset, boolean isLaterFragment) {
     byte[] bytes = HexFormat.of().parseHex(payload.replace(" ", ""));
-    assertTrue(header.read(IpPackets.ipv6("2001:db8::1", "2001:db8::2", 64, next, bytes)));
+    assertTrue(header.read(IpPackets.ipv6("2001:db8::1", "2001:db8::2", 64, nextHeader, bytes)));
     assertEquals(protocol, header.protocol());
     assertEquals(offset, header.payloadOffset());
-    assertEquals(later, header.isLaterFragment());
+    assertEquals(isLaterFragment, header.isLaterFragment());
   }
 
   @Test
@@ -98,7 +98,7 @@ final class IpHeaderTest {
     ByteBuf packet = IpPackets.ipv4("10.0.0.1", "192.0.2.7", 9, 17, payload);
     assertTrue(header.read(packet));
     assertFalse(Ipv4Fragmenter.split(packet, header, mtu, _ -> {}), "DF is set");
-    ByteBuf whole = Unpooled.buffer();
+    ByteBuf reassembled = Unpooled.buffer();
     assertTrue(
         Ipv4Fragmenter.split(
             packet.setShort(6, 0),
@@ -107,11 +107,12 @@ final class IpHeaderTest {
             fragment -> {
               assertTrue(fragment.readableBytes() <= mtu);
               assertEquals(0xffff, Checksum.sum(fragment, 0, 20));
-              assertEquals(whole.readableBytes(), (fragment.getShort(6) & 0x1fff) * 8);
-              whole.writeBytes(fragment.skipBytes(20));
+              assertEquals(reassembled.readableBytes(), (fragment.getShort(6) & 0x1fff) * 8);
+              reassembled.writeBytes(fragment.skipBytes(20));
               assertEquals(
-                  whole.readableBytes() < payload.length, (fragment.getShort(6) & 0x2000) != 0);
+                  reassembled.readableBytes() < payload.length,
+                  (fragment.getShort(6) & 0x2000) != 0);
             }));
-    assertEquals(Unpooled.wrappedBuffer(payload), whole);
+    assertEquals(Unpooled.wrappedBuffer(payload), reassembled);
   }
 }

@@ -34,9 +34,9 @@ final class TunPortTest {
   private static final Network LOCAL = Network.parse("198.18.11.1");
 
   /// The prefix length of an IPv4 /24 network in IPv4-mapped IPv6 form: 96 + 24.
-  private static final int NETWORK_BITS = 120;
+  private static final int PREFIX_LENGTH = 120;
 
-  private static final int UDP_HEADERS = 28;
+  private static final int IP_AND_UDP_HEADER_BYTES = 28;
 
   private record Arrival(String thread, ByteBuf packet) {}
 
@@ -77,7 +77,7 @@ final class TunPortTest {
         InterfaceSetup setup = InterfaceSetup.of(device.name());
         var socket = new DatagramSocket()) {
       setup.up(1_500);
-      setup.addAddress(LOCAL.high(), LOCAL.low(), NETWORK_BITS);
+      setup.addAddress(LOCAL.high(), LOCAL.low(), PREFIX_LENGTH);
       start.start(port, packet -> arrivals.add(arrival(packet)));
       socket.setSoTimeout(10_000);
       for (int i = 0; i < 200; i++) {
@@ -86,8 +86,8 @@ final class TunPortTest {
         Arrival request = nextIpv4(arrivals);
         assertTrue(request.thread().startsWith(thread), request.thread());
         ByteBuf packet = request.packet();
-        assertEquals(UDP_HEADERS + 3, packet.readableBytes());
-        assertEquals((byte) i, packet.getByte(UDP_HEADERS));
+        assertEquals(IP_AND_UDP_HEADER_BYTES + 3, packet.readableBytes());
+        assertEquals((byte) i, packet.getByte(IP_AND_UDP_HEADER_BYTES));
         port.send(reversed(packet));
         var reply = new DatagramPacket(new byte[10], 10);
         socket.receive(reply);

@@ -126,7 +126,7 @@ final class AccessListTest {
   }
 
   @Test
-  void aSecretOfOneUserIsNotAnothers() {
+  void rejectsTheSecretOfAnotherUser() {
     assertInstanceOf(
         AccessDecision.Wrong.class,
         LIST.judge(authorization("proxy-authorization", basic("alice", "password")), ANONYMOUS));
@@ -137,10 +137,10 @@ final class AccessListTest {
 
   @Test
   void rejectsDuplicateAndMissingFields() {
-    FieldLines two =
+    FieldLines duplicateFields =
         authorization("proxy-authorization", "Bearer s3cr3t")
             .with("proxy-authorization", "Bearer s3cr3t");
-    assertInstanceOf(AccessDecision.Wrong.class, LIST.judge(two, ANONYMOUS));
+    assertInstanceOf(AccessDecision.Wrong.class, LIST.judge(duplicateFields, ANONYMOUS));
     assertInstanceOf(AccessDecision.Missing.class, LIST.judge(FieldLines.EMPTY, ANONYMOUS));
   }
 
@@ -165,21 +165,21 @@ final class AccessListTest {
         "key n zz34567890123456789012345678901234567890123456789012345678901234"
       })
   void reportsTheNumberOfAnInvalidLine(String line) {
-    var refused =
+    var error =
         assertThrows(
             IllegalArgumentException.class,
             () -> AccessList.parse(List.of("# first", line), false));
-    assertTrue(String.valueOf(refused.getMessage()).startsWith("line 2: "), refused.getMessage());
+    assertTrue(String.valueOf(error.getMessage()).startsWith("line 2: "), error.getMessage());
   }
 
   @Test
   void messagesOmitSecrets() {
     String secret = "sha256:topsecret";
-    var refused =
+    var error =
         assertThrows(
             IllegalArgumentException.class,
             () -> AccessList.parse(List.of("basic alice " + secret), false));
-    assertFalse(String.valueOf(refused.getMessage()).contains("topsecret"), refused.getMessage());
+    assertFalse(String.valueOf(error.getMessage()).contains("topsecret"), error.getMessage());
     CredentialLine line = CredentialLine.parse("basic a hidden").orElseThrow();
     assertEquals("BASIC a", line.toString());
     assertEquals("BASIC a", Credential.of(line).getFirst().toString());
@@ -196,7 +196,7 @@ final class AccessListTest {
   }
 
   @Test
-  void refusesHashesOfHtpasswd() {
+  void rejectsHtpasswdHashes() {
     for (String hash :
         List.of("$apr1$abcdefgh$0123456789abcdefghijkl", "{SHA}0123456789abcdefghijklmnopq=")) {
       assertThrows(

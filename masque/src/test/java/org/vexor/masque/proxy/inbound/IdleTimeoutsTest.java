@@ -18,16 +18,16 @@ final class IdleTimeoutsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /// A handler that fails if it is called. No test here completes a request.
-  private static final RequestHandler UNREACHED =
+  private static final RequestHandler FAILING_HANDLER =
       (_, _) -> {
         throw new IllegalStateException("reached");
       };
 
-  private static EmbeddedChannel http1(String sent) {
+  private static EmbeddedChannel http1(String input) {
     var channel = new EmbeddedChannel();
     Http1Connection.server(
-        channel, IdleTimeouts.withFirstRequestTimeout(channel, TIMEOUT, UNREACHED));
-    boolean _ = channel.writeInbound(Unpooled.copiedBuffer(sent, StandardCharsets.US_ASCII));
+        channel, IdleTimeouts.withFirstRequestTimeout(channel, TIMEOUT, FAILING_HANDLER));
+    boolean _ = channel.writeInbound(Unpooled.copiedBuffer(input, StandardCharsets.US_ASCII));
     return channel;
   }
 
@@ -46,9 +46,10 @@ final class IdleTimeoutsTest {
   }
 
   @Test
-  void anHttp2ConnectionWithoutStreamsEnds() {
+  void closesAnHttp2ConnectionWithoutStreams() {
     var channel = new EmbeddedChannel();
-    Http2Connection connection = Http2Connection.server(channel, Http2Options.SERVER, UNREACHED);
+    Http2Connection connection =
+        Http2Connection.server(channel, Http2Options.SERVER, FAILING_HANDLER);
     IdleTimeouts.closeWhenIdle(connection, Duration.ZERO.plusNanos(2));
     advance(channel, Duration.ofMillis(1));
     assertFalse(channel.isOpen());

@@ -14,66 +14,66 @@ import org.junit.jupiter.api.Test;
 /// Tests the limits on the number of tunnels, and the rate limit ([Allowance]) of each client.
 final class TunnelLedgerTest {
   /// Allows three tunnels in total, and two per client.
-  private static final ProxyLimits FEW = ProxyLimits.DEFAULT.withTunnels(3, 2);
+  private static final ProxyLimits SMALL_LIMITS = ProxyLimits.DEFAULT.withTunnels(3, 2);
 
   /// Asserts that a tunnel was admitted, and returns its reservation, which counts against the
   /// limits until it is closed.
-  private static TunnelLedger.Place place(TunnelLedger.Outcome outcome) {
+  private static TunnelLedger.Place assertAdmitted(TunnelLedger.Outcome outcome) {
     return assertInstanceOf(TunnelLedger.Outcome.Admitted.class, outcome).place();
   }
 
   @Test
-  void admitsUpToTheLimitsAndAgainAfterOneEnded() {
-    var ledger = new TunnelLedger(FEW);
-    TunnelLedger.Place first = place(ledger.open("a"));
-    var _ = place(ledger.open("a"));
+  void admitsUpToTheLimitsAndAgainAfterATunnelCloses() {
+    var ledger = new TunnelLedger(SMALL_LIMITS);
+    TunnelLedger.Place first = assertAdmitted(ledger.open("a"));
+    var _ = assertAdmitted(ledger.open("a"));
     assertInstanceOf(TunnelLedger.Outcome.ClientFull.class, ledger.open("a"));
-    var _ = place(ledger.open("b"));
+    var _ = assertAdmitted(ledger.open("b"));
     assertInstanceOf(TunnelLedger.Outcome.Full.class, ledger.open("c"));
     first.close();
     first.close();
     assertEquals(2, ledger.tunnels());
-    var _ = place(ledger.open("a"));
+    var _ = assertAdmitted(ledger.open("a"));
     assertEquals(2, ledger.clients());
   }
 
   @Test
   void newLimitsApplyToNewTunnels() {
-    var ledger = new TunnelLedger(FEW);
-    TunnelLedger.Place first = place(ledger.open("a"));
-    ledger.limits(FEW.withTunnels(1, 1));
+    var ledger = new TunnelLedger(SMALL_LIMITS);
+    TunnelLedger.Place first = assertAdmitted(ledger.open("a"));
+    ledger.limits(SMALL_LIMITS.withTunnels(1, 1));
     assertInstanceOf(TunnelLedger.Outcome.Full.class, ledger.open("b"));
     first.close();
-    var _ = place(ledger.open("b"));
+    var _ = assertAdmitted(ledger.open("b"));
   }
 
   @Test
-  void tunnelsOfAClientShareItsAllowance() {
-    var ledger = new TunnelLedger(FEW.withRates(3, 1_000));
-    Allowance one = place(ledger.open("a")).allowance();
-    Allowance other = place(ledger.open("a")).allowance();
-    assertTrue(one.take(100, 0));
-    assertTrue(other.take(100, 0));
-    assertTrue(one.take(100, 0));
-    assertFalse(other.take(100, 0), "three datagrams a second");
-    assertTrue(other.take(100, 400_000_000));
-    assertFalse(one.take(2_000, 10_000_000_000L), "1000 bytes a second");
-    assertNotEquals(one, place(ledger.open("b")).allowance());
+  void tunnelsOfAClientShareItsRateLimit() {
+    var ledger = new TunnelLedger(SMALL_LIMITS.withRates(3, 1_000));
+    Allowance first = assertAdmitted(ledger.open("a")).allowance();
+    Allowance second = assertAdmitted(ledger.open("a")).allowance();
+    assertTrue(first.take(100, 0));
+    assertTrue(second.take(100, 0));
+    assertTrue(first.take(100, 0));
+    assertFalse(second.take(100, 0), "three datagrams a second");
+    assertTrue(second.take(100, 400_000_000));
+    assertFalse(first.take(2_000, 10_000_000_000L), "1000 bytes a second");
+    assertNotEquals(first, assertAdmitted(ledger.open("b")).allowance());
   }
 
   @Test
   void isUnlimitedByDefault() {
-    Allowance free = place(new TunnelLedger(FEW).open("a")).allowance();
-    assertFalse(free.isLimited());
-    assertTrue(free.take(1 << 30, 0));
+    Allowance unlimited = assertAdmitted(new TunnelLedger(SMALL_LIMITS).open("a")).allowance();
+    assertFalse(unlimited.isLimited());
+    assertTrue(unlimited.take(1 << 30, 0));
   }
 
   @Test
-  void aClientIsItsNameOrItsNetwork() {
-    InetAddress one = InetAddress.ofLiteral("2001:db8:1:2::1");
-    assertEquals("user alice", TunnelLedger.client("alice", one));
+  void identifiesAClientByUserNameOrNetwork() {
+    InetAddress first = InetAddress.ofLiteral("2001:db8:1:2::1");
+    assertEquals("user alice", TunnelLedger.client("alice", first));
     assertEquals(
-        TunnelLedger.client("", one),
+        TunnelLedger.client("", first),
         TunnelLedger.client("", InetAddress.ofLiteral("2001:db8:1:2:ffff::9")));
     assertNotEquals(
         TunnelLedger.client("", InetAddress.ofLiteral("192.0.2.1")),
@@ -82,9 +82,9 @@ final class TunnelLedgerTest {
 
   @Test
   void rejectsInvalidLimits() {
-    assertThrows(IllegalArgumentException.class, () -> FEW.withTunnels(0, 1));
-    assertThrows(IllegalArgumentException.class, () -> FEW.withRates(-1, 0));
-    assertTrue(FEW.idleTime().compareTo(Duration.ofMinutes(2)) >= 0);
+    assertThrows(IllegalArgumentException.class, () -> SMALL_LIMITS.withTunnels(0, 1));
+    assertThrows(IllegalArgumentException.class, () -> SMALL_LIMITS.withRates(-1, 0));
+    assertTrue(SMALL_LIMITS.idleTime().compareTo(Duration.ofMinutes(2)) >= 0);
   }
 
   @Test

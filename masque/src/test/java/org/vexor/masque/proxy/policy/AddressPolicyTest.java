@@ -89,11 +89,11 @@ final class AddressPolicyTest {
   /// Returns the IPv6 address `prefix` with the four bytes of `ipv4` at `offset`.
   ///
   /// @param inverted whether to invert these bytes, as Teredo does with the client's address
-  private static InetAddress embed(String prefix, int at, String ipv4, boolean inverted) {
+  private static InetAddress embed(String prefix, int offset, String ipv4, boolean inverted) {
     byte[] bytes = address(prefix).getAddress();
-    byte[] inner = address(ipv4).getAddress();
-    for (int i = 0; i < inner.length; i++) {
-      bytes[at + i] = (byte) (inverted ? ~inner[i] : inner[i]);
+    byte[] ipv4Bytes = address(ipv4).getAddress();
+    for (int i = 0; i < ipv4Bytes.length; i++) {
+      bytes[offset + i] = (byte) (inverted ? ~ipv4Bytes[i] : ipv4Bytes[i]);
     }
     try {
       return InetAddress.getByAddress(bytes);
@@ -107,7 +107,7 @@ final class AddressPolicyTest {
     for (String each : DENIED) {
       // 6to4, NAT64 (two prefixes), Teredo client and server, IPv4-translated, and ISATAP (two
       // forms).
-      List<InetAddress> forms =
+      List<InetAddress> embeddings =
           List.of(
               embed("2002::1", 2, each, false),
               embed("64:ff9b::", 12, each, false),
@@ -117,8 +117,9 @@ final class AddressPolicyTest {
               embed("::ffff:0:0:0", 12, each, false),
               embed("2600::5efe:0:0", 12, each, false),
               embed("2600::200:5efe:0:0", 12, each, false));
-      for (InetAddress form : forms) {
-        assertInstanceOf(Verdict.Denied.class, DEFAULTS.judge(form, 53), each + " as " + form);
+      for (InetAddress embedding : embeddings) {
+        assertInstanceOf(
+            Verdict.Denied.class, DEFAULTS.judge(embedding, 53), each + " as " + embedding);
       }
       ByteBuffer compatible = ByteBuffer.allocate(16).put(12, address(each).getAddress());
       try {
@@ -139,7 +140,7 @@ final class AddressPolicyTest {
   }
 
   @Test
-  void translatorsOfPublicAddressesAreAllowed() {
+  void allowsPublicIpv4AddressesEmbeddedInIpv6() {
     assertEquals(
         new Verdict.Allowed(), DEFAULTS.judge(embed("64:ff9b::", 12, "8.8.8.8", false), 53));
     assertEquals(new Verdict.Allowed(), DEFAULTS.judge(embed("2002::1", 2, "8.8.8.8", false), 53));
@@ -181,11 +182,11 @@ final class AddressPolicyTest {
   @Property
   void noIpv6AddressOutsideGlobalUnicastAndTranslationIsAllowed(@ForAll @Size(16) byte[] bytes)
       throws UnknownHostException {
-    InetAddress any = InetAddress.getByAddress(bytes);
+    InetAddress candidate = InetAddress.getByAddress(bytes);
     boolean global = (bytes[0] & 0xe0) == 0x20;
-    if (any.getAddress().length == 16 && !global) {
+    if (candidate.getAddress().length == 16 && !global) {
       boolean translation = (bytes[0] == 0 && bytes[1] == 0x64);
-      assertTrue(translation || DEFAULTS.judge(any, 1) instanceof Verdict.Denied);
+      assertTrue(translation || DEFAULTS.judge(candidate, 1) instanceof Verdict.Denied);
     }
   }
 
@@ -200,12 +201,13 @@ final class AddressPolicyTest {
 
   @Test
   void tracksChangesOfTheHostsAddresses() {
-    var host = new HashSet<>(Set.of(address("9.9.9.9")));
+    var hostAddresses = new HashSet<>(Set.of(address("9.9.9.9")));
     var nowNs = new AtomicLong();
-    var policy = new AddressPolicy(List.of(), List.of(), new OwnAddresses(() -> host, nowNs::get));
+    var policy =
+        new AddressPolicy(List.of(), List.of(), new OwnAddresses(() -> hostAddresses, nowNs::get));
     assertTrue(allowed(policy, "9.9.9.8", 53));
-    host.add(address("9.9.9.8"));
-    boolean _ = host.remove(address("9.9.9.9"));
+    hostAddresses.add(address("9.9.9.8"));
+    boolean _ = hostAddresses.remove(address("9.9.9.9"));
     nowNs.addAndGet(200_000_000);
     assertTrue(!allowed(policy, "9.9.9.8", 53));
     assertTrue(allowed(policy, "9.9.9.9", 53));

@@ -73,7 +73,7 @@ public class MetricsOption implements Validated {
             new Watched(
                 program.feed(),
                 program.metrics(),
-                () -> supervisor.obstacle().or(program.obstacle())),
+                () -> supervisor.obstacle().or(program.notReadyReason())),
             messages,
             supervisor);
     supervisor.start();

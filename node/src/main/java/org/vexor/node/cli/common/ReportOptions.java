@@ -53,7 +53,7 @@ public final class ReportOptions {
     return () -> uplink.ifPresent(Uplink::close);
   }
 
-  Optional<Uplink.To> target() throws UserException {
+  Optional<Uplink.Destination> target() throws UserException {
     if (url == null) {
       return Optional.empty();
     }
@@ -63,7 +63,7 @@ public final class ReportOptions {
     }
     try {
       return Optional.of(
-          new Uplink.To(
+          new Uplink.Destination(
               URI.create(url),
               name(),
               secret("--report-token", token),

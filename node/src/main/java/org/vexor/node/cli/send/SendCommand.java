@@ -119,7 +119,7 @@ public final class SendCommand implements Callable<Integer> {
       for (int i = 0; i < views.size(); i++) {
         Submission _ = broadcast.submit(signatures.get(i), views.get(i).bytes());
       }
-      while (broadcast.open() > 0) {
+      while (broadcast.pendingCount() > 0) {
         LockSupport.parkNanos(POLL_INTERVAL_NS);
       }
       LandingReport report = new LandingReport(broadcast.history(), signatures);

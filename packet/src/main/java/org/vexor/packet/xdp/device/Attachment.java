@@ -20,8 +20,8 @@ final class Attachment implements AutoCloseable {
   private final int interfaceIndex;
   private final ModePlan plan;
   private final XdpFilter filter;
-  private final Map<Integer, FilterDrops> reported = new HashMap<>();
-  private final int queuesBefore;
+  private final Map<Integer, FilterDrops> reportedDrops = new HashMap<>();
+  private final int queuesBeforeAttach;
   private int queues;
   private final int programId;
   private boolean zeroCopy;
@@ -29,7 +29,7 @@ final class Attachment implements AutoCloseable {
 
   private Attachment(int number, int interfaceIndex, int queues, ModePlan plan, XdpFilter filter) {
     this.queues = queues;
-    queuesBefore = queues;
+    queuesBeforeAttach = queues;
     this.number = number;
     this.interfaceIndex = interfaceIndex;
     this.plan = plan;
@@ -80,8 +80,8 @@ final class Attachment implements AutoCloseable {
 
   /// Raises the queue count to include queues that the driver activated when the program was
   /// attached, as virtio_net does.
-  void growTo(int inUse) {
-    queues = Math.max(queues, inUse);
+  void growTo(int activeQueues) {
+    queues = Math.max(queues, activeQueues);
   }
 
   /// Returns how many queues may get an AF_XDP socket. In zero-copy mode this excludes the queues
@@ -90,21 +90,22 @@ final class Attachment implements AutoCloseable {
   /// 7.3). Closing in a particular order cannot prevent that, because the process may be killed
   /// with SIGKILL.
   int bindableQueues() {
-    return plan.bind() == BindMode.ZERO_COPY ? queuesBefore : queues;
+    return plan.bind() == BindMode.ZERO_COPY ? queuesBeforeAttach : queues;
   }
 
   /// Adds the packets that the program has dropped since the last call to the drop counts of the
   /// members' queues. Drops on a queue that no member uses are added to the lowest-numbered queue
   /// in use.
   void reportDrops(List<Member> members) {
-    var owned = new TreeMap<Integer, XdpQueue>();
-    members.forEach(member -> member.queues().forEach(queue -> owned.put(queue.number(), queue)));
-    for (int queue = 0; queue < queues && !owned.isEmpty(); queue++) {
+    var queuesByNumber = new TreeMap<Integer, XdpQueue>();
+    members.forEach(
+        member -> member.queues().forEach(queue -> queuesByNumber.put(queue.number(), queue)));
+    for (int queue = 0; queue < queues && !queuesByNumber.isEmpty(); queue++) {
       FilterDrops total = filter.drops(queue);
-      owned
-          .getOrDefault(queue, owned.firstEntry().getValue())
-          .addDrops(total.minus(reported.getOrDefault(queue, FilterDrops.NONE)));
-      reported.put(queue, total);
+      queuesByNumber
+          .getOrDefault(queue, queuesByNumber.firstEntry().getValue())
+          .addDrops(total.minus(reportedDrops.getOrDefault(queue, FilterDrops.NONE)));
+      reportedDrops.put(queue, total);
     }
   }
 

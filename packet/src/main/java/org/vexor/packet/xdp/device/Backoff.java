@@ -28,9 +28,9 @@ final class Backoff {
     dueNs = now + delayNs;
   }
 
-  /// Postpones the next attempt to at least `holdNs` from now.
-  void hold(long holdNs) {
-    long earliest = System.nanoTime() + holdNs;
+  /// Postpones the next attempt to at least `minDelayNs` from now.
+  void postpone(long minDelayNs) {
+    long earliest = System.nanoTime() + minDelayNs;
     if (earliest - dueNs > 0) {
       dueNs = earliest;
     }

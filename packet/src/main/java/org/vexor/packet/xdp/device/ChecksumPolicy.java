@@ -10,7 +10,7 @@ import java.util.Set;
 /// only two cases: for hardware drivers, and in generic mode, where the XDP program recognizes such
 /// packets and passes them to the kernel.
 public final class ChecksumPolicy {
-  private static final Set<String> HARDWARE =
+  private static final Set<String> HARDWARE_DRIVERS =
       Set.of(
           "atlantic",
           "bnx2x",
@@ -47,6 +47,6 @@ public final class ChecksumPolicy {
   /// Returns whether to verify checksums in every mode, which is the case for known hardware
   /// drivers.
   public static boolean verifies(String driver) {
-    return HARDWARE.contains(driver);
+    return HARDWARE_DRIVERS.contains(driver);
   }
 }

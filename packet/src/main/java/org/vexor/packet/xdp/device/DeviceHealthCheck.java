@@ -33,14 +33,14 @@ final class DeviceHealthCheck {
   }
 
   /// Disables AF_XDP on the device permanently. Thread-safe.
-  void disable(String why) {
-    disable = why;
+  void disable(String reason) {
+    disable = reason;
   }
 
   /// Reports that traffic has stalled. The next check then requests that the XDP program and the
   /// sockets be recreated. Thread-safe.
-  void suspect(String why) {
-    stallReason = why;
+  void reportStall(String reason) {
+    stallReason = reason;
   }
 
   /// Returns the device's current problem, which has the kind `NONE` if the device is healthy.
@@ -63,21 +63,21 @@ final class DeviceHealthCheck {
     }
     Optional<Link> found = network.link(name);
     if (found.isEmpty()) {
-      return lost("interface " + name + " was removed");
+      return needsRebuild("interface " + name + " was removed");
     }
     Link link = found.get();
     if (attachment.isPresent() && attachment.get().interfaceIndex() != link.index()) {
-      return lost("interface " + name + " was recreated");
+      return needsRebuild("interface " + name + " was recreated");
     }
     if (attachment.isPresent() && attachment.get().queues() != queues) {
-      return lost(
+      return needsRebuild(
           "interface %s has %d receive queues in use now instead of %d"
               .formatted(name, queues, attachment.get().queues()));
     }
     if (!stallReason.isEmpty() && attachment.isPresent()) {
-      String why = stallReason;
+      String reason = stallReason;
       stallReason = "";
-      return lost(why);
+      return needsRebuild(reason);
     }
     if (!link.isUp()) {
       return paused("interface " + name + " is down", "ip link set dev " + name + " up");
@@ -104,7 +104,7 @@ final class DeviceHealthCheck {
         "none needed: it is reattached automatically");
   }
 
-  private static DeviceProblem lost(String outcome) {
+  private static DeviceProblem needsRebuild(String outcome) {
     return new DeviceProblem(
         DeviceProblem.Kind.LOST, outcome, "none needed: AF_XDP is retried automatically");
   }

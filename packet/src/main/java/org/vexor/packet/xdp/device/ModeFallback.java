@@ -34,13 +34,13 @@ final class ModeFallback {
   /// Permanently discards the current mode, because it receives no packets, and moves to the next.
   ///
   /// @return false if there is no other mode
-  boolean downgrade(String why) {
+  boolean downgrade(String reason) {
     if (current + 1 == plans.size()) {
       return false;
     }
     plans = plans.subList(current + 1, plans.size());
     current = 0;
-    downgradeReason = why;
+    downgradeReason = reason;
     return true;
   }
 

@@ -33,8 +33,8 @@ public record NicLayout(int queues, int ringEntries) {
   }
 
   /// Returns how many of these queues will be active; at least 1.
-  public int inUse(List<Integer> numbers) {
-    return (int) Math.max(1, numbers.stream().filter(number -> number < queues).count());
+  public int inUse(List<Integer> queueIds) {
+    return (int) Math.max(1, queueIds.stream().filter(number -> number < queues).count());
   }
 
   /// Returns the number of frames per queue that must stay with the driver. In zero-copy mode the

@@ -22,8 +22,8 @@ public final class PacketMemory {
   private final FrameLedger receive;
   private final int receiveFrames;
   private final int frameShift;
-  private final int[] pool;
-  private int pooled;
+  private final int[] freeTransmitFrames;
+  private int freeTransmitCount;
 
   /// The session whose socket last registered the UMEM with the kernel. The other sessions of the
   /// same XDP program share that registration.
@@ -39,7 +39,7 @@ public final class PacketMemory {
     frameShift = Integer.numberOfTrailingZeros(frameBytes);
     // Round the frame count up to an even number, because a page holds two 2048-byte frames.
     umem = Umem.map((receiveFrames + transmitFrames + 1) & ~1, frameBytes);
-    pool = new int[transmitFrames];
+    freeTransmitFrames = new int[transmitFrames];
     for (int i = transmitFrames - 1; i >= 0; i--) {
       giveTransmit(receiveFrames + i);
     }
@@ -84,24 +84,28 @@ public final class PacketMemory {
 
   /// Returns a free transmit frame, or [#NONE].
   public int takeTransmit() {
-    return pooled == 0 ? NONE : pool[--pooled];
+    return freeTransmitCount == 0 ? NONE : freeTransmitFrames[--freeTransmitCount];
   }
 
   /// Returns a transmit frame to the pool.
   public void giveTransmit(int frame) {
-    pool[pooled++] = frame;
+    freeTransmitFrames[freeTransmitCount++] = frame;
   }
 
   /// Returns the number of free transmit frames.
   public int transmitAvailable() {
-    return pooled;
+    return freeTransmitCount;
   }
 
   /// Returns the number of frames that are neither free nor retained: held by the kernel, queued or
   /// leaked.
   public int outstanding() {
     int _ = receive.reclaim();
-    return receiveFrames - receive.available() - receive.retained() + pool.length - pooled;
+    return receiveFrames
+        - receive.available()
+        - receive.retained()
+        + freeTransmitFrames.length
+        - freeTransmitCount;
   }
 
   /// Returns the offset of a frame in [#segment].

@@ -43,29 +43,29 @@ public final class QueueRings {
   private final TransmitRing transmit;
   private final CompletionRing completion;
   private final boolean[] heldByKernel;
-  private final int target;
+  private final int targetFilledFrames;
   private int filled;
   private int sending;
   private long completed;
 
   // The result of prefetch() is stored here so that the compiler cannot remove its loads.
   @SuppressWarnings("UnusedVariable")
-  private int prefetched;
+  private int prefetchSink;
 
-  /// @param target the number of receive frames to keep with the kernel
+  /// @param targetFilledFrames the number of receive frames to keep with the kernel
   public QueueRings(
       PacketMemory memory,
       FillRing fill,
       ReceiveRing receive,
       TransmitRing transmit,
       CompletionRing completion,
-      int target) {
+      int targetFilledFrames) {
     this.memory = memory;
     this.fill = fill;
     this.receive = receive;
     this.transmit = transmit;
     this.completion = completion;
-    this.target = target;
+    this.targetFilledFrames = targetFilledFrames;
     ledger = memory.receive();
     heldByKernel = new boolean[memory.umem().frames()];
   }
@@ -81,7 +81,7 @@ public final class QueueRings {
   ///
   /// @param hostFrames the number of frames that must stay with the driver. In zero-copy mode the
   ///   driver also receives the host's other traffic, such as SSH, into these frames
-  int spare(int hostFrames) {
+  int spareCapacity(int hostFrames) {
     int entries = receive.size() - Math.min(QueueSession.UNPUBLISHED, receive.size() / 2);
     return Math.max(0, Math.min(entries, filled - hostFrames) - receive.backlog());
   }
@@ -113,12 +113,12 @@ public final class QueueRings {
   public int receive(int limit, Arrival arrival) {
     int count = receive.available(Math.min(limit, MAX_BATCH));
     prefetch(count);
-    int done = 0;
+    int delivered = 0;
     try {
-      while (done < count) {
-        long address = addresses[done];
-        int length = lengths[done];
-        done++;
+      while (delivered < count) {
+        long address = addresses[delivered];
+        int length = lengths[delivered];
+        delivered++;
         int frame = memory.frame(address);
         heldByKernel[frame] = false;
         try {
@@ -128,10 +128,10 @@ public final class QueueRings {
         }
       }
     } finally {
-      filled -= done;
-      receive.release(done);
+      filled -= delivered;
+      receive.release(delivered);
     }
-    return done;
+    return delivered;
   }
 
   /// Reads the descriptors of a batch, and then loads its headers in a tight loop, so that their
@@ -146,17 +146,19 @@ public final class QueueRings {
     for (int i = 0; i < count; i++) {
       sum += frames.get(ValueLayout.JAVA_BYTE, addresses[i]);
     }
-    prefetched = sum;
+    prefetchSink = sum;
   }
 
   /// Adds free frames to the fill ring until the kernel holds the target number. Does nothing if
   /// too few frames are missing to be worth a batch.
   public void refill() {
-    int wanted = target - filled;
-    if (wanted < Math.min(MIN_REFILL_BATCH, Math.max(1, Math.min(target, receive.size()) / 8))) {
+    int entryCount = targetFilledFrames - filled;
+    if (entryCount
+        < Math.min(
+            MIN_REFILL_BATCH, Math.max(1, Math.min(targetFilledFrames, receive.size()) / 8))) {
       return;
     }
-    int room = fill.reserve(wanted);
+    int room = fill.reserve(entryCount);
     int put = 0;
     while (put < room) {
       int frame = ledger.take();
@@ -172,9 +174,9 @@ public final class QueueRings {
     }
   }
 
-  /// Reserves up to `wanted` TX ring entries, and returns their number.
-  public int room(int wanted) {
-    return transmit.reserve(wanted);
+  /// Reserves up to `entryCount` TX ring entries, and returns their number.
+  public int room(int entryCount) {
+    return transmit.reserve(entryCount);
   }
 
   /// Writes the reserved TX ring entry `index`.

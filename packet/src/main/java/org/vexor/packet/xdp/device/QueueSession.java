@@ -133,8 +133,8 @@ public final class QueueSession {
 
   /// Limits the packets that the XDP program redirects to this socket to those that [#grantCredit]
   /// allows.
-  void limitBy(RedirectCredit granted) {
-    credit = Optional.of(granted);
+  void limitBy(RedirectCredit redirectCredit) {
+    credit = Optional.of(redirectCredit);
     grantCredit();
   }
 
@@ -146,7 +146,7 @@ public final class QueueSession {
       // Read this count before the RX ring's backlog, so that a packet that arrives between the two
       // reads makes the limit lower rather than higher.
       long redirected = credit.get().redirected();
-      credit.get().grantUpTo(redirected + rings.spare(hostFrames));
+      credit.get().grantUpTo(redirected + rings.spareCapacity(hostFrames));
     }
   }
 

@@ -24,7 +24,7 @@ final class ReceiveWatchdog {
 
   private int attachment;
   private boolean workedBefore;
-  private long passedBefore;
+  private long previousPassedCount;
   private int silentTicks;
   private volatile String missing = "";
 
@@ -39,7 +39,7 @@ final class ReceiveWatchdog {
     if (current.number() != attachment) {
       attachment = current.number();
       workedBefore = false;
-      passedBefore = 0;
+      previousPassedCount = 0;
       silentTicks = 0;
       missing = "";
     }
@@ -59,12 +59,12 @@ final class ReceiveWatchdog {
               "the XDP program redirected %d packets, but the AF_XDP sockets received none"
                   .formatted(counts.taken())));
     }
-    boolean passes = counts.unfinished() > passedBefore;
-    passedBefore = counts.unfinished();
+    boolean isPassingToKernel = counts.unfinished() > previousPassedCount;
+    previousPassedCount = counts.unfinished();
     String description = missing;
     missing = "";
     // Socket traffic is expected while the program deliberately passes packets to the kernel.
-    return description.isEmpty() || passes
+    return description.isEmpty() || isPassingToKernel
         ? Optional.empty()
         : Optional.of(new Failure(workedBefore, description));
   }

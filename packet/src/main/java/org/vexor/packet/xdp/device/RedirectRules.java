@@ -56,7 +56,7 @@ final class RedirectRules {
   }
 
   /// Installs the rules in another filter. The previous one may be closed afterwards.
-  synchronized void use(Optional<XdpFilter> other) {
+  synchronized void switchFilter(Optional<XdpFilter> other) {
     if (!other.equals(filter)) {
       filter = other;
       other.ifPresent(fresh -> shredVersions.forEach(fresh::requireShreds));
@@ -89,7 +89,7 @@ final class RedirectRules {
       sharedPorts.add(local.port());
       boolean _ = updateForeignBindings();
     }
-    restrict(local.port(), options.senders());
+    setAllowedSenders(local.port(), options.senders());
     queues.forEach(queue -> refCounts.merge(new Rule(local, queue.number()), 1, Integer::sum));
     sync();
   }
@@ -129,7 +129,7 @@ final class RedirectRules {
 
   /// Sets the allowed senders of a port that is about to be added. If ports with the same number
   /// have different allowlists, the filter allows all senders and each port applies its own list.
-  private void restrict(int number, List<Subnet> allowed) {
+  private void setAllowedSenders(int number, List<Subnet> allowed) {
     boolean first = refCounts.keySet().stream().noneMatch(other -> other.local.port() == number);
     senders.merge(number, allowed, (one, other) -> first || one.equals(other) ? other : List.of());
   }

@@ -21,10 +21,10 @@ import org.vexor.packet.PortException;
 /// bind itself. The sockets are read from /proc/net/udp and udp6 of the calling thread's network
 /// namespace (net/ipv4/udp.c, udp4_format_sock).
 public final class SharedNumber {
-  private static final Path TABLES = Path.of("/proc/thread-self/net");
-  private static final Path OWN_FILES = Path.of("/proc/self/fd");
-  private static final int LOCAL_ADDRESS = 1;
-  private static final int INODE = 9;
+  private static final Path SOCKET_TABLES = Path.of("/proc/thread-self/net");
+  private static final Path OWN_DESCRIPTORS = Path.of("/proc/self/fd");
+  private static final int LOCAL_ADDRESS_FIELD = 1;
+  private static final int INODE_FIELD = 9;
 
   private SharedNumber() {}
 
@@ -55,15 +55,15 @@ public final class SharedNumber {
   }
 
   private static Optional<String> foreignInode(Endpoint bind) throws IOException {
-    List<String> lines = Files.readAllLines(TABLES.resolve(bind.isIpv4() ? "udp" : "udp6"));
+    List<String> lines = Files.readAllLines(SOCKET_TABLES.resolve(bind.isIpv4() ? "udp" : "udp6"));
     Set<String> inodes = new HashSet<>();
     for (String line : lines.subList(1, lines.size())) {
       String[] fields = line.strip().split("\\s+", -1);
-      Endpoint local = endpoint(fields[LOCAL_ADDRESS]);
+      Endpoint local = endpoint(fields[LOCAL_ADDRESS_FIELD]);
       boolean overlaps =
           local.isAnyLocal() || bind.isAnyLocal() || local.withPort(0).equals(bind.withPort(0));
       if (overlaps && local.port() == bind.port()) {
-        inodes.add(fields[INODE]);
+        inodes.add(fields[INODE_FIELD]);
       }
     }
     inodes.removeAll(ownInodes());
@@ -75,10 +75,10 @@ public final class SharedNumber {
   static Set<Endpoint> specificBindings(Set<Integer> ports) {
     Set<Endpoint> found = new HashSet<>();
     for (String table : List.of("udp", "udp6")) {
-      try (var lines = Files.lines(TABLES.resolve(table))) {
+      try (var lines = Files.lines(SOCKET_TABLES.resolve(table))) {
         lines
             .skip(1)
-            .map(line -> endpoint(line.strip().split("\\s+", -1)[LOCAL_ADDRESS]))
+            .map(line -> endpoint(line.strip().split("\\s+", -1)[LOCAL_ADDRESS_FIELD]))
             .filter(local -> ports.contains(local.port()) && !local.isAnyLocal())
             .forEach(found::add);
       } catch (IOException | UncheckedIOException e) {
@@ -107,7 +107,7 @@ public final class SharedNumber {
 
   private static Set<String> ownInodes() throws IOException {
     Set<String> inodes = new HashSet<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(OWN_FILES)) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(OWN_DESCRIPTORS)) {
       for (Path file : files) {
         try {
           String target = Files.readSymbolicLink(file).toString();

@@ -41,7 +41,7 @@ final class Supervisor implements AutoCloseable {
   private final String driver;
   private final QueueCount queueCount = new QueueCount();
   private int queues;
-  private volatile int bindable;
+  private volatile int bindableQueueCount;
   private volatile List<Note> notes = List.of();
   private final List<Member> members = new ArrayList<>();
   private final RedirectRules redirectRules = new RedirectRules(this::state);
@@ -50,9 +50,9 @@ final class Supervisor implements AutoCloseable {
   private Optional<Attachment> attachment = Optional.empty();
 
   /// The XDP program that is loaded but not yet attached during recovery.
-  private Optional<Attachment> next = Optional.empty();
+  private Optional<Attachment> pendingAttachment = Optional.empty();
 
-  private int attachments;
+  private int lastGeneration;
   private long lastTickNs = System.nanoTime();
   private final AtomicLong ticks = new AtomicLong();
   private volatile DeviceState state;
@@ -83,7 +83,7 @@ final class Supervisor implements AutoCloseable {
 
   /// Returns the number of receive queues that can have a socket. Thread-safe.
   int queues() {
-    return bindable;
+    return bindableQueueCount;
   }
 
   void start() {
@@ -117,14 +117,14 @@ final class Supervisor implements AutoCloseable {
   }
 
   /// Reports that traffic has stalled, which recreates the program and the sockets.
-  void suspect(String why) {
-    healthCheck.suspect(why);
+  void reportStall(String reason) {
+    healthCheck.reportStall(reason);
     monitor.nudge();
   }
 
   /// Reports that datagrams arrive through kernel sockets and none through AF_XDP.
-  void missing(String what) {
-    watchdog.missing(what);
+  void missing(String description) {
+    watchdog.missing(description);
   }
 
   /// Reports next hops whose neighbor entries must be refreshed.
@@ -155,7 +155,7 @@ final class Supervisor implements AutoCloseable {
       if (problem.kind() == DeviceProblem.Kind.PAUSED) {
         pause(problem);
       }
-      countQueues();
+      updateQueueCoverage();
     }
   }
 
@@ -188,7 +188,7 @@ final class Supervisor implements AutoCloseable {
   private Attachment load(Link link, Member member) {
     queues = queueCount.of(link);
     int maxFrameBytes = member.queues().getFirst().maxFrameBytes();
-    return Attachment.load(++attachments, link, queues, maxFrameBytes, modes.current(), driver);
+    return Attachment.load(++lastGeneration, link, queues, maxFrameBytes, modes.current(), driver);
   }
 
   private void activate(Attachment program) {
@@ -197,8 +197,8 @@ final class Supervisor implements AutoCloseable {
       program.growTo(queues);
     }
     attachment = Optional.of(program);
-    countQueues();
-    redirectRules.use(Optional.of(program.filter()));
+    updateQueueCoverage();
+    redirectRules.switchFilter(Optional.of(program.filter()));
     notes = ModeNotes.of(modes, state.link(), driver, isUpperDevice);
     publish(state.activated(program, clock.instant()));
     LOG.log(Level.INFO, "AF_XDP in use on {0}: {1}, driver={2}", name, state.mode(), driver);
@@ -216,24 +216,25 @@ final class Supervisor implements AutoCloseable {
       if (members.isEmpty()) {
         unloadProgram();
       }
-      countQueues();
+      updateQueueCoverage();
       return members.isEmpty();
     }
   }
 
-  private void countQueues() {
-    bindable = attachment.map(Attachment::bindableQueues).orElse(queues);
-    int covered = members.stream().mapToInt(member -> member.activeQueues(bindable).size()).sum();
+  private void updateQueueCoverage() {
+    bindableQueueCount = attachment.map(Attachment::bindableQueues).orElse(queues);
+    int covered =
+        members.stream().mapToInt(member -> member.activeQueues(bindableQueueCount).size()).sum();
     publish(state.withAllQueues(covered == queues));
   }
 
   private void unloadProgram() {
     attachment.ifPresent(program -> program.reportDrops(members));
-    redirectRules.use(Optional.empty());
+    redirectRules.switchFilter(Optional.empty());
     attachment.ifPresent(Attachment::close);
     attachment = Optional.empty();
-    next.ifPresent(Attachment::close);
-    next = Optional.empty();
+    pendingAttachment.ifPresent(Attachment::close);
+    pendingAttachment = Optional.empty();
   }
 
   /// Runs the control thread's periodic work, and returns the nanoseconds until its next run.
@@ -247,7 +248,7 @@ final class Supervisor implements AutoCloseable {
       Sessions.closeStale(members, state.attachment());
       DeviceProblem problem = healthCheck.check(state.network(), queues, attachment);
       switch (problem.kind()) {
-        case NONE -> progress();
+        case NONE -> advanceRecovery();
         case PAUSED -> pause(problem);
         case DETACHED -> reattach(problem);
         case LOST, ENDED -> deactivate(problem);
@@ -274,7 +275,7 @@ final class Supervisor implements AutoCloseable {
       int inUse = queueCount.of(state.link());
       if (inUse != queues) {
         queues = inUse;
-        countQueues();
+        updateQueueCoverage();
       }
       if (attachment.isPresent() && state.carrying()) {
         watchdog.tick(attachment.get(), members).ifPresent(this::onReceiveFailure);
@@ -286,7 +287,7 @@ final class Supervisor implements AutoCloseable {
   /// falls back to the next XDP mode or, if none is left, permanently to kernel sockets.
   private void onReceiveFailure(ReceiveWatchdog.Failure failure) {
     if (failure.workedBefore() || modes.downgrade(failure.description())) {
-      healthCheck.suspect(failure.description());
+      healthCheck.reportStall(failure.description());
     } else {
       healthCheck.disable(failure.description());
     }
@@ -301,7 +302,7 @@ final class Supervisor implements AutoCloseable {
   }
 
   /// Advances recovery by one step while the device is healthy.
-  private void progress() {
+  private void advanceRecovery() {
     try {
       if (attachment.isPresent()) {
         boolean _ = Sessions.advance(members, attachment.get());
@@ -312,7 +313,7 @@ final class Supervisor implements AutoCloseable {
         rebuild();
       }
     } catch (KernelException e) {
-      failed(e);
+      onRecoveryFailure(e);
     }
   }
 
@@ -326,7 +327,7 @@ final class Supervisor implements AutoCloseable {
   private void reattach(DeviceProblem problem) {
     DeviceProblem now = problem;
     if (state.carrying()) {
-      backoff.hold(REATTACH_DELAY_NS);
+      backoff.postpone(REATTACH_DELAY_NS);
     }
     if (backoff.isDue()) {
       try {
@@ -342,7 +343,7 @@ final class Supervisor implements AutoCloseable {
   }
 
   private void deactivate(DeviceProblem problem) {
-    boolean hadProgram = attachment.isPresent() || next.isPresent();
+    boolean hadProgram = attachment.isPresent() || pendingAttachment.isPresent();
     unloadProgram();
     if (hadProgram || !state.reports(problem)) {
       publish(state.lost(0, problem, clock.instant()));
@@ -356,21 +357,21 @@ final class Supervisor implements AutoCloseable {
   /// Performs the control thread's next step in recreating the program and the sockets. Between
   /// these steps, the engines populate the fill rings of the new sockets.
   private void rebuild() {
-    if (next.isEmpty()) {
-      next = Optional.of(load(state.link(), members.getFirst()));
-      countQueues();
+    if (pendingAttachment.isEmpty()) {
+      pendingAttachment = Optional.of(load(state.link(), members.getFirst()));
+      updateQueueCoverage();
       // Publish the new generation number first, so that engines do not see its sockets as stale.
-      publish(state.lost(next.get().number(), DeviceProblem.of(state), state.since()));
+      publish(state.lost(pendingAttachment.get().number(), DeviceProblem.of(state), state.since()));
     }
-    Attachment program = next.get();
+    Attachment program = pendingAttachment.get();
     if (Sessions.advance(members, program)) {
       program.attach();
-      next = Optional.empty();
+      pendingAttachment = Optional.empty();
       activate(program);
     }
   }
 
-  private void failed(KernelException error) {
+  private void onRecoveryFailure(KernelException error) {
     boolean _ = modes.fallBack(error);
     unloadProgram();
     DeviceProblem problem = DeviceProblem.fromError(DeviceProblem.Kind.LOST, error);

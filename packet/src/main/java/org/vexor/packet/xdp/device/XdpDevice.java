@@ -21,7 +21,7 @@ import org.vexor.packet.PortOptions;
 public final class XdpDevice {
   /// The devices in use. The map is static because an interface can have only one XDP program,
   /// which all engines must share.
-  private static final Map<Key, XdpDevice> OPEN = new HashMap<>();
+  private static final Map<Key, XdpDevice> OPEN_DEVICES = new HashMap<>();
 
   private record Key(String namespace, String name) {}
 
@@ -50,15 +50,15 @@ public final class XdpDevice {
       List<XdpQueue> queues,
       Runnable wake,
       Clock clock) {
-    synchronized (OPEN) {
+    synchronized (OPEN_DEVICES) {
       Key key = new Key(namespace(), name);
-      boolean first = !OPEN.containsKey(key);
+      boolean first = !OPEN_DEVICES.containsKey(key);
       try {
         XdpDevice device =
-            OPEN.computeIfAbsent(
+            OPEN_DEVICES.computeIfAbsent(
                 key,
-                wanted ->
-                    new XdpDevice(wanted, mode, new Supervisor(name, mode, confirmSeconds, clock)));
+                newKey ->
+                    new XdpDevice(newKey, mode, new Supervisor(name, mode, confirmSeconds, clock)));
         device.add(mode, new Member(queues, wake), first);
         return device;
       } catch (KernelException e) {
@@ -81,7 +81,7 @@ public final class XdpDevice {
       }
     } catch (RuntimeException e) {
       if (first) {
-        OPEN.remove(key);
+        OPEN_DEVICES.remove(key);
         supervisor.close();
       }
       throw e;
@@ -100,10 +100,10 @@ public final class XdpDevice {
   /// thread.
   public void leave(List<XdpQueue> queues) {
     boolean last;
-    synchronized (OPEN) {
+    synchronized (OPEN_DEVICES) {
       last = supervisor.remove(queues);
       if (last) {
-        OPEN.remove(key);
+        OPEN_DEVICES.remove(key);
       }
     }
     if (last) {
@@ -148,13 +148,13 @@ public final class XdpDevice {
   }
 
   /// Reports a stalled queue, which makes the control thread recreate the program and the sockets.
-  public void suspect(String why) {
-    supervisor.suspect(why);
+  public void suspect(String reason) {
+    supervisor.reportStall(reason);
   }
 
   /// Reports that datagrams arrive through kernel sockets and none through AF_XDP.
-  public void missing(String what) {
-    supervisor.missing(what);
+  public void missing(String description) {
+    supervisor.missing(description);
   }
 
   /// Returns the current state.

@@ -61,8 +61,8 @@ public final class XdpQueue {
     return memory.frameBytes() - XDP_PACKET_HEADROOM;
   }
 
-  boolean is(QueueSession.State wanted) {
-    return session.isPresent() && session.get().state() == wanted;
+  boolean is(QueueSession.State expectedState) {
+    return session.isPresent() && session.get().state() == expectedState;
   }
 
   /// Opens, fills and binds a session in one step. This is for an engine that is being opened,
@@ -85,11 +85,12 @@ public final class XdpQueue {
   ///
   /// @param queues the number of the engine's active queues, which share its frames
   synchronized void open(Attachment attachment, int queues) {
-    RingSizes own = sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / queues));
-    QueueSession opened = QueueSession.open(memory, own, attachment.number());
+    RingSizes queueSizes =
+        sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / queues));
+    QueueSession opened = QueueSession.open(memory, queueSizes, attachment.number());
     // Queues that became active later reduce each queue's share of the frames, possibly below
     // `hostFrames`. In that case, reserve half of the share.
-    opened.reserveForHost(own.filled() > hostFrames ? hostFrames : own.filled() / 2);
+    opened.reserveForHost(queueSizes.filled() > hostFrames ? hostFrames : queueSizes.filled() / 2);
     session = Optional.of(opened);
   }
 
@@ -129,8 +130,8 @@ public final class XdpQueue {
     sampled = statistics();
   }
 
-  synchronized void addDrops(FilterDrops more) {
-    drops = drops.plus(more);
+  synchronized void addDrops(FilterDrops additionalDrops) {
+    drops = drops.plus(additionalDrops);
   }
 
   /// Returns the XDP program's drops, as of the last sample. Thread-safe.

@@ -11,15 +11,15 @@ public final class FrameHeader {
 
   /// Bytes 0 to 7 of the frame. With the next field, which holds bytes 8 to 15, they form the
   /// Ethernet header and the start of the IP header.
-  long first;
+  long bytes0To7;
 
-  long second;
+  long bytes8To15;
 
   /// The partial Internet checksum of the destination address. The next field is that of the source
   /// address.
-  long targetSum;
+  long targetAddressSum;
 
-  long sourceSum;
+  long sourceAddressSum;
 
   /// Sets the addresses. The IP addresses have the same family and are encoded as in
   /// [org.vexor.packet.Endpoint]; MAC addresses use the low 48 bits.
@@ -38,12 +38,12 @@ public final class FrameHeader {
     targetLow = newTargetLow;
     sourceHigh = newSourceHigh;
     sourceLow = newSourceLow;
-    first = toMac << 16 | fromMac >>> 32;
+    bytes0To7 = toMac << 16 | fromMac >>> 32;
     // The rest of the source MAC address, the EtherType, then for IPv4 version 4, IHL 5 and TOS 0.
     // For IPv6, HeaderWriter overwrites the last two bytes.
-    second = fromMac << 32 | (ipv4 ? 0x0800_4500L : 0x86dd_6000L);
-    targetSum = InternetChecksum.ofAddress(ipv4, targetHigh, targetLow);
-    sourceSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);
+    bytes8To15 = fromMac << 32 | (ipv4 ? 0x0800_4500L : 0x86dd_6000L);
+    targetAddressSum = InternetChecksum.ofAddress(ipv4, targetHigh, targetLow);
+    sourceAddressSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);
   }
 
   public boolean isIpv4() {

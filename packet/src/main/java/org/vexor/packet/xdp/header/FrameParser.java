@@ -28,8 +28,8 @@ public final class FrameParser {
   }
 
   /// Sets whether to verify UDP checksums.
-  public void verify(boolean now) {
-    verify = now;
+  public void verify(boolean enabled) {
+    verify = enabled;
   }
 
   /// Parses a frame.
@@ -44,7 +44,7 @@ public final class FrameParser {
     long ip = at + Wire.ETHERNET_BYTES;
     int type = memory.get(Wire.SHORT, ip - 2) & 0xffff;
     if (type == Wire.ETH_P_8021Q) {
-      ip += Wire.TAG_BYTES;
+      ip += Wire.VLAN_TAG_BYTES;
       type = memory.get(Wire.SHORT, ip - 2) & 0xffff;
     }
     if (type == Wire.ETH_P_IP) {
@@ -57,22 +57,22 @@ public final class FrameParser {
     if (end - ip < Wire.IPV4_BYTES + Wire.UDP_BYTES) {
       return false;
     }
-    long first = memory.get(Wire.LONG, ip);
-    long second = memory.get(Wire.LONG, ip + 8);
+    long bytes0To7 = memory.get(Wire.LONG, ip);
+    long bytes8To15 = memory.get(Wire.LONG, ip + 8);
     long target = memory.get(Wire.INT, ip + 16) & Wire.INT_MASK;
-    int versionAndWords = (int) (first >>> 56);
+    int versionAndWords = (int) (bytes0To7 >>> 56);
     int header = (versionAndWords & 0xf) * 4;
-    int total = (int) (first >>> 32) & 0xffff;
+    int ipLength = (int) (bytes0To7 >>> 32) & 0xffff;
     if (versionAndWords >>> 4 != 4
         || header < Wire.IPV4_BYTES
-        || total < header + Wire.UDP_BYTES
-        || total > end - ip
-        || (first & MORE_FRAGMENTS_OR_OFFSET) != 0
-        || ((int) (second >>> 48) & 0xff) != Wire.UDP) {
+        || ipLength < header + Wire.UDP_BYTES
+        || ipLength > end - ip
+        || (bytes0To7 & MORE_FRAGMENTS_OR_OFFSET) != 0
+        || ((int) (bytes8To15 >>> 48) & 0xff) != Wire.IPPROTO_UDP) {
       return false;
     }
-    long sum = (first >>> 32) + (first & Wire.INT_MASK) + (second >>> 32) + target;
-    sum += second & Wire.INT_MASK;
+    long sum = (bytes0To7 >>> 32) + (bytes0To7 & Wire.INT_MASK) + (bytes8To15 >>> 32) + target;
+    sum += bytes8To15 & Wire.INT_MASK;
     for (int at = Wire.IPV4_BYTES; at < header; at += 4) {
       sum += memory.get(Wire.INT, ip + at) & Wire.INT_MASK;
     }
@@ -81,21 +81,21 @@ public final class FrameParser {
     }
     ipv4 = true;
     sourceHigh = 0;
-    sourceLow = IPV4_MAPPED_PREFIX | (second & Wire.INT_MASK);
+    sourceLow = IPV4_MAPPED_PREFIX | (bytes8To15 & Wire.INT_MASK);
     targetHigh = 0;
     targetLow = IPV4_MAPPED_PREFIX | target;
-    return udp(memory, ip + header, total - header);
+    return udp(memory, ip + header, ipLength - header);
   }
 
   private boolean ipv6(MemorySegment memory, long ip, long end) {
     if (end - ip < Wire.IPV6_BYTES + Wire.UDP_BYTES) {
       return false;
     }
-    long first = memory.get(Wire.LONG, ip);
-    int total = (int) (first >>> 16) & 0xffff;
-    if (first >>> 60 != 6
-        || ((int) (first >>> 8) & 0xff) != Wire.UDP
-        || total > end - ip - Wire.IPV6_BYTES) {
+    long bytes0To7 = memory.get(Wire.LONG, ip);
+    int ipLength = (int) (bytes0To7 >>> 16) & 0xffff;
+    if (bytes0To7 >>> 60 != 6
+        || ((int) (bytes0To7 >>> 8) & 0xff) != Wire.IPPROTO_UDP
+        || ipLength > end - ip - Wire.IPV6_BYTES) {
       return false;
     }
     ipv4 = false;
@@ -105,7 +105,7 @@ public final class FrameParser {
     targetLow = memory.get(Wire.LONG, ip + 32);
     // Reject an IPv4-mapped source address, with which an IPv6 packet could spoof an IPv4 sender.
     boolean mapped = sourceHigh == 0 && sourceLow >>> 32 == 0xffff;
-    return !mapped && udp(memory, ip + Wire.IPV6_BYTES, total);
+    return !mapped && udp(memory, ip + Wire.IPV6_BYTES, ipLength);
   }
 
   /// Parses the UDP header at the offset `udp`, and returns whether it is valid.
@@ -134,7 +134,7 @@ public final class FrameParser {
             + InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow)
             + InternetChecksum.ofAddress(ipv4, targetHigh, targetLow)
             + length
-            + Wire.UDP;
+            + Wire.IPPROTO_UDP;
     return InternetChecksum.fold(sum) == 0xffff;
   }
 

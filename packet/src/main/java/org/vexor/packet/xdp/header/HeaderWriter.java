@@ -12,20 +12,20 @@ public final class HeaderWriter {
   /// cache line.
   public static final int HEADROOM_BYTES = 64;
 
-  private static final int IPV4_HEADERS = Wire.IPV4_BYTES + Wire.UDP_BYTES;
-  private static final int IPV6_HEADERS = Wire.IPV6_BYTES + Wire.UDP_BYTES;
+  private static final int IPV4_HEADER_BYTES = Wire.IPV4_BYTES + Wire.UDP_BYTES;
+  private static final int IPV6_HEADER_BYTES = Wire.IPV6_BYTES + Wire.UDP_BYTES;
 
   /// Bytes 4 to 9 of the IPv4 header: ID 0, DF, fragment offset 0, TTL 64, protocol UDP.
-  private static final long IPV4_REST = 0x0000_4000_4011L;
+  private static final long IPV4_FIXED_FIELDS = 0x0000_4000_4011L;
 
   /// Bytes 6 and 7 of the IPv6 header: next header UDP, hop limit 64.
-  private static final long IPV6_REST = 0x1140L;
+  private static final long IPV6_FIXED_FIELDS = 0x1140L;
 
   /// The sum of the constant 16-bit words of the IPv4 header.
-  private static final long IPV4_SUM = 0x4500 + 0x4000 + 0x4011;
+  private static final long IPV4_FIXED_SUM = 0x4500 + 0x4000 + 0x4011;
 
   private final int sourcePort;
-  private final boolean bound;
+  private final boolean hasFixedSource;
   private final long sourceHigh;
   private final long sourceLow;
   private final long sourceSum;
@@ -33,10 +33,10 @@ public final class HeaderWriter {
 
   /// Creates a writer for one source port.
   ///
-  /// @param bound true to use the source address that is given here, false to use the one in each
-  ///   [FrameHeader]
-  public HeaderWriter(boolean bound, long sourceHigh, long sourceLow, int sourcePort) {
-    this.bound = bound;
+  /// @param hasFixedSource true to use the source address that is given here, false to use the one
+  ///   in each [FrameHeader]
+  public HeaderWriter(boolean hasFixedSource, long sourceHigh, long sourceLow, int sourcePort) {
+    this.hasFixedSource = hasFixedSource;
     this.sourceHigh = sourceHigh;
     this.sourceLow = sourceLow;
     this.sourcePort = sourcePort;
@@ -51,7 +51,7 @@ public final class HeaderWriter {
 
   /// Returns the size of the IP and UDP headers.
   public static int headerBytes(boolean ipv4) {
-    return ipv4 ? IPV4_HEADERS : IPV6_HEADERS;
+    return ipv4 ? IPV4_HEADER_BYTES : IPV6_HEADER_BYTES;
   }
 
   /// Returns the size of the Ethernet, IP and UDP headers.
@@ -68,9 +68,9 @@ public final class HeaderWriter {
       MemorySegment memory, long payload, int length, FrameHeader header, int targetPort) {
     int udpLength = length + Wire.UDP_BYTES;
     long sum =
-        header.targetSum
-            + (bound ? sourceSum : header.sourceSum)
-            + Wire.UDP
+        header.targetAddressSum
+            + (hasFixedSource ? sourceSum : header.sourceAddressSum)
+            + Wire.IPPROTO_UDP
             + 2L * udpLength
             + sourcePort
             + targetPort
@@ -81,33 +81,39 @@ public final class HeaderWriter {
     long ports = (long) sourcePort << 48 | (long) targetPort << 32;
     memory.set(Wire.LONG, payload - 8, ports | (long) udpLength << 16 | checksum);
     if (header.ipv4) {
-      ipv4(memory, payload - IPV4_HEADERS - Wire.ETHERNET_BYTES, udpLength, header);
+      ipv4(memory, payload - IPV4_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
     } else {
-      ipv6(memory, payload - IPV6_HEADERS - Wire.ETHERNET_BYTES, udpLength, header);
+      ipv6(memory, payload - IPV6_HEADER_BYTES - Wire.ETHERNET_BYTES, udpLength, header);
     }
   }
 
   private void ipv4(MemorySegment memory, long frame, int udpLength, FrameHeader header) {
     int total = udpLength + Wire.IPV4_BYTES;
-    long source = (bound ? sourceLow : header.sourceLow) & Wire.INT_MASK;
+    long source = (hasFixedSource ? sourceLow : header.sourceLow) & Wire.INT_MASK;
     long sum =
-        IPV4_SUM + trafficClass + total + header.targetSum + (bound ? sourceSum : header.sourceSum);
+        IPV4_FIXED_SUM
+            + trafficClass
+            + total
+            + header.targetAddressSum
+            + (hasFixedSource ? sourceSum : header.sourceAddressSum);
     long checksum = InternetChecksum.fold(sum) ^ 0xffff;
-    memory.set(Wire.LONG, frame, header.first);
-    memory.set(Wire.LONG, frame + 8, header.second | trafficClass);
-    memory.set(Wire.LONG, frame + 16, (long) total << 48 | IPV4_REST);
+    memory.set(Wire.LONG, frame, header.bytes0To7);
+    memory.set(Wire.LONG, frame + 8, header.bytes8To15 | trafficClass);
+    memory.set(Wire.LONG, frame + 16, (long) total << 48 | IPV4_FIXED_FIELDS);
     memory.set(Wire.SHORT, frame + 24, (short) checksum);
     memory.set(Wire.LONG, frame + 26, source << 32 | (header.targetLow & Wire.INT_MASK));
   }
 
   private void ipv6(MemorySegment memory, long frame, int udpLength, FrameHeader header) {
     long ip = frame + Wire.ETHERNET_BYTES;
-    memory.set(Wire.LONG, frame, header.first);
-    memory.set(Wire.LONG, frame + 8, header.second);
+    memory.set(Wire.LONG, frame, header.bytes0To7);
+    memory.set(Wire.LONG, frame + 8, header.bytes8To15);
     memory.set(
-        Wire.LONG, ip, 6L << 60 | (long) trafficClass << 52 | (long) udpLength << 16 | IPV6_REST);
-    memory.set(Wire.LONG, ip + 8, bound ? sourceHigh : header.sourceHigh);
-    memory.set(Wire.LONG, ip + 16, bound ? sourceLow : header.sourceLow);
+        Wire.LONG,
+        ip,
+        6L << 60 | (long) trafficClass << 52 | (long) udpLength << 16 | IPV6_FIXED_FIELDS);
+    memory.set(Wire.LONG, ip + 8, hasFixedSource ? sourceHigh : header.sourceHigh);
+    memory.set(Wire.LONG, ip + 16, hasFixedSource ? sourceLow : header.sourceLow);
     memory.set(Wire.LONG, ip + 24, header.targetHigh);
     memory.set(Wire.LONG, ip + 32, header.targetLow);
   }

@@ -20,22 +20,22 @@ final class InternetChecksum {
   /// time, so a shorter range must be preceded by other bytes in `memory`, as a payload is by its
   /// header.
   static long of(MemorySegment memory, long offset, int length) {
-    long even = 0;
-    long odd = 0;
-    int whole = length & -Long.BYTES;
-    for (int i = 0; i < whole; i += Long.BYTES) {
+    long lowSum = 0;
+    long highSum = 0;
+    int wholeLongBytes = length & -Long.BYTES;
+    for (int i = 0; i < wholeLongBytes; i += Long.BYTES) {
       long word = memory.get(LONG, offset + i);
-      even += word & Wire.INT_MASK;
-      odd += word >>> 32;
+      lowSum += word & Wire.INT_MASK;
+      highSum += word >>> 32;
     }
-    if (whole < length) {
+    if (wholeLongBytes < length) {
       // Read the last eight bytes, and shift out those that were already summed.
-      int overlapBits = Byte.SIZE * (Long.BYTES - (length - whole));
+      int overlapBits = Byte.SIZE * (Long.BYTES - (length - wholeLongBytes));
       long last = memory.get(LONG, offset + length - Long.BYTES) >>> overlapBits;
-      even += last & Wire.INT_MASK;
-      odd += last >>> 32;
+      lowSum += last & Wire.INT_MASK;
+      highSum += last >>> 32;
     }
-    return (even + odd) << Byte.SIZE;
+    return (lowSum + highSum) << Byte.SIZE;
   }
 
   /// Returns the partial sum of the wire form of an address that is encoded as in

@@ -16,10 +16,10 @@ final class Wire {
   static final int ETH_P_IP = 0x0800;
   static final int ETH_P_IPV6 = 0x86dd;
   static final int ETH_P_8021Q = 0x8100;
-  static final int UDP = 17;
+  static final int IPPROTO_UDP = 17;
 
   static final int ETHERNET_BYTES = 14;
-  static final int TAG_BYTES = 4;
+  static final int VLAN_TAG_BYTES = 4;
   static final int IPV4_BYTES = 20;
   static final int IPV6_BYTES = 40;
   static final int UDP_BYTES = 8;

@@ -17,9 +17,9 @@ public final class Destination {
   private int generation;
   private boolean resolved;
   private int maxPayloadBytes;
-  private long hopHigh;
-  private long hopLow;
-  private boolean used;
+  private long nextHopHigh;
+  private long nextHopLow;
+  private boolean isNextHopUsed;
 
   Destination() {}
 
@@ -39,7 +39,7 @@ public final class Destination {
   /// Looks up the route and the next hop's MAC address for a destination and source address, and
   /// builds the header template.
   ///
-  /// @param out the interface that AF_XDP sends on
+  /// @param egressLink the interface that AF_XDP sends on
   /// @param newGeneration the generation number of `network`
   void set(
       long newHigh,
@@ -47,10 +47,10 @@ public final class Destination {
       long newFromHigh,
       long newFromLow,
       NetworkSnapshot network,
-      Link out,
+      Link egressLink,
       int newGeneration) {
     // The next hop stays marked as used if this entry is resolved again for the same addresses.
-    used &= matches(newHigh, newLow, newFromHigh, newFromLow);
+    isNextHopUsed &= matches(newHigh, newLow, newFromHigh, newFromLow);
     high = newHigh;
     low = newLow;
     fromHigh = newFromHigh;
@@ -60,21 +60,21 @@ public final class Destination {
     boolean hasExplicitSource = (fromHigh | fromLow) != 0;
     resolved =
         route.kind() == RouteKind.UNICAST
-            && route.interfaceIndex() == out.index()
+            && route.interfaceIndex() == egressLink.index()
             && (!hasExplicitSource || network.isOwn(fromHigh, fromLow));
     if (!resolved) {
       return;
     }
-    hopHigh = route.hasGateway() ? route.gatewayHigh() : high;
-    hopLow = route.hasGateway() ? route.gatewayLow() : low;
+    nextHopHigh = route.hasGateway() ? route.gatewayHigh() : high;
+    nextHopLow = route.hasGateway() ? route.gatewayLow() : low;
     long mac = network.nextHopMac(route, high, low);
     resolved =
         (hasExplicitSource || route.hasSource())
             && mac != NetworkSnapshot.UNKNOWN_MAC
-            && out.mac() != -1;
+            && egressLink.mac() != -1;
     header.set(
         mac,
-        out.mac(),
+        egressLink.mac(),
         high,
         low,
         hasExplicitSource ? fromHigh : route.sourceHigh(),
@@ -91,22 +91,22 @@ public final class Destination {
   /// Returns the header template and marks the next hop as used. Valid only if [#takes] returned
   /// true.
   public FrameHeader header() {
-    used = true;
+    isNextHopUsed = true;
     return header;
   }
 
-  long hopHigh() {
-    return hopHigh;
+  long nextHopHigh() {
+    return nextHopHigh;
   }
 
-  long hopLow() {
-    return hopLow;
+  long nextHopLow() {
+    return nextHopLow;
   }
 
   /// Returns whether [#header] has been called since the last call of this method.
   boolean takeUsed() {
-    boolean result = used;
-    used = false;
+    boolean result = isNextHopUsed;
+    isNextHopUsed = false;
     return result;
   }
 }

@@ -15,23 +15,23 @@ public final class Destinations {
   private final Destination[] slots = new Destination[SLOTS];
   private int generation = 1;
   private NetworkSnapshot network;
-  private Link out;
+  private Link egressLink;
 
   /// Creates an empty cache.
   ///
-  /// @param out the interface that AF_XDP sends on, which is a link of `network`
-  public Destinations(NetworkSnapshot network, Link out) {
+  /// @param egressLink the interface that AF_XDP sends on, which is a link of `network`
+  public Destinations(NetworkSnapshot network, Link egressLink) {
     this.network = network;
-    this.out = out;
+    this.egressLink = egressLink;
     for (int i = 0; i < SLOTS; i++) {
       slots[i] = new Destination();
     }
   }
 
   /// Switches to a new snapshot of the network configuration, which invalidates all entries.
-  public void use(NetworkSnapshot newest, Link newOut) {
+  public void use(NetworkSnapshot newest, Link newEgressLink) {
     network = newest;
-    out = newOut;
+    egressLink = newEgressLink;
     generation++;
   }
 
@@ -47,7 +47,7 @@ public final class Destinations {
     int slot = slot(high, low ^ fromLow);
     Destination found = slots[slot];
     if (found.generation() != generation || !found.matches(high, low, fromHigh, fromLow)) {
-      found.set(high, low, fromHigh, fromLow, network, out, generation);
+      found.set(high, low, fromHigh, fromLow, network, egressLink, generation);
     }
     return found;
   }
@@ -61,8 +61,8 @@ public final class Destinations {
     int count = 0;
     for (int slot = 0; slot < SLOTS && 2 * count < hops.length; slot++) {
       if (slots[slot].takeUsed()) {
-        hops[2 * count] = slots[slot].hopHigh();
-        hops[2 * count + 1] = slots[slot].hopLow();
+        hops[2 * count] = slots[slot].nextHopHigh();
+        hops[2 * count + 1] = slots[slot].nextHopLow();
         count++;
       }
     }

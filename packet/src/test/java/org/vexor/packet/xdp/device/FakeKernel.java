@@ -32,9 +32,9 @@ final class FakeKernel {
 
   /// The addresses of the frames taken from the fill ring. The next field holds those taken from
   /// the TX ring.
-  private final List<Long> empty = new ArrayList<>();
+  private final List<Long> receiveFrames = new ArrayList<>();
 
-  private final List<Long> sent = new ArrayList<>();
+  private final List<Long> transmitFrames = new ArrayList<>();
 
   FakeKernel(int size, int start, SplittableRandom random) {
     this.random = random;
@@ -55,31 +55,31 @@ final class FakeKernel {
   }
 
   void consumeFillRing() {
-    consume(fill, empty);
+    consume(fill, receiveFrames);
   }
 
   void consumeTxRing() {
-    consume(transmit, sent);
+    consume(transmit, transmitFrames);
   }
 
   private void consume(Ring ring, List<Long> to) {
-    for (int left = random.nextInt(ring.used() + 1); left > 0; left--) {
+    for (int remaining = random.nextInt(ring.used() + 1); remaining > 0; remaining--) {
       to.add(ring.memory.get(JAVA_LONG, ring.entry(ring.consumer())));
       ring.memory.set(JAVA_INT, OFFSETS.consumer(), ring.consumer() + 1);
     }
   }
 
   void produceRx() {
-    produce(receive, empty, HEADROOM_BYTES);
+    produce(receive, receiveFrames, HEADROOM_BYTES);
   }
 
   void produceCompletions() {
-    produce(completion, sent, 0);
+    produce(completion, transmitFrames, 0);
   }
 
   private void produce(Ring ring, List<Long> from, int headroom) {
-    int room = Math.min(ring.size - ring.used(), from.size());
-    for (int left = random.nextInt(room + 1); left > 0; left--) {
+    int maxCount = Math.min(ring.size - ring.used(), from.size());
+    for (int remaining = random.nextInt(maxCount + 1); remaining > 0; remaining--) {
       long address = from.remove(random.nextInt(from.size())) + headroom;
       long entry = ring.entry(ring.producer());
       ring.memory.set(JAVA_LONG, entry, address);
@@ -92,8 +92,8 @@ final class FakeKernel {
 
   /// Returns the address of every frame that this simulated kernel holds or that is on a ring.
   List<Long> addresses() {
-    List<Long> all = new ArrayList<>(empty);
-    all.addAll(sent);
+    List<Long> all = new ArrayList<>(receiveFrames);
+    all.addAll(transmitFrames);
     for (Ring ring : List.of(fill, receive, transmit, completion)) {
       for (int i = 0; i < ring.used(); i++) {
         all.add(ring.memory.get(JAVA_LONG, ring.entry(ring.consumer() + i)));

@@ -18,9 +18,9 @@ import net.jqwik.api.constraints.Size;
 final class FrameOwnershipTest {
   private static final int RECEIVE_FRAMES = 12;
   private static final int TRANSMIT_FRAMES = 8;
-  private static final int RESERVE = 3;
-  private static final int RING = 8;
-  private static final int TARGET = 6;
+  private static final int RESERVED_FRAMES = 3;
+  private static final int RING_SIZE = 8;
+  private static final int TARGET_FILLED_FRAMES = 6;
 
   /// An action of the engine, the kernel or the application.
   enum Step {
@@ -41,12 +41,12 @@ final class FrameOwnershipTest {
   }
 
   private final PacketMemory memory =
-      new PacketMemory(RECEIVE_FRAMES, TRANSMIT_FRAMES, RESERVE, 2048);
+      new PacketMemory(RECEIVE_FRAMES, TRANSMIT_FRAMES, RESERVED_FRAMES, 2048);
   private final List<Integer> retained = new ArrayList<>();
   private final List<Integer> committed = new ArrayList<>();
   private SplittableRandom random = new SplittableRandom(0);
-  private FakeKernel kernel = new FakeKernel(RING, 0, random);
-  private QueueRings rings = kernel.rings(memory, TARGET);
+  private FakeKernel kernel = new FakeKernel(RING_SIZE, 0, random);
+  private QueueRings rings = kernel.rings(memory, TARGET_FILLED_FRAMES);
 
   @Property(tries = 2000)
   void everyFrameHasExactlyOneOwner(
@@ -57,7 +57,7 @@ final class FrameOwnershipTest {
     open(start);
     for (Step step : steps) {
       perform(step, start);
-      check();
+      assertEachFrameHasOneOwner();
     }
     for (int frame : retained) {
       memory.receive().release(frame);
@@ -74,8 +74,8 @@ final class FrameOwnershipTest {
   }
 
   private void open(int start) {
-    kernel = new FakeKernel(RING, start, random);
-    rings = kernel.rings(memory, TARGET);
+    kernel = new FakeKernel(RING_SIZE, start, random);
+    rings = kernel.rings(memory, TARGET_FILLED_FRAMES);
   }
 
   private void perform(Step step, int start) {
@@ -130,7 +130,7 @@ final class FrameOwnershipTest {
 
   private void receive(QueueRings.Arrival arrival) {
     try {
-      int _ = rings.receive(random.nextInt(RING) + 1, arrival);
+      int _ = rings.receive(random.nextInt(RING_SIZE) + 1, arrival);
     } catch (HandlerFailure e) {
       // Expected; only the resulting state is checked.
     }
@@ -148,7 +148,7 @@ final class FrameOwnershipTest {
 
   /// Checks that each frame is in exactly one place: with the kernel, retained, committed for
   /// sending, or free.
-  private void check() {
+  private void assertEachFrameHasOneOwner() {
     Set<Integer> seen = new HashSet<>();
     int receiving = 0;
     int sending = 0;
@@ -182,20 +182,20 @@ final class FrameOwnershipTest {
   /// Returns the free receive frames, or else the free transmit frames, by taking them all and
   /// giving them back.
   private Set<Integer> free(boolean receive) {
-    List<Integer> taken = new ArrayList<>();
+    List<Integer> freeFrames = new ArrayList<>();
     int frame;
     while ((frame = receive ? memory.receive().take() : memory.takeTransmit()) >= 0) {
-      taken.add(frame);
+      freeFrames.add(frame);
     }
-    for (int freeFrame : taken.reversed()) {
+    for (int freeFrame : freeFrames.reversed()) {
       if (receive) {
         memory.receive().give(freeFrame);
       } else {
         memory.giveTransmit(freeFrame);
       }
     }
-    Set<Integer> distinct = new HashSet<>(taken);
-    assertEquals(taken.size(), distinct.size(), "a frame is free twice");
+    Set<Integer> distinct = new HashSet<>(freeFrames);
+    assertEquals(freeFrames.size(), distinct.size(), "a frame is free twice");
     return distinct;
   }
 }

@@ -13,22 +13,23 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetdevFeatures;
 
 final class ModePolicyTest {
-  private static final NetdevFeatures ALL = new NetdevFeatures(0x7f, 0, 0);
+  private static final NetdevFeatures ALL_FEATURES = new NetdevFeatures(0x7f, 0, 0);
   private static final NetdevFeatures NO_REDIRECT = new NetdevFeatures(1, 0, 0);
 
   @Test
   void nativeModeNeedsEvidenceAndZeroCopyIsNeverAutomatic() {
-    List<ModePlan> cautious = List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
+    List<ModePlan> nativeThenGeneric = List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
     List<ModePlan> generic = List.of(ModePlan.GENERIC_COPY);
     for (String driver : List.of("mlx5_core", "i40e", "igb", "virtio_net")) {
-      assertEquals(cautious, ModePolicy.automatic(driver, "6.18.1", Optional.of(ALL)));
+      assertEquals(
+          nativeThenGeneric, ModePolicy.automatic(driver, "6.18.1", Optional.of(ALL_FEATURES)));
     }
     for (String driver : List.of("ixgbe", "ice", "")) {
-      assertEquals(generic, ModePolicy.automatic(driver, "6.18.1", Optional.of(ALL)));
+      assertEquals(generic, ModePolicy.automatic(driver, "6.18.1", Optional.of(ALL_FEATURES)));
     }
-    assertEquals(generic, ModePolicy.automatic("mlx5_core", "6.4.9", Optional.of(ALL)));
+    assertEquals(generic, ModePolicy.automatic("mlx5_core", "6.4.9", Optional.of(ALL_FEATURES)));
     assertEquals(generic, ModePolicy.automatic("i40e", "5.15.0", Optional.empty()));
-    assertEquals(cautious, ModePolicy.automatic("veth", "5.15.0", Optional.empty()));
+    assertEquals(nativeThenGeneric, ModePolicy.automatic("veth", "5.15.0", Optional.empty()));
     assertEquals(
         List.of(ModePlan.GENERIC_COPY),
         ModePolicy.automatic("e1000", "6.18.1", Optional.of(NO_REDIRECT)));
@@ -77,19 +78,19 @@ final class ModePolicyTest {
       assertEquals(ModePlan.GENERIC_COPY, plans.current());
     }
     var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
-    var memory = new KernelException("setsockopt", Errno.ENOMEM, "packet memory", "");
-    assertFalse(plans.fallBack(memory), "no mode needs less memory");
+    var memoryError = new KernelException("setsockopt", Errno.ENOMEM, "packet memory", "");
+    assertFalse(plans.fallBack(memoryError), "no mode needs less memory");
   }
 
   @Test
   void upperDevicesUseGenericMode() {
     var bond = new Link(5, "bond0", 2, 1500, 0x43, 6, 16, 0, 0, 0, "bond");
-    var slave = new Link(6, "eth0", 2, 1500, 0x43, 6, 16, 0, 0, 5, "");
-    var azure = new Link(7, "eth1", 2, 1500, 0x43, 6, 16, 0, 0, 0, "");
-    List<Link> all = List.of(bond, slave, azure);
+    var bondMember = new Link(6, "eth0", 2, 1500, 0x43, 6, 16, 0, 0, 5, "");
+    var netvsc = new Link(7, "eth1", 2, 1500, 0x43, 6, 16, 0, 0, 0, "");
+    List<Link> all = List.of(bond, bondMember, netvsc);
     assertTrue(ModePolicy.isUpperDevice(bond, "bonding", all));
-    assertTrue(ModePolicy.isUpperDevice(azure, "hv_netvsc", all));
-    assertFalse(ModePolicy.isUpperDevice(slave, "ixgbe", all));
+    assertTrue(ModePolicy.isUpperDevice(netvsc, "hv_netvsc", all));
+    assertFalse(ModePolicy.isUpperDevice(bondMember, "ixgbe", all));
     assertEquals(
         List.of(ModePlan.GENERIC_COPY), ModePolicy.plans(DeviceMode.AUTO, "bonding", 5, true));
   }

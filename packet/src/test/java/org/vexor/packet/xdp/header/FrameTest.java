@@ -18,13 +18,14 @@ import org.vexor.packet.Endpoint;
 final class FrameTest {
   private static final long MAC_A = 0x0a1b_2c3d_4e5fL;
   private static final long MAC_B = 0xf0e1_d2c3_b4a5L;
-  private static final int PAYLOAD_AT = HeaderWriter.HEADROOM_BYTES;
+  private static final int PAYLOAD_OFFSET = HeaderWriter.HEADROOM_BYTES;
 
   private final SplittableRandom random = new SplittableRandom(3);
   private final MemorySegment memory = Arena.ofAuto().allocate(2048, 64);
 
-  private static Endpoint endpoint(boolean ipv4, int last, int port) {
-    return Endpoint.parse((ipv4 ? "10.1.2." + last : "[fd00::1:" + last + "]") + ":" + port);
+  private static Endpoint endpoint(boolean ipv4, int last, int writerSource) {
+    return Endpoint.parse(
+        (ipv4 ? "10.1.2." + last : "[fd00::1:" + last + "]") + ":" + writerSource);
   }
 
   /// Writes a frame with a random payload, and returns its offset.
@@ -33,16 +34,17 @@ final class FrameTest {
   ///   The other one gets a different address, which must not appear in the frame
   private int write(Endpoint from, Endpoint to, boolean bound, int length) {
     for (int i = 0; i < length; i++) {
-      memory.set(ValueLayout.JAVA_BYTE, PAYLOAD_AT + i, (byte) random.nextInt());
+      memory.set(ValueLayout.JAVA_BYTE, PAYLOAD_OFFSET + i, (byte) random.nextInt());
     }
     var header = new FrameHeader();
-    Endpoint unbound = endpoint(from.isIpv4(), 99, 0);
-    Endpoint path = bound ? unbound : from;
-    header.set(MAC_B, MAC_A, to.high(), to.low(), path.high(), path.low());
-    Endpoint port = bound ? from : endpoint(from.isIpv4(), 98, from.port());
-    var writer = new HeaderWriter(bound, port.high(), port.low(), port.port());
-    writer.write(memory, PAYLOAD_AT, length, header, to.port());
-    return PAYLOAD_AT - HeaderWriter.frameBytes(from.isIpv4());
+    Endpoint decoySource = endpoint(from.isIpv4(), 99, 0);
+    Endpoint templateSource = bound ? decoySource : from;
+    header.set(MAC_B, MAC_A, to.high(), to.low(), templateSource.high(), templateSource.low());
+    Endpoint writerSource = bound ? from : endpoint(from.isIpv4(), 98, from.port());
+    var writer =
+        new HeaderWriter(bound, writerSource.high(), writerSource.low(), writerSource.port());
+    writer.write(memory, PAYLOAD_OFFSET, length, header, to.port());
+    return PAYLOAD_OFFSET - HeaderWriter.frameBytes(from.isIpv4());
   }
 
   @ParameterizedTest
@@ -54,9 +56,9 @@ final class FrameTest {
       Endpoint from = endpoint(ipv4, random.nextInt(90), 1 + random.nextInt(65535));
       Endpoint to = endpoint(ipv4, 100 + random.nextInt(90), 1 + random.nextInt(65535));
       int at = write(from, to, random.nextBoolean(), length);
-      int bytes = PAYLOAD_AT - at + length;
+      int bytes = PAYLOAD_OFFSET - at + length;
       assertTrue(parser.parse(memory, at, bytes));
-      assertEquals(PAYLOAD_AT, parser.payloadOffset());
+      assertEquals(PAYLOAD_OFFSET, parser.payloadOffset());
       assertEquals(length, parser.payloadBytes());
       assertEquals(
           from, new Endpoint(parser.sourceHigh(), parser.sourceLow(), parser.sourcePort()));
@@ -64,34 +66,34 @@ final class FrameTest {
       // Trailing bytes are allowed, because Ethernet pads short frames.
       assertTrue(parser.parse(memory, at, bytes + 6));
       assertFalse(parser.parse(memory, at, bytes - 1));
-      flip(at + 14 + random.nextInt(bytes - 14), parser, at, bytes);
+      assertBitFlipIsDetected(at + 14 + random.nextInt(bytes - 14), parser, at, bytes);
     }
   }
 
   /// Checks that a flipped bit after the Ethernet header is detected, except in IPv6 fields that no
   /// checksum covers.
-  private void flip(int where, FrameParser parser, int at, int bytes) {
-    byte before = memory.get(ValueLayout.JAVA_BYTE, where);
-    memory.set(ValueLayout.JAVA_BYTE, where, (byte) (before ^ (1 << random.nextInt(8))));
+  private void assertBitFlipIsDetected(int flippedOffset, FrameParser parser, int at, int bytes) {
+    byte before = memory.get(ValueLayout.JAVA_BYTE, flippedOffset);
+    memory.set(ValueLayout.JAVA_BYTE, flippedOffset, (byte) (before ^ (1 << random.nextInt(8))));
     boolean ipv6 = memory.get(ValueLayout.JAVA_BYTE, at + 12) == (byte) 0x86;
-    boolean covered = !ipv6 || where >= at + 22 || where == at + 20;
+    boolean covered = !ipv6 || flippedOffset >= at + 22 || flippedOffset == at + 20;
     if (covered) {
-      assertFalse(parser.parse(memory, at, bytes), () -> "flipped byte " + (where - at));
+      assertFalse(parser.parse(memory, at, bytes), () -> "flipped byte " + (flippedOffset - at));
     }
-    memory.set(ValueLayout.JAVA_BYTE, where, before);
+    memory.set(ValueLayout.JAVA_BYTE, flippedOffset, before);
   }
 
   /// The expected bytes were computed by hand from RFC 791 and 768.
   @Test
   void matchesKnownPacket() {
     byte[] payload = {'v', 'e', 'x', 'o', 'r'};
-    MemorySegment.copy(payload, 0, memory, ValueLayout.JAVA_BYTE, PAYLOAD_AT, payload.length);
+    MemorySegment.copy(payload, 0, memory, ValueLayout.JAVA_BYTE, PAYLOAD_OFFSET, payload.length);
     var header = new FrameHeader();
     Endpoint to = Endpoint.parse("10.0.0.2:22136");
     Endpoint from = Endpoint.parse("10.0.0.1:4660");
     header.set(MAC_B, MAC_A, to.high(), to.low(), from.high(), from.low());
-    new HeaderWriter(false, 0, 0, from.port()).write(memory, PAYLOAD_AT, 5, header, to.port());
-    byte[] frame = memory.asSlice(PAYLOAD_AT - 42, 47).toArray(ValueLayout.JAVA_BYTE);
+    new HeaderWriter(false, 0, 0, from.port()).write(memory, PAYLOAD_OFFSET, 5, header, to.port());
+    byte[] frame = memory.asSlice(PAYLOAD_OFFSET - 42, 47).toArray(ValueLayout.JAVA_BYTE);
     String expected =
         "f0e1d2c3b4a5"
             + "0a1b2c3d4e5f"
@@ -138,15 +140,15 @@ final class FrameTest {
       boolean ipv4 = random.nextBoolean();
       int payload = random.nextInt(64);
       int at = write(endpoint(ipv4, 1, 5), endpoint(ipv4, 2, 6), true, payload);
-      int bytes = PAYLOAD_AT - at + payload;
+      int bytes = PAYLOAD_OFFSET - at + payload;
       for (int change = random.nextInt(4); change > 0; change--) {
         memory.set(ValueLayout.JAVA_BYTE, at + random.nextInt(bytes), (byte) random.nextInt());
       }
-      int cut = random.nextInt(3) == 0 ? random.nextInt(bytes + 1) : bytes;
-      boolean accepted = parser.parse(memory.asSlice(at, cut), 0, cut);
+      int sliceLength = random.nextInt(3) == 0 ? random.nextInt(bytes + 1) : bytes;
+      boolean accepted = parser.parse(memory.asSlice(at, sliceLength), 0, sliceLength);
       if (accepted) {
         acceptedCount++;
-        assertTrue(parser.payloadOffset() + parser.payloadBytes() <= cut);
+        assertTrue(parser.payloadOffset() + parser.payloadBytes() <= sliceLength);
       }
     }
     assertTrue(

@@ -27,8 +27,8 @@ final class DestinationsTest {
       hosts.left().ip("route", "add", "192.0.2.0/24", "via", right, "mtu", "1000");
       hosts.left().ip("route", "add", "blackhole", "198.51.100.0/24");
       Destinations destinations = destinations(reader);
-      assertFalse(takes(destinations, right, 10), "neighbour unknown");
-      assertFalse(takes(destinations, "203.0.113.7", 10), "gateway unknown");
+      assertFalse(canUseXdp(destinations, right, 10), "neighbour unknown");
+      assertFalse(canUseXdp(destinations, "203.0.113.7", 10), "gateway unknown");
 
       String mac = hosts.right().run("cat", "/sys/class/net/v0/address").strip();
       for (String to : new String[] {right, hosts.right().ipv6()}) {
@@ -36,13 +36,13 @@ final class DestinationsTest {
       }
       NetworkSnapshot network = reader.read();
       destinations.use(network, network.link("v0").orElseThrow());
-      assertTrue(takes(destinations, right, 1472));
-      assertFalse(takes(destinations, right, 1473), "over the MTU");
-      assertTrue(takes(destinations, hosts.right().ipv6(), 1452));
-      assertFalse(takes(destinations, hosts.right().ipv6(), 1453), "over the MTU of IPv6");
-      assertTrue(takes(destinations, "203.0.113.7", 1472), "by the gateway");
-      assertTrue(takes(destinations, "192.0.2.7", 972));
-      assertFalse(takes(destinations, "192.0.2.7", 973), "over the MTU of the route");
+      assertTrue(canUseXdp(destinations, right, 1472));
+      assertFalse(canUseXdp(destinations, right, 1473), "over the MTU");
+      assertTrue(canUseXdp(destinations, hosts.right().ipv6(), 1452));
+      assertFalse(canUseXdp(destinations, hosts.right().ipv6(), 1453), "over the MTU of IPv6");
+      assertTrue(canUseXdp(destinations, "203.0.113.7", 1472), "by the gateway");
+      assertTrue(canUseXdp(destinations, "192.0.2.7", 972));
+      assertFalse(canUseXdp(destinations, "192.0.2.7", 973), "over the MTU of the route");
       String[] socketOnly = {
         hosts.left().ipv4(),
         "127.0.0.1",
@@ -54,7 +54,7 @@ final class DestinationsTest {
         "10.77.0.3"
       };
       for (String to : socketOnly) {
-        assertFalse(takes(destinations, to, 10), to);
+        assertFalse(canUseXdp(destinations, to, 10), to);
       }
     }
   }
@@ -70,14 +70,14 @@ final class DestinationsTest {
       Destinations destinations = destinations(reader);
       long[] hops = new long[8];
       assertEquals(0, destinations.takeUsed(hops));
-      Endpoint far = endpoint("203.0.113.7");
-      assertTrue(destinations.find(far.high(), far.low()).takes(10));
+      Endpoint remote = endpoint("203.0.113.7");
+      assertTrue(destinations.find(remote.high(), remote.low()).takes(10));
       assertEquals(0, destinations.takeUsed(hops), "looked up, not used");
-      FrameHeader header = destinations.find(far.high(), far.low()).header();
+      FrameHeader header = destinations.find(remote.high(), remote.low()).header();
       assertTrue(header.isIpv4());
       NetworkSnapshot newer = reader.read();
       destinations.use(newer, newer.link("v0").orElseThrow());
-      assertTrue(destinations.find(far.high(), far.low()).takes(10));
+      assertTrue(destinations.find(remote.high(), remote.low()).takes(10));
       assertEquals(1, destinations.takeUsed(hops));
       assertEquals(
           Arrays.asList(right.high(), right.low()), Arrays.asList(hops[0], hops[1]), "gateway");
@@ -90,7 +90,7 @@ final class DestinationsTest {
     return new Destinations(network, network.link("v0").orElseThrow());
   }
 
-  private static boolean takes(Destinations destinations, String address, int payloadBytes) {
+  private static boolean canUseXdp(Destinations destinations, String address, int payloadBytes) {
     Endpoint to = endpoint(address);
     return destinations.find(to.high(), to.low()).takes(payloadBytes);
   }

@@ -20,13 +20,13 @@ import org.vexor.solana.Pubkey;
 /// @param own this node's advertised addresses
 /// @param version this program's version
 /// @param shredVersion the cluster's shred version
-/// @param others supplies the current gossip contacts
+/// @param contacts supplies the current gossip contacts
 public record GossipNodes(
     Pubkey identity,
     Map<SocketKey, Endpoint> own,
     String version,
     int shredVersion,
-    Supplier<List<KnownContact>> others)
+    Supplier<List<KnownContact>> contacts)
     implements Supplier<List<RpcNode>> {
   public GossipNodes {
     own = Map.copyOf(own);
@@ -45,7 +45,7 @@ public record GossipNodes(
             ownAddress(SocketKey.RPC),
             Optional.of(version),
             shredVersion));
-    for (KnownContact contact : others.get()) {
+    for (KnownContact contact : contacts.get()) {
       ContactInfo info = contact.info();
       if (!info.owner().equals(identity)) {
         nodes.add(

@@ -51,7 +51,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
   private static final long BLOCK_TIMEOUT_SLOTS = 6;
 
   private static final System.Logger LOG = System.getLogger(ProxySource.class.getName());
-  private static final long IDLE_NS = 50_000_000;
+  private static final long IDLE_PARK_NS = 50_000_000;
   private static final long ROOT_POLL_INTERVAL_NS = 1_000_000_000L;
 
   private final NodeContext node;
@@ -66,13 +66,13 @@ final class ProxySource implements RpcSource, AutoCloseable {
   private final AtomicLong processedSlot = new AtomicLong(-1);
 
   private volatile Optional<Subscribers> subscribers = Optional.empty();
-  private volatile OwnBlock newestBlock = new OwnBlock(-1, 0);
+  private volatile ReceivedBlock newestBlock = new ReceivedBlock(-1, 0);
   private volatile long upstreamRoot;
   private long pollDueNs;
   private long rootDueNs;
   private long upstreamSlot = -1;
 
-  private record OwnBlock(long slot, long receivedNs) {}
+  private record ReceivedBlock(long slot, long receivedNs) {}
 
   ProxySource(NodeContext node, SendingService sending, Supplier<List<RpcNode>> nodes) {
     this.node = node;
@@ -93,19 +93,19 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   private void onBlock(long slot, long parentSlot, List<Signature> signatures) {
-    if (slot > newestBlock.slot() || !hasOwnBlocks()) {
-      newestBlock = new OwnBlock(slot, nowNs());
+    if (slot > newestBlock.slot() || !hasRecentBlock()) {
+      newestBlock = new ReceivedBlock(slot, nowNs());
     }
     subscribers.ifPresent(
-        all -> {
-          all.onSlot(new SlotNotification(slot, parentSlot, root(slot)));
-          all.onReceived(slot, signatures);
+        attached -> {
+          attached.onSlot(new SlotNotification(slot, parentSlot, root(slot)));
+          attached.onReceived(slot, signatures);
         });
   }
 
   /// Whether the node has completed a block within the last [#BLOCK_TIMEOUT_SLOTS] slots.
-  private boolean hasOwnBlocks() {
-    OwnBlock newest = newestBlock;
+  private boolean hasRecentBlock() {
+    ReceivedBlock newest = newestBlock;
     long nowNs = nowNs();
     return newest.slot() >= 0
         && nowNs - newest.receivedNs() < BLOCK_TIMEOUT_SLOTS * sending.clock().slotNs(nowNs);
@@ -118,21 +118,22 @@ final class ProxySource implements RpcSource, AutoCloseable {
   /// The worker that polls upstream for the subscriptions, once per slot.
   Worker worker() {
     return Worker.parking(
-            Worker.agent("rpc-subscriptions", this::poll), () -> LockSupport.parkNanos(IDLE_NS))
+            Worker.agent("rpc-subscriptions", this::poll),
+            () -> LockSupport.parkNanos(IDLE_PARK_NS))
         .with(Worker.Policy.BLOCKING);
   }
 
   private int poll() {
     long nowNs = nowNs();
-    Optional<Subscribers> all = subscribers;
-    if (nowNs - pollDueNs < 0 || all.isEmpty()) {
+    Optional<Subscribers> attached = subscribers;
+    if (nowNs - pollDueNs < 0 || attached.isEmpty()) {
       return 0;
     }
     pollDueNs = nowNs + sending.clock().slotNs(nowNs);
     try {
-      all.get().pollSignatures();
-      if (all.get().wantSlots()) {
-        pollSlots(all.get(), nowNs);
+      attached.get().pollSignatures();
+      if (attached.get().hasSlotSubscriptions()) {
+        pollSlots(attached.get(), nowNs);
       }
     } catch (IOException e) {
       // The poll is repeated in the next slot. getHealth and the node's status already report an
@@ -142,12 +143,12 @@ final class ProxySource implements RpcSource, AutoCloseable {
     return 0;
   }
 
-  private void pollSlots(Subscribers all, long nowNs) throws RpcException {
-    if (!hasOwnBlocks()) {
+  private void pollSlots(Subscribers attached, long nowNs) throws RpcException {
+    if (!hasRecentBlock()) {
       long previous = Math.max(upstreamSlot, newestBlock.slot());
       upstreamSlot = rpc.slot();
       if (upstreamSlot > previous && previous >= 0) {
-        all.onSlot(new SlotNotification(upstreamSlot, previous, root(upstreamSlot)));
+        attached.onSlot(new SlotNotification(upstreamSlot, previous, root(upstreamSlot)));
       }
     }
     if (nowNs - rootDueNs >= 0) {
@@ -162,19 +163,19 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   @Override
-  public OptionalLong slot(Commitment commitment, long wanted) throws IOException {
+  public OptionalLong slot(Commitment commitment, long minSlot) throws IOException {
     if (commitment == Commitment.PROCESSED) {
-      long own = Math.max(newestBlock.slot(), processedSlot.get());
+      long localSlot = Math.max(newestBlock.slot(), processedSlot.get());
       return OptionalLong.of(
-          hasOwnBlocks() && own >= wanted
-              ? own
+          hasRecentBlock() && localSlot >= minSlot
+              ? localSlot
               : Math.max(newestBlock.slot(), recordProcessed(rpc.slot())));
     }
     try {
       return OptionalLong.of(rpc.slot(commitment.text()));
     } catch (RpcException e) {
       OptionalLong verified = sending.finalizedSlot();
-      if (commitment == Commitment.FINALIZED && verified.isPresent() && hasOwnBlocks()) {
+      if (commitment == Commitment.FINALIZED && verified.isPresent() && hasRecentBlock()) {
         return verified;
       }
       throw e;
@@ -229,7 +230,7 @@ final class ProxySource implements RpcSource, AutoCloseable {
 
   @Override
   public Optional<TransactionStatus> cachedStatus(Signature signature) {
-    return transactions.cachedStatus(signature).map(ProxySource::seen);
+    return transactions.cachedStatus(signature).map(ProxySource::toTransactionStatus);
   }
 
   @Override
@@ -240,10 +241,10 @@ final class ProxySource implements RpcSource, AutoCloseable {
     ClusterRpc.Statuses statuses = transactions.statuses(signatures, searchHistory);
     return new Statuses(
         statuses.slot(),
-        statuses.each().stream().map(each -> each.map(ProxySource::seen)).toList());
+        statuses.each().stream().map(each -> each.map(ProxySource::toTransactionStatus)).toList());
   }
 
-  private static TransactionStatus seen(SignatureStatus status) {
+  private static TransactionStatus toTransactionStatus(SignatureStatus status) {
     return new TransactionStatus(
         status.slot(),
         Commitment.of(status.commitment()).orElse(Commitment.PROCESSED),

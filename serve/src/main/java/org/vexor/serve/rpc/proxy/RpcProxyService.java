@@ -53,23 +53,25 @@ public final class RpcProxyService implements Service {
             version,
             node.shredVersion(),
             () -> gossip.node().contacts());
-    var opened = new ProxySource(node, sending, nodes);
-    source = Optional.of(opened);
+    var proxySource = new ProxySource(node, sending, nodes);
+    source = Optional.of(proxySource);
     RpcServer started;
     try {
-      started = RpcServer.start(opened, address, version);
+      started = RpcServer.start(proxySource, address, version);
     } catch (IOException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     server = Optional.of(started);
-    node.supervisor().add(opened.worker());
+    node.supervisor().add(proxySource.worker());
     node.supervisor().watch("rpc", started.executor());
-    Endpoint at = Endpoint.of(started.address());
+    Endpoint endpoint = Endpoint.of(started.address());
     node.log()
         .named("rpc")
         .info(
             "  JSON-RPC      http://%s, subscriptions ws://%s"
-                .formatted(at, at.withPort(at.port() + (address.getPort() == 0 ? 0 : 1))));
+                .formatted(
+                    endpoint,
+                    endpoint.withPort(endpoint.port() + (address.getPort() == 0 ? 0 : 1))));
   }
 
   /// The history of sent transactions; empty until the service has started.

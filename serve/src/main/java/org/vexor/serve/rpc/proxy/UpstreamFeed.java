@@ -47,16 +47,16 @@ final class UpstreamFeed implements AutoCloseable {
   private final HttpClient http;
   private final JsonMapper mapper = new JsonMapper();
   private final Map<Topic, UpstreamSubscription> topics = new HashMap<>();
-  private final Map<Long, UpstreamSubscription> requested = new HashMap<>();
+  private final Map<Long, UpstreamSubscription> pendingByRequestId = new HashMap<>();
   private final Map<Long, UpstreamSubscription> byUpstreamId = new HashMap<>();
 
   /// Completes when all earlier messages are sent; the JDK's WebSocket allows one send at a time.
-  private CompletableFuture<WebSocket> sending = new CompletableFuture<>();
+  private CompletableFuture<WebSocket> lastSend = new CompletableFuture<>();
 
   private @Nullable WebSocket connection;
   private boolean isConnecting;
   private boolean isClosed;
-  private long ids;
+  private long lastRequestId;
   private long backoffMs = MIN_BACKOFF_MS;
 
   /// Creates a feed, which connects when the first subscription is made.
@@ -82,7 +82,7 @@ final class UpstreamFeed implements AutoCloseable {
       }
     }
     UpstreamSubscription target = subscription;
-    Runnable unsubscribe = () -> leave(target, listener);
+    Runnable unsubscribe = () -> removeListener(target, listener);
     try {
       subscription.confirmed.get(SUBSCRIBE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       return unsubscribe;
@@ -101,7 +101,7 @@ final class UpstreamFeed implements AutoCloseable {
     }
   }
 
-  private synchronized void leave(
+  private synchronized void removeListener(
       UpstreamSubscription subscription, BiConsumer<String, JsonNode> listener) {
     subscription.listeners.remove(listener);
     if (!subscription.listeners.isEmpty() || !topics.remove(subscription.topic, subscription)) {
@@ -117,11 +117,11 @@ final class UpstreamFeed implements AutoCloseable {
   }
 
   private ObjectNode request(String method) {
-    ids++;
+    lastRequestId++;
     return JsonNodeFactory.instance
         .objectNode()
         .put("jsonrpc", "2.0")
-        .put("id", ids)
+        .put("id", lastRequestId)
         .put("method", method);
   }
 
@@ -137,16 +137,16 @@ final class UpstreamFeed implements AutoCloseable {
     } catch (JacksonException e) {
       throw new IllegalStateException("cannot parse generated JSON", e);
     }
-    requested.put(ids, subscription);
+    pendingByRequestId.put(lastRequestId, subscription);
     send(request);
   }
 
   private void send(ObjectNode request) {
-    WebSocket to = connection;
-    if (to != null) {
+    WebSocket socket = connection;
+    if (socket != null) {
       String text = request.toString();
       // A failed send closes the connection, which the listener handles.
-      sending = sending.exceptionally(_ -> to).thenCompose(_ -> to.sendText(text, true));
+      lastSend = lastSend.exceptionally(_ -> socket).thenCompose(_ -> socket.sendText(text, true));
     }
   }
 
@@ -167,7 +167,7 @@ final class UpstreamFeed implements AutoCloseable {
       return;
     }
     connection = socket;
-    sending = CompletableFuture.completedFuture(socket);
+    lastSend = CompletableFuture.completedFuture(socket);
     backoffMs = MIN_BACKOFF_MS;
     List.copyOf(topics.values()).forEach(this::requestSubscription);
     schedule(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
@@ -178,7 +178,7 @@ final class UpstreamFeed implements AutoCloseable {
     if (connection == socket) {
       socket.abort();
       connection = null;
-      requested.clear();
+      pendingByRequestId.clear();
       byUpstreamId.clear();
       topics.values().forEach(each -> each.upstreamId = -1);
       scheduleReconnect();
@@ -203,8 +203,8 @@ final class UpstreamFeed implements AutoCloseable {
   @SuppressWarnings("ReferenceEquality") // compares connections by identity
   private synchronized void ping(WebSocket socket) {
     if (connection == socket) {
-      sending =
-          sending
+      lastSend =
+          lastSend
               .exceptionally(_ -> socket)
               .thenCompose(_ -> socket.sendPing(ByteBuffer.allocate(0)));
       schedule(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
@@ -231,12 +231,12 @@ final class UpstreamFeed implements AutoCloseable {
     }
   }
 
-  private synchronized Optional<UpstreamSubscription> byUpstreamId(long number) {
-    return Optional.ofNullable(byUpstreamId.get(number));
+  private synchronized Optional<UpstreamSubscription> byUpstreamId(long upstreamId) {
+    return Optional.ofNullable(byUpstreamId.get(upstreamId));
   }
 
   private synchronized void onResponse(JsonNode message) {
-    UpstreamSubscription subscription = requested.remove(message.path("id").asLong(-1));
+    UpstreamSubscription subscription = pendingByRequestId.remove(message.path("id").asLong(-1));
     if (subscription == null) {
       return; // the response to an unsubscribe
     }
@@ -262,18 +262,18 @@ final class UpstreamFeed implements AutoCloseable {
   }
 
   private final class Listener implements WebSocket.Listener {
-    private final StringBuilder parts = new StringBuilder();
+    private final StringBuilder fragments = new StringBuilder();
 
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
-      if (parts.length() + data.length() > MAX_MESSAGE_CHARS) {
+      if (fragments.length() + data.length() > MAX_MESSAGE_CHARS) {
         onDisconnect(socket);
         return null;
       }
-      parts.append(data);
+      fragments.append(data);
       if (last) {
-        String text = parts.toString();
-        parts.setLength(0);
+        String text = fragments.toString();
+        fragments.setLength(0);
         try {
           message(text);
         } catch (JacksonException e) {

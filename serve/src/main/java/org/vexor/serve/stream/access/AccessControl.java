@@ -51,8 +51,8 @@ public final class AccessControl {
   private final StreamLimits limits;
   private final Usage total = new Usage();
   private final Map<String, Usage> byName = new TreeMap<>();
-  private final AtomicLong unauthenticated = new AtomicLong();
-  private final AtomicLong refused = new AtomicLong();
+  private final AtomicLong authenticationFailures = new AtomicLong();
+  private final AtomicLong limitRefusals = new AtomicLong();
   private volatile Map<String, Client> clients = Map.of();
 
   /// Reads the token file.
@@ -89,7 +89,7 @@ public final class AccessControl {
     }
     Optional<Client> client = token.map(TokenFile::digest).map(clients::get);
     if (client.isEmpty()) {
-      unauthenticated.incrementAndGet();
+      authenticationFailures.incrementAndGet();
     }
     return client;
   }
@@ -100,7 +100,7 @@ public final class AccessControl {
   ///   or of the token is reached
   public synchronized Permit admit(Client client) {
     Usage usage = byName.computeIfAbsent(client.name(), _ -> new Usage());
-    check(
+    checkLimit(
         "subscribers",
         total.permits.size() + 1L,
         usage.permits.size() + 1L,
@@ -114,24 +114,24 @@ public final class AccessControl {
   }
 
   /// Throws an exception with `status` if the node's or the client's usage exceeds its limit.
-  private void check(
-      String what,
-      long ofNode,
-      long ofClient,
+  private void checkLimit(
+      String resource,
+      long nodeUsage,
+      long clientUsage,
       Client client,
       ToIntFunction<StreamLimits> limit,
       Status status) {
     String exceeded;
-    if (ofNode > limit.applyAsInt(limits)) {
+    if (nodeUsage > limit.applyAsInt(limits)) {
       exceeded =
-          "the node's limit is %d (--stream-max-%s)".formatted(limit.applyAsInt(limits), what);
-    } else if (ofClient > limit.applyAsInt(client.limits())) {
+          "the node's limit is %d (--stream-max-%s)".formatted(limit.applyAsInt(limits), resource);
+    } else if (clientUsage > limit.applyAsInt(client.limits())) {
       exceeded = "this token's limit is " + limit.applyAsInt(client.limits());
     } else {
       return;
     }
-    refused.incrementAndGet();
-    throw status.withDescription("too many " + what + ": " + exceeded).asRuntimeException();
+    limitRefusals.incrementAndGet();
+    throw status.withDescription("too many " + resource + ": " + exceeded).asRuntimeException();
   }
 
   /// Adds the node's usage and refusal counters to `metrics`.
@@ -142,8 +142,8 @@ public final class AccessControl {
         Stream.of(Disconnect.LAGGED, Disconnect.STALLED, Disconnect.MEMORY)
             .mapToLong(total::disconnects)
             .sum());
-    metrics.put("authentication_failures", unauthenticated.get());
-    metrics.put("limit_refusals", refused.get());
+    metrics.put("authentication_failures", authenticationFailures.get());
+    metrics.put("limit_refusals", limitRefusals.get());
   }
 
   /// The status of each token name that has subscribed; empty without authentication.
@@ -191,9 +191,9 @@ public final class AccessControl {
         }
         int added = newAccounts - accounts;
         Status invalid = Status.INVALID_ARGUMENT;
-        check("filters", filters, filters, client, StreamLimits::filters, invalid);
-        check("accounts", newAccounts, newAccounts, client, StreamLimits::accounts, invalid);
-        check(
+        checkLimit("filters", filters, filters, client, StreamLimits::filters, invalid);
+        checkLimit("accounts", newAccounts, newAccounts, client, StreamLimits::accounts, invalid);
+        checkLimit(
             "accounts",
             total.accounts + added,
             usage.accounts + added,

@@ -27,19 +27,19 @@ final class TokenFile {
       if (!token.matches("[!-~]{16,256}") || LIMIT.matcher(token).matches()) {
         throw line.invalid("expected NAME TOKEN, with a token of 16 to 256 ASCII characters");
       }
-      Map<String, Integer> given = new HashMap<>();
+      Map<String, Integer> overrides = new HashMap<>();
       for (String word : words.subList(2, words.size())) {
         Matcher limit = LIMIT.matcher(word);
         if (!limit.matches()) {
           throw line.invalid("expected subscribers=N, filters=N or accounts=N after the token");
         }
-        given.put(limit.group(1), Integer.valueOf(limit.group(2)));
+        overrides.put(limit.group(1), Integer.valueOf(limit.group(2)));
       }
       var limits =
           new StreamLimits(
-              given.getOrDefault("subscribers", defaults.subscribers()),
-              given.getOrDefault("filters", defaults.filters()),
-              given.getOrDefault("accounts", defaults.accounts()));
+              overrides.getOrDefault("subscribers", defaults.subscribers()),
+              overrides.getOrDefault("filters", defaults.filters()),
+              overrides.getOrDefault("accounts", defaults.accounts()));
       String digest = digest(token);
       if (clients.put(digest, new AccessControl.Client(words.getFirst(), digest, limits)) != null) {
         throw line.invalid("duplicate token");

@@ -32,12 +32,12 @@ public final class FilterIndex<T> {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private static final class Link<T> {
+  private static final class Entry<T> {
     final int hash;
     final T value;
-    volatile @Nullable Link<T> next;
+    volatile @Nullable Entry<T> next;
 
-    Link(int hash, T value, @Nullable Link<T> next) {
+    Entry(int hash, T value, @Nullable Entry<T> next) {
       this.hash = hash;
       this.value = value;
       this.next = next;
@@ -49,48 +49,48 @@ public final class FilterIndex<T> {
   private final long[] factors = new SecureRandom().longs(Pubkey.LENGTH / Integer.BYTES).toArray();
 
   /// The hash table; null until the first filter is added.
-  private volatile @Nullable AtomicReferenceArray<@Nullable Link<T>> buckets;
+  private volatile @Nullable AtomicReferenceArray<@Nullable Entry<T>> buckets;
 
   /// Adds the values whose filters can be indexed, and ignores the others.
   ///
   /// @return a task that removes them
   public Runnable add(List<T> values, Function<T, TransactionFilter> filterOf) {
     List<T> indexed = values.stream().filter(value -> filterOf.apply(value).isIndexed()).toList();
-    Map<Integer, Integer> uses = new HashMap<>();
+    Map<Integer, Integer> filterCountByHash = new HashMap<>();
     for (T value : indexed) {
       TransactionFilter filter = filterOf.apply(value);
       if (filter.required.size() > 0) {
         IntStream.concat(hashes(filter.include), hashes(filter.required))
-            .forEach(hash -> uses.merge(hash, 1, Integer::sum));
+            .forEach(hash -> filterCountByHash.merge(hash, 1, Integer::sum));
       }
     }
-    IntStream.Builder touched = IntStream.builder();
+    IntStream.Builder touchedBuckets = IntStream.builder();
     for (T value : indexed) {
-      anchors(filterOf.apply(value), uses)
+      indexHashes(filterOf.apply(value), filterCountByHash)
           .forEach(
               hash -> {
                 link(hash, value);
-                touched.add(bucket(hash));
+                touchedBuckets.add(bucket(hash));
               });
     }
-    int[] used = touched.build().sorted().distinct().toArray();
+    int[] usedBuckets = touchedBuckets.build().sorted().distinct().toArray();
     Set<T> members = new HashSet<>(indexed);
-    return () -> IntStream.of(used).forEach(bucket -> unlink(bucket, members));
+    return () -> IntStream.of(usedBuckets).forEach(bucket -> unlink(bucket, members));
   }
 
   /// The key hashes under which a filter is indexed; every matching transaction has at least one of
   /// these keys. Given a choice, it prefers the keys that the fewest filters share, such as a
   /// wallet rather than a program.
-  private IntStream anchors(TransactionFilter filter, Map<Integer, Integer> uses) {
+  private IntStream indexHashes(TransactionFilter filter, Map<Integer, Integer> filterCountByHash) {
     if (filter.signature.isPresent()) {
       return IntStream.of(hash(filter.signature.get().bytes(), 0));
     }
-    IntUnaryOperator shared = hash -> uses.getOrDefault(hash, 0);
-    int ofInclude = hashes(filter.include).map(shared).max().orElse(Integer.MAX_VALUE);
+    IntUnaryOperator filterCount = hash -> filterCountByHash.getOrDefault(hash, 0);
+    int maxIncludeCount = hashes(filter.include).map(filterCount).max().orElse(Integer.MAX_VALUE);
     return hashes(filter.required)
         .boxed()
-        .min(Comparator.comparingInt(shared::applyAsInt))
-        .filter(hash -> shared.applyAsInt(hash) < ofInclude)
+        .min(Comparator.comparingInt(filterCount::applyAsInt))
+        .filter(hash -> filterCount.applyAsInt(hash) < maxIncludeCount)
         .map(IntStream::of)
         .orElseGet(() -> hashes(filter.include));
   }
@@ -101,13 +101,13 @@ public final class FilterIndex<T> {
       table = new AtomicReferenceArray<>(1 << BUCKET_BITS);
       buckets = table;
     }
-    table.set(bucket(hash), new Link<>(hash, value, table.get(bucket(hash))));
+    table.set(bucket(hash), new Entry<>(hash, value, table.get(bucket(hash))));
   }
 
   private synchronized void unlink(int bucket, Set<T> values) {
     var table = Objects.requireNonNull(buckets);
-    Link<T> previous = null;
-    for (Link<T> link = table.get(bucket); link != null; link = link.next) {
+    Entry<T> previous = null;
+    for (Entry<T> link = table.get(bucket); link != null; link = link.next) {
       if (!values.contains(link.value)) {
         previous = link;
       } else if (previous == null) {
@@ -134,7 +134,7 @@ public final class FilterIndex<T> {
     var table = buckets;
     if (table != null) {
       int hash = hash(key, offset);
-      for (Link<T> link = table.get(bucket(hash)); link != null; link = link.next) {
+      for (Entry<T> link = table.get(bucket(hash)); link != null; link = link.next) {
         if (link.hash == hash) {
           visitor.accept(link.value);
         }

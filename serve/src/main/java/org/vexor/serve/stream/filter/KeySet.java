@@ -34,10 +34,10 @@ final class KeySet {
     int high = size() - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      int at = middle * Pubkey.LENGTH;
+      int keyOffset = middle * Pubkey.LENGTH;
       int order =
           Arrays.compareUnsigned(
-              keys, at, at + Pubkey.LENGTH, source, offset, offset + Pubkey.LENGTH);
+              keys, keyOffset, keyOffset + Pubkey.LENGTH, source, offset, offset + Pubkey.LENGTH);
       if (order == 0) {
         return middle;
       } else if (order < 0) {
@@ -58,9 +58,9 @@ final class KeySet {
     return false;
   }
 
-  boolean isWithin(TransactionAccounts accounts) {
-    for (int at = 0; at < keys.length; at += Pubkey.LENGTH) {
-      if (!accounts.contains(keys, at)) {
+  boolean isSubsetOf(TransactionAccounts accounts) {
+    for (int keyOffset = 0; keyOffset < keys.length; keyOffset += Pubkey.LENGTH) {
+      if (!accounts.contains(keys, keyOffset)) {
         return false;
       }
     }

@@ -49,7 +49,7 @@ public final class TransactionFilter {
 
   /// Whether this filter excludes any account. If so, a match is not certain until all accounts of
   /// the transaction are known.
-  public boolean excludes() {
+  public boolean hasExclusions() {
     return exclude.size() > 0;
   }
 
@@ -58,7 +58,7 @@ public final class TransactionFilter {
         && (signature.isEmpty()
             || (transaction.signatureCount() > 0
                 && signature.get().matches(transaction.bytes(), transaction.signatureOffset(0))))
-        && required.isWithin(accounts)
+        && required.isSubsetOf(accounts)
         && (include.size() == 0 || include.intersects(accounts))
         && !exclude.intersects(accounts);
   }

@@ -35,30 +35,31 @@ final class BlockUpdates {
     return SubscribeUpdate.newBuilder().setCreatedAt(Updates.now());
   }
 
-  void render(List<Subscriber> audience, StreamEvent event) {
+  void render(List<Subscriber> subscribers, StreamEvent event) {
     switch (event) {
       case StreamEvent.Started(long slot, long bankId, long parent) -> {
         var status = SlotStatus.SLOT_FIRST_SHRED_RECEIVED;
-        send(audience, status, () -> update().setSlot(Updates.slot(slot, status)));
-        createdBank(audience, slot, bankId, parent);
+        send(subscribers, status, () -> update().setSlot(Updates.slot(slot, status)));
+        createdBank(subscribers, slot, bankId, parent);
       }
-      case StreamEvent.Batch batch -> batch(audience, batch);
-      case StreamEvent.ParentUpdated update -> parentUpdated(audience, update);
-      case StreamEvent.Completed block -> completed(audience, block);
-      case StreamEvent.Finalized block -> finalized(audience, block);
-      case StreamEvent.Dead dead -> dead(audience, dead.slot(), dead.bankId(), dead.reason());
+      case StreamEvent.Batch batch -> batch(subscribers, batch);
+      case StreamEvent.ParentUpdated update -> parentUpdated(subscribers, update);
+      case StreamEvent.Completed block -> completed(subscribers, block);
+      case StreamEvent.Finalized block -> finalized(subscribers, block);
+      case StreamEvent.Dead dead -> dead(subscribers, dead.slot(), dead.bankId(), dead.reason());
       case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
   }
 
-  private static void createdBank(List<Subscriber> audience, long slot, long bankId, long parent) {
+  private static void createdBank(
+      List<Subscriber> subscribers, long slot, long bankId, long parent) {
     var status = SlotStatus.SLOT_CREATED_BANK;
-    send(audience, status, () -> update().setSlot(ofBank(slot, bankId, parent, status)));
+    send(subscribers, status, () -> update().setSlot(slotUpdate(slot, bankId, parent, status)));
   }
 
-  private void batch(List<Subscriber> audience, StreamEvent.Batch batch) {
-    router.route(audience, batch);
-    List<Subscriber> readers = select(audience, Filters.Topic.ENTRY);
+  private void batch(List<Subscriber> subscribers, StreamEvent.Batch batch) {
+    router.route(subscribers, batch);
+    List<Subscriber> readers = select(subscribers, Filters.Topic.ENTRY);
     int index = batch.firstEntry();
     int transactions = batch.firstTransaction();
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
@@ -77,20 +78,20 @@ final class BlockUpdates {
     }
   }
 
-  private void parentUpdated(List<Subscriber> audience, StreamEvent.ParentUpdated event) {
+  private void parentUpdated(List<Subscriber> subscribers, StreamEvent.ParentUpdated event) {
     long slot = event.slot();
-    dead(audience, slot, event.clearedBankId(), Updates.parentUpdated(event.firstShred()));
+    dead(subscribers, slot, event.clearedBankId(), Updates.parentUpdated(event.firstShred()));
     var message =
         SubscribeUpdateEntryUpdateParent.newBuilder()
             .setSlot(slot)
             .setClearedBankId(event.clearedBankId())
             .setParentSlot(event.marker().parentSlot())
             .setParentBlockId(Updates.bytes(event.marker().parentBlockId()));
-    send(audience, Filters.Topic.UPDATE_PARENT, () -> update().setEntryUpdateParent(message));
-    createdBank(audience, slot, event.bankId(), event.parent());
+    send(subscribers, Filters.Topic.UPDATE_PARENT, () -> update().setEntryUpdateParent(message));
+    createdBank(subscribers, slot, event.bankId(), event.parent());
   }
 
-  private void completed(List<Subscriber> audience, StreamEvent.Completed block) {
+  private void completed(List<Subscriber> subscribers, StreamEvent.Completed block) {
     long slot = block.slot();
     long bankId = block.bankId();
     blockhashes.putLast(slot, block.blockhash());
@@ -101,7 +102,7 @@ final class BlockUpdates {
       Footer footer = block.footer().get();
       for (var topic : List.of(Filters.Topic.FOOTER, Filters.Topic.FOOTER_WITH_CERTIFICATES)) {
         sendAfterTransactions(
-            audience,
+            subscribers,
             slot,
             topic,
             () ->
@@ -111,7 +112,7 @@ final class BlockUpdates {
       }
     }
     sendAfterTransactions(
-        audience,
+        subscribers,
         slot,
         Filters.Topic.BLOCK_META,
         () ->
@@ -121,26 +122,27 @@ final class BlockUpdates {
                         .setParentBlockhash(
                             Objects.toString(blockhashes.get(block.parent()), ""))));
     sendAfterTransactions(
-        audience, Updates.slot(slot, SlotStatus.SLOT_COMPLETED).setParent(block.parent()));
+        subscribers, Updates.slot(slot, SlotStatus.SLOT_COMPLETED).setParent(block.parent()));
     if (block.isValid()) {
       sendAfterTransactions(
-          audience, ofBank(slot, bankId, block.parent(), SlotStatus.SLOT_PROCESSED));
+          subscribers, slotUpdate(slot, bankId, block.parent(), SlotStatus.SLOT_PROCESSED));
     }
   }
 
   /// Sends both `SLOT_CONFIRMED` and `SLOT_FINALIZED`, because under Alpenglow a block reaches both
   /// commitment levels in one step.
-  private static void finalized(List<Subscriber> audience, StreamEvent.Finalized block) {
+  private static void finalized(List<Subscriber> subscribers, StreamEvent.Finalized block) {
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
-      sendAfterTransactions(audience, ofBank(block.slot(), block.bankId(), block.parent(), status));
+      sendAfterTransactions(
+          subscribers, slotUpdate(block.slot(), block.bankId(), block.parent(), status));
     }
   }
 
-  private void dead(List<Subscriber> audience, long slot, long bankId, String reason) {
-    router.retract(audience, slot, Integer.MAX_VALUE);
+  private void dead(List<Subscriber> subscribers, long slot, long bankId, String reason) {
+    router.retract(subscribers, slot, Integer.MAX_VALUE);
     var status = SlotStatus.SLOT_DEAD;
     send(
-        audience,
+        subscribers,
         status,
         () -> update().setSlot(Updates.slot(slot, status).setBankId(bankId).setDeadError(reason)));
   }
@@ -148,15 +150,15 @@ final class BlockUpdates {
   /// A slot status update with a bank ID.
   ///
   /// @param parent the parent slot; negative if it is unknown
-  private static SubscribeUpdateSlot.Builder ofBank(
+  private static SubscribeUpdateSlot.Builder slotUpdate(
       long slot, long bankId, long parent, SlotStatus status) {
     SubscribeUpdateSlot.Builder update = Updates.slot(slot, status).setBankId(bankId);
     return parent < 0 ? update : update.setParent(parent);
   }
 
-  private static List<Subscriber> select(List<Subscriber> audience, Enum<?> topic) {
+  private static List<Subscriber> select(List<Subscriber> subscribers, Enum<?> topic) {
     List<Subscriber> readers = new ArrayList<>();
-    for (Subscriber subscriber : audience) {
+    for (Subscriber subscriber : subscribers) {
       if (subscriber.filters.names(topic) != null) {
         readers.add(subscriber);
       }
@@ -165,8 +167,8 @@ final class BlockUpdates {
   }
 
   private static void send(
-      List<Subscriber> audience, Enum<?> topic, Supplier<SubscribeUpdate.Builder> update) {
-    List<Subscriber> readers = select(audience, topic);
+      List<Subscriber> subscribers, Enum<?> topic, Supplier<SubscribeUpdate.Builder> update) {
+    List<Subscriber> readers = select(subscribers, topic);
     if (!readers.isEmpty()) {
       Encoded.Body body = Updates.body(update.get());
       readers.forEach(reader -> reader.send(topic, body));
@@ -174,19 +176,19 @@ final class BlockUpdates {
   }
 
   private static void sendAfterTransactions(
-      List<Subscriber> audience, SubscribeUpdateSlot.Builder status) {
+      List<Subscriber> subscribers, SubscribeUpdateSlot.Builder status) {
     sendAfterTransactions(
-        audience, status.getSlot(), status.getStatus(), () -> update().setSlot(status));
+        subscribers, status.getSlot(), status.getStatus(), () -> update().setSlot(status));
   }
 
   /// Sends an update that must follow the block's transactions, some of which may still be waiting
   /// for their lookup tables.
   private static void sendAfterTransactions(
-      List<Subscriber> audience,
+      List<Subscriber> subscribers,
       long slot,
       Enum<?> topic,
       Supplier<SubscribeUpdate.Builder> update) {
-    List<Subscriber> readers = select(audience, topic);
+    List<Subscriber> readers = select(subscribers, topic);
     if (!readers.isEmpty()) {
       Encoded.Body body = Updates.body(update.get());
       readers.forEach(

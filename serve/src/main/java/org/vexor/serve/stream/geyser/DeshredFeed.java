@@ -98,23 +98,23 @@ final class DeshredFeed extends SubscriberFeed {
   }
 
   @Override
-  void render(List<Subscriber> audience, StreamEvent event) {
+  void render(List<Subscriber> recipients, StreamEvent event) {
     long slot = event.slot();
     switch (event) {
       case StreamEvent.Started _ ->
-          send(audience, Updates.slot(slot, SlotStatus.SLOT_FIRST_SHRED_RECEIVED));
-      case StreamEvent.Batch batch -> router.route(audience, batch);
-      case StreamEvent.ParentUpdated update -> parentUpdated(audience, update);
+          send(recipients, Updates.slot(slot, SlotStatus.SLOT_FIRST_SHRED_RECEIVED));
+      case StreamEvent.Batch batch -> router.route(recipients, batch);
+      case StreamEvent.ParentUpdated update -> parentUpdated(recipients, update);
       case StreamEvent.Completed _ ->
-          sendAfterTransactions(audience, slot, SlotStatus.SLOT_COMPLETED);
+          sendAfterTransactions(recipients, slot, SlotStatus.SLOT_COMPLETED);
       case StreamEvent.Finalized _ ->
-          sendAfterTransactions(audience, slot, SlotStatus.SLOT_FINALIZED);
-      case StreamEvent.Dead dead -> dead(audience, slot, Integer.MAX_VALUE, dead.reason());
+          sendAfterTransactions(recipients, slot, SlotStatus.SLOT_FINALIZED);
+      case StreamEvent.Dead dead -> dead(recipients, slot, Integer.MAX_VALUE, dead.reason());
       case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
   }
 
-  private void parentUpdated(List<Subscriber> audience, StreamEvent.ParentUpdated event) {
+  private void parentUpdated(List<Subscriber> recipients, StreamEvent.ParentUpdated event) {
     var message =
         SubscribeUpdateDeshredUpdateParent.newBuilder()
             .setSlot(event.slot())
@@ -122,25 +122,25 @@ final class DeshredFeed extends SubscriberFeed {
             .setParentSlot(event.marker().parentSlot())
             .setParentBlockId(Updates.bytes(event.marker().parentBlockId()));
     Encoded.Body body = Updates.body(update().setDeshredUpdateParent(message));
-    audience.forEach(subscriber -> subscriber.send(Filters.Topic.UPDATE_PARENT, body));
-    dead(audience, event.slot(), event.firstShred(), Updates.parentUpdated(event.firstShred()));
+    recipients.forEach(subscriber -> subscriber.send(Filters.Topic.UPDATE_PARENT, body));
+    dead(recipients, event.slot(), event.firstShred(), Updates.parentUpdated(event.firstShred()));
   }
 
-  private void dead(List<Subscriber> audience, long slot, int beforeShred, String reason) {
-    router.retract(audience, slot, beforeShred);
-    send(audience, Updates.slot(slot, SlotStatus.SLOT_DEAD).setDeadError(reason));
+  private void dead(List<Subscriber> recipients, long slot, int beforeShred, String reason) {
+    router.retract(recipients, slot, beforeShred);
+    send(recipients, Updates.slot(slot, SlotStatus.SLOT_DEAD).setDeadError(reason));
   }
 
-  private void send(List<Subscriber> audience, SubscribeUpdateSlot.Builder status) {
+  private void send(List<Subscriber> recipients, SubscribeUpdateSlot.Builder status) {
     Encoded.Body body = slotUpdate(status);
-    audience.forEach(subscriber -> subscriber.send(status.getStatus(), body));
+    recipients.forEach(subscriber -> subscriber.send(status.getStatus(), body));
   }
 
   /// Sends a status that must follow the block's transactions, some of which may still be waiting
   /// for their lookup tables.
-  private void sendAfterTransactions(List<Subscriber> audience, long slot, SlotStatus status) {
+  private void sendAfterTransactions(List<Subscriber> recipients, long slot, SlotStatus status) {
     Encoded.Body body = slotUpdate(Updates.slot(slot, status));
-    for (Subscriber subscriber : audience) {
+    for (Subscriber subscriber : recipients) {
       subscriber.afterTransactions(slot, true, () -> subscriber.send(status, body));
     }
   }

@@ -74,7 +74,7 @@ final class Filters {
     var filters = new Filters();
     filters.check(request.getTransactionsMap());
     request.getTransactionsMap().forEach(filters::add);
-    filters.slots(request.getSlotsMap(), request.getCommitment());
+    filters.addSlotFilters(request.getSlotsMap(), request.getCommitment());
     filters.checkUnindexed("entry", request.getEntryMap());
     filters.checkUnindexed("blocks_meta", request.getBlocksMetaMap());
     filters.checkUnindexed("block_footer", request.getBlockFooterMap());
@@ -100,19 +100,20 @@ final class Filters {
   static Filters of(SubscribeDeshredRequest request) {
     requireKnownFields(request);
     var filters = new Filters();
-    var wanted = request.getDeshredTransactionsMap();
-    filters.check(wanted);
-    wanted.forEach(
+    var deshredFilters = request.getDeshredTransactionsMap();
+    filters.check(deshredFilters);
+    deshredFilters.forEach(
         (name, filter) -> {
-          var same =
+          var equivalent =
               SubscribeRequestFilterTransactions.newBuilder()
                   .addAllAccountInclude(filter.getAccountIncludeList())
                   .addAllAccountExclude(filter.getAccountExcludeList())
                   .addAllAccountRequired(filter.getAccountRequiredList());
-          filters.add(name, (filter.hasVote() ? same.setVote(filter.getVote()) : same).build());
+          filters.add(
+              name, (filter.hasVote() ? equivalent.setVote(filter.getVote()) : equivalent).build());
         });
-    filters.select(Topic.UPDATE_PARENT, wanted, filter -> filter.getIncludeUpdateParent());
-    filters.slots(request.getSlotsMap(), CommitmentLevel.UNRECOGNIZED);
+    filters.select(Topic.UPDATE_PARENT, deshredFilters, filter -> filter.getIncludeUpdateParent());
+    filters.addSlotFilters(request.getSlotsMap(), CommitmentLevel.UNRECOGNIZED);
     return filters.checkTransactions();
   }
 
@@ -153,7 +154,8 @@ final class Filters {
   /// Adds the slot filters.
   ///
   /// @param commitment `UNRECOGNIZED` if the call has no commitment level
-  private void slots(Map<String, SubscribeRequestFilterSlots> filters, CommitmentLevel commitment) {
+  private void addSlotFilters(
+      Map<String, SubscribeRequestFilterSlots> filters, CommitmentLevel commitment) {
     checkUnindexed("slots", filters);
     reportsGaps = filters.keySet().stream().anyMatch(name -> !name.equals(RECONNECT_FILTER));
     for (SlotStatus status : SlotStatus.values()) {
@@ -163,12 +165,15 @@ final class Filters {
 
   private static boolean accepts(
       SubscribeRequestFilterSlots filter, SlotStatus status, CommitmentLevel commitment) {
-    boolean all = !filter.getFilterByCommitment() || commitment == CommitmentLevel.UNRECOGNIZED;
+    boolean isAnyCommitment =
+        !filter.getFilterByCommitment() || commitment == CommitmentLevel.UNRECOGNIZED;
     return switch (status) {
       case SLOT_PROCESSED, SLOT_CONFIRMED, SLOT_FINALIZED ->
-          all || status.getNumber() == commitment.getNumber();
-      case SLOT_FIRST_SHRED_RECEIVED, SLOT_CREATED_BANK -> all && filter.getInterslotUpdates();
-      case SLOT_COMPLETED -> all && (filter.getInterslotUpdates() || !filter.hasInterslotUpdates());
+          isAnyCommitment || status.getNumber() == commitment.getNumber();
+      case SLOT_FIRST_SHRED_RECEIVED, SLOT_CREATED_BANK ->
+          isAnyCommitment && filter.getInterslotUpdates();
+      case SLOT_COMPLETED ->
+          isAnyCommitment && (filter.getInterslotUpdates() || !filter.hasInterslotUpdates());
       case SLOT_DEAD -> true;
       case UNRECOGNIZED -> false;
     };

@@ -32,7 +32,8 @@ final class GeyserFeed extends SubscriberFeed {
     var writer = new TransactionWriter();
     super(
         history,
-        (position, at, view, accounts) -> writer.update(position, at, view, accounts, withMeta),
+        (position, transactionIndex, view, accounts) ->
+            writer.update(position, transactionIndex, view, accounts, withMeta),
         withMeta
             ? TransactionRouter.LoadedAddresses.AWAITED
             : TransactionRouter.LoadedAddresses.OMITTED);
@@ -91,8 +92,8 @@ final class GeyserFeed extends SubscriberFeed {
 
     @Override
     public Runnable request(SubscribeRequest request) {
-      Filters next = Filters.of(request);
-      if (request.hasPing() && next.count() == 0) {
+      Filters newFilters = Filters.of(request);
+      if (request.hasPing() && newFilters.count() == 0) {
         return () -> pong(request);
       }
       boolean finalizedOnly = request.getCommitment() != CommitmentLevel.PROCESSED;
@@ -109,7 +110,7 @@ final class GeyserFeed extends SubscriberFeed {
             "a gRPC subscriber set 'failed: false'; transactions are not executed,"
                 + " so it also receives those that fail");
       }
-      Runnable install = prepare(next);
+      Runnable install = prepare(newFilters);
       return () -> {
         install.run();
         // Start or reposition the subscription. A `from_slot` in a ping is ignored, because clients

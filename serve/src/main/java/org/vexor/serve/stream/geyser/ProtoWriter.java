@@ -46,9 +46,9 @@ final class ProtoWriter {
   /// Ends the innermost nested message, shifting it to insert its length prefix.
   ProtoWriter end(int start) {
     int count = length - start;
-    int prefix = (Integer.SIZE - Integer.numberOfLeadingZeros(count | 1) + 6) / 7;
-    reserve(prefix);
-    System.arraycopy(bytes, start, bytes, start + prefix, count);
+    int prefixLength = (Integer.SIZE - Integer.numberOfLeadingZeros(count | 1) + 6) / 7;
+    reserve(prefixLength);
+    System.arraycopy(bytes, start, bytes, start + prefixLength, count);
     length = start;
     varint(count);
     length += count;
@@ -65,9 +65,9 @@ final class ProtoWriter {
     bytes[length++] = (byte) remaining;
   }
 
-  private void reserve(int more) {
-    if (length + more > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(length + more, 2 * bytes.length));
+  private void reserve(int additionalBytes) {
+    if (length + additionalBytes > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(length + additionalBytes, 2 * bytes.length));
     }
   }
 

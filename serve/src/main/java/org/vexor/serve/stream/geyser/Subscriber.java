@@ -30,7 +30,7 @@ class Subscriber {
 
     /// The router's sequence number of the last transaction that was tested against this filter, so
     /// that none is tested twice.
-    long tried;
+    long lastTestedSequence;
 
     Route(Subscriber subscriber, Filters request, String name, TransactionFilter filter) {
       this.subscriber = subscriber;
@@ -43,21 +43,21 @@ class Subscriber {
   /// An action that is held until no transaction of `slot` or an earlier slot is deferred.
   ///
   /// @param isRetractable whether a retraction of the slot cancels the action
-  private record Held(long slot, boolean isRetractable, Runnable action) {}
+  private record HeldAction(long slot, boolean isRetractable, Runnable action) {}
 
   final Outbox outbox;
 
   // The next three fields are confined to the worker thread.
   private final AccessControl.Permit permit;
   private final FilterIndex<Route> index;
-  private final ArrayDeque<Runnable> removals = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> indexRemovals = new ArrayDeque<>();
 
   // All remaining fields are confined to the stream thread.
   Filters filters = Filters.NONE;
   List<Route> unindexed = List.of();
 
   /// The number of filters that name accounts.
-  long accountFilters;
+  long accountFilterCount;
 
   /// The newest slot when live delivery began. Earlier gaps do not end the call.
   long joinedSlot;
@@ -75,12 +75,12 @@ class Subscriber {
 
   /// Whether this subscriber is a recipient of the batch that the [TransactionRouter] is
   /// processing.
-  boolean isAddressed;
+  boolean isRecipient;
 
   /// The sequence numbers of this subscriber's deferred transactions, by slot.
   private final NavigableMap<Long, Set<Long>> deferred = new TreeMap<>();
 
-  private final ArrayDeque<Held> held = new ArrayDeque<>();
+  private final ArrayDeque<HeldAction> heldActions = new ArrayDeque<>();
 
   Subscriber(Outbox outbox, AccessControl.Permit permit, FilterIndex<Route> index) {
     this.outbox = outbox;
@@ -96,21 +96,22 @@ class Subscriber {
     permit.resize(next.count(), next.accounts());
     List<Route> routes = new ArrayList<>();
     next.transactions.forEach((name, filter) -> routes.add(new Route(this, next, name, filter)));
-    removals.add(index.add(routes, route -> route.filter));
-    List<Route> others = routes.stream().filter(route -> !route.filter.isIndexed()).toList();
+    indexRemovals.add(index.add(routes, route -> route.filter));
+    List<Route> unindexedRoutes =
+        routes.stream().filter(route -> !route.filter.isIndexed()).toList();
     long withAccounts = routes.stream().filter(route -> route.filter.accounts() > 0).count();
     return () -> {
       filters = next;
-      unindexed = others;
-      accountFilters = withAccounts;
+      unindexed = unindexedRoutes;
+      accountFilterCount = withAccounts;
     };
   }
 
   /// Removes the filters of all but the last `keep` requests from the index. Called on the worker
   /// thread.
   final void unindex(int keep) {
-    while (removals.size() > keep) {
-      removals.remove().run();
+    while (indexRemovals.size() > keep) {
+      indexRemovals.remove().run();
     }
   }
 
@@ -143,26 +144,26 @@ class Subscriber {
   /// Deferred transactions of later slots do not delay the action, since a block that its leader
   /// sent early may wait a long time for its tables.
   final void afterTransactions(long slot, boolean isRetractable, Runnable action) {
-    held.add(new Held(slot, isRetractable, action));
-    release();
+    heldActions.add(new HeldAction(slot, isRetractable, action));
+    runHeldActions();
   }
 
   /// Runs the held actions that no longer wait for a deferred transaction.
-  final void release() {
-    long blocked = deferred.isEmpty() ? Long.MAX_VALUE : deferred.firstKey();
-    for (int left = held.size(); left > 0; left--) {
-      Held next = held.remove();
-      if (next.slot() < blocked) {
+  final void runHeldActions() {
+    long firstDeferredSlot = deferred.isEmpty() ? Long.MAX_VALUE : deferred.firstKey();
+    for (int remaining = heldActions.size(); remaining > 0; remaining--) {
+      HeldAction next = heldActions.remove();
+      if (next.slot() < firstDeferredSlot) {
         next.action().run();
       } else {
-        held.add(next);
+        heldActions.add(next);
       }
     }
   }
 
   /// Discards the retractable held actions of a slot that has been retracted.
   final void dropHeld(long slot) {
-    held.removeIf(each -> each.isRetractable() && each.slot() == slot);
+    heldActions.removeIf(each -> each.isRetractable() && each.slot() == slot);
   }
 
   /// Ends the call with a status that clients retry.
@@ -175,6 +176,6 @@ class Subscriber {
   final void reset() {
     isPaused = false;
     deferred.clear();
-    held.clear();
+    heldActions.clear();
   }
 }

@@ -37,28 +37,28 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   }
 
   /// Adds an event's updates to the subscribers' outboxes.
-  abstract void render(List<Subscriber> audience, StreamEvent event);
+  abstract void render(List<Subscriber> recipients, StreamEvent event);
 
   /// The serialized update with a slot status.
   abstract Encoded.Body slotUpdate(SubscribeUpdateSlot.Builder status);
 
   @Override
-  public final void deliver(List<Subscriber> audience, StreamEvent event) {
+  public final void deliver(List<Subscriber> recipients, StreamEvent event) {
     if (event instanceof StreamEvent.Gap gap) {
-      gap(audience, gap);
+      gap(recipients, gap);
     } else {
-      render(audience, event);
+      render(recipients, event);
     }
-    for (int i = 0; i < audience.size(); i++) {
-      audience.get(i).outbox.flush();
+    for (int i = 0; i < recipients.size(); i++) {
+      recipients.get(i).outbox.flush();
     }
   }
 
-  private void gap(List<Subscriber> audience, StreamEvent.Gap event) {
+  private void gap(List<Subscriber> recipients, StreamEvent.Gap event) {
     ChainEntry.Gap gap = event.gap();
     Encoded.Body body =
         slotUpdate(Updates.slot(gap.lastSlot(), SlotStatus.SLOT_DEAD).setDeadError(gap.describe()));
-    for (Subscriber subscriber : audience) {
+    for (Subscriber subscriber : recipients) {
       subscriber.isPaused = true;
       subscriber.afterTransactions(
           gap.lastSlot(),

@@ -43,8 +43,8 @@ final class TransactionRouter {
       Position position,
       int index,
       byte[] bytes,
-      List<Subscriber> audience,
-      long deadline) {}
+      List<Subscriber> recipients,
+      long deadlineTick) {}
 
   private static final int TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
   private static final int RETRY_TICKS = 500 / Feed.TICK_MS;
@@ -59,7 +59,7 @@ final class TransactionRouter {
   private final FilterIndex<Subscriber.Route> index;
   private final KnownTables tables;
   private final Format format;
-  private final LoadedAddresses loaded;
+  private final LoadedAddresses loadedAddresses;
   private final EntryBatchReader reader = new EntryBatchReader();
   private final TransactionView deferredView = new TransactionView();
   private final TransactionAccounts accounts = new TransactionAccounts();
@@ -67,26 +67,27 @@ final class TransactionRouter {
   private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
   private final List<Subscriber.Route> unindexed = new ArrayList<>();
   private final List<Subscriber> matched = new ArrayList<>();
-  private final Set<Subscriber> served = new LinkedHashSet<>();
+  private final Set<Subscriber> pendingFlush = new LinkedHashSet<>();
   private TransactionView view = deferredView;
   private long sequence;
   private long ticks;
-  private long revision;
+  private long lastTablesRevision;
 
   TransactionRouter(
       FilterIndex<Subscriber.Route> index,
       KnownTables tables,
       Format format,
-      LoadedAddresses loaded) {
+      LoadedAddresses loadedAddresses) {
     this.index = index;
     this.tables = tables;
     this.format = format;
-    this.loaded = loaded;
+    this.loadedAddresses = loadedAddresses;
   }
 
   boolean needsTables(Subscriber subscriber) {
-    return subscriber.accountFilters > 0
-        || (loaded == LoadedAddresses.AWAITED && !subscriber.filters.transactions.isEmpty());
+    return subscriber.accountFilterCount > 0
+        || (loadedAddresses == LoadedAddresses.AWAITED
+            && !subscriber.filters.transactions.isEmpty());
   }
 
   boolean isFull() {
@@ -94,42 +95,43 @@ final class TransactionRouter {
   }
 
   /// Sends or defers each transaction of a batch.
-  void route(List<Subscriber> audience, StreamEvent.Batch batch) {
+  void route(List<Subscriber> recipients, StreamEvent.Batch batch) {
     var position =
         new Position(batch.slot(), batch.bankId(), batch.firstShred(), batch.lastShred());
-    selectAudience(audience);
-    boolean resolves =
-        loaded == LoadedAddresses.IF_KNOWN || audience.stream().anyMatch(this::needsTables);
-    int at = batch.firstTransaction();
+    selectRecipients(recipients);
+    boolean shouldResolve =
+        loadedAddresses == LoadedAddresses.IF_KNOWN
+            || recipients.stream().anyMatch(this::needsTables);
+    int transactionIndex = batch.firstTransaction();
     var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
-        match(reader.transaction(), resolves);
+        match(reader.transaction(), shouldResolve);
         if (!accounts.isComplete()) {
           if (tables.isPending(view, position.slot())) {
-            defer(audience, position, at);
+            defer(recipients, position, transactionIndex);
           } else {
             unresolvedCount.incrementAndGet();
           }
         }
-        send(position, at++);
+        send(position, transactionIndex++);
       }
     }
-    audience.forEach(subscriber -> subscriber.isAddressed = false);
+    recipients.forEach(subscriber -> subscriber.isRecipient = false);
   }
 
-  private void selectAudience(List<Subscriber> audience) {
+  private void selectRecipients(List<Subscriber> recipients) {
     unindexed.clear();
-    for (Subscriber subscriber : audience) {
-      subscriber.isAddressed = true;
+    for (Subscriber subscriber : recipients) {
+      subscriber.isRecipient = true;
       unindexed.addAll(subscriber.unindexed);
     }
   }
 
-  private void match(TransactionView transaction, boolean resolves) {
+  private void match(TransactionView transaction, boolean shouldResolve) {
     view = transaction;
     sequence++;
-    if (resolves) {
+    if (shouldResolve) {
       tables.resolve(view, accounts);
     } else {
       accounts.reset(view);
@@ -140,8 +142,10 @@ final class TransactionRouter {
 
   private void test(Subscriber.Route route) {
     Subscriber subscriber = route.subscriber;
-    if (subscriber.isAddressed && subscriber.filters == route.request && route.tried != sequence) {
-      route.tried = sequence;
+    if (subscriber.isRecipient
+        && subscriber.filters == route.request
+        && route.lastTestedSequence != sequence) {
+      route.lastTestedSequence = sequence;
       if (route.filter.matches(view, accounts)) {
         if (subscriber.matches.isEmpty()) {
           matched.add(subscriber);
@@ -151,11 +155,11 @@ final class TransactionRouter {
     }
   }
 
-  private void send(Position position, int at) {
+  private void send(Position position, int transactionIndex) {
     if (matched.isEmpty()) {
       return;
     }
-    var body = new Encoded.Body(format.write(position, at, view, accounts));
+    var body = new Encoded.Body(format.write(position, transactionIndex, view, accounts));
     for (int i = 0; i < matched.size(); i++) {
       Subscriber subscriber = matched.get(i);
       if (!subscriber.matches.isEmpty()) {
@@ -175,19 +179,21 @@ final class TransactionRouter {
     return names.toByteArray();
   }
 
-  private void defer(List<Subscriber> audience, Position position, int at) {
+  private void defer(List<Subscriber> recipients, Position position, int transactionIndex) {
     List<Subscriber> waiting = new ArrayList<>();
-    Long number = sequence;
-    for (Subscriber subscriber : audience) {
+    Long boxedSequence = sequence;
+    for (Subscriber subscriber : recipients) {
       if (!isDecided(subscriber)) {
         subscriber.matches.clear();
-        subscriber.defer(position.slot(), number);
+        subscriber.defer(position.slot(), boxedSequence);
         waiting.add(subscriber);
       }
     }
     if (!waiting.isEmpty()) {
       byte[] bytes = Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
-      deferred.add(new Deferred(sequence, position, at, bytes, waiting, ticks + TIMEOUT_TICKS));
+      deferred.add(
+          new Deferred(
+              sequence, position, transactionIndex, bytes, waiting, ticks + TIMEOUT_TICKS));
       deferredCount.incrementAndGet();
     }
   }
@@ -195,74 +201,74 @@ final class TransactionRouter {
   /// Whether the accounts that are still unresolved can change neither which of the subscriber's
   /// filters match nor the update that it receives.
   private boolean isDecided(Subscriber subscriber) {
-    int certain = 0;
+    int certainMatches = 0;
     for (Subscriber.Route route : subscriber.matches) {
-      certain += route.filter.accounts() > 0 && !route.filter.excludes() ? 1 : 0;
+      certainMatches += route.filter.accounts() > 0 && !route.filter.hasExclusions() ? 1 : 0;
     }
-    return certain == subscriber.accountFilters
-        && (loaded != LoadedAddresses.AWAITED || subscriber.matches.isEmpty());
+    return certainMatches == subscriber.accountFilterCount
+        && (loadedAddresses != LoadedAddresses.AWAITED || subscriber.matches.isEmpty());
   }
 
   /// Sends the deferred transactions whose lookup tables have arrived, and ends the calls that have
   /// waited too long for a table.
   void tick() {
     long current = tables.revision();
-    if (++ticks % RETRY_TICKS == 0 || current != revision) {
-      revision = current;
+    if (++ticks % RETRY_TICKS == 0 || current != lastTablesRevision) {
+      lastTablesRevision = current;
       deferred.removeIf(this::retry);
-      for (Subscriber subscriber : served) {
-        subscriber.release();
+      for (Subscriber subscriber : pendingFlush) {
+        subscriber.runHeldActions();
         subscriber.outbox.flush();
       }
-      served.clear();
+      pendingFlush.clear();
     }
   }
 
   /// Tries to send a deferred transaction, and returns whether it can be removed from the queue.
   private boolean retry(Deferred pending) {
     pending
-        .audience()
+        .recipients()
         .removeIf(
             subscriber -> !subscriber.isDeferred(pending.position().slot(), pending.sequence()));
-    if (pending.audience().isEmpty()) {
+    if (pending.recipients().isEmpty()) {
       return true;
     }
     var _ = deferredView.parse(pending.bytes(), 0, pending.bytes().length);
     if (tables.isPending(deferredView, pending.position().slot())) {
-      boolean isExpired = ticks >= pending.deadline();
+      boolean isExpired = ticks >= pending.deadlineTick();
       if (isExpired) {
         pending
-            .audience()
-            .forEach(each -> each.fail(KnownTables.timeout(pending.position().slot())));
+            .recipients()
+            .forEach(each -> each.fail(KnownTables.timeoutMessage(pending.position().slot())));
       }
       return isExpired;
     }
     pending
-        .audience()
+        .recipients()
         .forEach(subscriber -> subscriber.undefer(pending.position().slot(), pending.sequence()));
-    selectAudience(pending.audience());
+    selectRecipients(pending.recipients());
     match(deferredView, true);
     unresolvedCount.addAndGet(accounts.isComplete() ? 0 : 1);
     send(pending.position(), pending.index());
-    for (Subscriber subscriber : pending.audience()) {
-      subscriber.isAddressed = false;
-      served.add(subscriber);
+    for (Subscriber subscriber : pending.recipients()) {
+      subscriber.isRecipient = false;
+      pendingFlush.add(subscriber);
     }
     return true;
   }
 
   /// Drops a slot's deferred transactions from the shreds before `beforeShred`, and the retractable
   /// updates that were held back to follow the slot's transactions.
-  void retract(List<Subscriber> audience, long slot, int beforeShred) {
+  void retract(List<Subscriber> recipients, long slot, int beforeShred) {
     for (Deferred pending : deferred) {
       if (pending.position().slot() == slot && pending.position().firstShred() < beforeShred) {
-        audience.forEach(
+        recipients.forEach(
             subscriber -> subscriber.undefer(pending.position().slot(), pending.sequence()));
       }
     }
-    for (Subscriber subscriber : audience) {
+    for (Subscriber subscriber : recipients) {
       subscriber.dropHeld(slot);
-      subscriber.release();
+      subscriber.runHeldActions();
     }
   }
 }

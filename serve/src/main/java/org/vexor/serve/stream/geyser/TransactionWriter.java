@@ -59,7 +59,7 @@ final class TransactionWriter {
     info(view);
     if (withMeta) {
       int meta = out.begin(SubscribeUpdateTransactionInfo.META_FIELD_NUMBER);
-      loaded(
+      writeLoadedAddresses(
           view,
           accounts,
           TransactionStatusMeta.LOADED_WRITABLE_ADDRESSES_FIELD_NUMBER,
@@ -81,7 +81,7 @@ final class TransactionWriter {
     int update = out.clear().begin(SubscribeUpdateDeshred.DESHRED_TRANSACTION_FIELD_NUMBER);
     int info = out.begin(SubscribeUpdateDeshredTransaction.TRANSACTION_FIELD_NUMBER);
     info(view);
-    loaded(
+    writeLoadedAddresses(
         view,
         accounts,
         SubscribeUpdateDeshredTransactionInfo.LOADED_WRITABLE_ADDRESSES_FIELD_NUMBER,
@@ -110,7 +110,7 @@ final class TransactionWriter {
 
   /// Writes the addresses loaded from lookup tables: all or none, since instructions refer to
   /// accounts by position.
-  private void loaded(
+  private void writeLoadedAddresses(
       TransactionView view, TransactionAccounts accounts, int writableField, int readonlyField) {
     for (int i = view.accountCount(); accounts.isComplete() && i < accounts.count(); i++) {
       out.bytes(
@@ -197,11 +197,11 @@ final class TransactionWriter {
     if ((view.configMask() & PRIORITY_FEE_BITS) == PRIORITY_FEE_BITS) {
       out.number(
           TransactionConfig.PRIORITY_FEE_FIELD_NUMBER,
-          word(view, 0) | word(view, 1) << Integer.SIZE);
+          configWord(view, 0) | configWord(view, 1) << Integer.SIZE);
     }
     for (int i = 0; i < LIMIT_FIELDS.length; i++) {
       if ((view.configMask() & 1 << (i + 2)) != 0) {
-        out.number(LIMIT_FIELDS[i], word(view, i + 2));
+        out.number(LIMIT_FIELDS[i], configWord(view, i + 2));
       }
     }
     out.end(config);
@@ -209,9 +209,10 @@ final class TransactionWriter {
 
   /// Reads the 32-bit config value that `bit` of the config mask selects. The values follow the
   /// account keys, one for each set bit.
-  private static long word(TransactionView view, int bit) {
-    int first = view.accountOffset(0) + view.accountCount() * Pubkey.LENGTH;
-    int before = Integer.bitCount(view.configMask() & ((1 << bit) - 1));
-    return Integer.toUnsignedLong((int) INT.get(view.bytes(), first + before * Integer.BYTES));
+  private static long configWord(TransactionView view, int bit) {
+    int configOffset = view.accountOffset(0) + view.accountCount() * Pubkey.LENGTH;
+    int precedingWords = Integer.bitCount(view.configMask() & ((1 << bit) - 1));
+    return Integer.toUnsignedLong(
+        (int) INT.get(view.bytes(), configOffset + precedingWords * Integer.BYTES));
   }
 }

@@ -35,17 +35,18 @@ final class BatchWriter {
 
   private static @Nullable Internals lookUp() {
     try {
-      MethodHandles.Lookup own = MethodHandles.lookup();
+      MethodHandles.Lookup lookup = MethodHandles.lookup();
       Class<?> call = Class.forName("io.grpc.internal.ServerCallImpl");
       Class<?> frame = Class.forName("io.grpc.netty.NettyWritableBuffer");
       return new Internals(
           call,
-          MethodHandles.privateLookupIn(call, own)
+          MethodHandles.privateLookupIn(call, lookup)
               .findVarHandle(call, "stream", Class.forName("io.grpc.internal.ServerStream")),
-          MethodHandles.privateLookupIn(frame, own)
+          MethodHandles.privateLookupIn(frame, lookup)
               .findConstructor(frame, MethodType.methodType(void.class, ByteBuf.class))
               .asType(MethodType.methodType(Object.class, ByteBuf.class)),
-          own.findVirtual(
+          lookup
+              .findVirtual(
                   Class.forName("io.grpc.internal.AbstractServerStream"),
                   "deliverFrame",
                   deliverType(Class.forName("io.grpc.internal.WritableBuffer")))

@@ -61,7 +61,7 @@ public record CallSetup(AccessControl access, boolean compression) implements Se
   /// Puts the [#RESET] task into each call's context. grpc-java resets a stream only when a parent
   /// of the call's context times out, so the task cancels a parent context with a timeout
   /// exception.
-  static final class Resets extends ServerStreamTracer.Factory {
+  static final class ResetTracerFactory extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
       return new ServerStreamTracer() {

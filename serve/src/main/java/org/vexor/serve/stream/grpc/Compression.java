@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 public final class Compression implements AutoCloseable {
   private static final long MAX_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final ExecutorService thread =
+  private final ExecutorService executor =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("vexor-compress").daemon().factory());
   private final Map<String, MessageCompressor> compressors = new HashMap<>();
@@ -29,7 +29,7 @@ public final class Compression implements AutoCloseable {
   void execute(String encoding, Consumer<Optional<MessageCompressor>> write) {
     long queuedNs = System.nanoTime();
     try {
-      thread.execute(
+      executor.execute(
           () -> {
             boolean isLate = System.nanoTime() - queuedNs > MAX_DELAY_NS;
             skipped.addAndGet(isLate ? 1 : 0);
@@ -57,11 +57,11 @@ public final class Compression implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.execute(
+    executor.execute(
         () -> {
           compressors.values().forEach(MessageCompressor::close);
           compressors.clear();
         });
-    thread.shutdown();
+    executor.shutdown();
   }
 }

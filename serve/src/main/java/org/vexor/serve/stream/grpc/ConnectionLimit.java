@@ -11,30 +11,30 @@ import java.util.concurrent.atomic.AtomicLong;
 /// reached. grpc-java has no such limit of its own.
 final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private final int limit;
-  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger openCount = new AtomicInteger();
   private final AtomicLong refused = new AtomicLong();
 
   ConnectionLimit(int limit) {
     this.limit = limit;
   }
 
-  NioServerSocketChannel newListener() {
-    var listener = new NioServerSocketChannel();
-    listener.pipeline().addLast(this);
-    return listener;
+  NioServerSocketChannel newServerChannel() {
+    var serverChannel = new NioServerSocketChannel();
+    serverChannel.pipeline().addLast(this);
+    return serverChannel;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     var connection = (Channel) accepted;
-    if (open.get() >= limit) {
+    if (openCount.get() >= limit) {
       refused.incrementAndGet();
       // A normal close needs an event loop, which the connection does not have yet.
       connection.unsafe().closeForcibly();
       return;
     }
-    open.incrementAndGet();
-    var _ = connection.closeFuture().addListener(_ -> open.decrementAndGet());
+    openCount.incrementAndGet();
+    var _ = connection.closeFuture().addListener(_ -> openCount.decrementAndGet());
     context.fireChannelRead(connection);
   }
 

@@ -41,7 +41,7 @@ public final class GrpcClient implements AutoCloseable {
   /// The keepalive interval: the shortest that gRPC servers permit by default.
   private static final int KEEPALIVE_MINUTES = 5;
 
-  private final EventLoopGroup thread;
+  private final EventLoopGroup eventLoop;
   private final ManagedChannel channel;
 
   /// A plaintext channel without a token.
@@ -60,12 +60,12 @@ public final class GrpcClient implements AutoCloseable {
         NettyChannelBuilder.forAddress(target.host(), target.port(), credentials)
             .proxyDetector(_ -> proxied(target));
     token.ifPresent(value -> builder.intercept(header("x-token", value)));
-    thread =
+    eventLoop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("vexor-grpc-client", true), NioIoHandler.newFactory());
     channel =
         builder
-            .eventLoopGroup(thread)
+            .eventLoopGroup(eventLoop)
             .channelType(NioSocketChannel.class)
             .directExecutor()
             .disableRetry()
@@ -134,7 +134,7 @@ public final class GrpcClient implements AutoCloseable {
   /// @return a future for the status with which the call ends
   public <Q, R> CompletableFuture<Status> subscribe(
       MethodDescriptor<Q, R> method, Q request, Consumer<R> listener) {
-    var end = new CompletableFuture<Status>();
+    var finalStatus = new CompletableFuture<Status>();
     ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
     call.start(
         new ClientCall.Listener<>() {
@@ -146,7 +146,7 @@ public final class GrpcClient implements AutoCloseable {
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            end.complete(status);
+            finalStatus.complete(status);
           }
         },
         new Metadata());
@@ -155,7 +155,7 @@ public final class GrpcClient implements AutoCloseable {
     if (method.getType().clientSendsOneMessage()) {
       call.halfClose();
     }
-    return end;
+    return finalStatus;
   }
 
   /// Cancels all calls.
@@ -166,6 +166,6 @@ public final class GrpcClient implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    var _ = thread.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
+    var _ = eventLoop.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
   }
 }

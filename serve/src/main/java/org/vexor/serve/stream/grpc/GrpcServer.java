@@ -70,10 +70,10 @@ public final class GrpcServer implements AutoCloseable {
         NettyServerBuilder.forAddress(config.address(), credentials)
             .bossEventLoopGroup(loop)
             .workerEventLoopGroup(loop)
-            .channelFactory(connections::newListener)
+            .channelFactory(connections::newServerChannel)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .executor(task -> handlers.newThread(task).start())
-            .addStreamTracerFactory(new CallSetup.Resets())
+            .addStreamTracerFactory(new CallSetup.ResetTracerFactory())
             .compressorRegistry(compressors())
             .decompressorRegistry(
                 DecompressorRegistry.getDefaultInstance().with(new ZstdCodec(), true))

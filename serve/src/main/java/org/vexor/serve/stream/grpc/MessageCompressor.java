@@ -16,14 +16,14 @@ abstract sealed class MessageCompressor implements AutoCloseable {
   record Result(MessageCompressor compressor, byte[] head, byte[] bytes) {}
 
   final byte[] compress(Encoded message) {
-    Result known = message.body().compressed;
-    if (known == null
-        || !known.compressor().equals(this)
-        || !Arrays.equals(known.head(), message.head())) {
-      known = new Result(this, message.head(), compress(message.toByteArray()));
-      message.body().compressed = known;
+    Result cached = message.body().compressed;
+    if (cached == null
+        || !cached.compressor().equals(this)
+        || !Arrays.equals(cached.head(), message.head())) {
+      cached = new Result(this, message.head(), compress(message.toByteArray()));
+      message.body().compressed = cached;
     }
-    return known.bytes();
+    return cached.bytes();
   }
 
   abstract byte[] compress(byte[] bytes);

@@ -38,7 +38,7 @@ public final class Outbox {
   private final Queue<Chunk> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean isWriting = new AtomicBoolean();
-  private final AtomicBoolean isAwaited = new AtomicBoolean();
+  private final AtomicBoolean isRoomAwaited = new AtomicBoolean();
   private final AtomicInteger stalledSeconds = new AtomicInteger();
   private volatile Runnable onRoom = () -> {};
   private volatile @Nullable Status finalStatus;
@@ -98,13 +98,13 @@ public final class Outbox {
   /// regardless. After a false result, the [#onRoom(Runnable)] callback runs when there is room
   /// again.
   public boolean hasRoom() {
-    if (!isEnded() && !isBelowWindow()) {
-      isAwaited.set(true);
+    if (!isEnded() && !isBelowLimit()) {
+      isRoomAwaited.set(true);
     }
-    return !isEnded() && isBelowWindow();
+    return !isEnded() && isBelowLimit();
   }
 
-  private boolean isBelowWindow() {
+  private boolean isBelowLimit() {
     return shared.budget().hasRoom(queuedBytes.get());
   }
 
@@ -185,7 +185,7 @@ public final class Outbox {
       isWriting.set(false);
     }
     stalledSeconds.set(0);
-    if (isAwaited.get() && isBelowWindow() && isAwaited.getAndSet(false)) {
+    if (isRoomAwaited.get() && isBelowLimit() && isRoomAwaited.getAndSet(false)) {
       onRoom.run();
     }
   }

@@ -10,12 +10,12 @@ final class QueueBudget {
   /// Heap bytes per queued message besides its contents.
   private static final int OVERHEAD_BYTES = 32;
 
-  private final long callBytes;
+  private final long maxBytesPerCall;
   private final long maxBytes;
   private final AtomicLong bytes = new AtomicLong();
 
-  QueueBudget(long callBytes, long maxBytes) {
-    this.callBytes = callBytes;
+  QueueBudget(long maxBytesPerCall, long maxBytes) {
+    this.maxBytesPerCall = maxBytesPerCall;
     this.maxBytes = maxBytes;
   }
 
@@ -40,7 +40,7 @@ final class QueueBudget {
   }
 
   boolean hasRoom(long queuedBytes) {
-    return queuedBytes == 0 || (queuedBytes < callBytes && bytes.get() <= maxBytes / 2);
+    return queuedBytes == 0 || (queuedBytes < maxBytesPerCall && bytes.get() <= maxBytes / 2);
   }
 
   boolean isExceeded() {

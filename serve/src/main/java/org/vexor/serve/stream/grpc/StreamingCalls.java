@@ -43,22 +43,26 @@ public final class StreamingCalls implements AutoCloseable {
   /// without waiting.
   private static final int MAX_LINGERING = 256;
 
-  private final Executor thread;
+  private final Executor streamThread;
   private final AccessControl access;
   private final int maxRequestBytes;
   private final Outbox.Shared shared;
   private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
 
-  /// @param thread the stream thread
+  /// @param streamThread the stream thread
   /// @param callBytes the queued bytes at which a call stops accepting messages
   /// @param totalBytes the memory budget of all queues
   public StreamingCalls(
-      Executor thread, AccessControl access, int maxRequestBytes, long callBytes, long totalBytes) {
+      Executor streamThread,
+      AccessControl access,
+      int maxRequestBytes,
+      long callBytes,
+      long totalBytes) {
     shared =
         new Outbox.Shared(
             new QueueBudget(callBytes, totalBytes), new Compression(), this::enforceBudget);
     this.maxRequestBytes = maxRequestBytes;
-    this.thread = thread;
+    this.streamThread = streamThread;
     this.access = access;
   }
 
@@ -158,7 +162,7 @@ public final class StreamingCalls implements AutoCloseable {
     private final AccessControl.Permit permit;
     private final Subscription<R> subscription;
     private final Runnable reset = CallSetup.RESET.get();
-    private int seconds;
+    private int ageSeconds;
     private int lingeredSeconds;
 
     Call(
@@ -178,13 +182,13 @@ public final class StreamingCalls implements AutoCloseable {
         return;
       }
       try {
-        CompletableFuture.runAsync(subscription.request(request.get()), thread)
+        CompletableFuture.runAsync(subscription.request(request.get()), streamThread)
             .orTimeout(APPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();
         subscription.applied();
         call.request(1);
       } catch (StatusRuntimeException e) {
-        thread.execute(() -> outbox.end(Disconnect.REFUSED, e.getStatus()));
+        streamThread.execute(() -> outbox.end(Disconnect.REFUSED, e.getStatus()));
       }
     }
 
@@ -201,7 +205,7 @@ public final class StreamingCalls implements AutoCloseable {
     @Override
     public void onComplete() {
       Runnable remove = subscription.closed();
-      thread.execute(
+      streamThread.execute(
           () -> {
             outbox.closed();
             calls.remove(this);
@@ -216,7 +220,7 @@ public final class StreamingCalls implements AutoCloseable {
       if (permit.isRevoked()) {
         outbox.abort(
             Disconnect.REVOKED, Status.UNAUTHENTICATED.withDescription("the token was revoked"));
-      } else if (++seconds % PING_SECONDS == 0) {
+      } else if (++ageSeconds % PING_SECONDS == 0) {
         subscription.ping();
       }
     }

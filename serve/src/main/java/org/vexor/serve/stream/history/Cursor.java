@@ -39,7 +39,7 @@ final class Cursor<S> {
   final boolean isFinalizedOnly;
   private final LiveBlocks live;
   private final StoredBlocks stored;
-  private final int resets;
+  private final int resetsAtStart;
 
   /// Blockhashes of the blocks that were delivered and are not finalized yet.
   final NavigableMap<Long, Hash> delivered = new TreeMap<>();
@@ -74,13 +74,13 @@ final class Cursor<S> {
     this.live = live;
     this.stored = stored;
     nextSlot = firstSlot;
-    resets = stored.resets();
+    resetsAtStart = stored.resets();
   }
 
   /// Whether the finalized chain has restarted at a lower slot since this cursor was created, which
   /// invalidates its position.
   boolean isStale() {
-    return resets != stored.resets();
+    return resetsAtStart != stored.resets();
   }
 
   /// Determines the next step.
@@ -153,7 +153,7 @@ final class Cursor<S> {
         }
         block = result.join().orElse(null);
       }
-      if (block != null && hasParent(block)) {
+      if (block != null && isParentDelivered(block)) {
         return deliver(block, Optional.empty());
       }
       if (block != null) {
@@ -184,7 +184,7 @@ final class Cursor<S> {
   }
 
   /// Whether the block can be delivered now, because its parent is settled or was delivered.
-  private boolean hasParent(StreamBlock block) {
+  private boolean isParentDelivered(StreamBlock block) {
     return block.parent() < nextSlot || block.slot() == 0 || delivered.containsKey(block.parent());
   }
 
@@ -212,7 +212,7 @@ final class Cursor<S> {
             .allMatch(
                 block ->
                     !delivered.containsKey(block.slot())
-                        && (hasParent(block) || live.open().containsKey(block.parent())));
+                        && (isParentDelivered(block) || live.open().containsKey(block.parent())));
   }
 
   /// The highest slot that was delivered or settled.
@@ -232,17 +232,17 @@ final class Cursor<S> {
     if (delivered.size() > MAX_UNFINALIZED) {
       settle(delivered.firstKey());
     }
-    progressed();
+    clearWait();
   }
 
   /// Advances past `slot`: nothing more is delivered for it or for earlier slots.
   void settle(long slot) {
     nextSlot = slot + 1;
     delivered.headMap(nextSlot).clear();
-    progressed();
+    clearWait();
   }
 
-  private void progressed() {
+  private void clearWait() {
     waitedTicks = 0;
     isWaiting = false;
     load = null;

@@ -32,7 +32,7 @@ public final class Feed<S> {
   private final Output<S> output;
   private final Optional<Replays<S>> replays;
   private final LinkedHashMap<S, Position<S>> positions = new LinkedHashMap<>();
-  private final List<S> audience = new ArrayList<>();
+  private final List<S> recipients = new ArrayList<>();
   private final AtomicBoolean isScheduled = new AtomicBoolean();
 
   Feed(History history, EventLog log, Output<S> output) {
@@ -67,13 +67,13 @@ public final class Feed<S> {
   /// Removes a consumer, if it is present.
   public void stop(S consumer) {
     positions.remove(consumer);
-    replays.ifPresent(all -> all.stop(consumer));
+    replays.ifPresent(replayer -> replayer.stop(consumer));
   }
 
   /// Schedules a turn, in which consumers that are behind continue. Thread-safe.
   public void wake() {
     if (isScheduled.compareAndSet(false, true)) {
-      history.nextTurn().execute(this::turn);
+      history.streamThread().execute(this::runTurn);
     }
   }
 
@@ -82,7 +82,7 @@ public final class Feed<S> {
     Position<S> position = positions.get(consumer);
     StreamEvent next = position == null ? null : position.peek(log);
     long live = next == null ? 0 : Math.max(0, history.newestSlot() - next.slot());
-    return replays.flatMap(all -> all.lagSlots(consumer)).orElse(live);
+    return replays.flatMap(replayer -> replayer.lagSlots(consumer)).orElse(live);
   }
 
   /// Whether a consumer of finalized blocks has received every block that is finalized so far.
@@ -100,24 +100,24 @@ public final class Feed<S> {
           position.advance(event);
         } else if (output.hasRoom(position.consumer)) {
           position.advance(event);
-          audience.add(position.consumer);
+          recipients.add(position.consumer);
         }
       }
     }
     deliver(event);
-    replays.ifPresent(all -> all.appended(event));
+    replays.ifPresent(replayer -> replayer.appended(event));
   }
 
   private void deliver(StreamEvent event) {
-    if (!audience.isEmpty()) {
-      output.deliver(audience, event);
-      audience.clear();
+    if (!recipients.isEmpty()) {
+      output.deliver(recipients, event);
+      recipients.clear();
     }
   }
 
   /// Runs one turn. Each event goes to the consumer that has waited longest, and to all others
   /// whose next event is the same. The turn ends after one batch.
-  private void turn() {
+  private void runTurn() {
     isScheduled.set(false);
     for (int i = 0; i < MAX_EVENTS_PER_TURN; i++) {
       StreamEvent delivered = deliverNext();
@@ -146,7 +146,7 @@ public final class Feed<S> {
       }
       if (event != null) {
         advance(position, next);
-        audience.add(position.consumer);
+        recipients.add(position.consumer);
         positions.putLast(position.consumer, position);
       }
     }
@@ -213,14 +213,14 @@ public final class Feed<S> {
 
   private void skipRetracted(Position<S> position, StreamEvent.Evicted evicted) {
     advance(position, evicted);
-    position.withholdEnd(evicted.header());
+    position.withholdCompletion(evicted.header());
     wake();
   }
 
   private void reportLostBatch(Position<S> position, StreamEvent.Evicted evicted) {
     long slot = evicted.slot();
     advance(position, evicted);
-    audience.add(position.consumer);
+    recipients.add(position.consumer);
     deliver(
         new StreamEvent.Dead(
             slot, evicted.header().bankId(), LiveBlocks.ABANDONED, Optional.empty()));

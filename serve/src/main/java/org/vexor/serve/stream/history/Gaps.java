@@ -16,20 +16,21 @@ public final class Gaps {
   private int ticksSinceGap;
 
   /// The ticks that must pass before another gap with the same reason is logged.
-  private int quietTicks;
+  private int logSuppressionTicks;
 
   void add(ChainEntry.Gap gap) {
     count.incrementAndGet();
-    if (quietTicks == 0 || !recent.map(ChainEntry.Gap::reason).equals(Optional.of(gap.reason()))) {
+    if (logSuppressionTicks == 0
+        || !recent.map(ChainEntry.Gap::reason).equals(Optional.of(gap.reason()))) {
       LOG.log(Level.WARNING, "streams: " + gap.describe());
-      quietTicks = RECENT_TICKS;
+      logSuppressionTicks = RECENT_TICKS;
     }
     recent = Optional.of(gap);
     ticksSinceGap = 0;
   }
 
   void tick() {
-    quietTicks = Math.max(0, quietTicks - 1);
+    logSuppressionTicks = Math.max(0, logSuppressionTicks - 1);
     if (recent.isPresent() && ++ticksSinceGap > RECENT_TICKS) {
       recent = Optional.empty();
     }

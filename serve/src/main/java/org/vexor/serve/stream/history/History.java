@@ -16,7 +16,7 @@ public final class History {
   private final EventLog log;
   private final Optional<StoredBlocks> stored;
   private final KnownTables tables;
-  private final Executor nextTurn;
+  private final Executor streamThread;
   private final List<Feed<?>> feeds = new ArrayList<>();
   private final Gaps gaps = new Gaps();
 
@@ -25,12 +25,12 @@ public final class History {
   /// @param stored the ledger's blocks; empty without a ledger
   /// @param memoryBytes the limit for the entry batches that are kept in memory for consumers that
   ///   are behind
-  /// @param nextTurn runs a task on the stream thread, after that thread's other tasks
+  /// @param streamThread runs a task on the stream thread, after that thread's other tasks
   public History(
-      Optional<StoredBlocks> stored, KnownTables tables, long memoryBytes, Executor nextTurn) {
+      Optional<StoredBlocks> stored, KnownTables tables, long memoryBytes, Executor streamThread) {
     this.stored = stored;
     this.tables = tables;
-    this.nextTurn = nextTurn;
+    this.streamThread = streamThread;
     log = new EventLog(memoryBytes);
     live = new LiveBlocks(this::append, memoryBytes / 2);
   }
@@ -102,8 +102,8 @@ public final class History {
     return log.end();
   }
 
-  Executor nextTurn() {
-    return nextTurn;
+  Executor streamThread() {
+    return streamThread;
   }
 
   /// The highest known slot; 0 before the first. Thread-safe.

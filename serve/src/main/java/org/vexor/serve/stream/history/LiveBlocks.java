@@ -77,33 +77,33 @@ public final class LiveBlocks implements EntryListener {
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
     StreamBlock block = Objects.requireNonNull(open.get(slot));
-    int released = block.batches().size();
+    int emittedCount = block.batches().size();
     StreamBlock.Batch batch = block.add(firstIndex, lastIndex, Arrays.copyOf(bytes, length));
-    if (block.batches().size() == released) {
+    if (block.batches().size() == emittedCount) {
       log.accept(event(block, batch, true));
     }
-    release(block, released, firstIndex);
+    emitOrderedBatches(block, emittedCount, firstIndex);
   }
 
   @Override
   public void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {
     StreamBlock block = Objects.requireNonNull(open.get(slot));
-    int released = block.batches().size();
+    int emittedCount = block.batches().size();
     block.add(firstIndex, lastIndex, component);
     switch (component) {
       case UpdateParent update -> {
-        long cleared = bankId(slot);
+        long clearedBankId = bankId(slot);
         nextGeneration(slot);
         log.accept(
             new StreamEvent.ParentUpdated(
-                slot, cleared, bankId(slot), block.parent(), firstIndex, update));
-        released = 0;
+                slot, clearedBankId, bankId(slot), block.parent(), firstIndex, update));
+        emittedCount = 0;
       }
       case BlockComponent.Refused _ -> unknownFormats.incrementAndGet();
       case BlockComponent.Unknown unknown -> unknownMarker(slot, unknown);
       default -> {}
     }
-    release(block, released, firstIndex);
+    emitOrderedBatches(block, emittedCount, firstIndex);
   }
 
   private void unknownMarker(long slot, BlockComponent.Unknown marker) {
@@ -121,7 +121,7 @@ public final class LiveBlocks implements EntryListener {
   /// become known.
   ///
   /// @param arrivedShred the first shred index of the batch that has just arrived
-  private void release(StreamBlock block, int from, int arrivedShred) {
+  private void emitOrderedBatches(StreamBlock block, int from, int arrivedShred) {
     for (StreamBlock.Batch batch : block.batches().subList(from, block.batches().size())) {
       log.accept(event(block, batch, batch.firstShred() == arrivedShred));
     }
@@ -161,7 +161,7 @@ public final class LiveBlocks implements EntryListener {
     List<StreamEvent> events = new ArrayList<>();
     events.add(new StreamEvent.Started(block.slot(), bankId(block.slot()), block.parent()));
     block.batches().forEach(batch -> events.add(event(block, batch, true)));
-    block.earlyBatches().forEach(batch -> events.add(event(block, batch, true)));
+    block.outOfOrderBatches().forEach(batch -> events.add(event(block, batch, true)));
     if (block.isComplete()) {
       events.add(completed(block));
     }
@@ -223,13 +223,13 @@ public final class LiveBlocks implements EntryListener {
 
   @Override
   public void gap(ChainEntry.Gap gap) {
-    boolean isOfChain =
+    boolean isFinalizedChainGap =
         gap.reason() != ChainEntry.Reason.OVERLOADED
             && gap.reason() != ChainEntry.Reason.UNREADABLE;
-    if (isOfChain) {
+    if (isFinalizedChainGap) {
       finalizedSlot = gap.lastSlot();
     }
-    log.accept(new StreamEvent.Gap(gap, isOfChain));
+    log.accept(new StreamEvent.Gap(gap, isFinalizedChainGap));
   }
 
   /// The ID of the current version of a slot's block: the slot in the high bits, and in the low

@@ -40,9 +40,9 @@ final class Position<S> {
 
   /// The slots of which this consumer lost a batch. Their further events are withheld until a
   /// `Dead` event retracts the slot.
-  private final NavigableSet<Long> skipped = new TreeSet<>();
+  private final NavigableSet<Long> skippedSlots = new TreeSet<>();
 
-  /// The bank IDs of the blocks whose `Completed` event is withheld; see [#withholdEnd].
+  /// The bank IDs of the blocks whose `Completed` event is withheld; see [#withholdCompletion].
   private final NavigableSet<Long> incompleteBanks = new TreeSet<>();
 
   Position(S consumer) {
@@ -50,15 +50,15 @@ final class Position<S> {
   }
 
   void skip(long slot) {
-    skipped.add(slot);
-    if (skipped.size() > MAX_SKIPPED) {
-      skipped.pollFirst();
+    skippedSlots.add(slot);
+    if (skippedSlots.size() > MAX_SKIPPED) {
+      skippedSlots.pollFirst();
     }
   }
 
   /// Withholds the `Completed` event of the batch's block. Used when the batch was not delivered
   /// because a later event retracts it.
-  void withholdEnd(StreamEvent.Batch batch) {
+  void withholdCompletion(StreamEvent.Batch batch) {
     incompleteBanks.add(batch.bankId());
     if (incompleteBanks.size() > MAX_SKIPPED) {
       incompleteBanks.pollFirst();
@@ -69,7 +69,7 @@ final class Position<S> {
   /// read back when needed.
   void release() {
     load = null;
-    for (int left = backlog.size(); left > 0; left--) {
+    for (int remaining = backlog.size(); remaining > 0; remaining--) {
       backlog.add(StreamEvent.Evicted.of(backlog.remove()));
     }
   }
@@ -87,7 +87,7 @@ final class Position<S> {
       case StreamEvent.Batch batch when isOrdered ? batch.firstEntry() < 0 : !batch.isArrival() ->
           false;
       case StreamEvent.Completed block when incompleteBanks.contains(block.bankId()) -> false;
-      default -> skipped.isEmpty() || !skipped.contains(event.slot());
+      default -> skippedSlots.isEmpty() || !skippedSlots.contains(event.slot());
     };
   }
 
@@ -102,7 +102,7 @@ final class Position<S> {
       sequence++;
     }
     if (event instanceof StreamEvent.Dead dead) {
-      skipped.remove(dead.slot());
+      skippedSlots.remove(dead.slot());
       incompleteBanks.remove(dead.bankId());
     }
   }

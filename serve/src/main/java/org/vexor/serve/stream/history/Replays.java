@@ -79,7 +79,7 @@ final class Replays<S> {
   /// Schedules a task on the stream thread that advances all cursors. Thread-safe.
   void wake() {
     if (isScheduled.compareAndSet(false, true)) {
-      history.nextTurn().execute(this::turn);
+      history.streamThread().execute(this::advanceCursors);
     }
   }
 
@@ -90,10 +90,10 @@ final class Replays<S> {
     }
   }
 
-  private void turn() {
+  private void advanceCursors() {
     isScheduled.set(false);
     Map<StreamBlock, Boolean> resolved = new HashMap<>();
-    Map<Cursor.Step.Deliver, List<Cursor<S>>> due = new LinkedHashMap<>();
+    Map<Cursor.Step.Deliver, List<Cursor<S>>> cursorsByBlock = new LinkedHashMap<>();
     for (Cursor<S> cursor : List.copyOf(cursors.values())) {
       S consumer = cursor.position.consumer;
       if (cursor.isStale()) {
@@ -109,7 +109,7 @@ final class Replays<S> {
           case Cursor.Step.Deliver step -> {
             if (!output.needsTables(consumer)
                 || resolved.computeIfAbsent(step.block(), this::requestTables)) {
-              due.computeIfAbsent(step, _ -> new ArrayList<>()).add(cursor);
+              cursorsByBlock.computeIfAbsent(step, _ -> new ArrayList<>()).add(cursor);
             } else {
               awaitTables(cursor, step.block().slot());
             }
@@ -122,7 +122,7 @@ final class Replays<S> {
         feed.fail(cursor.position, "cannot read the ledger: " + e.getCause());
       }
     }
-    due.forEach(this::deliver);
+    cursorsByBlock.forEach(this::deliver);
   }
 
   /// Requests the address lookup tables that the block uses and that are not known yet. Returns
@@ -144,7 +144,7 @@ final class Replays<S> {
   private void awaitTables(Cursor<S> cursor, long slot) {
     cursor.isWaiting = true;
     if (cursor.waitedTicks > TABLE_TIMEOUT_TICKS) {
-      feed.fail(cursor.position, KnownTables.timeout(slot));
+      feed.fail(cursor.position, KnownTables.timeoutMessage(slot));
     } else if (cursor.prefetch.isDone()
         && cursor.prefetchedSlot < slot + PREFETCH_SLOTS / 2
         && !live.complete().containsKey(slot)) {
@@ -190,7 +190,7 @@ final class Replays<S> {
     for (Cursor<S> cursor : group) {
       if (finalized.isPresent()) {
         List.copyOf(cursor.delivered.headMap(slot).keySet())
-            .forEach(skipped -> retract(cursor, skipped, LiveBlocks.ABANDONED));
+            .forEach(skippedSlot -> retract(cursor, skippedSlot, LiveBlocks.ABANDONED));
       }
       if (needsBlock(cursor, block)) {
         cursor.position.backlog.addAll(events);

@@ -54,7 +54,7 @@ public final class StoredBlocks implements EntryStream.Store {
   private final Executor refiller;
 
   /// A refill whose block was not stored yet, to be retried on the next tick.
-  private volatile @Nullable Refill retry;
+  private volatile @Nullable Refill pendingRetry;
 
   /// The number of failed attempts since the last successful refill. The count is shared by all
   /// refills, so a ledger that lacks many blocks delays the stream only once.
@@ -69,17 +69,17 @@ public final class StoredBlocks implements EntryStream.Store {
     this.refiller = refiller;
     this.ledger = ledger;
     lastSlotAtStart = ledger.lastSlot().orElse(-1);
-    appended();
-    ledger.finality().onAppend(this::appended);
+    onChainAppended();
+    ledger.finality().onAppend(this::onChainAppended);
   }
 
-  private void appended() {
+  private void onChainAppended() {
     long end = ledger.finality().last().map(ChainEntry::lastSlot).orElse(-1L);
     if (end < chainEnd.getAndSet(end)) {
       lastSlotAtStart = -1;
       resets.incrementAndGet();
     }
-    changed();
+    notifyListeners();
   }
 
   /// How often the finalized chain has restarted at a lower slot. A restart invalidates the
@@ -93,7 +93,7 @@ public final class StoredBlocks implements EntryStream.Store {
     listeners.add(listener);
   }
 
-  private void changed() {
+  private void notifyListeners() {
     listeners.forEach(Runnable::run);
   }
 
@@ -108,7 +108,7 @@ public final class StoredBlocks implements EntryStream.Store {
         previous != null && previous.version().equals(version) ? previous : loads.get(version);
     if (load == null || (!load.equals(previous) && load.result().isCompletedExceptionally())) {
       load = new Load(version, CompletableFuture.supplyAsync(() -> read(version), reader));
-      var _ = load.result().whenComplete((_, _) -> changed());
+      var _ = load.result().whenComplete((_, _) -> notifyListeners());
       loads.put(version, load);
       if (loads.size() > MAX_LOADS) {
         loads.pollFirstEntry();
@@ -153,16 +153,16 @@ public final class StoredBlocks implements EntryStream.Store {
       refillAttempts.set(0);
     } else if (refillAttempts.get() < LAG_TICKS) {
       refillAttempts.incrementAndGet();
-      retry = refill;
+      pendingRetry = refill;
       return;
     }
     refill.shreds().complete(shreds);
   }
 
   void tick() {
-    Refill refill = retry;
+    Refill refill = pendingRetry;
     if (refill != null) {
-      retry = null;
+      pendingRetry = null;
       refiller.execute(() -> attempt(refill));
     }
   }

@@ -35,11 +35,11 @@ final class StreamBlock {
 
   private final long slot;
   private final List<Batch> ordered = new ArrayList<>();
-  private final NavigableMap<Integer, Batch> early = new TreeMap<>();
+  private final NavigableMap<Integer, Batch> outOfOrder = new TreeMap<>();
   private long parent;
   private int nextShred;
   private int voidBefore;
-  private int lastUnreadable = -1;
+  private int lastUnreadableShred = -1;
   private int entries;
   private int transactions;
   private long bytes;
@@ -63,28 +63,28 @@ final class StreamBlock {
             slot,
             new EntryListener() {
               @Override
-              public void started(long number, long parentSlot) {
+              public void started(long storedSlot, long parentSlot) {
                 block.parent = parentSlot;
               }
 
               @Override
-              public void entries(long number, int first, int last, byte[] bytes, int length) {
+              public void entries(long storedSlot, int first, int last, byte[] bytes, int length) {
                 var _ = block.add(first, last, Arrays.copyOf(bytes, length));
               }
 
               @Override
-              public void marker(long number, int first, int last, BlockComponent component) {
+              public void marker(long storedSlot, int first, int last, BlockComponent component) {
                 block.add(first, last, component);
               }
 
               @Override
-              public void voided(long number, int beforeIndex) {}
+              public void voided(long storedSlot, int beforeIndex) {}
 
               @Override
-              public void finished(long number, Optional<Hash> blockId) {}
+              public void finished(long storedSlot, Optional<Hash> blockId) {}
 
               @Override
-              public void abandoned(long number) {}
+              public void abandoned(long storedSlot) {}
             });
     return block.isComplete ? Optional.of(block) : Optional.empty();
   }
@@ -93,7 +93,7 @@ final class StreamBlock {
     switch (marker) {
       case UpdateParent update -> {
         ordered.clear();
-        early.headMap(first).clear();
+        outOfOrder.headMap(first).clear();
         nextShred = first;
         voidBefore = first;
         entries = 0;
@@ -102,11 +102,11 @@ final class StreamBlock {
       }
       case BlockComponent.Refused _ -> {
         // The number of entries in these shreds is unknown, so later batches get no position.
-        lastUnreadable = Math.max(lastUnreadable, first);
+        lastUnreadableShred = Math.max(lastUnreadableShred, first);
         return;
       }
       case BlockComponent.Header header -> setParent(header.parentSlot());
-      case Footer found -> footer = Optional.of(found);
+      case Footer blockFooter -> footer = Optional.of(blockFooter);
       default -> {}
     }
     var _ = add(first, last, MARKER);
@@ -120,8 +120,10 @@ final class StreamBlock {
   Batch add(int first, int last, byte[] contents) {
     bytes += contents.length;
     var added = new Batch(first, last, contents, -1, -1);
-    early.put(first, added);
-    for (Batch next = early.remove(nextShred); next != null; next = early.remove(nextShred)) {
+    outOfOrder.put(first, added);
+    for (Batch next = outOfOrder.remove(nextShred);
+        next != null;
+        next = outOfOrder.remove(nextShred)) {
       nextShred = next.lastShred() + 1;
       if (next.bytes().length > 0) {
         append(next);
@@ -160,12 +162,12 @@ final class StreamBlock {
 
   /// Whether a batch that has not been retracted could not be parsed.
   boolean isUnreadable() {
-    return lastUnreadable >= voidBefore;
+    return lastUnreadableShred >= voidBefore;
   }
 
   /// The contents of an evicted batch, if this block has it.
   Optional<byte[]> contents(StreamEvent.Evicted evicted) {
-    return Stream.concat(ordered.stream(), early.values().stream())
+    return Stream.concat(ordered.stream(), outOfOrder.values().stream())
         .filter(batch -> batch.firstShred() == evicted.header().firstShred())
         .map(Batch::bytes)
         .filter(contents -> evicted.header().with(contents).checksum() == evicted.checksum())
@@ -190,8 +192,8 @@ final class StreamBlock {
   }
 
   /// The batches after a missing one, which have no position yet.
-  List<Batch> earlyBatches() {
-    return early.values().stream().filter(batch -> batch.bytes().length > 0).toList();
+  List<Batch> outOfOrderBatches() {
+    return outOfOrder.values().stream().filter(batch -> batch.bytes().length > 0).toList();
   }
 
   /// The shred index before which an `UpdateParent` marker has retracted all batches; 0 without

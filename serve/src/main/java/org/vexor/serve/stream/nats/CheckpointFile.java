@@ -19,7 +19,7 @@ final class CheckpointFile {
 
   private final Path path;
   private final String prefix;
-  private long saved = Long.MIN_VALUE;
+  private long savedSlot = Long.MIN_VALUE;
 
   CheckpointFile(Path directory, String stream) {
     path = directory.resolve("nats.checkpoint");
@@ -44,9 +44,9 @@ final class CheckpointFile {
 
   /// Writes the slot if it has changed. Thread-safe.
   synchronized void save(long slot) throws IOException {
-    if (slot != saved) {
+    if (slot != savedSlot) {
       DurableFile.replace(path, (prefix + slot + "\n").getBytes(StandardCharsets.US_ASCII));
-      saved = slot;
+      savedSlot = slot;
     }
   }
 }

@@ -33,16 +33,16 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   private final Broker broker;
   private final NatsQueue queue;
   private final NatsPublisher publisher;
-  private final Optional<CheckpointFile> file;
+  private final Optional<CheckpointFile> checkpointFile;
   private final Thread thread = Thread.ofPlatform().name("nats").daemon().unstarted(this::run);
   private volatile Optional<IOException> failure =
       Optional.of(new IOException("not connected yet"));
   private volatile boolean isClosed;
   private volatile long lagSlots;
-  private final AtomicInteger degradedTicks = new AtomicInteger();
+  private final AtomicInteger degradedTicksLeft = new AtomicInteger();
 
   // Confined to the stream thread.
-  private long seenLosses;
+  private long lastLostSlotCount;
 
   // The next three fields are confined to the publishing thread.
   private boolean isConnected;
@@ -56,12 +56,13 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     this.config = config;
     this.broker = broker;
     queue = new NatsQueue(history, streamThread);
-    file =
+    checkpointFile =
         history
             .stored()
             .map(blocks -> new CheckpointFile(blocks.ledger().folder(), config.stream()));
     long finalized = history.finalizedSlot();
-    long saved = file.map(CheckpointFile::load).orElse(OptionalLong.empty()).orElse(finalized);
+    long saved =
+        checkpointFile.map(CheckpointFile::load).orElse(OptionalLong.empty()).orElse(finalized);
     publisher =
         new NatsPublisher(
             broker,
@@ -114,11 +115,11 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
         publisher.publish(event);
         current = null;
         if (!(event instanceof NatsEvent.Live(StreamEvent.Batch _))) {
-          succeeded();
+          clearFailure();
         }
       }
       publisher.writer.flush();
-      succeeded();
+      clearFailure();
       return true;
     } catch (IOException e) {
       failure = Optional.of(e);
@@ -132,7 +133,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     }
   }
 
-  private void succeeded() {
+  private void clearFailure() {
     failure = Optional.empty();
     hasWarned = false;
   }
@@ -143,14 +144,15 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
     queue.tick();
     lagSlots = queue.lagSlots();
     long losses = publisher.lostSlots.get();
-    degradedTicks.set(losses == seenLosses ? Math.max(0, degradedTicks.get() - 1) : DEGRADED_TICKS);
-    seenLosses = losses;
+    degradedTicksLeft.set(
+        losses == lastLostSlotCount ? Math.max(0, degradedTicksLeft.get() - 1) : DEGRADED_TICKS);
+    lastLostSlotCount = losses;
   }
 
   /// Saves the last published finalized slot for the next run, if the node has a ledger.
   public void saveCheckpoint() throws IOException {
-    if (file.isPresent()) {
-      file.get().save(publisher.writer.checkpoint);
+    if (checkpointFile.isPresent()) {
+      checkpointFile.get().save(publisher.writer.checkpoint);
     }
   }
 
@@ -172,13 +174,13 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
         error
             .map(e -> String.valueOf(e.getMessage()))
             .or(queue::failure)
-            .or(() -> Optional.of("slots were lost").filter(_ -> degradedTicks.get() > 0));
+            .or(() -> Optional.of("slots were lost").filter(_ -> degradedTicksLeft.get() > 0));
     return List.of(
         new ComponentStatus(
             "nats",
             problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
             problem
-                .map(why -> config + ": " + why)
+                .map(reason -> config + ": " + reason)
                 .orElse("stream " + config.stream() + " on " + config),
             "%,d messages published, %,d duplicates, %,d queued, %,d slots lost"
                 .formatted(

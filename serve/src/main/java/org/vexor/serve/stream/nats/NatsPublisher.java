@@ -67,12 +67,12 @@ final class NatsPublisher {
   /// Detects lost messages and recovers the checkpoint from the stream. Call after every
   /// connection.
   void connected() throws IOException, InterruptedException {
-    writer.acks.verify(broker).ifPresent(this::rolledBack);
+    writer.acks.verify(broker).ifPresent(this::onRollback);
     if (rewind.isPresent() && writer.acks.highest() == 0) {
       // The stream has no message of this run yet, so read the checkpoint of earlier runs from it.
       long limit = hasAdvancedCheckpoint ? writer.checkpoint : finalizedAtStart;
       broker
-          .lastHeader(prefix + ".slots", NatsWriter.CHECKPOINT)
+          .lastHeader(prefix + ".slots", NatsWriter.CHECKPOINT_HEADER)
           .filter(text -> text.matches("[0-9]{1,18}"))
           .ifPresent(text -> writer.checkpoint = Math.min(Long.parseLong(text), limit));
       restartChain();
@@ -87,7 +87,7 @@ final class NatsPublisher {
     rewind.orElseThrow().accept(writer.checkpoint < 0 ? -1 : writer.checkpoint + 1);
   }
 
-  private void rolledBack(AckHistory.Loss loss) {
+  private void onRollback(AckHistory.Loss loss) {
     rollbacks.incrementAndGet();
     contents.clear();
     boolean canRefill = rewind.isPresent() && hasAdvancedCheckpoint;
@@ -155,39 +155,40 @@ final class NatsPublisher {
   }
 
   private void live(StreamEvent event) throws IOException, InterruptedException {
-    long number = event.slot();
-    StreamContents.Slot slot = contents.slot(number);
+    long slotNumber = event.slot();
+    StreamContents.Slot slot = contents.slot(slotNumber);
     switch (event) {
       case StreamEvent.Batch batch -> writer.batch(batch, slot.replacement);
       case StreamEvent.ParentUpdated update ->
-          voided(number, update.firstShred(), slot.replacement);
-      case StreamEvent.Completed end -> {
+          publishVoided(slotNumber, update.firstShred(), slot.replacement);
+      case StreamEvent.Completed completed -> {
         writer.flush();
-        if (ownBatches(slot, end).size() == end.batches()) {
+        if (ownBatches(slot, completed).size() == completed.batches()) {
           writer.status(
-              number,
+              slotNumber,
               "complete",
-              end.id().map(NatsPublisher::blockId).orElse(""),
+              completed.id().map(NatsPublisher::blockId).orElse(""),
               slot.replacement);
-          slot.end = Optional.of(end);
+          slot.completion = Optional.of(completed);
           hasLoggedLoss = false;
         } else {
-          writer.status(number, "abandoned", "", slot.replacement);
+          writer.status(slotNumber, "abandoned", "", slot.replacement);
           // With a ledger chain, the slot is retried when it is finalized.
           if (rewind.isEmpty() || !hasAdvancedCheckpoint) {
-            recordLostSlot(number, slot);
+            recordLostSlot(slotNumber, slot);
           }
         }
       }
       case StreamEvent.Dead dead -> {
         if (dead.replacement().isPresent()) {
-          writer.status(number, "replaced", blockId(dead.replacement().get()), Optional.empty());
+          writer.status(
+              slotNumber, "replaced", blockId(dead.replacement().get()), Optional.empty());
           slot.replacement = dead.replacement();
         } else {
-          writer.status(number, "abandoned", "", slot.replacement);
+          writer.status(slotNumber, "abandoned", "", slot.replacement);
         }
-        slot.own.clear();
-        slot.end = Optional.empty();
+        slot.ownBatches.clear();
+        slot.completion = Optional.empty();
       }
       case StreamEvent.Gap(var gap, boolean _) -> {
         gap(gap, false);
@@ -199,15 +200,15 @@ final class NatsPublisher {
 
   /// The message IDs of the slot's batches that this node has published and that have not been
   /// retracted.
-  private static Set<String> ownBatches(StreamContents.Slot slot, StreamEvent.Completed end) {
-    return slot.own.entrySet().stream()
-        .filter(batch -> batch.getValue() >= end.voidBefore())
+  private static Set<String> ownBatches(StreamContents.Slot slot, StreamEvent.Completed completed) {
+    return slot.ownBatches.entrySet().stream()
+        .filter(batch -> batch.getValue() >= completed.voidBefore())
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
 
   private void finalized(NatsEvent.Final event) throws IOException, InterruptedException {
-    long number = event.block().slot();
+    long slotNumber = event.block().slot();
     Hash id = event.block().id();
     writer.flush();
     long lastSequence = broker.lastSequence();
@@ -215,74 +216,78 @@ final class NatsPublisher {
       throw new IOException("the stream's sequence numbers went back");
     }
     contents.scan(broker, lastSequence);
-    StreamContents.Slot slot = contents.slot(number);
+    StreamContents.Slot slot = contents.slot(slotNumber);
     boolean hasContents = !event.contents().isEmpty();
-    boolean isPublished = hasContents ? fill(slot, id, event.contents()) : isIntact(slot, id);
+    boolean isPublished =
+        hasContents ? publishMissingParts(slot, id, event.contents()) : isIntact(slot, id);
     // The block is not in memory, but it will be replayed from the ledger's finalized chain.
     if (!isPublished && !hasContents && rewind.isPresent()) {
       return;
     }
-    for (var skipped : List.copyOf(contents.upTo(number - 1).entrySet())) {
+    for (var skipped : List.copyOf(contents.upTo(slotNumber - 1).entrySet())) {
       if (skipped.getKey() > event.block().parent()
           && event.block().parent() >= 0
-          && !skipped.getValue().own.isEmpty()) {
+          && !skipped.getValue().ownBatches.isEmpty()) {
         writer.status(skipped.getKey(), "abandoned", "", skipped.getValue().replacement);
       }
     }
     if (isPublished) {
-      writer.publishCheckpoint(number, "final", blockId(id));
+      writer.publishCheckpoint(slotNumber, "final", blockId(id));
       hasAdvancedCheckpoint = true;
       hasLoggedLoss = false;
-      contents.upTo(number).clear();
+      contents.upTo(slotNumber).clear();
     } else {
-      recordLostSlot(number, slot);
-      gap(new ChainEntry.Gap(number, number, ChainEntry.Reason.OVERLOADED), true);
+      recordLostSlot(slotNumber, slot);
+      gap(new ChainEntry.Gap(slotNumber, slotNumber, ChainEntry.Reason.OVERLOADED), true);
     }
   }
 
   /// Whether the messages published from live events already give a consumer exactly the block with
   /// this ID.
   private static boolean isIntact(StreamContents.Slot slot, Hash id) {
-    StreamEvent.Completed end =
-        slot.end.filter(block -> block.id().equals(Optional.of(id))).orElse(null);
-    return end != null
-        && (slot.replacement.isPresent() || !isContested(slot, ownBatches(slot, end), end));
+    StreamEvent.Completed completed =
+        slot.completion.filter(block -> block.id().equals(Optional.of(id))).orElse(null);
+    return completed != null
+        && (slot.replacement.isPresent()
+            || !hasConflictingBlock(slot, ownBatches(slot, completed), completed));
   }
 
   /// Whether the stream holds a part of a different block of the same slot, or a `replaced` status.
   ///
   /// @param ids the message IDs of the expected block's batches
-  private static boolean isContested(
-      StreamContents.Slot slot, Set<String> ids, StreamEvent.Completed end) {
+  private static boolean hasConflictingBlock(
+      StreamContents.Slot slot, Set<String> ids, StreamEvent.Completed completed) {
     return slot.isReplaced
         || slot.batches.entrySet().stream()
             .anyMatch(
-                batch -> batch.getValue() >= end.voidBefore() && !ids.contains(batch.getKey()));
+                batch ->
+                    batch.getValue() >= completed.voidBefore() && !ids.contains(batch.getKey()));
   }
 
   /// Publishes the parts of a block that the stream lacks, and returns whether the stream then has
   /// the whole block.
-  private boolean fill(StreamContents.Slot slot, Hash id, List<StreamEvent> events)
+  private boolean publishMissingParts(StreamContents.Slot slot, Hash id, List<StreamEvent> events)
       throws IOException, InterruptedException {
-    var end = (StreamEvent.Completed) events.getLast();
+    var completed = (StreamEvent.Completed) events.getLast();
     List<StreamEvent.Batch> batches =
         events.stream()
             .filter(StreamEvent.Batch.class::isInstance)
             .map(StreamEvent.Batch.class::cast)
             .toList();
     Optional<Hash> replacement =
-        Optional.of(id).filter(_ -> isContested(slot, ids(batches, Optional.empty()), end));
+        Optional.of(id)
+            .filter(_ -> hasConflictingBlock(slot, ids(batches, Optional.empty()), completed));
     Set<String> ids = ids(batches, replacement);
-    if (slot.end.isPresent()
-        && slot.end.get().id().equals(Optional.of(id))
+    if (slot.completion.isPresent()
+        && slot.completion.get().id().equals(Optional.of(id))
         && slot.replacement.equals(replacement)) {
       return true;
     }
     if (replacement.isPresent()) {
-      writer.status(end.slot(), "replaced", blockId(id), Optional.empty());
+      writer.status(completed.slot(), "replaced", blockId(id), Optional.empty());
     }
-    if (end.voidBefore() > 0) {
-      voided(end.slot(), end.voidBefore(), replacement);
+    if (completed.voidBefore() > 0) {
+      publishVoided(completed.slot(), completed.voidBefore(), replacement);
     }
     for (StreamEvent.Batch batch : batches) {
       if (!slot.batches.containsKey(NatsWriter.id(batch, replacement))) {
@@ -293,7 +298,7 @@ final class NatsPublisher {
     if (!slot.batches.keySet().containsAll(ids)) {
       return false;
     }
-    writer.status(end.slot(), "complete", blockId(id), replacement);
+    writer.status(completed.slot(), "complete", blockId(id), replacement);
     refilled.incrementAndGet();
     return true;
   }
@@ -304,15 +309,16 @@ final class NatsPublisher {
         .collect(Collectors.toSet());
   }
 
-  private void voided(long slot, int beforeShred, Optional<Hash> replacement)
+  private void publishVoided(long slot, int beforeShred, Optional<Hash> replacement)
       throws IOException, InterruptedException {
     writer.status(slot, "voided", ",\"before_shred\":" + beforeShred, replacement);
   }
 
-  private void recordLostSlot(long number, StreamContents.Slot slot) {
+  private void recordLostSlot(long slotNumber, StreamContents.Slot slot) {
     if (!hasLoggedLoss) {
-      String why = writer.refusal.isEmpty() ? "batches are missing; use --ledger" : writer.refusal;
-      LOG.log(Level.WARNING, "NATS: cannot publish slot " + number + ": " + why);
+      String reason =
+          writer.lastRefusal.isEmpty() ? "batches are missing; use --ledger" : writer.lastRefusal;
+      LOG.log(Level.WARNING, "NATS: cannot publish slot " + slotNumber + ": " + reason);
       hasLoggedLoss = true;
     }
     lostSlots.addAndGet(slot.isLost ? 0 : 1);

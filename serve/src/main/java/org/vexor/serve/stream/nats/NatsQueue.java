@@ -38,10 +38,10 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private final Feed<Lane> feed;
   private final LinkedBlockingQueue<NatsEvent> events = new LinkedBlockingQueue<>();
   private final AtomicLong bytes = new AtomicLong();
-  private final AtomicBoolean isAwaited = new AtomicBoolean();
+  private final AtomicBoolean isRoomAwaited = new AtomicBoolean();
 
   /// The events collected so far of the block that the `CHAIN` lane is replaying.
-  private final List<StreamEvent> block = new ArrayList<>();
+  private final List<StreamEvent> blockEvents = new ArrayList<>();
 
   private long nextChainSlot;
   private int retryTicks;
@@ -62,7 +62,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   }
 
   private void startChain(long slot) {
-    block.clear();
+    blockEvents.clear();
     nextChainSlot = slot;
     retryTicks = 0;
     feed.start(Lane.CHAIN, OptionalLong.of(slot), true);
@@ -82,7 +82,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   @Override
   public boolean hasRoom(Lane lane) {
     if (isFull()) {
-      isAwaited.set(true);
+      isRoomAwaited.set(true);
     }
     return !isFull();
   }
@@ -116,16 +116,16 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
   private void chain(StreamEvent event) {
     switch (event) {
       case StreamEvent.Finalized last ->
-          settle(last, new NatsEvent.Final(last, List.copyOf(block), true));
+          addChainEvent(last, new NatsEvent.Final(last, List.copyOf(blockEvents), true));
       case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
-          settle(event, new NatsEvent.ChainGap(gap, true));
+          addChainEvent(event, new NatsEvent.ChainGap(gap, true));
       case StreamEvent.Gap _ -> failed(Lane.CHAIN, "slot " + event.slot() + " left the ledger");
-      default -> block.add(event);
+      default -> blockEvents.add(event);
     }
   }
 
-  private void settle(StreamEvent last, NatsEvent event) {
-    block.clear();
+  private void addChainEvent(StreamEvent last, NatsEvent event) {
+    blockEvents.clear();
     nextChainSlot = last.slot() + 1;
     failure = Optional.empty();
     add(event);
@@ -172,7 +172,7 @@ final class NatsQueue implements Output<NatsQueue.Lane> {
     NatsEvent event = events.poll(timeoutMs, TimeUnit.MILLISECONDS);
     if (event != null) {
       bytes.addAndGet(-event.bytes());
-      if (!isFull() && isAwaited.getAndSet(false)) {
+      if (!isFull() && isRoomAwaited.getAndSet(false)) {
         feed.wake();
       }
     }

@@ -33,7 +33,7 @@ public final class NatsSession implements Broker {
   private static final System.Logger LOG = System.getLogger(NatsSession.class.getName());
   private static final Duration MAX_AGE = Duration.ofHours(1);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration IN_PROCESS_DELAY = Duration.ofMillis(10);
+  private static final Duration DUPLICATE_RETRY_DELAY = Duration.ofMillis(10);
   private static final String MESSAGE_ID = "Nats-Msg-Id";
 
   /// The part of the server's maximum payload that is reserved for a message's headers.
@@ -53,7 +53,7 @@ public final class NatsSession implements Broker {
 
   private final NatsConfig config;
   private final NatsConnector connector;
-  private final JetStreamOptions jetStream;
+  private final JetStreamOptions jetStreamOptions;
   private @Nullable Connection connection;
 
   /// The last error that the server sent on this connection. It is kept because the request that
@@ -71,7 +71,7 @@ public final class NatsSession implements Broker {
     connector = new NatsConnector(config.servers(), config.certificate());
     var options = JetStreamOptions.builder().requestTimeout(ACK_TIMEOUT);
     config.domain().ifPresent(options::domain);
-    jetStream = options.build();
+    jetStreamOptions = options.build();
     var _ = options();
   }
 
@@ -81,7 +81,7 @@ public final class NatsSession implements Broker {
     var listener =
         new ErrorListener() {
           @Override
-          public void errorOccurred(Connection from, String error) {
+          public void errorOccurred(Connection source, String error) {
             serverError = error;
           }
         };
@@ -105,7 +105,7 @@ public final class NatsSession implements Broker {
   }
 
   private JetStreamManagement management() throws IOException {
-    return Objects.requireNonNull(connection).jetStreamManagement(jetStream);
+    return Objects.requireNonNull(connection).jetStreamManagement(jetStreamOptions);
   }
 
   private void openStream() throws IOException, JetStreamApiException {
@@ -131,14 +131,14 @@ public final class NatsSession implements Broker {
 
   private void checkSettings(StreamConfiguration stream) {
     Duration age = stream.getMaxAge();
-    Duration needed = age.isZero() || age.compareTo(MAX_AGE) > 0 ? MAX_AGE : age;
+    Duration requiredWindow = age.isZero() || age.compareTo(MAX_AGE) > 0 ? MAX_AGE : age;
     Duration window = Objects.requireNonNullElse(stream.getDuplicateWindow(), Duration.ZERO);
-    if (!hasCheckedSettings && window.compareTo(needed) < 0) {
+    if (!hasCheckedSettings && window.compareTo(requiredWindow) < 0) {
       LOG.log(
           Level.WARNING,
           ("NATS: stream %s has a duplicate window of %d s, so consumers may see batches twice"
                   + " after an outage; raise it to %d s")
-              .formatted(config.stream(), window.toSeconds(), needed.toSeconds()));
+              .formatted(config.stream(), window.toSeconds(), requiredWindow.toSeconds()));
     }
     hasCheckedSettings = true;
   }
@@ -146,11 +146,11 @@ public final class NatsSession implements Broker {
   @Override
   public List<Ack> publish(List<Message> messages) throws IOException, InterruptedException {
     try {
-      Connection open = Objects.requireNonNull(connection);
-      JetStream stream = open.jetStream(jetStream);
+      Connection current = Objects.requireNonNull(connection);
+      JetStream stream = current.jetStream(jetStreamOptions);
       List<Optional<CompletableFuture<PublishAck>>> sent = new ArrayList<>();
       for (Message message : messages) {
-        boolean fits = message.data().length + HEADER_BYTES <= open.getMaxPayload();
+        boolean fits = message.data().length + HEADER_BYTES <= current.getMaxPayload();
         sent.add(fits ? Optional.of(send(stream, message)) : Optional.empty());
       }
       List<Ack> acks = new ArrayList<>();
@@ -193,7 +193,7 @@ public final class NatsSession implements Broker {
         if (apiCode(e) != DUPLICATE_IN_PROCESS || System.nanoTime() - deadlineNs > 0) {
           throw e;
         }
-        Thread.sleep(IN_PROCESS_DELAY);
+        Thread.sleep(DUPLICATE_RETRY_DELAY);
       }
     }
   }
@@ -284,10 +284,10 @@ public final class NatsSession implements Broker {
 
   @Override
   public void disconnect() throws InterruptedException {
-    Connection open = connection;
+    Connection current = connection;
     connection = null;
-    if (open != null) {
-      open.close();
+    if (current != null) {
+      current.close();
     }
   }
 }

@@ -17,9 +17,9 @@ import org.vexor.solana.Hash;
 /// counters and the checkpoint are thread-safe.
 final class NatsWriter {
   /// The name of the header in which status messages carry the [#checkpoint].
-  static final String CHECKPOINT = "Vexor-Finalized";
+  static final String CHECKPOINT_HEADER = "Vexor-Finalized";
 
-  private static final int WINDOW = 128;
+  private static final int MAX_WINDOW_MESSAGES = 128;
 
   /// A message that has not been acknowledged yet.
   ///
@@ -36,7 +36,7 @@ final class NatsWriter {
   volatile long checkpoint;
 
   /// Why the server last refused a message.
-  String refusal = "";
+  String lastRefusal = "";
 
   private final Broker broker;
   private final String prefix;
@@ -62,7 +62,7 @@ final class NatsWriter {
   /// Adds a batch to the window.
   void batch(StreamEvent.Batch batch, Optional<Hash> replacement)
       throws IOException, InterruptedException {
-    if (window.size() >= WINDOW) {
+    if (window.size() >= MAX_WINDOW_MESSAGES) {
       flush();
     }
     Map<String, String> headers = new LinkedHashMap<>();
@@ -98,10 +98,10 @@ final class NatsWriter {
         new Broker.Message(
             prefix + ".slots",
             json + suffix(replacement),
-            finalized < 0 ? Map.of() : Map.of(CHECKPOINT, Long.toString(finalized)),
+            finalized < 0 ? Map.of() : Map.of(CHECKPOINT_HEADER, Long.toString(finalized)),
             json.getBytes(StandardCharsets.US_ASCII));
     if (!publish(List.of(new Pending(message, slot, -1)))) {
-      throw new IOException("the stream refuses even a status: " + refusal);
+      throw new IOException("the stream refuses even a status: " + lastRefusal);
     }
     acks.closeMark();
   }
@@ -130,10 +130,10 @@ final class NatsWriter {
     boolean isStored = true;
     for (int i = 0; i < answers.size(); i++) {
       switch (answers.get(i)) {
-        case Broker.Ack.Stored ack -> stored(messages.get(i), ack);
+        case Broker.Ack.Stored ack -> onStored(messages.get(i), ack);
         case Broker.Ack.Refused(String reason) -> {
           refused.incrementAndGet();
-          refusal = reason;
+          lastRefusal = reason;
           isStored = false;
         }
       }
@@ -141,13 +141,13 @@ final class NatsWriter {
     return isStored;
   }
 
-  private void stored(Pending pending, Broker.Ack.Stored ack) {
+  private void onStored(Pending pending, Broker.Ack.Stored ack) {
     String id = pending.message().id();
     (ack.isDuplicate() ? duplicates : published).incrementAndGet();
     acks.add(ack.sequence(), id, pending.slot(), checkpoint);
     contents.acknowledged(ack.sequence(), id);
     if (pending.firstShred() >= 0) {
-      contents.slot(pending.slot()).own.put(id, pending.firstShred());
+      contents.slot(pending.slot()).ownBatches.put(id, pending.firstShred());
     }
   }
 }

@@ -29,13 +29,13 @@ final class StreamContents {
     boolean isReplaced;
 
     /// The part of [#batches] that belongs to this node's current block of the slot.
-    final Map<String, Integer> own = new HashMap<>();
+    final Map<String, Integer> ownBatches = new HashMap<>();
 
     /// The ID of this node's current block, if that block replaces another one.
     Optional<Hash> replacement = Optional.empty();
 
     /// The completion event of this node's current block, once all its batches are stored.
-    Optional<StreamEvent.Completed> end = Optional.empty();
+    Optional<StreamEvent.Completed> completion = Optional.empty();
 
     /// Whether this slot has already been counted as lost.
     boolean isLost;
@@ -61,17 +61,17 @@ final class StreamContents {
   /// The sequence number up to which the stream has been scanned.
   private long scanned;
 
-  Slot slot(long number) {
-    Slot slot = slots.computeIfAbsent(number, _ -> new Slot());
+  Slot slot(long slotNumber) {
+    Slot slot = slots.computeIfAbsent(slotNumber, _ -> new Slot());
     if (slots.size() > MAX_SLOTS) {
       slots.pollFirstEntry();
     }
     return slot;
   }
 
-  /// A modifiable view of the slots up to and including `number`.
-  NavigableMap<Long, Slot> upTo(long number) {
-    return slots.headMap(number, true);
+  /// A modifiable view of the slots up to and including `slotNumber`.
+  NavigableMap<Long, Slot> upTo(long slotNumber) {
+    return slots.headMap(slotNumber, true);
   }
 
   void acknowledged(long sequence, String id) {

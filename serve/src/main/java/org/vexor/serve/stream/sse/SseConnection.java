@@ -45,7 +45,7 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
   private final AccessControl access;
   private final AtomicInteger inFlight = new AtomicInteger();
   private volatile AccessControl.@Nullable Permit permit;
-  private int seconds;
+  private int ageSeconds;
   private int stalledSeconds;
 
   SseConnection(Channel channel, SseFeed feed, AccessControl access) {
@@ -61,7 +61,8 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
       return;
     }
     var uri = new QueryStringDecoder(request.uri());
-    Optional<String> from = header(request, "Last-Event-ID").or(() -> parameter(uri, "from_slot"));
+    Optional<String> resumeSlot =
+        header(request, "Last-Event-ID").or(() -> parameter(uri, "from_slot"));
     Optional<String> token =
         header(request, "x-token")
             .or(
@@ -74,13 +75,13 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
       refuse(HttpResponseStatus.NOT_FOUND, "events are at /entries");
     } else if (!request.method().equals(HttpMethod.GET)) {
       refuse(HttpResponseStatus.METHOD_NOT_ALLOWED, "use GET");
-    } else if (from.isPresent() && !from.get().matches("[0-9]{1,18}")) {
+    } else if (resumeSlot.isPresent() && !resumeSlot.get().matches("[0-9]{1,18}")) {
       refuse(HttpResponseStatus.BAD_REQUEST, "Last-Event-ID and from_slot must be a slot number");
     } else {
       access
           .authenticate(token)
           .ifPresentOrElse(
-              client -> accept(client, from.map(Long::valueOf)),
+              client -> accept(client, resumeSlot.map(Long::valueOf)),
               () -> refuse(HttpResponseStatus.UNAUTHORIZED, "missing or invalid token"));
     }
   }
@@ -133,9 +134,9 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
 
   /// Sends an event to several connections. They share one buffer, so that slow connections do not
   /// each hold a copy.
-  static void send(List<SseConnection> audience, String text) {
+  static void send(List<SseConnection> recipients, String text) {
     ByteBuf bytes = ByteBufUtil.writeAscii(ByteBufAllocator.DEFAULT, text);
-    for (SseConnection each : audience) {
+    for (SseConnection each : recipients) {
       var _ = each.channel.writeAndFlush(new DefaultHttpContent(bytes.retainedDuplicate()));
     }
     bytes.release();
@@ -164,17 +165,17 @@ public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest
   }
 
   void everySecond() {
-    seconds++;
+    ageSeconds++;
     AccessControl.Permit current = permit;
     if (current == null) {
-      if (seconds > REQUEST_TIMEOUT_SECONDS) {
+      if (ageSeconds > REQUEST_TIMEOUT_SECONDS) {
         close();
       }
     } else if (current.isRevoked()) {
       end(Disconnect.REVOKED, "the token was revoked");
     } else if (!channel.isWritable() && ++stalledSeconds > STALL_TIMEOUT_SECONDS) {
       end(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
-    } else if (seconds % PING_SECONDS == 0) {
+    } else if (ageSeconds % PING_SECONDS == 0) {
       send(List.of(this), ": ping\n\n");
     }
   }

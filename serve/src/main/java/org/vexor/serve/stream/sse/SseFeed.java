@@ -19,7 +19,7 @@ import org.vexor.turbine.store.ChainEntry;
 /// stream thread, except where noted. Events are formatted and written on the event loop of the
 /// port.
 public final class SseFeed implements Output<SseConnection> {
-  private final Set<SseConnection> readers = ConcurrentHashMap.newKeySet();
+  private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
   private final History history;
   private final AccessControl access;
   private final Executor streamThread;
@@ -49,7 +49,7 @@ public final class SseFeed implements Output<SseConnection> {
   void join(SseConnection connection, Optional<Long> fromSlot) {
     streamThread.execute(
         () -> {
-          readers.add(connection);
+          connections.add(connection);
           connection.joined();
 
           if (fromSlot.isPresent() && history.stored().isPresent()) {
@@ -72,7 +72,7 @@ public final class SseFeed implements Output<SseConnection> {
   void leave(SseConnection connection) {
     streamThread.execute(
         () -> {
-          readers.remove(connection);
+          connections.remove(connection);
           feed.stop(connection);
         });
   }
@@ -84,12 +84,12 @@ public final class SseFeed implements Output<SseConnection> {
 
   /// Updates the metrics of each token.
   public void everySecond() {
-    readers.forEach(reader -> reader.sample(feed.lagSlots(reader)));
+    connections.forEach(reader -> reader.sample(feed.lagSlots(reader)));
   }
 
   /// The number of subscribed connections. Thread-safe.
   public int subscribers() {
-    return readers.size();
+    return connections.size();
   }
 
   @Override
@@ -107,13 +107,13 @@ public final class SseFeed implements Output<SseConnection> {
     if (event instanceof StreamEvent.Started) {
       return;
     }
-    List<SseConnection> audience = List.copyOf(consumers);
+    List<SseConnection> recipients = List.copyOf(consumers);
     boolean hasFinality = history.finalizedSlot() >= 0;
-    audience.forEach(SseConnection::reserve);
+    recipients.forEach(SseConnection::reserve);
     portThread.execute(
         () -> {
-          SseConnection.send(audience, events.render(event, hasFinality));
-          audience.forEach(SseConnection::sent);
+          SseConnection.send(recipients, events.render(event, hasFinality));
+          recipients.forEach(SseConnection::sent);
         });
   }
 

@@ -82,7 +82,7 @@ public final class SseServer {
   }
 
   private void refuse(Channel channel, int maxConnections) {
-    if (excessConnections >= ExcessConnection.MAX) {
+    if (excessConnections >= ExcessConnection.MAX_EXCESS_CONNECTIONS) {
       var _ = channel.close();
       return;
     }

@@ -45,7 +45,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   /// The pause after an RPC request with fewer than the maximum number of keys. It results in at
   /// most 25 such requests in 10 s; public RPC endpoints allow 40.
-  private static final Duration PAUSE = Duration.ofMillis(400);
+  private static final Duration FETCH_PAUSE = Duration.ofMillis(400);
 
   /// How long fetches must keep failing before the status is degraded. Shorter failures are normal,
   /// since the RPC node is often a few slots behind the shreds.
@@ -61,7 +61,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   /// The tables that may have been extended in blocks that this node missed; used only without an
   /// RPC node. Later extensions of these tables are ignored, because the indexes of the new
   /// addresses are unknown.
-  private final Set<Pubkey> frozen = new HashSet<>();
+  private final Set<Pubkey> frozenTables = new HashSet<>();
 
   private final LookupCursor lookup = new LookupCursor();
   private long revision;
@@ -104,11 +104,11 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     this.source = source;
     this.clockNs = clockNs;
     requests = new TableRequests(clockNs);
-    tables = new TableCache(maxBytes, requests::forget);
+    tables = new TableCache(maxBytes, requests::onEvicted);
   }
 
   /// The error message for a subscription whose tables did not arrive in time.
-  public static String timeout(long slot) {
+  public static String timeoutMessage(long slot) {
     return "timeout fetching the lookup tables of slot %d: the RPC node is down or behind"
         .formatted(slot);
   }
@@ -148,11 +148,11 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
       return Duration.ZERO;
     }
     try {
-      fetched(request, source.orElseThrow().tables(request.keys(), request.minContextSlot()));
-      return request.keys().size() == TableRequests.MAX_KEYS ? Duration.ZERO : PAUSE;
+      onFetched(request, source.orElseThrow().tables(request.keys(), request.minContextSlot()));
+      return request.keys().size() == TableRequests.MAX_KEYS ? Duration.ZERO : FETCH_PAUSE;
     } catch (IOException | RuntimeException e) {
-      failed(request, e);
-      return PAUSE;
+      onFetchFailed(request, e);
+      return FETCH_PAUSE;
     }
   }
 
@@ -160,37 +160,37 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     return requests.next();
   }
 
-  private synchronized void fetched(TableRequests.Request request, ClusterRpc.Tables response) {
+  private synchronized void onFetched(TableRequests.Request request, ClusterRpc.Tables response) {
     revision++;
     failure = Optional.empty();
-    requests.answered(request, response.slot());
+    requests.onResponse(request, response.slot());
     for (AddressTable table : response.tables()) {
       byte[] addresses = append(EMPTY, table.addresses());
-      byte[] known = tables.get(table.key());
+      byte[] cached = tables.get(table.key());
       // A response that is a prefix of the cached table comes from a lagging RPC node, and is
       // ignored.
-      if (known == null || Arrays.mismatch(known, addresses) != addresses.length) {
+      if (cached == null || Arrays.mismatch(cached, addresses) != addresses.length) {
         tables.put(table.key(), addresses);
       }
     }
   }
 
-  private synchronized void failed(TableRequests.Request request, Exception e) {
+  private synchronized void onFetchFailed(TableRequests.Request request, Exception e) {
     fetchFailures++;
     if (failure.isEmpty()) {
       failingSinceNs = clockNs.getAsLong();
     }
     failure = Optional.of(String.valueOf(e.getMessage()));
-    requests.failed(request);
+    requests.onFailure(request);
   }
 
   private static byte[] append(byte[] table, List<Pubkey> added) {
     int count = Math.min(added.size(), MAX_ADDRESSES - table.length / Pubkey.LENGTH);
-    byte[] longer = Arrays.copyOf(table, table.length + count * Pubkey.LENGTH);
+    byte[] extended = Arrays.copyOf(table, table.length + count * Pubkey.LENGTH);
     for (int i = 0; i < count; i++) {
-      added.get(i).copyTo(longer, table.length + i * Pubkey.LENGTH);
+      added.get(i).copyTo(extended, table.length + i * Pubkey.LENGTH);
     }
-    return longer;
+    return extended;
   }
 
   /// The status of the cache. The counters `resolved` and `unresolved` count a transaction once for
@@ -246,9 +246,9 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     Pubkey key = Pubkey.of(bytes, lookup.tableOffset());
     byte[] table = Objects.requireNonNullElse(tables.get(key), EMPTY);
     for (int i = offset; i < offset + count; i++) {
-      int at = (bytes[i] & 0xff) * Pubkey.LENGTH;
-      if (at < table.length) {
-        accounts.add(table, at, 1);
+      int addressOffset = (bytes[i] & 0xff) * Pubkey.LENGTH;
+      if (addressOffset < table.length) {
+        accounts.add(table, addressOffset, 1);
       } else {
         accounts.isComplete = false;
         requestFetch(key, 0);
@@ -273,7 +273,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
               highest(bytes, each.writableOffset(), each.writableCount()),
               highest(bytes, each.readonlyOffset(), each.readonlyCount()));
       if (highest * Pubkey.LENGTH >= Objects.requireNonNullElse(tables.get(key), EMPTY).length
-          && !requests.isAnswered(key, slot)) {
+          && !requests.hasResponseAt(key, slot)) {
         isPending = true;
         requestFetch(key, slot);
       }
@@ -301,7 +301,7 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   synchronized void restore(Pubkey key, byte[] addresses) {
     tables.put(key, addresses);
     if (source.isEmpty()) {
-      frozen.add(key);
+      frozenTables.add(key);
     }
   }
 
@@ -330,19 +330,19 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   /// RPC node it only triggers a new fetch. The cached addresses stay valid meanwhile, since tables
   /// are append-only.
   private synchronized void change(TableChange change) {
-    byte[] known = tables.get(change.table());
+    byte[] cached = tables.get(change.table());
     revision++;
     if (source.isPresent()) {
       requests.invalidate(change.table());
-      if (known != null && change.kind() == TableChange.Kind.EXTENDED) {
+      if (cached != null && change.kind() == TableChange.Kind.EXTENDED) {
         requestFetch(change.table(), 0);
       }
     } else if (change.kind() == TableChange.Kind.CLOSED) {
       tables.remove(change.table());
     } else if (change.kind() == TableChange.Kind.CREATED) {
-      tables.put(change.table(), known == null ? EMPTY : known);
-    } else if (known != null && !frozen.contains(change.table())) {
-      tables.put(change.table(), append(known, change.added()));
+      tables.put(change.table(), cached == null ? EMPTY : cached);
+    } else if (cached != null && !frozenTables.contains(change.table())) {
+      tables.put(change.table(), append(cached, change.added()));
     }
   }
 
@@ -353,9 +353,9 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   @Override
   public void finished(long slot, Optional<Hash> blockId) {
-    NavigableMap<Integer, List<TableChange>> all = changes.remove(slot);
-    if (all != null) {
-      all.values().forEach(batch -> batch.forEach(this::change));
+    NavigableMap<Integer, List<TableChange>> blockChanges = changes.remove(slot);
+    if (blockChanges != null) {
+      blockChanges.values().forEach(batch -> batch.forEach(this::change));
     }
   }
 
@@ -367,8 +367,8 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   @Override
   public synchronized void gap(ChainEntry.Gap gap) {
     if (source.isEmpty()) {
-      frozen.clear();
-      frozen.addAll(tables.snapshot().keySet());
+      frozenTables.clear();
+      frozenTables.addAll(tables.snapshot().keySet());
     }
   }
 

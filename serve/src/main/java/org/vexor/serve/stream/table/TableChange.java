@@ -27,7 +27,7 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
   private static final int CLOSE = 4;
 
   /// The offset of the addresses in an extend instruction, after the discriminator and the count.
-  private static final int KEYS_AT = Integer.BYTES + Long.BYTES;
+  private static final int ADDRESSES_OFFSET = Integer.BYTES + Long.BYTES;
 
   /// All changes of a transaction, in order.
   static List<TableChange> of(TransactionView transaction) {
@@ -73,9 +73,11 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
       case CLOSE -> changes.add(new TableChange(table, Kind.CLOSED, List.of()));
       case EXTEND -> {
         List<Pubkey> added = new ArrayList<>();
-        for (int at = KEYS_AT; at + Pubkey.LENGTH <= data.limit(); at += Pubkey.LENGTH) {
+        for (int offset = ADDRESSES_OFFSET;
+            offset + Pubkey.LENGTH <= data.limit();
+            offset += Pubkey.LENGTH) {
           byte[] key = new byte[Pubkey.LENGTH];
-          data.get(at, key);
+          data.get(offset, key);
           added.add(Pubkey.of(key));
         }
         changes.add(new TableChange(table, Kind.EXTENDED, added));

@@ -49,7 +49,7 @@ public final class TableFile {
       if (in.readLong() != MAGIC || in.readInt() != shredVersion) {
         return;
       }
-      for (int left = in.readInt(); left > 0; left--) {
+      for (int remaining = in.readInt(); remaining > 0; remaining--) {
         byte[] key = in.readNBytes(Pubkey.LENGTH);
         byte[] addresses = in.readNBytes(in.readUnsignedShort());
         if ((int) crc.getValue() != in.readInt()) {

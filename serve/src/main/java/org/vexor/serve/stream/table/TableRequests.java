@@ -50,7 +50,7 @@ final class TableRequests {
   }
 
   /// Whether an RPC node that had reached `slot` has responded to a request for the table.
-  boolean isAnswered(Pubkey key, long slot) {
+  boolean hasResponseAt(Pubkey key, long slot) {
     Response response = responses.get(key);
     return response != null && response.contextSlot() >= slot;
   }
@@ -105,18 +105,18 @@ final class TableRequests {
     }
   }
 
-  void answered(Request request, long contextSlot) {
+  void onResponse(Request request, long contextSlot) {
     var response = new Response(contextSlot, clockNs.getAsLong());
     request.keys().forEach(key -> responses.putLast(key, response));
   }
 
   /// Discards the record of a table's last response. Called when the table is evicted from the
   /// cache.
-  void forget(Pubkey key) {
+  void onEvicted(Pubkey key) {
     responses.remove(key);
   }
 
-  void failed(Request request) {
+  void onFailure(Request request) {
     request.keys().forEach(key -> enqueue(key, request.minContextSlot()));
   }
 

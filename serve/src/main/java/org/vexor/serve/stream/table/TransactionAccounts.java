@@ -23,12 +23,12 @@ public final class TransactionAccounts {
     isComplete = true;
   }
 
-  void add(byte[] source, int offset, int added) {
-    if ((count + added) * Pubkey.LENGTH > keys.length) {
-      keys = Arrays.copyOf(keys, 2 * (count + added) * Pubkey.LENGTH);
+  void add(byte[] source, int offset, int keyCount) {
+    if ((count + keyCount) * Pubkey.LENGTH > keys.length) {
+      keys = Arrays.copyOf(keys, 2 * (count + keyCount) * Pubkey.LENGTH);
     }
-    System.arraycopy(source, offset, keys, count * Pubkey.LENGTH, added * Pubkey.LENGTH);
-    count += added;
+    System.arraycopy(source, offset, keys, count * Pubkey.LENGTH, keyCount * Pubkey.LENGTH);
+    count += keyCount;
   }
 
   /// The keys, 32 bytes each. Do not modify.
@@ -51,8 +51,9 @@ public final class TransactionAccounts {
   }
 
   public boolean contains(byte[] key, int offset) {
-    for (int at = 0; at < count * Pubkey.LENGTH; at += Pubkey.LENGTH) {
-      if (Arrays.equals(keys, at, at + Pubkey.LENGTH, key, offset, offset + Pubkey.LENGTH)) {
+    for (int keyOffset = 0; keyOffset < count * Pubkey.LENGTH; keyOffset += Pubkey.LENGTH) {
+      if (Arrays.equals(
+          keys, keyOffset, keyOffset + Pubkey.LENGTH, key, offset, offset + Pubkey.LENGTH)) {
         return true;
       }
     }

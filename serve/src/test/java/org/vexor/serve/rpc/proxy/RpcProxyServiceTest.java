@@ -67,19 +67,19 @@ import org.vexor.turbine.shredder.Shredder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RpcProxyServiceTest {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final InetSocketAddress ANY =
+  private static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final Keypair LEADER = Keypair.generate();
-  private static final int LONG_BYTES = 3 << 20;
+  private static final int LARGE_RESPONSE_BYTES = 3 << 20;
 
   private final Map<String, Object> statuses = new ConcurrentHashMap<>();
   private final Queue<String> requests = new ConcurrentLinkedQueue<>();
-  private final CyclicBarrier overlap = new CyclicBarrier(10);
+  private final CyclicBarrier concurrencyBarrier = new CyclicBarrier(10);
   private final HttpClient http = HttpClient.newHttpClient();
   private final long startNs = System.nanoTime();
   private final HttpPort upstream =
-      HttpPort.start(new HttpSite().on("POST", "/", this::respond), ANY);
-  private final RpcProxyService proxy = new RpcProxyService(ANY, "1.2.3", () -> Egress.DIRECT);
+      HttpPort.start(new HttpSite().on("POST", "/", this::respond), ANY_PORT);
+  private final RpcProxyService proxy = new RpcProxyService(ANY_PORT, "1.2.3", () -> Egress.DIRECT);
   private final VexorNode node =
       VexorNode.start(
           NodeConfig.builder()
@@ -132,7 +132,7 @@ final class RpcProxyServiceTest {
             yield Map.of("context", Map.of("slot", slot()), "value", value);
           }
           case "getBlock" -> "x".repeat(params.path(0).asInt());
-          case "getBalance" -> awaitOverlap(params.path(0));
+          case "getBalance" -> awaitConcurrentRequests(params.path(0));
           default -> JSON.nullNode();
         };
     return HttpAnswer.of(
@@ -141,9 +141,9 @@ final class RpcProxyServiceTest {
   }
 
   /// Blocks until ten requests are in flight at once, and then returns `result`.
-  private Object awaitOverlap(Object result) throws IOException {
+  private Object awaitConcurrentRequests(Object result) throws IOException {
     try {
-      overlap.await(8, TimeUnit.SECONDS);
+      concurrencyBarrier.await(8, TimeUnit.SECONDS);
       return result;
     } catch (InterruptedException | BrokenBarrierException | TimeoutException e) {
       throw new IOException(e);
@@ -173,13 +173,14 @@ final class RpcProxyServiceTest {
     private final WebSocket socket = http.newWebSocketBuilder().buildAsync(url("ws"), this).join();
 
     @Override
-    public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+    public @Nullable CompletionStage<?> onText(
+        WebSocket webSocket, CharSequence text, boolean last) {
       parts.append(text);
       if (last) {
         messages.add(parts.toString());
         parts.setLength(0);
       }
-      from.request(1);
+      webSocket.request(1);
       return null;
     }
 
@@ -217,9 +218,9 @@ final class RpcProxyServiceTest {
         batch.length,
         63,
         true,
-        (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length)));
+        (bytes, offset, length) -> shreds.add(Arrays.copyOfRange(bytes, offset, offset + length)));
     InetSocketAddress tvu = node.context().receiver().port().localEndpoint().toSocketAddress();
-    try (var socket = new DatagramSocket(ANY)) {
+    try (var socket = new DatagramSocket(ANY_PORT)) {
       for (byte[] shred : shreds) {
         socket.send(new DatagramPacket(shred, shred.length, tvu));
       }
@@ -295,21 +296,21 @@ final class RpcProxyServiceTest {
     JsonNode responses =
         post(
             List.of(
-                call(7, "getBlock", LONG_BYTES),
+                call(7, "getBlock", LARGE_RESPONSE_BYTES),
                 call(8, "getIdentity"),
-                call(9, "getBlock", LONG_BYTES),
+                call(9, "getBlock", LARGE_RESPONSE_BYTES),
                 call(10, "getBlock", 1)));
     assertEquals(List.of("7", "8", "9", "10"), responses.findValuesAsText("id"));
-    assertEquals(LONG_BYTES, responses.at("/2/result").asText().length());
+    assertEquals(LARGE_RESPONSE_BYTES, responses.at("/2/result").asText().length());
   }
 
   @Test
   void refusesAResponseThatIsTooLongForAWebSocket() throws Exception {
     var client = new Client();
     assertEquals(
-        LONG_BYTES,
-        client.request(call(1, "getBlock", LONG_BYTES)).path("result").asText().length());
-    JsonNode response = client.request(call(2, "getBlock", 3 * LONG_BYTES));
+        LARGE_RESPONSE_BYTES,
+        client.request(call(1, "getBlock", LARGE_RESPONSE_BYTES)).path("result").asText().length());
+    JsonNode response = client.request(call(2, "getBlock", 3 * LARGE_RESPONSE_BYTES));
     assertEquals(2, response.path("id").asInt());
     assertTrue(response.at("/error/message").asText().contains("limit of 8388608 bytes"));
   }

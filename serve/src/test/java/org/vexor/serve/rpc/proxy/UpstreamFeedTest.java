@@ -29,22 +29,22 @@ import org.vexor.solana.rpc.RpcUrl;
 /// Tests the feed against an upstream node that refuses one kind of subscription, and can drop the
 /// connection.
 final class UpstreamFeedTest {
-  private static final JsonNode KEY = JsonNodeFactory.instance.arrayNode().add("key");
+  private static final JsonNode PARAMS = JsonNodeFactory.instance.arrayNode().add("key");
 
   private final JsonMapper mapper = new JsonMapper();
   private final BlockingQueue<String> requestedMethods = new LinkedBlockingQueue<>();
   private final Queue<SocketClient> clients = new ConcurrentLinkedQueue<>();
   private final BlockingQueue<String> notifications = new LinkedBlockingQueue<>();
-  private final HttpPort node;
+  private final HttpPort upstream;
   private final UpstreamFeed feed;
 
   UpstreamFeedTest() throws IOException {
-    node =
+    upstream =
         HttpPort.start(
             new HttpSite().socket("/", new FakeUpstream()),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     // The feed connects to the JSON-RPC port plus one, so pass it the port below the fake node's.
-    feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (node.address().getPort() - 1)));
+    feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (upstream.address().getPort() - 1)));
   }
 
   private final class FakeUpstream implements SocketListener {
@@ -69,9 +69,9 @@ final class UpstreamFeedTest {
   }
 
   @AfterEach
-  void end() {
+  void close() {
     feed.close();
-    node.close();
+    upstream.close();
   }
 
   private JsonNode read(String text) {
@@ -109,16 +109,16 @@ final class UpstreamFeedTest {
 
   @Test
   void mergesIdenticalSubscriptions() throws Exception {
-    Runnable one = feed.subscribe("accountSubscribe", KEY, this::onNotification);
-    Runnable other = feed.subscribe("accountSubscribe", KEY, this::onNotification);
+    Runnable cancelFirst = feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
+    Runnable cancelSecond = feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
     assertEquals("accountSubscribe", next(requestedMethods));
     sendNotification(1);
     assertEquals("accountNotification 1", next(notifications));
     assertEquals("accountNotification 1", next(notifications));
-    one.run();
+    cancelFirst.run();
     sendNotification(2);
     assertEquals("accountNotification 2", next(notifications));
-    other.run();
+    cancelSecond.run();
     assertEquals("accountUnsubscribe", next(requestedMethods));
     assertTrue(notifications.isEmpty());
     assertEquals(1, clients.size());
@@ -126,7 +126,7 @@ final class UpstreamFeedTest {
 
   @Test
   void resubscribesAfterReconnecting() throws Exception {
-    feed.subscribe("accountSubscribe", KEY, this::onNotification);
+    feed.subscribe("accountSubscribe", PARAMS, this::onNotification);
     assertEquals("accountSubscribe", next(requestedMethods));
     SocketClient first = clients.remove();
     first.close();
@@ -141,7 +141,7 @@ final class UpstreamFeedTest {
     RpcException e =
         assertThrows(
             RpcException.class,
-            () -> feed.subscribe("strangeSubscribe", KEY, this::onNotification));
+            () -> feed.subscribe("strangeSubscribe", PARAMS, this::onNotification));
     assertEquals(-32601, e.code());
     assertEquals("Method not found", e.said());
   }

@@ -64,7 +64,7 @@ final class FiltersTest {
     "commitment: 3, INVALID_ARGUMENT",
     "from_slot: 18446744073709551615, INVALID_ARGUMENT"
   })
-  void whatCannotBeHonouredIsRefused(String request, Status.Code code) {
+  void unsupportedAndInvalidRequestsAreRefused(String request, Status.Code code) {
     assertEquals(
         code,
         assertThrows(StatusRuntimeException.class, () -> parse(request)).getStatus().getCode());
@@ -99,7 +99,7 @@ final class FiltersTest {
   @Property(tries = 1_000)
   void theIndexFindsExactlyTheMatches(@ForAll long seed) {
     var random = new Random(seed);
-    List<String> present = keys(random, 5);
+    List<String> transactionAccounts = keys(random, 5);
     List<String> include = keys(random, random.nextInt(4));
     List<String> exclude = keys(random, random.nextInt(2));
     List<String> required = keys(random, random.nextInt(3));
@@ -118,10 +118,10 @@ final class FiltersTest {
     boolean expected =
         signature != 1
             && vote != 1
-            && (include.isEmpty() || !Collections.disjoint(include, present))
-            && Collections.disjoint(exclude, present)
-            && present.containsAll(required);
-    TransactionView view = view(present);
+            && (include.isEmpty() || !Collections.disjoint(include, transactionAccounts))
+            && Collections.disjoint(exclude, transactionAccounts)
+            && transactionAccounts.containsAll(required);
+    TransactionView view = view(transactionAccounts);
     Runnable remove = INDEX.add(List.of(filter), each -> each);
     boolean isCandidate = !filter.isIndexed() || candidates(view).contains(filter);
     remove.run();

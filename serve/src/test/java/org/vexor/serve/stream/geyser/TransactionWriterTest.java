@@ -46,8 +46,8 @@ final class TransactionWriterTest {
   private static final AddressTable TABLE =
       new AddressTable(TestBlock.key(3), List.of(TestBlock.key(4), TestBlock.key(5)));
 
-  private final Set<String> declared = new TreeSet<>();
-  private final Set<String> written = new TreeSet<>();
+  private final Set<String> declaredFields = new TreeSet<>();
+  private final Set<String> writtenFields = new TreeSet<>();
 
   @Test
   void everyFieldOfTheSchemaIsWritten() throws Exception {
@@ -88,7 +88,7 @@ final class TransactionWriterTest {
               .getMessage()
               .getConfig());
     }
-    assertEquals(declared, written);
+    assertEquals(declaredFields, writtenFields);
   }
 
   private static List<Pubkey> keys(List<ByteString> keys) {
@@ -132,12 +132,12 @@ final class TransactionWriterTest {
       assertEquals(Map.of(), message.getUnknownFields().asMap());
       message.getDescriptorForType().getFields().stream()
           .map(FieldDescriptor::getFullName)
-          .forEach(declared::add);
+          .forEach(declaredFields::add);
       message
           .getAllFields()
           .forEach(
               (field, inner) -> {
-                written.add(field.getFullName());
+                writtenFields.add(field.getFullName());
                 visit(inner);
               });
     }

@@ -44,8 +44,9 @@ import org.vexor.turbine.store.ChainEntry;
 final class KnownTablesTest {
   private static final Keypair PAYER = Keypair.fromSeed(new byte[32]);
   private static final Pubkey TABLE = key(1);
-  private static final Pubkey TO = key(3);
-  private static final AddressTable CONTENT = new AddressTable(TABLE, List.of(key(2), TO));
+  private static final Pubkey RECIPIENT = key(3);
+  private static final AddressTable TABLE_CONTENT =
+      new AddressTable(TABLE, List.of(key(2), RECIPIENT));
 
   private static Pubkey key(int number) {
     byte[] bytes = new byte[Pubkey.LENGTH];
@@ -55,14 +56,15 @@ final class KnownTablesTest {
 
   private static Transaction sign(MessageBuilder message) {
     return Transaction.sign(
-        message.addLookupTable(CONTENT).buildV0(Hash.ZERO), List.of(TransactionSigner.of(PAYER)));
+        message.addLookupTable(TABLE_CONTENT).buildV0(Hash.ZERO),
+        List.of(TransactionSigner.of(PAYER)));
   }
 
   /// A transfer to an account that is loaded from the table.
   private static TransactionView transfer() {
     byte[] bytes =
         sign(new MessageBuilder(PAYER.publicKey())
-                .add(SystemProgram.transfer(PAYER.publicKey(), TO, 1)))
+                .add(SystemProgram.transfer(PAYER.publicKey(), RECIPIENT, 1)))
             .toByteArray();
     var view = new TransactionView();
     assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
@@ -102,7 +104,7 @@ final class KnownTablesTest {
     assertFalse(resolves(tables));
     deliver(tables, 5, 0, change(0), change(2, key(9)));
     tables.voided(5, 32);
-    deliver(tables, 5, 32, change(0), change(2, key(2)), change(2, TO));
+    deliver(tables, 5, 32, change(0), change(2, key(2)), change(2, RECIPIENT));
     assertFalse(resolves(tables));
     tables.finished(5, Optional.empty());
     assertTrue(resolves(tables));
@@ -121,7 +123,7 @@ final class KnownTablesTest {
         new KnownTables(
             (keys, _) ->
                 new ClusterRpc.Tables(
-                    0, keys.equals(List.of(TABLE)) ? List.of(CONTENT) : List.of()))) {
+                    0, keys.equals(List.of(TABLE)) ? List.of(TABLE_CONTENT) : List.of()))) {
       assertFalse(resolves(tables));
       tables.fetch();
       assertTrue(resolves(tables));
@@ -168,7 +170,7 @@ final class KnownTablesTest {
     deliver(tables, 5, 0, change(0), change(2, key(2)));
     tables.finished(5, Optional.empty());
     tables.gap(new ChainEntry.Gap(6, 6, ChainEntry.Reason.OVERLOADED));
-    deliver(tables, 7, 0, change(2, TO));
+    deliver(tables, 7, 0, change(2, RECIPIENT));
     tables.finished(7, Optional.empty());
     assertFalse(resolves(tables));
   }
@@ -178,8 +180,8 @@ final class KnownTablesTest {
     byte[] data = new byte[56 + 64];
     data[0] = 1;
     System.arraycopy(key(2).bytes(), 0, data, 56, 32);
-    System.arraycopy(TO.bytes(), 0, data, 88, 32);
-    assertEquals(Optional.of(CONTENT), AddressTable.ofAccount(TABLE, data));
+    System.arraycopy(RECIPIENT.bytes(), 0, data, 88, 32);
+    assertEquals(Optional.of(TABLE_CONTENT), AddressTable.ofAccount(TABLE, data));
     assertEquals(Optional.empty(), AddressTable.ofAccount(TABLE, new byte[56]));
     assertEquals(Optional.empty(), AddressTable.ofAccount(TABLE, new byte[9]));
   }
@@ -200,13 +202,13 @@ final class KnownTablesTest {
   private static boolean resolves(KnownTables tables) {
     var accounts = new TransactionAccounts();
     tables.resolve(transfer(), accounts);
-    return accounts.contains(TO.bytes(), 0);
+    return accounts.contains(RECIPIENT.bytes(), 0);
   }
 
   @Test
   void savedTablesAreUsedOnlyIfIntactAndOfThisCluster(@TempDir Path directory) throws IOException {
     var saved = new KnownTables();
-    deliver(saved, 5, 0, change(0), change(2, key(2), TO));
+    deliver(saved, 5, 0, change(0), change(2, key(2), RECIPIENT));
     saved.finished(5, Optional.empty());
     new TableFile(directory, 1, saved).save();
     Path file = directory.resolve("lookup-tables.cache");

@@ -18,18 +18,18 @@ import org.vexor.turbine.shred.ShredView;
 /// Manages the subdirectory `other-cluster`, to which a ledger's files are moved when they turn out
 /// to belong to another cluster. These files count towards the ledger's size limit, and are the
 /// first to be deleted. Not thread-safe.
-final class SetAside {
-  private static final System.Logger LOG = System.getLogger(SetAside.class.getName());
+final class OtherClusterLedger {
+  private static final System.Logger LOG = System.getLogger(OtherClusterLedger.class.getName());
 
-  static final String NAME = "other-cluster";
+  static final String DIRECTORY_NAME = "other-cluster";
 
   private final Path directory;
   private final NavigableMap<Path, Long> segmentSizes;
   private long bytes;
-  private boolean mayHaveLog = true;
+  private boolean mayHaveFinalityLog = true;
 
-  SetAside(Path store) throws IOException {
-    directory = store.resolve(NAME);
+  OtherClusterLedger(Path store) throws IOException {
+    directory = store.resolve(DIRECTORY_NAME);
     segmentSizes = segmentSizes(directory);
     bytes = segmentSizes.values().stream().mapToLong(Long::longValue).sum();
   }
@@ -69,7 +69,7 @@ final class SetAside {
     // Move the log first. After a crash, the segments left behind then trigger the move again.
     content.checkpoint().clear();
     content.finality().moveTo(directory);
-    mayHaveLog = true;
+    mayHaveFinalityLog = true;
     for (Segment segment : segments) {
       content.table().remove(segment);
       Path target = directory.resolve(segment.path().getFileName());
@@ -106,11 +106,11 @@ final class SetAside {
     if (segmentSizes.isEmpty()) {
       return false;
     }
-    if (mayHaveLog && Files.isDirectory(directory)) {
+    if (mayHaveFinalityLog && Files.isDirectory(directory)) {
       for (Path file : FinalityFiles.list(directory)) {
         Files.deleteIfExists(file);
       }
-      mayHaveLog = false;
+      mayHaveFinalityLog = false;
     }
     Files.deleteIfExists(segmentSizes.firstKey());
     bytes -= segmentSizes.pollFirstEntry().getValue();

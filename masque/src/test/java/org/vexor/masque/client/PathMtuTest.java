@@ -17,7 +17,7 @@ import org.vexor.testkit.net.VirtualHosts;
 
 /// Tests path MTU discovery with default settings, and tunnels over IPv6.
 @RequiresRoot
-final class PathWidthTest {
+final class PathMtuTest {
   private static final long RETRY_INTERVAL_NS = 50_000_000;
 
   private static TwoHosts hosts(int mtu) {

@@ -20,7 +20,7 @@ import org.vexor.turbine.store.ChainEntry;
 /// The data that one consumer has received. It checks that at each finalized slot the consumer has
 /// exactly those transactions of the block that match its filter, and that every missing slot was
 /// reported as a gap.
-final class Holdings {
+final class ReceivedData {
   private final String name;
   private final ScriptedChain chain;
   private final boolean isFiltered;
@@ -29,14 +29,14 @@ final class Holdings {
   private final Set<Long> gaps = new HashSet<>();
 
   /// The first slot that the consumer has neither received as finalized nor skipped.
-  private long nextSlot = ScriptedChain.FIRST;
+  private long nextSlot = ScriptedChain.FIRST_SLOT;
 
   /// Creates the record of one consumer.
   ///
   /// @param isFiltered whether the consumer receives only the transactions that use
   ///   [ScriptedChain#WATCHED]
   /// @param checkUnavoidable fails the test for a gap that the node could have avoided
-  Holdings(
+  ReceivedData(
       String name,
       ScriptedChain chain,
       boolean isFiltered,
@@ -72,12 +72,12 @@ final class Holdings {
 
   /// Advances to `slot`, after checking that each earlier block was received or reported as a gap.
   void skipTo(long slot) {
-    checkNoHoleBefore(slot);
+    checkNoUnreportedGapBefore(slot);
     nextSlot = Math.max(nextSlot, slot);
   }
 
   void finalized(long slot) {
-    List<Signature> held = Objects.requireNonNullElse(pending.remove(slot), List.of());
+    List<Signature> received = Objects.requireNonNullElse(pending.remove(slot), List.of());
     if (slot < nextSlot) {
       return;
     }
@@ -85,9 +85,9 @@ final class Holdings {
     assertTrue(block != null && block.isReadable(), () -> name + " was told to trust slot " + slot);
     assertEquals(
         sorted(isFiltered ? block.watched() : block.transactions()),
-        sorted(held),
+        sorted(received),
         () -> name + ", slot " + slot);
-    checkNoHoleBefore(slot);
+    checkNoUnreportedGapBefore(slot);
     nextSlot = slot + 1;
   }
 
@@ -95,7 +95,7 @@ final class Holdings {
     return signatures.stream().map(Signature::toString).sorted().toList();
   }
 
-  void checkNoHoleBefore(long slot) {
+  void checkNoUnreportedGapBefore(long slot) {
     for (long missed : chain.blocks.subMap(Math.min(nextSlot, slot), slot).keySet()) {
       assertTrue(gaps.contains(missed), () -> name + " silently missed slot " + missed);
     }

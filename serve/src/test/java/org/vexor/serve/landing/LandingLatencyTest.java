@@ -15,7 +15,7 @@ import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionStory;
 import org.vexor.tpu.send.TpuTarget;
 
-final class LandedAfterTest {
+final class LandingLatencyTest {
   private static final TpuTarget LEADER =
       new TpuTarget(Pubkey.ZERO, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9));
 
@@ -34,7 +34,7 @@ final class LandedAfterTest {
   void countsSlotsFromTheFirstAttempt() {
     assertEquals(
         Optional.of("  slots from sending to landing  0: 2, 1: 1, 8 or more: 2"),
-        LandedAfter.text(
+        LandingLatency.text(
             List.of(
                 landedIn(100),
                 landedIn(99),
@@ -42,6 +42,6 @@ final class LandedAfterTest {
                 landedIn(108),
                 landedIn(500),
                 Optional.empty())));
-    assertEquals(Optional.empty(), LandedAfter.text(List.of()));
+    assertEquals(Optional.empty(), LandingLatency.text(List.of()));
   }
 }

@@ -19,31 +19,31 @@ import org.vexor.base.net.Connector;
 
 /// One WebSocket connection from a node to its aggregator. One thread calls its methods, and the
 /// HTTP client's threads call the listener methods.
-final class ReportLine implements WebSocket.Listener {
+final class ReportConnection implements WebSocket.Listener {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
   private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
   private static final int UNAUTHORIZED = 401;
 
   private CompletableFuture<WebSocket> socket = new CompletableFuture<>();
-  private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> lastSend = CompletableFuture.completedFuture(null);
 
   /// This field and the following ones are written by the HTTP client's threads.
   private volatile Optional<String> closeReason = Optional.empty();
 
   private volatile boolean isViewed;
   private volatile boolean isAccepted;
-  private volatile long receivedNs = System.nanoTime();
+  private volatile long lastReceivedNs = System.nanoTime();
 
-  private ReportLine() {}
+  private ReportConnection() {}
 
   /// Starts connecting.
-  static ReportLine open(
+  static ReportConnection open(
       Connector connector, HttpClient http, URI address, Optional<String> token) {
-    var line = new ReportLine();
-    line.socket =
+    var connection = new ReportConnection();
+    connection.socket =
         connector.webSocket(
-            http, address, CONNECT_TIMEOUT, token.map(secret -> "Bearer " + secret), line);
-    return line;
+            http, address, CONNECT_TIMEOUT, token.map(secret -> "Bearer " + secret), connection);
+    return connection;
   }
 
   /// Why the connection has ended; empty while it is open or connecting.
@@ -54,10 +54,10 @@ final class ReportLine implements WebSocket.Listener {
     if (socket.isCompletedExceptionally()) {
       return Optional.of(reason(socket.exceptionNow()));
     }
-    if (sending.isCompletedExceptionally()) {
-      return Optional.of(reason(sending.exceptionNow()));
+    if (lastSend.isCompletedExceptionally()) {
+      return Optional.of(reason(lastSend.exceptionNow()));
     }
-    return System.nanoTime() - receivedNs > IDLE_TIMEOUT_NS
+    return System.nanoTime() - lastReceivedNs > IDLE_TIMEOUT_NS
         ? Optional.of("no response for 60 s")
         : Optional.empty();
   }
@@ -67,8 +67,8 @@ final class ReportLine implements WebSocket.Listener {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    if (cause instanceof WebSocketHandshakeException refused) {
-      int status = refused.getResponse().statusCode();
+    if (cause instanceof WebSocketHandshakeException handshakeFailure) {
+      int status = handshakeFailure.getResponse().statusCode();
       if (status == Connector.PROXY_AUTHENTICATION_REQUIRED) {
         return Connector.PROXY_AUTHENTICATION_FAILED
             + "; check the password in --report-proxy, HTTPS_PROXY or HTTP_PROXY";
@@ -99,16 +99,16 @@ final class ReportLine implements WebSocket.Listener {
 
   /// Whether all earlier sends have completed.
   boolean isIdle() {
-    return sending.isDone();
+    return lastSend.isDone();
   }
 
   /// Sends events, followed by a ping.
   void send(List<String> events) {
     CompletableFuture<WebSocket> sent = socket;
     for (String event : events) {
-      sent = sent.thenCompose(to -> to.sendText(event, true));
+      sent = sent.thenCompose(webSocket -> webSocket.sendText(event, true));
     }
-    sending = sent.thenCompose(to -> to.sendPing(ByteBuffer.allocate(0)));
+    lastSend = sent.thenCompose(webSocket -> webSocket.sendPing(ByteBuffer.allocate(0)));
   }
 
   void abort() {
@@ -116,34 +116,34 @@ final class ReportLine implements WebSocket.Listener {
   }
 
   @Override
-  public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+  public @Nullable CompletionStage<?> onText(WebSocket webSocket, CharSequence text, boolean last) {
     String message = text.toString();
-    receivedNs = System.nanoTime();
+    lastReceivedNs = System.nanoTime();
     if (message.startsWith(Uplink.REFUSED)) {
       closeReason = Optional.of(message.substring(Uplink.REFUSED.length()));
     } else {
       isViewed = message.equals(Uplink.SEND_ALL);
       isAccepted = true;
     }
-    from.request(1);
+    webSocket.request(1);
     return null;
   }
 
   @Override
-  public @Nullable CompletionStage<?> onPong(WebSocket from, ByteBuffer message) {
-    receivedNs = System.nanoTime();
-    from.request(1);
+  public @Nullable CompletionStage<?> onPong(WebSocket webSocket, ByteBuffer message) {
+    lastReceivedNs = System.nanoTime();
+    webSocket.request(1);
     return null;
   }
 
   @Override
-  public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
+  public @Nullable CompletionStage<?> onClose(WebSocket webSocket, int status, String reason) {
     closeReason = closeReason.or(() -> Optional.of("the aggregator closed the connection"));
     return null;
   }
 
   @Override
-  public void onError(WebSocket from, Throwable error) {
+  public void onError(WebSocket webSocket, Throwable error) {
     closeReason = closeReason.or(() -> Optional.of(reason(error)));
   }
 }

@@ -11,11 +11,11 @@ import org.vexor.tpu.history.TransactionStory;
 
 /// Computes the landing latency of transactions: the number of slots from the first send attempt to
 /// the block that contains the transaction.
-final class LandedAfter {
+final class LandingLatency {
   /// The last bucket of the histogram, which also counts all longer latencies.
   private static final long MAX_SLOTS = 8;
 
-  private LandedAfter() {}
+  private LandingLatency() {}
 
   /// The latency of one transaction; empty if it did not land, or if the slot of its first attempt
   /// is unknown.
@@ -32,7 +32,7 @@ final class LandedAfter {
     Map<Long, Integer> counts = new TreeMap<>();
     for (Optional<TransactionStory> story : stories) {
       story
-          .map(LandedAfter::slots)
+          .map(LandingLatency::slots)
           .orElse(OptionalLong.empty())
           .ifPresent(slots -> counts.merge(Math.min(MAX_SLOTS, slots), 1, Integer::sum));
     }
