@@ -1,5 +1,8 @@
 package org.vexor.masque.front;
 
+import org.jspecify.annotations.Nullable;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -15,7 +18,8 @@ import org.vexor.masque.client.UdpTunnel;
 ///
 /// Idle tunnels are closed. When the table is full, the least recently used tunnel is evicted.
 /// Eviction is needed because DNS resolvers use a new source port, and thus a new tunnel, for every
-/// query (RFC 5452 §9.2).
+/// query (RFC 5452 §9.2). If no tunnel can be evicted yet, the datagrams of new flows wait in a
+/// bounded queue.
 ///
 /// @param <K> the key that identifies a flow, such as the sender's address
 final class TunnelTable<K> {
@@ -34,16 +38,39 @@ final class TunnelTable<K> {
   /// when the table is full.
   private static final int MAX_CANDIDATES = 32;
 
+  /// A tunnel that takes longer than this to open shows that the path to the proxy is slow, as just
+  /// after either process has started. On a fast path, a queued datagram waits at most this long.
+  private static final long SLOW_OPENING_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /// The capacity of the queue, as a multiple of the table's.
+  private static final int QUEUED_PER_TUNNEL = 4;
+
+  private static final long RETRY_MS = 5;
+
+  private final EventLoop loop;
   private final FrontLimits limits;
   private final FrontCounters counters;
 
   /// The tunnels, from least to most recently used.
   private final SequencedMap<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
+  /// The datagrams that wait for room in the table. A retry is scheduled while there are any.
+  private final Queue<Queued<K>> queue = new ArrayDeque<>();
+
   private final Future<?> idleSweepTask;
 
-  private static final class Entry {
+  /// The end of the period in which the path to the proxy counts as slow.
+  private long slowUntilNs = System.nanoTime();
+
+  /// A recent tunnel whose opening is watched, to detect a slow path before the table is full.
+  private @Nullable Entry sampled;
+
+  private record Queued<K>(K flow, Supplier<UdpTunnel> open, ByteBuf payload, long sinceNs) {}
+
+  private final class Entry {
     private final UdpTunnel tunnel;
+    private final long createdNs;
+
 
     /// When the tunnel was last observed in the `Opening` state, which approximates when it opened.
     private long lastOpeningNs;
@@ -54,6 +81,7 @@ final class TunnelTable<K> {
 
     private Entry(UdpTunnel tunnel, long nowNs) {
       this.tunnel = tunnel;
+      createdNs = nowNs;
       lastOpeningNs = nowNs;
     }
 
@@ -61,16 +89,29 @@ final class TunnelTable<K> {
     ///
     /// - is still opening;
     /// - has received more datagrams than it sent, including some since the last check;
-    /// - opened within the grace period and has not yet received a response; or
+    /// - has not yet received a response, and opened within the grace period or, on a slow path,
+    ///   within the response timeout; or
     /// - has sent several datagrams, and was used within the grace period.
     private boolean isInUse(long nowNs) {
-      if (tunnel.state() instanceof TunnelState.Opening) {
-        lastOpeningNs = nowNs;
+      if (pollOpening(nowNs)) {
         return true;
       }
+      long responseWaitNs = isPathSlow(nowNs) ? RESPONSE_TIMEOUT_NS : GRACE_NS;
       return (pollReceived(nowNs) && received > sent)
-          || (received == 0 && nowNs - lastOpeningNs < GRACE_NS)
+          || (received == 0 && nowNs - lastOpeningNs < responseWaitNs)
           || (sent > 1 && nowNs - lastUsedNs < GRACE_NS);
+    }
+
+    /// Returns whether the tunnel is still opening, and marks the path as slow if that takes long.
+    private boolean pollOpening(long nowNs) {
+      if (!(tunnel.state() instanceof TunnelState.Opening)) {
+        return false;
+      }
+      lastOpeningNs = nowNs;
+      if (nowNs - createdNs > SLOW_OPENING_NS) {
+        slowUntilNs = nowNs + RESPONSE_TIMEOUT_NS;
+      }
+      return true;
     }
 
     /// Returns whether datagrams have arrived since the last call, and if so updates the time of
@@ -86,6 +127,7 @@ final class TunnelTable<K> {
   }
 
   TunnelTable(EventLoop loop, FrontLimits limits, FrontCounters counters) {
+    this.loop = loop;
     this.limits = limits;
     this.counters = counters;
     long periodNs = Math.max(1, limits.idle().toNanos() / SWEEPS_PER_IDLE_TIMEOUT);
@@ -98,20 +140,66 @@ final class TunnelTable<K> {
   /// @param payload released by this call or by the tunnel
   void send(K flow, Supplier<UdpTunnel> open, ByteBuf payload) {
     long nowNs = System.nanoTime();
+    boolean mayOvertake = queue.isEmpty() || entries.containsKey(flow);
+    if (mayOvertake && trySend(flow, open, payload, nowNs)) {
+      return;
+    }
+    if (queue.size() >= (long) QUEUED_PER_TUNNEL * limits.tunnels()) {
+      refuse(payload);
+      return;
+    }
+    if (queue.isEmpty()) {
+      scheduleRetry();
+    }
+    queue.add(new Queued<>(flow, open, payload, nowNs));
+  }
+
+  /// Returns false, and leaves the payload to the caller, if there is no room for a new tunnel.
+  private boolean trySend(K flow, Supplier<UdpTunnel> open, ByteBuf payload, long nowNs) {
     Entry entry = entries.get(flow);
     if (entry == null) {
       if (entries.size() >= limits.tunnels() && !evict(nowNs)) {
-        counters.tunnelsRefused.increment();
-        payload.release();
-        return;
+        return false;
       }
       entry = new Entry(open.get(), nowNs);
       entries.put(flow, entry);
       counters.tunnelsOpened.increment();
+      if (sampled == null || !sampled.pollOpening(nowNs)) {
+        sampled = entry;
+      }
     }
     entry.lastUsedNs = nowNs;
     entry.sent++;
     (entry.tunnel.send(payload) ? counters.payloadsOut : counters.droppedOut).increment();
+    return true;
+  }
+
+  private void scheduleRetry() {
+    var _ = loop.schedule(this::sendQueued, RETRY_MS, TimeUnit.MILLISECONDS);
+  }
+
+  /// Sends queued datagrams while there is room, and drops those that have waited too long.
+  private void sendQueued() {
+    long nowNs = System.nanoTime();
+    for (Queued<K> next = queue.peek(); next != null; next = queue.peek()) {
+      if (!trySend(next.flow(), next.open(), next.payload(), nowNs)) {
+        if (nowNs - next.sinceNs() < (isPathSlow(nowNs) ? RESPONSE_TIMEOUT_NS : SLOW_OPENING_NS)) {
+          scheduleRetry();
+          return;
+        }
+        refuse(next.payload());
+      }
+      queue.remove();
+    }
+  }
+
+  private boolean isPathSlow(long nowNs) {
+    return slowUntilNs - nowNs > 0;
+  }
+
+  private void refuse(ByteBuf payload) {
+    counters.tunnelsRefused.increment();
+    payload.release();
   }
 
   /// Evicts the least recently used tunnel that is not in use.
@@ -162,5 +250,7 @@ final class TunnelTable<K> {
     idleSweepTask.cancel(false);
     entries.values().forEach(this::close);
     entries.clear();
+    queue.forEach(queued -> refuse(queued.payload()));
+    queue.clear();
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.masque.front;
 
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -79,7 +80,7 @@ final class UdpFrontTest {
   }
 
   @Test
-  void overloadDropsNewFlowsInsteadOfThoseThatAreOpening() throws Exception {
+  void queuesNewFlowsWhileAllTunnelsAreOpeningAndDropsTheExcess() throws Exception {
     var relay = new AtomicReference<UdpRelay>();
     try (var lab =
         new FrontLab(
@@ -90,14 +91,20 @@ final class UdpFrontTest {
               return Objects.requireNonNull(relay.get()).port();
             })) {
       UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withTunnels(2));
-      DatagramSocket first = lab.newSocket();
-      first.send(new DatagramPacket(new byte[3], 3, front.address()));
-      for (int i = 0; i < 5; i++) {
-        lab.newSocket().send(new DatagramPacket(new byte[4], 4, front.address()));
+      // Two flows get a tunnel, eight wait in the queue, and three are dropped.
+      var senders = new ArrayList<DatagramSocket>();
+      for (int i = 0; i < 13; i++) {
+        senders.add(lab.newSocket());
       }
-      MasqueLab.await("the drops", () -> front.counters().tunnelsRefused() == 4);
+      for (DatagramSocket sender : senders) {
+        sender.send(new DatagramPacket(new byte[3], 3, front.address()));
+      }
+      MasqueLab.await("the drops", () -> front.counters().tunnelsRefused() >= 3);
       Objects.requireNonNull(relay.get()).outage(false);
-      assertEquals(3, FrontLab.receive(first).length);
+      for (DatagramSocket sender : senders.subList(0, 10)) {
+        assertEquals(3, FrontLab.receive(sender).length);
+      }
+      assertEquals(3, front.counters().tunnelsRefused());
       assertEquals(4, FrontLab.exchange(lab.newSocket(), front.address(), new byte[4]).length);
     }
   }
