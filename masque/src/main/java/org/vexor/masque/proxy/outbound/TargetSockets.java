@@ -1,5 +1,6 @@
 package org.vexor.masque.proxy.outbound;
 
+import org.vexor.masque.uri.UdpTarget;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -101,6 +102,13 @@ public final class TargetSockets {
     }
     LoopSockets selected = all.get(Math.floorMod(nextLoopIndex.getAndIncrement(), all.size()));
     return CrossLoopSocket.open(loop, selected, target, listener, handOverDrops);
+  }
+
+  /// Opens a tunnel through an upstream proxy as [Upstream#open] does, and counts its drops in
+  /// [#handOverDrops].
+  public CompletionStage<TargetSocket> openUpstream(
+      Upstream upstream, EventLoop loop, UdpTarget target, List<String> via, TargetListener listener) {
+    return upstream.open(loop, target, via, listener, handOverDrops);
   }
 
   /// Opens a bound UDP port for a stream. The stage completes on the stream's `loop`, or fails with

@@ -27,7 +27,7 @@ import org.vexor.masque.uri.UdpTarget;
 /// upstream proxy resolves names. Thread-safe.
 public final class Upstream {
   private final MasqueClient client;
-  private final LongAdder drops = new LongAdder();
+  
 
   /// Creates an instance that opens tunnels with `client`, which is connected to the upstream
   /// proxy. The caller remains responsible for closing it.
@@ -67,6 +67,12 @@ public final class Upstream {
   /// @param via the entries of the `Via` field
   public CompletionStage<TargetSocket> open(
       EventLoop loop, UdpTarget target, List<String> via, TargetListener listener) {
+    return open(loop, target, via, listener, new LongAdder());
+  }
+
+  /// Opens a tunnel, and counts the datagrams that are dropped between event loops in `drops`.
+  CompletionStage<TargetSocket> open(
+      EventLoop loop, UdpTarget target, List<String> via, TargetListener listener, LongAdder drops) {
     ClientOptions options = client.options();
     var result = new CompletableFuture<TargetSocket>();
     RequestHead head =
