@@ -107,6 +107,11 @@ final class UpstreamFeed implements AutoCloseable {
     if (!subscription.listeners.isEmpty() || !topics.remove(subscription.topic, subscription)) {
       return;
     }
+    unsubscribe(subscription);
+  }
+
+  /// Cancels a subscription at the upstream node, if that has confirmed it.
+  private void unsubscribe(UpstreamSubscription subscription) {
     if (subscription.upstreamId >= 0) {
       byUpstreamId.remove(subscription.upstreamId);
       String unsubscribe = subscription.topic.method().replaceFirst("Subscribe$", "Unsubscribe");
@@ -249,6 +254,10 @@ final class UpstreamFeed implements AutoCloseable {
     subscription.upstreamId = message.path("result").longValue();
     byUpstreamId.put(subscription.upstreamId, subscription);
     subscription.confirmed.complete(null);
+    // The last listener may have left, or timed out, before this confirmation.
+    if (subscription.listeners.isEmpty()) {
+      unsubscribe(subscription);
+    }
   }
 
   @Override

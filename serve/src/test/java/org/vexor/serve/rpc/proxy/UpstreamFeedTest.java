@@ -1,5 +1,7 @@
 package org.vexor.serve.rpc.proxy;
 
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,6 +37,7 @@ final class UpstreamFeedTest {
   private final BlockingQueue<String> requestedMethods = new LinkedBlockingQueue<>();
   private final Queue<SocketClient> clients = new ConcurrentLinkedQueue<>();
   private final BlockingQueue<String> notifications = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> withheldResponses = new LinkedBlockingQueue<>();
   private final HttpPort upstream;
   private final UpstreamFeed feed;
 
@@ -56,7 +59,11 @@ final class UpstreamFeedTest {
     @Override
     public void received(SocketClient client, String text) {
       JsonNode request = read(text);
-      client.send(answer(request));
+      if (request.path("method").asText().equals("slowSubscribe")) {
+        withheldResponses.add(answer(request));
+      } else {
+        client.send(answer(request));
+      }
       // Record the method only after the response has been sent, because the tests wait for this
       // record.
       requestedMethods.add(request.path("method").asText());
@@ -122,6 +129,18 @@ final class UpstreamFeedTest {
     assertEquals("accountUnsubscribe", next(requestedMethods));
     assertTrue(notifications.isEmpty());
     assertEquals(1, clients.size());
+  }
+
+  @Test
+  void cancelsASubscriptionThatIsConfirmedAfterItsLastListenerLeft() throws Exception {
+    var subscriber =
+        new FutureTask<>(() -> feed.subscribe("slowSubscribe", PARAMS, this::onNotification));
+    Thread thread = Thread.ofPlatform().start(subscriber);
+    assertEquals("slowSubscribe", next(requestedMethods));
+    thread.interrupt();
+    assertThrows(ExecutionException.class, subscriber::get);
+    clients.element().send(next(withheldResponses));
+    assertEquals("slowUnsubscribe", next(requestedMethods));
   }
 
   @Test
