@@ -22,10 +22,14 @@ final class ArrivalRates {
   private final Map<ClientNetwork, FixedWindow> windowsByAddress = new HashMap<>();
   private final FixedWindow totalWindow;
 
+  /// Permits one scan of the full table per second, so that a flood cannot cause one per packet.
+  private final FixedWindow scans;
+
   ArrivalRates(ConnectionLimits limits, LongSupplier clockNs) {
     this.limits = limits;
     this.clockNs = clockNs;
     this.totalWindow = new FixedWindow(SECOND_NS, clockNs.getAsLong());
+    this.scans = new FixedWindow(SECOND_NS, clockNs.getAsLong());
   }
 
   /// Returns whether another handshake is within the limits.
@@ -59,6 +63,6 @@ final class ArrivalRates {
   }
 
   private boolean evictExpired(long nowNs) {
-    return windowsByAddress.values().removeIf(window -> window.remainingNs(nowNs) == 0);
+    return scans.tryAdd(1, 1, nowNs) && windowsByAddress.values().removeIf(window -> window.remainingNs(nowNs) == 0);
   }
 }
