@@ -106,6 +106,7 @@ final class RedirectRules {
       }
     }
     if (refCounts.keySet().stream().noneMatch(other -> other.local.port() == local.port())) {
+      sharedPorts.remove(local.port());
       senders.put(local.port(), List.of());
       requireShreds(local.port(), -1);
     }
