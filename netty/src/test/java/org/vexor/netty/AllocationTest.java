@@ -1,5 +1,7 @@
 package org.vexor.netty;
 
+import org.vexor.linux.Syscall;
+import org.vexor.testkit.Allocations;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -27,17 +29,12 @@ final class AllocationTest {
   private static final int DATAGRAMS_PER_BURST = 32;
   private static final int DATAGRAMS_PER_ROUND = 20_000;
 
-  /// The JDK's foreign function calls allocate until the JIT has compiled them, so the test runs up
-  /// to this many rounds and uses the lowest result.
-  private static final int MAX_ROUNDS = 30;
-
   /// Less than one object per hundred datagrams.
   private static final double MAX_BYTES_PER_DATAGRAM = 0.2;
 
   private static final long TIMEOUT_NS = 60_000_000_000L;
 
   private final Level originalLeakLevel = ResourceLeakDetector.getLevel();
-  private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private int acknowledged;
 
   @BeforeEach
@@ -72,7 +69,7 @@ final class AllocationTest {
             Object _ = context.writeAndFlush(reply.retain(), context.voidPromise());
           }
         };
-    assertNoAllocation("received", allocatedBytesPerDatagram(countingHandler, true));
+    assertNoAllocation(countingHandler, true);
   }
 
   @Test
@@ -91,20 +88,21 @@ final class AllocationTest {
             context.flush();
           }
         };
-    assertNoAllocation("echoed", allocatedBytesPerDatagram(echo, false));
+    assertNoAllocation(echo, false);
   }
 
-  private static void assertNoAllocation(String operation, double bytes) {
-    System.out.printf("allocated per datagram %s: %.3f B%n", operation, bytes);
-    assertTrue(
-        bytes <= MAX_BYTES_PER_DATAGRAM, () -> operation + ": " + bytes + " B for each datagram");
+  /// The limit for one round. The event loop makes at most six system calls per burst.
+  private static long allowedBytes() {
+    long systemCalls = 6L * DATAGRAMS_PER_ROUND / DATAGRAMS_PER_BURST;
+    return (long) (MAX_BYTES_PER_DATAGRAM * DATAGRAMS_PER_ROUND)
+        + systemCalls * Allocations.perSystemCall(Syscall.GETPID::call);
   }
 
-  /// Returns the bytes that the event loop allocates per datagram when it runs `handler`.
+  /// Asserts that the event loop allocates nothing per datagram when it runs `handler`.
   ///
   /// @param repliesCarryCount whether each reply holds the number of datagrams that it
   ///   acknowledges; otherwise it acknowledges one
-  private double allocatedBytesPerDatagram(
+  private void assertNoAllocation(
       ChannelInboundHandlerAdapter handler, boolean repliesCarryCount) throws Exception {
     try (TestLoops loops =
             new TestLoops(1, () -> new BatchEngine(EngineOptions.DEFAULT), IdleMode.BLOCK);
@@ -119,19 +117,11 @@ final class AllocationTest {
                           : 1);
       PacketDatagramChannel channel = loops.bind(handler);
       channel.connect(client.localEndpoint().toSocketAddress()).sync();
-      long loopThreadId = loops.group().submit(() -> Thread.currentThread().threadId()).get();
+      Thread loop = loops.group().submit(Thread::currentThread).get();
       Endpoint to = Endpoint.of(TestLoops.addressOf(channel));
-      double lowest = Double.MAX_VALUE;
-      for (int round = 0; round < MAX_ROUNDS && lowest > MAX_BYTES_PER_DATAGRAM; round++) {
-        long before = threads.getThreadAllocatedBytes(loopThreadId);
-        exchange(engine, client, to, DATAGRAMS_PER_ROUND);
-        lowest =
-            Math.min(
-                lowest,
-                (double) (threads.getThreadAllocatedBytes(loopThreadId) - before)
-                    / DATAGRAMS_PER_ROUND);
-      }
-      return lowest;
+      Allocations.assertAtMost(
+          AllocationTest::allowedBytes,
+          () -> Allocations.of(loop, () -> exchange(engine, client, to, DATAGRAMS_PER_ROUND)));
     }
   }
 

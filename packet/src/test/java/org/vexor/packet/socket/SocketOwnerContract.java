@@ -1,5 +1,7 @@
 package org.vexor.packet.socket;
 
+import org.vexor.linux.Syscall;
+import org.vexor.testkit.Allocations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -254,42 +256,33 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
 
   @Test
   void allocatesNothingPerDatagram() {
-    var bean = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long thread = Thread.currentThread().threadId();
     try (PacketEngine engine = engine(OPTIONS)) {
       var seen = new long[1];
       PacketPort receiver = open(engine, (_, datagram) -> seen[0] += datagram.length());
       PacketPort sender = open(engine, (_, _) -> {});
-      exchange(engine, sender, receiver, 200_000);
-      long allocated = Long.MAX_VALUE;
-      // Native calls allocate until they are JIT-compiled, so repeat until that has happened.
-      for (int round = 0; round < 30 && allocated > 5_000; round++) {
-        long before = bean.getThreadAllocatedBytes(thread);
-        exchange(engine, sender, receiver, 50_000);
-        allocated = bean.getThreadAllocatedBytes(thread) - before;
-      }
-      long minAllocated = allocated;
-      assertTrue(minAllocated <= 5_000, () -> minAllocated + " bytes for 50000 datagrams");
+      // Datagrams are batched, so there is at most one system call for eight.
+      Allocations.assertAtMost(
+          () -> 5_000 + 50_000 / 8 * Allocations.perSystemCall(Syscall.GETPID::call),
+          () -> Allocations.of(() -> exchange(engine, sender, receiver, 50_000)));
       assertEquals(receiver.counters().receivedBytes(), seen[0]);
     }
   }
 
   @Test
   void allocatesNothingPerAwait() {
-    var bean = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (PacketEngine engine = engine(OPTIONS)) {
       PacketPort _ = open(engine, (_, _) -> {});
-      long allocated = Long.MAX_VALUE;
-      for (int round = 0; round < 30 && allocated > 2_000; round++) {
-        long before = bean.getCurrentThreadAllocatedBytes();
-        for (int i = 0; i < 2_000; i++) {
-          int _ = engine.doWork();
-          engine.await(1);
-        }
-        allocated = bean.getCurrentThreadAllocatedBytes() - before;
-      }
-      long minAllocated = allocated;
-      assertTrue(minAllocated <= 2_000, () -> minAllocated + " bytes for 2000 sleeps");
+      Runnable cycles =
+          () -> {
+            for (int i = 0; i < 2_000; i++) {
+              int _ = engine.doWork();
+              engine.await(1);
+            }
+          };
+      // A cycle makes at most four system calls.
+      Allocations.assertAtMost(
+          () -> 2_000 + 4 * 2_000 * Allocations.perSystemCall(Syscall.GETPID::call),
+          () -> Allocations.of(cycles));
     }
   }
 

@@ -1,5 +1,7 @@
 package org.vexor.packet.xdp;
 
+import org.vexor.linux.Syscall;
+import org.vexor.testkit.Allocations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -177,8 +179,7 @@ final class XdpFrameTest {
 
   @Test
   void allocatesNothingPerDatagram() {
-    var bean = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long thread = Thread.currentThread().threadId();
+    
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       var receivedBytes = new long[1];
       PacketPort xdpPort =
@@ -198,17 +199,17 @@ final class XdpFrameTest {
                           PortOptions.bind(XdpLab.endpoint(lab.hosts().right().ipv4(), 0)),
                           (_, datagram) -> receivedBytes[0] += datagram.length()));
       Endpoint to = lab.endpointOf(lab.hosts().left().ipv4(), xdpPort);
-      long allocated = Long.MAX_VALUE;
-      // Native calls allocate until they are JIT-compiled, so repeat until that has happened.
-      for (int round = 0; round < 300 && allocated > 5_000; round++) {
-        long before = bean.getThreadAllocatedBytes(thread);
-        for (int burst = 0; burst < 500; burst++) {
-          sendBurst(lab, xdpPort, peerPort.localEndpoint());
-          sendBurst(lab, peerPort, to);
-        }
-        allocated = bean.getThreadAllocatedBytes(thread) - before;
-      }
-      assertTrue(allocated <= 5_000, allocated + " bytes for 32000 datagrams");
+      Runnable bursts =
+          () -> {
+            for (int burst = 0; burst < 500; burst++) {
+              sendBurst(lab, xdpPort, peerPort.localEndpoint());
+              sendBurst(lab, peerPort, to);
+            }
+          };
+      // Each of the 1,000 bursts makes at most ten system calls.
+      Allocations.assertAtMost(
+          () -> 5_000 + 10 * 1_000 * Allocations.perSystemCall(Syscall.GETPID::call),
+          () -> Allocations.of(bursts));
     }
   }
 

@@ -85,9 +85,9 @@ final class XdpZeroCopyTest extends PacketPortContract {
     return XdpLab.endpoint(nicProperties[1], 0);
   }
 
-  /// The backend of the peer, which sends through kernel sockets.
+  
   @Override
   protected Backend backend() {
-    return Backend.UDP;
+    return Backend.AF_XDP;
   }
 }
