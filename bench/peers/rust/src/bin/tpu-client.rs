@@ -2,27 +2,22 @@
 use {
     agave_peers::{Args, bind, epoch_ns, line, seeded_keypair},
     async_trait::async_trait,
-    solana_hash::Hash,
-    solana_pubkey::Pubkey,
-    solana_signer::Signer,
-    solana_system_interface::instruction::transfer,
     solana_tpu_client_next::{
         ClientBuilder, ConnectionWorkersSchedulerError, WireTransaction,
         connection_workers_scheduler::WorkersBroadcaster, leader_updater::LeaderUpdater, workers_cache::WorkersCache,
     },
-    solana_transaction::Transaction,
     std::{net::SocketAddr, thread::sleep, time::Duration},
 };
 
 const HELP: &str = "\
-tpu-client: sends signed transfers as fast as possible, on one thread, until it is killed
+tpu-client: sends transactions of mainnet's sizes as fast as possible, on one thread, until it is killed
 
   --target IP:PORT   TPU address on loopback, default 127.0.0.1:9009
-  --count N          send N transactions of mainnet's sizes from a second thread, print their submission times, and exit
+  --count N          send N transactions from a second thread, print their submission times, and exit
   --gap-us N         with --count: pause before each transaction, default 0
 ";
 
-/// As in DeliveryTimes.java.
+/// As in TransactionMix.java.
 const SIZES: [usize; 4] = [360, 680, 1_040, 1_232];
 const SETTLE: Duration = Duration::from_secs(2);
 
@@ -52,19 +47,8 @@ impl WorkersBroadcaster for Waiting {
     }
 }
 
-/// Signed in advance and sent repeatedly, as in SignedPool.java.
-fn transfers() -> Vec<WireTransaction> {
-    let payer = seeded_keypair("payer");
-    let sign = |lamports| {
-        let instruction = transfer(&payer.pubkey(), &Pubkey::new_from_array([7; 32]), lamports);
-        Transaction::new_signed_with_payer(
-            &[instruction],
-            Some(&payer.pubkey()),
-            &[&payer],
-            Hash::new_from_array([9; 32]),
-        )
-    };
-    (1..=20_000).map(|lamports| bincode::serialize(&sign(lamports)).expect("serialize").into()).collect()
+fn transactions(count: usize) -> Vec<WireTransaction> {
+    (0..count).map(|i| vec![1; SIZES[i % SIZES.len()]].into()).collect()
 }
 
 async fn run(target: SocketAddr, count: usize, gap: Duration) {
@@ -79,7 +63,7 @@ async fn run(target: SocketAddr, count: usize, gap: Duration) {
         let runtime = tokio::runtime::Handle::current();
         let submit = move || {
             let send = |transaction| runtime.block_on(sender.send_transaction(transaction)).expect("send");
-            let transactions: Vec<WireTransaction> = (0..count).map(|i| vec![1; SIZES[i % SIZES.len()]].into()).collect();
+            let transactions = transactions(count);
             // The client connects when it gets its first transaction.
             send(vec![1; SIZES[0]].into());
             sleep(SETTLE);
@@ -94,7 +78,7 @@ async fn run(target: SocketAddr, count: usize, gap: Duration) {
         };
         return tokio::task::spawn_blocking(submit).await.expect("submitting thread");
     }
-    for transaction in transfers().iter().cycle() {
+    for transaction in transactions(SIZES.len()).iter().cycle() {
         sender.send_transaction(transaction.clone()).await.expect("send");
     }
 }

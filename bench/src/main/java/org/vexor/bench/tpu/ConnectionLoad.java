@@ -13,14 +13,14 @@ import org.vexor.quic.message.MessageSender;
 final class ConnectionLoad implements ConnectionHandler, MessageSender.Outcome<byte[]> {
   private final LongAdder acknowledged;
   private final LongAdder closed;
-  private final SignedPool pool;
+  private final TransactionMix mix;
   private final int maxInFlight;
   private Optional<MessageSender<byte[]>> sender = Optional.empty();
 
   /// @param maxInFlight bounds this connection's unacknowledged transactions, so that many
   ///   connections share the path
-  ConnectionLoad(SignedPool pool, int maxInFlight, LongAdder acknowledged, LongAdder closed) {
-    this.pool = pool;
+  ConnectionLoad(TransactionMix mix, int maxInFlight, LongAdder acknowledged, LongAdder closed) {
+    this.mix = mix;
     this.maxInFlight = maxInFlight;
     this.acknowledged = acknowledged;
     this.closed = closed;
@@ -37,9 +37,9 @@ final class ConnectionLoad implements ConnectionHandler, MessageSender.Outcome<b
   private void pump() {
     MessageSender<byte[]> to = sender.orElseThrow();
     to.settle();
-    byte[] next = pool.next();
+    byte[] next = mix.next();
     while (to.offer(next, next, 0) == MessageSender.Taken.YES) {
-      next = pool.next();
+      next = mix.next();
     }
   }
 

@@ -18,7 +18,7 @@ import org.vexor.tpu.send.TransactionSender;
 /// Submits transactions of mainnet's sizes on an open connection, and prints their submission
 /// times. `bench/tpu-delivery.py` compares them with the times at the wire.
 final class DeliveryTimes {
-  private static final int[] SIZES = {360, 680, 1_040, 1_232};
+  
   private static final long SETTLE_SECONDS = 2;
 
   private DeliveryTimes() {}
@@ -31,12 +31,13 @@ final class DeliveryTimes {
 
   static void print(TransactionSender sender, TpuTarget target, int count, long gapNs)
       throws InterruptedException {
-    var requests = new ArrayList<SendRequest>();
+    var mix = new TransactionMix();
+ var requests = new ArrayList<SendRequest>();
     for (int i = 0; i < count; i++) {
-      requests.add(request(target, i + 1, SIZES[i % SIZES.length]));
+      requests.add(request(target, mix));
     }
     // Agave's client needs this transaction to connect, so both send it.
-    var _ = sender.submit(request(target, count + 1, SIZES[0]));
+    var _ = sender.submit(request(target, mix));
     long[] submittedNs = new long[count];
     long _ = epochNs();
     TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
@@ -49,9 +50,8 @@ final class DeliveryTimes {
     System.out.println("{\"submitted_ns\":" + Arrays.toString(submittedNs) + "}");
   }
 
-  private static SendRequest request(TpuTarget target, int number, int bytes) {
-    byte[] signature = ByteBuffer.allocate(Signature.LENGTH).putInt(number).array();
-    return SendRequest.of(Signature.of(signature), new byte[bytes], SendRequest.NO_LIMIT)
+  private static SendRequest request(TpuTarget target, TransactionMix mix) {
+    return SendRequest.of(mix.uniqueSignature(), mix.next(), SendRequest.NO_LIMIT)
         .withTargets(List.of(target));
   }
 

@@ -161,12 +161,12 @@ public final class TpuRates {
   }
 
   private void send() throws InterruptedException {
-    var pool = new SignedPool();
+    var mix = new TransactionMix();
     int rate = number("--rate", 0);
     var meter = new Meter();
     QuicSender sender = sender(paths(loops()), meter);
     List<TpuTarget> to = List.of(new TpuTarget(Pubkey.ZERO, target()));
-    var submitter = new Thread(() -> submit(sender, pool, to, rate), "submitter");
+    var submitter = new Thread(() -> submit(sender, mix, to, rate), "submitter");
     submitter.setDaemon(true);
     submitter.start();
     TimeUnit.SECONDS.sleep(number("--warmup", 3));
@@ -180,7 +180,7 @@ public final class TpuRates {
     print(amount, System.nanoTime() - startNs, system.getProcessCpuTime() - cpuNs, meter);
   }
 
-  private static void submit(QuicSender sender, SignedPool pool, List<TpuTarget> to, int rate) {
+  private static void submit(QuicSender sender, TransactionMix mix, List<TpuTarget> to, int rate) {
     long startNs = System.nanoTime();
     for (long sent = 0; ; sent++) {
       while (sender.pending() >= PENDING) {
@@ -194,7 +194,7 @@ public final class TpuRates {
       }
       var _ =
           sender.submit(
-              SendRequest.of(pool.uniqueSignature(), pool.next(), SendRequest.NO_LIMIT)
+              SendRequest.of(mix.uniqueSignature(), mix.next(), SendRequest.NO_LIMIT)
                   .withTargets(to));
     }
   }
@@ -203,11 +203,11 @@ public final class TpuRates {
     int count = number("--connections", 500);
     var acknowledged = new LongAdder();
     var closed = new LongAdder();
-    var pool = new SignedPool();
+    var mix = new TransactionMix();
     LeaderPaths paths = paths(loops());
     var opening = new ArrayList<CompletableFuture<?>>();
     for (int i = 0; i < count; i++) {
-      var load = new ConnectionLoad(pool, number("--under-way", 64), acknowledged, closed);
+      var load = new ConnectionLoad(mix, number("--under-way", 64), acknowledged, closed);
       var request =
           ConnectRequest.named(target(), "localhost", new Application.Callbacks(_ -> load))
               .withTimeout(Duration.ofSeconds(20));
