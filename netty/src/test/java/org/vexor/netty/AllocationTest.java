@@ -1,10 +1,7 @@
 package org.vexor.netty;
 
-import org.vexor.linux.Syscall;
-import org.vexor.testkit.Allocations;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,16 +10,17 @@ import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.ResourceLeakDetector.Level;
 import java.lang.foreign.MemorySegment;
-import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.linux.Syscall;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.batch.BatchEngine;
+import org.vexor.testkit.Allocations;
 
 /// Measures what an event loop allocates per datagram, including Netty's own code.
 final class AllocationTest {
@@ -102,8 +100,8 @@ final class AllocationTest {
   ///
   /// @param repliesCarryCount whether each reply holds the number of datagrams that it
   ///   acknowledges; otherwise it acknowledges one
-  private void assertNoAllocation(
-      ChannelInboundHandlerAdapter handler, boolean repliesCarryCount) throws Exception {
+  private void assertNoAllocation(ChannelInboundHandlerAdapter handler, boolean repliesCarryCount)
+      throws Exception {
     try (TestLoops loops =
             new TestLoops(1, () -> new BatchEngine(EngineOptions.DEFAULT), IdleMode.BLOCK);
         PacketEngine engine = new BatchEngine(EngineOptions.DEFAULT)) {

@@ -129,7 +129,8 @@ public final class QuicClient extends QuicEndpoint {
 
     @Override
     protected void initChannel(QuicChannel channel) {
-      var connection = new QuicConnection(channel, true, request.remote(), directIoHandler, options);
+      var connection =
+          new QuicConnection(channel, true, request.remote(), directIoHandler, options);
       var _ = connection.opened().whenComplete(this::completeOpened);
       driver = Optional.of(ConnectionSetup.add(connection, request.application(), this));
     }

@@ -1,6 +1,5 @@
 package org.vexor.bench.tpu;
 
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.vexor.solana.Signature;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.TpuTarget;
@@ -18,7 +16,7 @@ import org.vexor.tpu.send.TransactionSender;
 /// Submits transactions of mainnet's sizes on an open connection, and prints their submission
 /// times. `bench/tpu-delivery.py` compares them with the times at the wire.
 final class DeliveryTimes {
-  
+
   private static final long SETTLE_SECONDS = 2;
 
   private DeliveryTimes() {}
@@ -32,7 +30,7 @@ final class DeliveryTimes {
   static void print(TransactionSender sender, TpuTarget target, int count, long gapNs)
       throws InterruptedException {
     var mix = new TransactionMix();
- var requests = new ArrayList<SendRequest>();
+    var requests = new ArrayList<SendRequest>();
     for (int i = 0; i < count; i++) {
       requests.add(request(target, mix));
     }

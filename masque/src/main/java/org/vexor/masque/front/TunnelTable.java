@@ -1,16 +1,16 @@
 package org.vexor.masque.front;
 
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 
@@ -70,7 +70,6 @@ final class TunnelTable<K> {
   private final class Entry {
     private final UdpTunnel tunnel;
     private final long createdNs;
-
 
     /// When the tunnel was last observed in the `Opening` state, which approximates when it opened.
     private long lastOpeningNs;

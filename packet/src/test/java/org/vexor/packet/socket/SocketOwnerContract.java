@@ -1,26 +1,24 @@
 package org.vexor.packet.socket;
 
-import org.vexor.linux.Syscall;
-import org.vexor.testkit.Allocations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import java.io.File;
 import java.lang.foreign.MemorySegment;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import org.junit.jupiter.api.Test;
+import org.vexor.linux.Syscall;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
+import org.vexor.testkit.Allocations;
 
 /// The threading and resource contract of kernel socket engines: ownership can be transferred,
 /// frames and descriptors never leak, and the steady state does not allocate.

@@ -1,20 +1,17 @@
 package org.vexor.packet.xdp;
 
-import org.vexor.linux.Syscall;
-import org.vexor.testkit.Allocations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.linux.Syscall;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
@@ -23,6 +20,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.testkit.Allocations;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -179,7 +177,7 @@ final class XdpFrameTest {
 
   @Test
   void allocatesNothingPerDatagram() {
-    
+
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       var receivedBytes = new long[1];
       PacketPort xdpPort =

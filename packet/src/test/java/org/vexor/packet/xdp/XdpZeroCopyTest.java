@@ -85,7 +85,6 @@ final class XdpZeroCopyTest extends PacketPortContract {
     return XdpLab.endpoint(nicProperties[1], 0);
   }
 
-  
   @Override
   protected Backend backend() {
     return Backend.AF_XDP;

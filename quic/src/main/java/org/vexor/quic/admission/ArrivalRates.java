@@ -63,6 +63,7 @@ final class ArrivalRates {
   }
 
   private boolean evictExpired(long nowNs) {
-    return scans.tryAdd(1, 1, nowNs) && windowsByAddress.values().removeIf(window -> window.remainingNs(nowNs) == 0);
+    return scans.tryAdd(1, 1, nowNs)
+        && windowsByAddress.values().removeIf(window -> window.remainingNs(nowNs) == 0);
   }
 }

@@ -135,7 +135,8 @@ final class SilentPeerTest {
     advance(600);
     failProbes(8);
     assertEquals(9, connection.probes);
-    assertEquals(Optional.empty(), connection.closeReason, "a router may have given it another port");
+    assertEquals(
+        Optional.empty(), connection.closeReason, "a router may have given it another port");
     reportPortUnreachable(ID);
     assertEquals(Optional.of("the peer's port is closed"), connection.closeReason);
   }

@@ -26,7 +26,7 @@ final class PacerTest {
     var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
     assertEquals(0, send(pacer, 13, 0));
     // 1.25 windows per 100 ms are 2,000 bytes per millisecond.
-    assertEquals(50 * MS, send(pacer, 100, 0), 1_000);
+    assertEquals(50, (double) send(pacer, 100, 0) / 1e6, 0.001);
   }
 
   @Test
@@ -39,7 +39,7 @@ final class PacerTest {
     var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
     long _ = send(pacer, 13, 0);
     pacer.update(2 * WINDOW_BYTES, 50 * MS);
-    assertEquals(12.5 * MS, send(pacer, 100, 0), 1_000);
+    assertEquals(12.5, (double) send(pacer, 100, 0) / 1e6, 0.001);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package org.vexor.masque.proxy.outbound;
 
-import org.vexor.masque.uri.UdpTarget;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -16,6 +15,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.masque.http.FlowCounters;
+import org.vexor.masque.uri.UdpTarget;
 import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.Endpoint;
@@ -107,7 +107,11 @@ public final class TargetSockets {
   /// Opens a tunnel through an upstream proxy as [Upstream#open] does, and counts its drops in
   /// [#handOverDrops].
   public CompletionStage<TargetSocket> openUpstream(
-      Upstream upstream, EventLoop loop, UdpTarget target, List<String> via, TargetListener listener) {
+      Upstream upstream,
+      EventLoop loop,
+      UdpTarget target,
+      List<String> via,
+      TargetListener listener) {
     return upstream.open(loop, target, via, listener, handOverDrops);
   }
 

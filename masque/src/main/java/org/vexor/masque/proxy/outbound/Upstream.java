@@ -27,7 +27,6 @@ import org.vexor.masque.uri.UdpTarget;
 /// upstream proxy resolves names. Thread-safe.
 public final class Upstream {
   private final MasqueClient client;
-  
 
   /// Creates an instance that opens tunnels with `client`, which is connected to the upstream
   /// proxy. The caller remains responsible for closing it.
@@ -72,7 +71,11 @@ public final class Upstream {
 
   /// Opens a tunnel, and counts the datagrams that are dropped between event loops in `drops`.
   CompletionStage<TargetSocket> open(
-      EventLoop loop, UdpTarget target, List<String> via, TargetListener listener, LongAdder drops) {
+      EventLoop loop,
+      UdpTarget target,
+      List<String> via,
+      TargetListener listener,
+      LongAdder drops) {
     ClientOptions options = client.options();
     var result = new CompletableFuture<TargetSocket>();
     RequestHead head =

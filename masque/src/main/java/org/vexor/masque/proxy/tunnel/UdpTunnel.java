@@ -88,7 +88,9 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
 
   private void openUpstream(Upstream next) {
     var _ =
-        dispatcher.sockets().openUpstream(next, stream.eventLoop(), request.target(), via, this)
+        dispatcher
+            .sockets()
+            .openUpstream(next, stream.eventLoop(), request.target(), via, this)
             .whenComplete(
                 (opened, failure) -> {
                   if (isClosed) {
