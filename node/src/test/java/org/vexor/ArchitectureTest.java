@@ -84,12 +84,13 @@ final class ArchitectureTest {
 
   private static final int MAX_FILE_LINES = 400;
 
-  /// Files that may exceed the limit, with the reason.
+  /// Files that may exceed `MAX_FILE_LINES`, with the reason.
   private static final Map<String, String> LONG_FILES =
       Map.of(
           "PacketPortContract.java", "a contract is one class that each implementation inherits");
 
-  /// Facades in a module's root package. They use its subpackages, which must not use them.
+  /// Facade classes in a module's root package. A facade uses the module's subpackages, so those
+  /// must not use the facade.
   private static final Set<String> FACADES = Set.of("org.vexor.packet.UdpPort");
 
   private static final Pattern OPENS_TCP =
@@ -106,10 +107,11 @@ final class ArchitectureTest {
               "io.nats.client.Nats.connect",
               "io.grpc.*(ChannelBuilder.for|newChannelBuilder)"));
 
+  /// The only classes that may open outbound TCP connections.
   private static final Set<String> TCP_CLIENTS =
       Set.of(
           "org.vexor.base.net.Connector",
-          // Clients of libraries that open their own sockets, over the connector's route.
+          // Library clients that open their own sockets, using the route that Connector selects.
           "org.vexor.serve.stream.nats.NatsConnector",
           "org.vexor.masque.link.TcpDialer",
           "org.vexor.serve.stream.grpc.GrpcClient",
@@ -161,7 +163,8 @@ final class ArchitectureTest {
     Set<String> modules = new TreeSet<>();
     vexor.forEach(type -> modules.add(type.getPackageName().split("\\.", -1)[2]));
     modules.removeAll(DEPENDENCIES.keySet());
-    modules.remove("examples"); // may depend on every module; on the class path of some builds
+    // The examples may depend on every module, and only some builds put them on the class path.
+    modules.remove("examples");
     assertEquals(Set.of(), modules, "packages missing from DEPENDENCIES");
     assertTrue(vexor.contain("org.vexor.node.Main"), "the importer saw the program");
   }
@@ -190,7 +193,7 @@ final class ArchitectureTest {
         .check(vexor);
   }
 
-  /// A client created elsewhere would bypass proxies and `--masque-policy require`.
+  /// Outbound TCP that does not use `Connector` would bypass proxies and `--masque-policy require`.
   @Test
   void onlyTheConnectorOpensOutboundTcp() {
     var violations = new TreeSet<String>();
@@ -252,7 +255,7 @@ final class ArchitectureTest {
     String readers =
         "java\\.nio\\.file\\.Files\\.(read(AllBytes|AllLines|String)|lines|new(BufferedReader|InputStream))\\(.*"
             + "|java\\.io\\.File(InputStream|Reader)\\..*|java\\.nio\\.file\\.Path\\.toFile\\(.*";
-    // These read only the kernel's files, the system's, or binary formats.
+    // These classes read only kernel files, system files or binary formats.
     String exempt =
         "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|nft)|turbine\\.(store|capture))\\..*"
             + "|.*\\.(BlsLibrary|CheckpointFile|ContactFile|GenesisHash|ProcessMetrics|SystemTrust|TableFile)(\\$.*)?";

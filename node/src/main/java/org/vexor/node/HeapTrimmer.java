@@ -8,10 +8,12 @@ import java.util.function.LongSupplier;
 /// the old generation to the maximum heap size before it collects it. Short-lived tunnels would
 /// then look like a memory leak. Not thread-safe.
 final class HeapTrimmer {
-  /// Set by the launcher when it selects the serial collector.
+  /// The system property that enables trimming. The launcher sets it when it selects the serial
+  /// collector.
   private static final String PROPERTY = "vexor.heap.trim";
 
-  /// Covers the young generation, so that only promoted garbage triggers a collection.
+  /// The heap growth that is always allowed without a full collection. It covers the young
+  /// generation, so that only promoted garbage triggers a collection.
   private static final long HEADROOM_BYTES = 48L << 20;
 
   private final LongSupplier usedBytes;

@@ -14,7 +14,8 @@ import org.vexor.node.process.SystemTrust;
 
 /// The entry point of `vexor`.
 public final class Main {
-  /// Selects one line per record; the JDK's default is two.
+  /// The system property for the log format. It is set to one line per record; the JDK's default is
+  /// two.
   private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
 
   private static final String ONE_LINE = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
@@ -24,15 +25,18 @@ public final class Main {
 
   private static final Logger XDP_DEVICE_LOGGER = Logger.getLogger("org.vexor.packet.xdp.device");
 
-  /// Logs a stack trace for every malformed request or failed handshake of a client.
+  /// gRPC's logger, which by default logs a stack trace for every malformed request or failed
+  /// handshake of a client.
   private static final Logger GRPC_LOGGER = Logger.getLogger("io.grpc");
 
-  /// Part of Netty's channel IDs. By default it comes from a MAC address, with a long warning if
-  /// there is none.
+  /// The system property for the machine ID in Netty's channel IDs. By default Netty derives the ID
+  /// from a MAC address, and logs a long warning if there is none.
   private static final String MACHINE_ID = "io.netty.machineId";
 
-  /// Netty builds a temporary key store to probe the JDK's TLS. Its 10,000 PBE iterations would
-  /// take a tenth of a proxy's start-up, and Vexor stores no key stores.
+  /// The system property for the password-based encryption (PBE) iteration count of key stores.
+  /// Netty builds a temporary key store to probe the JDK's TLS, and the default of 10,000
+  /// iterations would take a tenth of a proxy's start-up time. A low count is safe because Vexor
+  /// never saves a key store.
   private static final String KEY_STORE_ITERATIONS = "keystore.pkcs12.keyPbeIterationCount";
 
   private Main() {}
@@ -58,7 +62,8 @@ public final class Main {
     System.exit(VexorCommand.commandLineFor(arguments).execute(arguments));
   }
 
-  /// A process that has lost a thread must not keep running: its service manager restarts it.
+  /// Logs an uncaught exception and exits. A process that has lost a thread must not keep running;
+  /// its service manager will restart it.
   private static void exitAfter(Thread thread, Throwable failure) {
     try {
       VEXOR.log(
@@ -77,9 +82,8 @@ public final class Main {
     }
   }
 
-  /// Loads the native libraries from the library path, where the launchers put them because `/tmp`
-  /// may be mounted `noexec`. Netty looks there by default; Corretto and blst must be configured
-  /// to.
+  /// Makes Corretto and blst load their native libraries from the library path, as Netty does by
+  /// default. The launchers put the libraries there because `/tmp` may be mounted `noexec`.
   private static void preferUnpackedLibraries() {
     Path directory = Path.of(System.getProperty("java.library.path", ""));
     if (Files.isReadable(directory.resolve("libamazonCorrettoCryptoProvider.so"))) {

@@ -12,17 +12,18 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.shredder.Shredder;
 
-/// A generated capture file for `shreds replay`: shreds with u32 length prefixes.
+/// A generated capture file for `shreds replay`, which contains shreds with u32 length prefixes.
 ///
-/// @param shreds their number
-/// @param leader the key that signed them, in base58
+/// @param shreds the number of shreds in the file
+/// @param leader the public key that signed the shreds, in base58
 public record GeneratedCapture(Path file, long shreds, String leader) {
   /// The shred version.
   public static final int VERSION = 7;
 
+  /// The number of empty entries per slot, chosen to fill three FEC sets.
   private static final int ENTRIES = 1666;
 
-  /// An entry without hashes or transactions is all zeros.
+  /// The encoded size of an entry without hashes or transactions. Such an entry may be all zeros.
   private static final int EMPTY_ENTRY_BYTES = 48;
 
   /// Writes `slots` slots of three FEC sets each.

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The generated end of a page in `docs`. The text above its marker is written by hand.
+/// Builds and verifies the generated part of a page in `docs`. That part runs from a marker comment
+/// to the end of the page; the text above the marker is written by hand.
 public final class GeneratedPage {
   private static final String UPDATE = "vexor.docs.update";
   private static final String MARKER = "<!-- Generated";
@@ -35,7 +36,8 @@ public final class GeneratedPage {
         .collect(Collectors.joining(" | ", "| ", " |"));
   }
 
-  /// Fails if the page differs; with `-Dvexor.docs.update=true` rewrites it instead.
+  /// Fails if the page on disk differs from the generated text. With `-Dvexor.docs.update=true`,
+  /// rewrites the page instead.
   public void verify(String name, Class<?> test) throws IOException {
     Path file = Path.of("..", "docs", name);
     String actual = Files.readString(file);

@@ -13,6 +13,7 @@ final class HeapTrimmerTest {
     usedMib = 100;
   }
 
+  /// Each step holds the heap usage in MiB and the expected total number of collections.
   @Test
   void collectsOnlyWhenUsageOutgrowsTheLiveData() {
     var trimmer = new HeapTrimmer(() -> usedMib << 20, this::collect);

@@ -21,7 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.testkit.Fixtures;
 
-/// Runs `vexor` as a process and lists the names that users depend on, one per line.
+/// Runs `vexor` as a process and lists the names that users depend on (flags, configuration keys,
+/// JSON fields and metrics), one per line.
 ///
 /// To record a release, run [#main] with that release's jars on the class path, and remove the
 /// lines that depend on the host or on timing.

@@ -19,9 +19,10 @@ import org.vexor.serve.http.Refusals;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Keeps the table in docs/limits.md complete.
+/// Checks that the table in docs/limits.md has a row for every listener, kind of file and HTTP
+/// limit.
 final class LimitsPageTest {
-  /// Options with a port that is not bound on this host.
+  /// Options that look like listeners, but whose port is on another host.
   private static final Set<String> REMOTE =
       Set.of("--forward", "--masque-bind", "--masque-proxy-port");
 

@@ -16,7 +16,8 @@ import org.vexor.node.settings.OptionTable;
 import picocli.CommandLine.Model.CommandSpec;
 
 class ReleasedInterfaceTest {
-  /// The file of a release lists the names that it added.
+  /// The commits of past releases. Each has a file in `src/test/resources/released` that lists the
+  /// names it added.
   private static final List<String> RELEASES = List.of("c46e6e7", "760deec1");
 
   @Test
@@ -30,13 +31,15 @@ class ReleasedInterfaceTest {
     }
     for (String name : InterfaceProbe.observe(directory)) {
       missing.remove(name);
-      missing.remove(name.replaceFirst(" gauge$", " untyped")); // Prometheus stores both alike
+      // A released untyped metric may now be a gauge: Prometheus stores both types alike.
+      missing.remove(name.replaceFirst(" gauge$", " untyped"));
     }
     missing.removeAll(acceptedNames());
     assertEquals(Set.of(), missing, "released names are missing; deprecate them instead");
   }
 
-  /// Flags and keys including the aliases, which completions and templates omit.
+  /// Returns all accepted flags and configuration keys, including the aliases that completions and
+  /// templates omit.
   private static Set<String> acceptedNames() {
     var names = new TreeSet<String>();
     CommandSpec root = VexorCommand.commandLine().getCommandSpec();

@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 /// Runs `vexor` in a child JVM with this build's classes, and collects its output by line. Closing
 /// it kills the process.
 public final class VexorProcess implements AutoCloseable {
-  /// Generous, since a JVM takes several seconds to start on a busy two-core machine.
+  /// The timeout of every wait. It is long because a JVM takes several seconds to start on a busy
+  /// two-core machine.
   private static final long TIMEOUT_NS = 120_000_000_000L;
 
   private static final long POLL_INTERVAL_NS = 20_000_000L;
@@ -34,11 +35,12 @@ public final class VexorProcess implements AutoCloseable {
     readers = List.of(read(process.getInputStream(), out), read(process.getErrorStream(), err));
   }
 
+  /// Starts `vexor` with these arguments.
   public static VexorProcess start(String... arguments) throws IOException {
     return startBehind(List.of(), arguments);
   }
 
-  /// Starts it through a wrapper that executes it, such as `ip netns exec NAME`.
+  /// Starts `vexor` through a wrapper command, such as `ip netns exec NAME`.
   public static VexorProcess startBehind(List<String> prefix, String... arguments)
       throws IOException {
     return start(prefix, Main.class, Map.of(), arguments);
@@ -50,7 +52,7 @@ public final class VexorProcess implements AutoCloseable {
     return start(prefix, main, Map.of(), arguments.toArray(String[]::new));
   }
 
-  /// Starts it with additional environment variables.
+  /// Starts `vexor` with additional environment variables.
   public static VexorProcess startWith(Map<String, String> environment, String... arguments)
       throws IOException {
     return startClass(Main.class, environment, arguments);

@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Callable<Integer> {
-  /// The first line, by which zsh autoloads a file in its `fpath`. zsh then calls the file for the
-  /// first completion.
+  /// The first line of the zsh script. It makes zsh autoload the file from its `fpath` and run it
+  /// on the first completion.
   private static final String ZSH_BEGIN = "#compdef vexor\n";
 
   private static final String ZSH_END =
@@ -75,7 +75,8 @@ final class CompletionCommand implements Callable<Integer> {
   }
 
   private static String forZsh(String script) {
-    // An alias does not apply to functions that are parsed together with its definition.
+    // Replace the alias with a function: in zsh, an alias does not apply to functions that are
+    // parsed together with the alias definition.
     return ZSH_BEGIN + script.replace("alias compopt=complete", "compopt() { :; }") + ZSH_END;
   }
 

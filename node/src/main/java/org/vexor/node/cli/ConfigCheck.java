@@ -18,7 +18,8 @@ import picocli.CommandLine.ParseResult;
 
 /// Runs the start-up validation of every command that has settings in a file.
 final class ConfigCheck {
-  /// Tables that must be complete. Other commands may take required options on the command line.
+  /// The commands whose TOML table must contain every required option. Other commands may receive
+  /// required options on the command line.
   private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
 
   private final TomlTable root;
@@ -28,10 +29,10 @@ final class ConfigCheck {
     this.root = root;
   }
 
-  /// Validates a file.
+  /// Validates a configuration file.
   ///
-  /// @param top the root of the command tree
-  /// @return the values parsed from the files that it names
+  /// @param rootCommand the root of the command tree
+  /// @return the values parsed from the files that the configuration refers to
   /// @throws ConfigException for the first error
   static List<Object> run(CommandSpec top, Path file) throws ConfigException, InterruptedException {
     var check = new ConfigCheck(TomlTable.read(file));

@@ -21,7 +21,10 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
   private final Map<String, String> environment;
   private Optional<Settings> current = Optional.empty();
 
-  /// @param parsers creates a separate parser for the same commands, for trial parses
+  /// Creates the command line.
+  ///
+  /// @param parserFactory creates a separate parser for the same commands, which is used to inspect
+  ///   the arguments before they are executed
   ConfiguredLine(Object command, Supplier<CommandLine> parsers, Map<String, String> environment) {
     super(command);
     this.parsers = parsers;

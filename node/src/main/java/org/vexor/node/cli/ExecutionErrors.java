@@ -13,8 +13,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
 
-/// Reports a failed command in one line. Anything but a usage or configuration error has its stack
-/// trace saved to a file, which the line names.
+/// Reports a failed command in one line. For an unexpected failure, or a node failure with a cause,
+/// the stack trace is saved to a temporary file whose path is included in that line.
 final class ExecutionErrors implements IExecutionExceptionHandler {
   @Override
   public int handleExecutionException(

@@ -17,15 +17,16 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// The layout of `--help`: summary, examples, the options that the examples use, the other options
 /// by topic, and details. Lines break only at spaces, so that option names can be copied.
 final class HelpPage extends Help {
-  /// Commands with fewer options have no topics.
+  /// The minimum number of options that a command must have for its options to be grouped by topic.
   private static final int MIN_OPTIONS_FOR_TOPICS = 16;
 
-  /// The column of the descriptions.
+  /// The column at which option descriptions start.
   private static final int INDENT = 26;
 
   private static final String GENERAL = "Options";
 
-  /// Topics in display order, by the class that declares an option.
+  /// Maps the simple name of the class that declares an option to the title of its topic, in
+  /// display order.
   private static final List<Map.Entry<String, String>> TITLES =
       List.of(
           Map.entry("ClusterOptions", "Cluster"),
@@ -205,6 +206,8 @@ final class HelpPage extends Help {
     return option.arity().max() == 0 ? names : names + "=" + option.paramLabel();
   }
 
+  /// Joins `words` into lines that fit the terminal width. Each line but the last ends with
+  /// `continuation`, and each line but the first is indented by `indent` columns.
   private String wrapped(List<String> words, int from, int indent, String continuation) {
     var text = new StringBuilder();
     int column = from;

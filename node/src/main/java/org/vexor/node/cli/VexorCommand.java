@@ -90,7 +90,7 @@ public final class VexorCommand implements Runnable {
   private static final Set<String> LONG_RUNNING =
       Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "transparent", "udp");
 
-  /// Commands without settings.
+  /// Commands that take no settings from `vexor.toml` or the environment.
   private static final Set<String> UNCONFIGURED =
       Set.of("completion", "config", "help", "keygen", "version");
 
@@ -102,8 +102,8 @@ public final class VexorCommand implements Runnable {
     return commandLine(COMMANDS, System.getenv());
   }
 
-  /// The command line of the main program, which takes over logging and signals. It models only the
-  /// command in `arguments`, which is faster.
+  /// Creates the command line for the main program, which takes over logging and signal handling.
+  /// To start faster, it registers only the command named in `arguments` where possible.
   public static CommandLine commandLineFor(String... arguments) {
     List<Class<?>> requested =
         COMMANDS.stream()
@@ -114,7 +114,8 @@ public final class VexorCommand implements Runnable {
         .setExecutionStrategy(VexorCommand::executeAsMain);
   }
 
-  /// Runs the parsed command as the main program, whose standard streams and signals it takes over.
+  /// Runs the parsed command as the main program, after redirecting the standard streams to the
+  /// log.
   private static int executeAsMain(ParseResult all) {
     Integer help = CommandLine.executeHelpRequest(all);
     if (help != null) {
@@ -123,7 +124,7 @@ public final class VexorCommand implements Runnable {
     CommandSpec command = all.asCommandLineList().getLast().getCommandSpec();
     try {
       if (command.userObject() instanceof RunCommand run) {
-        run.switchUser(); // Must precede opening the log file, or root would own it.
+        run.switchUser(); // Switch before the log file is opened, or root would own it.
       }
       LogOptions.redirectOutput(all.commandSpec().commandLine(), command);
     } catch (UserException | InterruptedException e) {
@@ -137,6 +138,8 @@ public final class VexorCommand implements Runnable {
     return annotation == null ? "" : annotation.name();
   }
 
+  /// Like [#commandLine()], but reads settings from `environment` instead of the process
+  /// environment.
   public static CommandLine commandLine(Map<String, String> environment) {
     return commandLine(COMMANDS, environment);
   }

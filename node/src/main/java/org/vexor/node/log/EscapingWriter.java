@@ -5,8 +5,9 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import org.vexor.base.text.Printable;
 
-/// Escapes control characters other than line feeds and tabs, so that remote text in a command's
-/// output cannot control the terminal. Its `PrintWriter` provides the locking.
+/// Escapes control characters other than line feeds and tabs, so that text from remote peers in a
+/// command's output cannot control the terminal. It relies on the enclosing `PrintWriter` for
+/// locking.
 public final class EscapingWriter extends Writer {
   private final Writer out;
 
@@ -19,7 +20,7 @@ public final class EscapingWriter extends Writer {
     return new PrintWriter(new EscapingWriter(target), true) {
       @Override
       public boolean checkError() {
-        return target.checkError(); // a closed pipe
+        return target.checkError(); // Report the target's errors, such as a closed pipe.
       }
     };
   }

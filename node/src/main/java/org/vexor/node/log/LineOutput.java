@@ -26,10 +26,10 @@ import org.vexor.runtime.status.NodeLog;
 
 /// Writes lines to a file or a standard stream on its own thread. Thread-safe.
 ///
-/// Producers never wait for I/O. Failed writes are retried, so lines are lost only when the queue
-/// is full; a marker with their count then takes their place.
+/// Producers only add lines to a queue and do no I/O. Failed writes are retried. If the queue is
+/// full, lines are dropped, and a marker line with their count is written in their place.
 public final class LineOutput implements AutoCloseable {
-  /// The marker for outputs of JSON lines.
+  /// Formats the marker line that replaces dropped lines in a JSON output.
   public static final LongFunction<String> JSON_MARKER =
       count -> "{\"event\":\"lost\",\"lines\":" + count + "}";
 
@@ -39,7 +39,7 @@ public final class LineOutput implements AutoCloseable {
   private static final long STALL_NS = TimeUnit.SECONDS.toNanos(10);
   private static final long LOSS_SHOWN_NS = TimeUnit.MINUTES.toNanos(1);
 
-  /// All open outputs, which signals reopen and the exit of the process flushes.
+  /// All open outputs. They are reopened for log rotation and flushed when the process exits.
   private static final List<LineOutput> OPEN = new CopyOnWriteArrayList<>();
 
   /// Receives write errors.
@@ -65,12 +65,20 @@ public final class LineOutput implements AutoCloseable {
 
   // Guarded by this, which is never held during I/O.
   private StringBuilder queue = new StringBuilder();
+
+  /// The number of lines offered so far, including dropped lines.
   private long offered;
+
+  /// The number of offered lines that have been written or replaced by a marker.
   private long completed;
+
+  /// The number of dropped lines that no marker has reported yet.
   private long droppedSinceMarker;
   private long dropped;
   private long droppedNs;
   private long progressNs;
+
+  /// The value of `offered` when a flush last timed out.
   private long flushTimeoutMark;
 
   LineOutput(
@@ -147,7 +155,8 @@ public final class LineOutput implements AutoCloseable {
     OPEN.forEach(LineOutput::reopen);
   }
 
-  /// Waits briefly for every output, before the process exits. The log, opened first, comes last.
+  /// Waits briefly until every output has written its lines; called before the process exits. The
+  /// outputs are flushed in reverse order of opening, so the log is flushed last.
   public static void flushAll() {
     List.copyOf(OPEN).reversed().forEach(LineOutput::drain);
   }
@@ -157,13 +166,14 @@ public final class LineOutput implements AutoCloseable {
     return OPEN.stream().map(LineOutput::status).toList();
   }
 
-  /// A new writer that never waits.
+  /// Returns a new writer that queues lines and never waits for I/O.
   public PrintWriter writer() {
     return new PrintWriter(new LineSplitter(this::offer, () -> {}));
   }
 
-  /// A new writer whose `flush` waits up to a second until a regular file has the lines. After a
-  /// timeout it does not wait again until those lines are written.
+  /// Returns a new writer whose `flush` waits up to a second for the lines to be written, if the
+  /// destination is a regular file. After a timeout, `flush` does not wait again until those lines
+  /// are written.
   public PrintWriter flushingWriter() {
     return isRegularFile ? new PrintWriter(new LineSplitter(this::offer, this::flush)) : writer();
   }
@@ -193,7 +203,8 @@ public final class LineOutput implements AutoCloseable {
     }
   }
 
-  /// Returns how many of the lines offered so far are still pending.
+  /// Waits until the lines offered so far are written or the timeout expires, and returns how many
+  /// of them are still pending.
   synchronized long awaitWritten(Duration timeout) {
     long target = offered;
     long deadlineNs = System.nanoTime() + timeout.toNanos();
@@ -273,7 +284,7 @@ public final class LineOutput implements AutoCloseable {
       WritableByteChannel old = channel;
       channel = destination.open();
       reopenError = "";
-      // A partly written line is repeated whole.
+      // Rewind to the start of a partly written line, so that the new file gets the whole line.
       while (pending.position() > 0 && pending.get(pending.position() - 1) != '\n') {
         pending.position(pending.position() - 1);
       }
@@ -315,7 +326,8 @@ public final class LineOutput implements AutoCloseable {
 
   private void drain() {
     long pending = awaitWritten(FLUSH_TIMEOUT);
-    if (pending > 0 && !name.equals("log")) { // stderr may be what is blocked
+    // The log gets no warning, because standard error may be the blocked output.
+    if (pending > 0 && !name.equals("log")) {
       warn("up to " + pending + " lines were not written before exit");
     }
   }

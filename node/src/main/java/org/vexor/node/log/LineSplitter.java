@@ -3,7 +3,8 @@ package org.vexor.node.log;
 import java.io.Writer;
 import java.util.function.Consumer;
 
-/// Passes on whole lines. Its `PrintWriter` provides the locking.
+/// A writer that splits its input into lines and passes each complete line to a consumer. It relies
+/// on the enclosing `PrintWriter` for locking.
 final class LineSplitter extends Writer {
   private final Consumer<String> lines;
   private final Runnable onFlush;

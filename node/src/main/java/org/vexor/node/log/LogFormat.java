@@ -16,9 +16,10 @@ public enum LogFormat {
   TIME,
   JSON;
 
-  /// Formats one record. Only the indented lines of a stack trace follow its first line.
+  /// Formats one log record. The result is a single line, except that a stack trace continues on
+  /// indented lines.
   ///
-  /// @param component empty for a command's own messages
+  /// @param component the name of the logging component; empty for a command's own messages
   String line(Level level, String component, String message, @Nullable Throwable thrown) {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     String word = LogLevels.name(level);

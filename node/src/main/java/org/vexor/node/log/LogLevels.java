@@ -5,11 +5,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.logging.Level;
 
-/// Log thresholds, written as in `RUST_LOG`: `warn,gossip=debug`.
+/// Log thresholds, written in the syntax of `RUST_LOG`, such as `warn,gossip=debug`.
 ///
-/// @param components by logger name below `org.vexor`
+/// @param base the threshold of components that have none of their own
+/// @param components the thresholds by logger name, relative to `org.vexor`
 public record LogLevels(Level base, Map<String, Level> components) {
-  /// The current names of packages that earlier releases logged under another name.
+  /// Maps logger names of earlier releases to their current names.
   private static final Map<String, String> RENAMED =
       Map.of("node.run", "node.process", "serve.front", "serve.rpc.proxy");
 
@@ -41,7 +42,8 @@ public record LogLevels(Level base, Map<String, Level> components) {
     return new LogLevels(base, Map.copyOf(components));
   }
 
-  /// The threshold of a component or logger: that of its longest configured prefix.
+  /// Returns the threshold of the longest configured prefix of `component`, or the base level if
+  /// there is none.
   Level threshold(String component) {
     for (String name = component.toLowerCase(Locale.ROOT);
         !name.isEmpty();

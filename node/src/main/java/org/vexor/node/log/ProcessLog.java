@@ -26,7 +26,8 @@ public final class ProcessLog extends Handler {
   private final LogLevels levels;
   private final boolean isFile;
 
-  /// The JDK forgets the level of a logger that is not referenced.
+  /// Strong references to the configured loggers, because the JDK forgets the level of a logger
+  /// that is garbage collected.
   private final List<Logger> configured = new ArrayList<>();
 
   ProcessLog(LineOutput output, boolean isFile, LogFormat format, LogLevels levels) {
@@ -37,10 +38,11 @@ public final class ProcessLog extends Handler {
     setFormatter(new SimpleFormatter());
   }
 
-  /// Replaces the console handler, and returns the writer for the command's own messages. Lines
-  /// that start with `vexor: ` are errors, and with `warning: ` warnings.
+  /// Replaces the console handler, and returns the writer for the command's own messages. That
+  /// writer logs lines that start with `vexor: ` as errors, and lines that start with `warning: `
+  /// as warnings.
   ///
-  /// @param file empty for standard error
+  /// @param file the log file; empty for standard error
   public static PrintWriter install(Optional<Path> file, LogFormat format, LogLevels levels)
       throws IOException {
     LongFunction<String> marker =
@@ -68,7 +70,7 @@ public final class ProcessLog extends Handler {
     return messages;
   }
 
-  /// The log behind a command's message writer.
+  /// Returns a [NodeLog] that writes to the same destination as `messages`.
   public static NodeLog of(PrintWriter messages) {
     return messages instanceof Messages own ? new Component(own.log, "") : NodeLog.to(messages);
   }
@@ -82,7 +84,8 @@ public final class ProcessLog extends Handler {
     configured.getLast().setLevel(level);
   }
 
-  /// Bypasses the JDK's loggers, which it resets on SIGINT before a command prints its summary.
+  /// The log of one component. It bypasses the JDK's loggers, because the JDK resets them on
+  /// SIGINT, before a command prints its summary.
   private record Component(ProcessLog log, String name) implements NodeLog {
     @Override
     public void log(System.Logger.Level level, String message) {
@@ -113,7 +116,8 @@ public final class ProcessLog extends Handler {
       this.log = log;
     }
 
-    /// One call is one record, even if remote text in it has line breaks.
+    /// Escapes line breaks, so that each call produces one record even if the line contains text
+    /// from a remote peer.
     @Override
     public void println(String line) {
       super.println(Printable.line(line));
@@ -150,7 +154,7 @@ public final class ProcessLog extends Handler {
             entry.getLevel(),
             component,
             text,
-            entry.getThrown())); // already filtered by its logger
+            entry.getThrown())); // The logger has already filtered the record by level.
   }
 
   @Override

@@ -31,7 +31,8 @@ public final class FishCompletion {
     return String.join("\n", lines) + "\n";
   }
 
-  /// The condition that this command has been typed, but none of its subcommands.
+  /// Returns the fish `-n` condition that holds when this command has been typed, but none of its
+  /// subcommands.
   private static String condition(CommandSpec command) {
     var conditions = new ArrayList<String>();
     for (CommandSpec each = command; each.parent() != null; ) {

@@ -2,7 +2,7 @@ package org.vexor.node.process;
 
 import org.vexor.node.log.LineOutput;
 
-/// SIGHUP as a request to reopen the output files and reload the configuration.
+/// Handles SIGHUP by reopening the output files and reloading the configuration.
 public final class HangupSignal {
   private HangupSignal() {}
 

@@ -17,14 +17,14 @@ import org.vexor.serve.metrics.ComponentMetrics;
 import org.vexor.serve.page.PartsJson;
 import org.vexor.serve.page.Watched;
 
-/// Logs lasting changes of component state, and feeds systemd's watchdog while no thread is
-/// stalled. A node that is merely not ready keeps feeding it, since a restart would not help. Not
-/// thread-safe.
+/// Logs persistent changes of component state, and notifies systemd's watchdog as long as no thread
+/// is stalled. The watchdog is notified even if the node is not ready, since a restart would not
+/// help. Not thread-safe.
 public final class HealthMonitor {
   private static final int CHECK_SECONDS = 5;
 
-  /// Consecutive failed checks before a warning, since components are briefly degraded at every
-  /// start.
+  /// The number of consecutive failed checks that triggers a warning. It is more than one because
+  /// components are briefly degraded at every start.
   private static final int CHECKS_UNTIL_WARNING = 4;
 
   private final Watched program;
@@ -35,7 +35,9 @@ public final class HealthMonitor {
   private final long notifySeconds;
   private long seconds;
 
-  /// @param watchdog the unit's `WatchdogSec`; zero without one
+  /// Creates a monitor.
+  ///
+  /// @param watchdog the systemd unit's `WatchdogSec`; zero if the unit has no watchdog
   HealthMonitor(
       Watched program,
       Supervisor supervisor,
@@ -55,7 +57,8 @@ public final class HealthMonitor {
     this.systemd = systemd;
   }
 
-  /// Monitors a program once the supervisor has started.
+  /// Schedules the monitoring of `program` on the supervisor. Monitoring begins when the supervisor
+  /// starts.
   public static void attach(Watched program, Supervisor supervisor, NodeLog log) {
     Optional<NotifySocket> socket =
         Optional.ofNullable(System.getenv("NOTIFY_SOCKET"))

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The progress of a long command, on one line of standard error. It appears after a second, and
-/// only on a terminal. Not thread-safe.
+/// Shows the progress of a long-running command on one line of standard error. The line appears
+/// after a second, and only on a terminal. Not thread-safe.
 public final class Progress implements AutoCloseable {
   private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(1);
   private static final String ERASE_LINE = "\r\033[K";

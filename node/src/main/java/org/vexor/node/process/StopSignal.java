@@ -10,7 +10,8 @@ import org.vexor.node.log.LineOutput;
 /// finished. After SIGTERM the exit status is the command's own, normally 0, as service managers
 /// expect. After SIGINT it is 130.
 public final class StopSignal {
-  /// Short enough that SIGTERM ends the process in under a second.
+  /// The default shutdown timeout. It is short enough that SIGTERM ends the process in under a
+  /// second.
   private static final long DEFAULT_TIMEOUT_MS = 800;
 
   /// The exit status of a process killed by SIGTERM.
@@ -57,8 +58,8 @@ public final class StopSignal {
     return signal;
   }
 
-  /// Requests the stop, and returns whether the command finished within the timeout of the first
-  /// signal.
+  /// Requests a stop and waits for the command to finish. Returns whether it finished within the
+  /// shutdown timeout, which starts at the first signal.
   private boolean stop(Runnable wakeup) {
     request();
     long now = System.nanoTime();

@@ -10,10 +10,10 @@ public final class SystemSignal {
 
   private SystemSignal() {}
 
-  /// Calls `action` on a JVM thread for each signal. If the JVM cannot catch it, this logs a
-  /// warning and the default action remains.
+  /// Runs `action` on a JVM thread whenever the signal arrives. If the JVM cannot catch the signal,
+  /// a warning is logged and the default action remains.
   ///
-  /// @param name without `SIG`, such as `HUP`
+  /// @param name the signal name without `SIG`, such as `HUP`
   public static void on(String name, Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");

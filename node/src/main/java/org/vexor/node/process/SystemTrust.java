@@ -39,7 +39,8 @@ public final class SystemTrust extends Provider {
     put("KeyStore." + TYPE, Store.class.getName());
   }
 
-  /// Reads nothing until TLS is used, and respects `javax.net.ssl.trustStore`.
+  /// Installs this provider as the default trust store, unless `javax.net.ssl.trustStore` or
+  /// `javax.net.ssl.trustStoreType` is set. No certificates are read until TLS is first used.
   public static void install() {
     if (System.getProperty("javax.net.ssl.trustStore") != null
         || System.getProperty("javax.net.ssl.trustStoreType") != null) {
@@ -53,6 +54,8 @@ public final class SystemTrust extends Provider {
   public static final class Store extends KeyStoreSpi {
     private final Map<String, Certificate> roots = new HashMap<>();
 
+    /// Loads the JDK's trusted certificates, and then the operating system's CA bundle.
+    ///
     /// @param cacerts the JDK's own trust store
     @Override
     public void engineLoad(@Nullable InputStream cacerts, char @Nullable [] password)

@@ -1,5 +1,6 @@
-/// The process around a running command: signals ([StopSignal], [HangupSignal]), systemd's watchdog
-/// ([HealthMonitor]), progress lines and the trust store. Start with [StopSignal].
+/// The integration of a running command with the operating system: signals ([StopSignal],
+/// [HangupSignal]), systemd's watchdog ([HealthMonitor]), progress lines and the trust store. Start
+/// with [StopSignal].
 ///
 /// Signal actions and shutdown hooks run on threads of the JVM, concurrently with the command.
 @NullMarked

@@ -6,9 +6,9 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// A key of the configuration file and its description.
 ///
-/// @param sample the default, or an upper-case placeholder
+/// @param sample the value shown in the template: the default, or an upper-case placeholder
 public record ConfigKey(String name, String sample, String description) {
-  /// By table, the keys that are not derived from an option.
+  /// The keys that are not derived from a command-line option, by table name.
   public static final Map<String, List<ConfigKey>> WITHOUT_OPTION =
       Map.of(
           "masque",

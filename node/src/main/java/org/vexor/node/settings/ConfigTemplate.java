@@ -14,7 +14,7 @@ public final class ConfigTemplate {
   /// The template for a command tree.
   public static String of(CommandSpec top) {
     var tables = new LinkedHashMap<String, List<ConfigKey>>();
-    tables.put("run", List.of()); // first in the file
+    tables.put("run", List.of()); // Insert [run] now, so that it comes first in the file.
     for (OptionTable table : OptionTable.all(top)) {
       var keys = new ArrayList<ConfigKey>();
       List<ConfigKey> owned = ConfigKey.WITHOUT_OPTION.getOrDefault(table.name(), List.of());

@@ -14,16 +14,17 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// The table of a command in `vexor.toml`, with a key for each option.
 ///
-/// @param name such as `run` or `tpu.serve`
-/// @param options by key, such as `tvu_bind` for `--tvu-bind`
+/// @param name the table name, such as `run` or `tpu.serve`
+/// @param options the command's options by key, such as `tvu_bind` for `--tvu-bind`
 public record OptionTable(String name, CommandSpec command, Map<String, OptionSpec> options) {
-  /// A command with this option takes settings from the file and the environment.
+  /// The option that names the configuration file. Only commands that have it take settings from
+  /// the file and the environment.
   public static final String FILE = "--config";
 
   /// Options that have no key.
   private static final Set<String> WITHOUT_KEY = Set.of("--help", "--version", FILE);
 
-  /// The keys of `[proxy]` whose options have another name.
+  /// Maps a key derived from an option name to the key that `[proxy]` uses instead.
   private static final Map<String, String> PROXY_KEYS =
       Map.of("cert_name", "names", "ip_route", "ip_routes");
 
@@ -56,14 +57,15 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
         .toList();
   }
 
-  /// The options with their keys and aliases.
+  /// Returns the options by every key that the table accepts, including aliases.
   public Map<String, OptionSpec> acceptedKeys() {
     var accepted = new TreeMap<String, OptionSpec>();
     options.values().forEach(option -> keys(option).forEach(key -> accepted.put(key, option)));
     return accepted;
   }
 
-  /// An option's key in `[masque]`, which the MASQUE client options of all commands share.
+  /// Returns the key of a MASQUE client option in the `[masque]` table, which all commands share.
+  /// Returns empty for other options.
   static Optional<String> masqueKey(OptionSpec option) {
     String name = option.longestName();
     if (name.equals("--enable-masque")) {
@@ -98,7 +100,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return "VEXOR_" + name.replace('.', '_').toUpperCase(Locale.ROOT) + "_";
   }
 
-  /// Whether a command has a table. `config show` takes a file only to inspect it.
+  /// Whether a command has a table. `config show` has none, although it takes `--config` to name
+  /// the file to inspect.
   public static boolean exists(CommandSpec command) {
     return command.optionsMap().containsKey(FILE) && !command.parent().name().equals("config");
   }

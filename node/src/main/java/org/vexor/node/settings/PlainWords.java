@@ -1,10 +1,10 @@
 package org.vexor.node.settings;
 
-/// Removes Java's terms from picocli's error messages.
+/// Rewrites picocli's error messages without Java type names.
 public final class PlainWords {
   private PlainWords() {}
 
-  /// One line with the option, its value and what was expected.
+  /// Returns a one-line form of `message` that gives the option, its value and what was expected.
   public static String of(String message) {
     return message
         .lines()

@@ -50,7 +50,7 @@ public enum RoleTemplate {
     this.table = table;
   }
 
-  /// A file with the tables of these roles.
+  /// Returns the text of a configuration file that has the tables of `roles`.
   public static String of(Set<RoleTemplate> roles) {
     return "# 'vexor config init -' lists every key; 'vexor config check FILE' validates this file.\n\n"
         + roles.stream().map(role -> role.table).collect(Collectors.joining("\n"));

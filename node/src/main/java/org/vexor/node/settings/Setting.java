@@ -11,8 +11,9 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// The value of an option from `vexor.toml`, the environment or the command line.
 ///
-/// @param values in command-line syntax; several only for a repeatable option
-/// @param source for messages, such as `VEXOR_RUN_TVU_BIND` or `vexor.toml: run.tvu_bind`
+/// @param values the values in command-line syntax; only a repeatable option has more than one
+/// @param source where the value was set, for use in messages, such as `VEXOR_RUN_TVU_BIND` or
+///   `vexor.toml: run.tvu_bind`
 public record Setting(OptionSpec option, List<String> values, String source) {
   public Setting {
     values = List.copyOf(values);
@@ -38,7 +39,8 @@ public record Setting(OptionSpec option, List<String> values, String source) {
     return new Setting(option, values, CommandTree.name(option));
   }
 
-  /// The value with the type that it has in TOML. The parser must have accepted it.
+  /// Returns the value converted to its TOML type. Call it only after picocli has validated the
+  /// value.
   Object tomlValue() {
     if (option.isMultiValue()) {
       return values;
@@ -81,7 +83,8 @@ public record Setting(OptionSpec option, List<String> values, String source) {
         .collect(Collectors.joining(" "));
   }
 
-  /// An option's default, if that is a plain value.
+  /// Returns an option's default value, taken from its declaration or else from a numeric default
+  /// in its description. Returns empty if there is neither.
   public static Optional<String> defaultOf(OptionSpec option) {
     if (isFlag(option)) {
       return Optional.of("false");

@@ -26,12 +26,13 @@ import picocli.CommandLine.ParseResult;
 /// A command's settings. The command line overrides the environment, which overrides `vexor.toml`.
 /// Immutable.
 public final class Settings {
-  /// The variable that names the file.
+  /// The environment variable that holds the path of the configuration file.
   public static final String FILE_VARIABLE = "VEXOR_CONFIG";
 
   /// A root command line that has read the settings of the command that it executes.
   public interface Holder {
-    /// Empty if the command has neither a file nor variables.
+    /// Returns the settings, or empty if neither a configuration file nor environment variables
+    /// apply to the command.
     Optional<Settings> settings();
   }
 
@@ -46,7 +47,7 @@ public final class Settings {
   private final OptionTable table;
   private final TomlTable root;
 
-  /// By key, the setting with the highest precedence.
+  /// The setting with the highest precedence for each key.
   private final Map<String, Entry> entries;
 
   private Settings(OptionTable table, TomlTable root, Map<String, Entry> entries) {
@@ -95,7 +96,8 @@ public final class Settings {
     return all;
   }
 
-  /// Kubernetes sets these variables in every pod for a Service with a name such as `vexor-proxy`.
+  /// Whether `variable` is a Kubernetes service link. Kubernetes sets these in every pod, and for a
+  /// Service with a name such as `vexor-proxy` they start with Vexor's own prefix.
   private static boolean isServiceLink(Map.Entry<String, String> variable) {
     return isServiceUrl(variable)
         || variable
@@ -117,7 +119,8 @@ public final class Settings {
     add(Setting.of(option, values, variable), Origin.ENVIRONMENT);
   }
 
-  /// Replaces any setting of the same option, so sources are added in ascending precedence.
+  /// Adds a setting and replaces any earlier one for the same option. Sources must therefore be
+  /// added in ascending order of precedence.
   private void add(Setting setting, Origin origin) {
     entries.put(OptionTable.key(setting.option()), new Entry(setting, origin));
   }
@@ -128,7 +131,7 @@ public final class Settings {
       String written = option.getKey();
       String key = OptionTable.key(option.getValue());
       Optional<List<String>> values = own.arguments(written);
-      // proxy.name is a key of its own, and not the alias --name.
+      // In [proxy], "name" is a separate key, and must not be read as the option alias --name.
       if (values.isPresent() && (written.equals(key) || !table.isReloadable(written))) {
         String source = root.file() + ": " + table.name() + "." + written;
         if (entries.containsKey(key)) {
@@ -158,8 +161,8 @@ public final class Settings {
         .requireKnownKeys(known);
   }
 
-  /// Adds the options of a command line. Each overrides its own setting, and any that are mutually
-  /// exclusive with it.
+  /// Returns these settings with the options of a command line added. Each option overrides its own
+  /// setting, and removes the settings that are mutually exclusive with it.
   public Settings withCommandLine(ParseResult parsed) {
     var all = new Settings(table, root, entries);
     all.entries.values().removeIf(each -> isExcluded(each.setting().option(), parsed));
@@ -177,7 +180,8 @@ public final class Settings {
             .anyMatch(each -> parsed.hasMatchedOption(each.longestName()));
   }
 
-  /// Reads the file again for [#proxy] and [#masque]. A pipe keeps its first content.
+  /// Returns settings for which [#proxy] and [#masque] reflect the current content of the file. A
+  /// file that is not a regular file, such as a pipe, is not read again.
   ///
   /// @throws ConfigException if the file is unreadable or not valid TOML
   public Settings reload() throws ConfigException {
@@ -187,10 +191,10 @@ public final class Settings {
         : new Settings(table, TomlTable.read(root.file()), entries);
   }
 
-  /// Attributes a parse error to the setting that caused it.
+  /// Reports a parse error against the setting that caused it.
   ///
-  /// @param errors from parsing a command line with the [#arguments]
-  /// @throws ConfigException with the setting's source, if an error concerns one
+  /// @param errors the errors from parsing a command line that includes [#arguments]
+  /// @throws ConfigException if a setting caused one of the errors; the message names its source
   public void attributeErrors(List<Exception> errors) throws ConfigException {
     for (Exception error : errors) {
       if (error instanceof ParameterException invalid
@@ -213,8 +217,8 @@ public final class Settings {
             Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> each.getValue().setting()));
   }
 
-  /// The arguments to prepend to the command line. They omit the reloadable keys of the file, which
-  /// would otherwise override a reload.
+  /// Returns the arguments to prepend to the command line. Reloadable keys from the file are
+  /// omitted, because as arguments their old values would override a reload.
   public List<String> arguments() {
     return entries.entrySet().stream()
         .filter(

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.vexor.runtime.status.ConfigException;
 
-/// Detects changes of the keys that a command reads only at start.
+/// Detects changes to the configuration keys that a command reads only at start-up.
 public final class StartupKeys {
   private final OptionTable table;
   private final Optional<Path> file;
@@ -24,7 +24,8 @@ public final class StartupKeys {
     return Settings.of(table, file, Map.of()).byKey();
   }
 
-  /// A suffix for the message of a reload; empty if no such key has changed.
+  /// Returns text to append to the reload message, which lists the changed keys that need a
+  /// restart. Returns an empty string if there are none.
   public String changes() {
     try {
       Map<String, Setting> now = read();

@@ -39,9 +39,9 @@ public final class VexorToml {
 
   private VexorToml() {}
 
-  /// Selects `[masque]`; empty if it is absent.
+  /// Returns the `[masque]` table, which is empty if the file has none.
   ///
-  /// @throws ConfigException if the file has an unknown name
+  /// @throws ConfigException if the file has an unknown table or key
   public static TomlTable masque(TomlTable root) throws ConfigException {
     for (String key : root.keys()) {
       if (!root.isTable(key) && !TABLES.contains(key) && !MasqueConfig.KEYS.contains(key)) {
@@ -53,11 +53,11 @@ public final class VexorToml {
     return table(root, MASQUE, MasqueConfig.KEYS);
   }
 
-  /// Selects one table; empty if it is absent. A misspelled table or a key outside any table is an
-  /// error for every command, since it would otherwise be ignored silently.
+  /// Returns the table `name`, which is empty if the file has none. A misspelled table or a key
+  /// outside any table is an error for every command, since it would otherwise be ignored silently.
   ///
   /// @param keys the keys that the table may have
-  /// @throws ConfigException if the file has an unknown name
+  /// @throws ConfigException if the file has an unknown table or key
   static TomlTable table(TomlTable root, String name, Set<String> keys) throws ConfigException {
     Path file = root.file();
     var known = new TreeSet<>(TABLES);

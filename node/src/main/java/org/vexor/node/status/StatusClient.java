@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 public final class StatusClient {
   private static final long TIMEOUT_NS = 5_000_000_000L;
 
-  /// A typical document has a few kilobytes.
+  /// The maximum size of a response. A typical status document is a few kilobytes.
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   private StatusClient() {}
@@ -37,6 +37,8 @@ public final class StatusClient {
     return find(directory, List.of());
   }
 
+  /// Returns the socket of the only running node in `directory`.
+  ///
   /// @param alternatives searched only if `directory` has no socket
   static Path find(StatusDirectory directory, List<StatusDirectory> alternatives)
       throws StatusException {

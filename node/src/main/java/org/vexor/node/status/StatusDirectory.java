@@ -56,11 +56,13 @@ final class StatusDirectory {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
       entries.forEach(found::add);
     } catch (IOException | DirectoryIteratorException _) {
-      return List.of(); // a location that this host does not have
+      return List.of(); // The directory does not exist on this host, or is unreadable.
     }
     return found;
   }
 
+  /// Returns the path of the socket directory for a user.
+  ///
   /// @param root the file system root, which tests replace
   static Path locate(long uid, Map<String, String> environment, Path root) {
     if (uid == 0) {
@@ -104,7 +106,9 @@ final class StatusDirectory {
     }
   }
 
-  /// @throws StatusException unless only this user can access the directory
+  /// Checks that only this user can access `directory`.
+  ///
+  /// @throws StatusException if it has another owner or a mode other than 0700
   static void requirePrivate(Path directory) throws StatusException {
     try {
       PosixFileAttributes found =

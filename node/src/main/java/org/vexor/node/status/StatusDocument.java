@@ -24,6 +24,8 @@ public final class StatusDocument implements Supplier<String> {
     this(version, components, Optional.of(engine));
   }
 
+  /// Creates the document of a process that may have no packet engine yet.
+  ///
   /// @param engine empty while a node is starting
   public StatusDocument(
       String version, Components components, Optional<Supplier<EngineStatus>> engine) {

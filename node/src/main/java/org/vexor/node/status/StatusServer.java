@@ -19,12 +19,11 @@ import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 
 /// Writes a document to each client of a Unix socket, and closes the connection. Only this
-/// process's user and root are served. One thread serves one client at a time, for at most a
-/// second, which bounds time and memory.
+/// process's user and root are served. A single thread serves one client at a time and spends at
+/// most a second writing to it, so that a slow client cannot tie up the server.
 public final class StatusServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StatusServer.class.getName());
 
-  /// The write timeout.
   private static final long WRITE_TIMEOUT_NS = 1_000_000_000L;
 
   private final Path socket;
@@ -100,7 +99,8 @@ public final class StatusServer implements AutoCloseable {
     }
   }
 
-  /// Checks the peer's credentials, in addition to the directory's permissions.
+  /// Whether the peer is the socket's owner or root. This check is in addition to the directory's
+  /// permissions, and passes if peer credentials are unavailable.
   private boolean isOwner(SocketChannel client) throws IOException {
     if (!client.supportedOptions().contains(ExtendedSocketOptions.SO_PEERCRED)) {
       return true;

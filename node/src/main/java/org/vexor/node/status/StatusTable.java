@@ -10,7 +10,8 @@ import org.vexor.base.text.Printable;
 public final class StatusTable {
   private static final int WIDTH = 120;
 
-  /// A longer name, such as the URL of a source, gets a line of its own.
+  /// The maximum width of the name column. A longer name, such as the URL of a source, gets a line
+  /// of its own.
   private static final int MAX_NAME_WIDTH = 30;
 
   private static final int STATE_WIDTH = "degraded".length();
@@ -45,7 +46,8 @@ public final class StatusTable {
     return String.join(System.lineSeparator(), lines) + System.lineSeparator();
   }
 
-  /// The reason comes first if something is wrong.
+  /// Joins a row's performance text and the reason for its state. The reason comes first unless the
+  /// component is ready.
   private static String details(JsonNode row) {
     List<String> parts = List.of(field(row, "performance"), field(row, "why"));
     return (field(row, "state").equals("ready") ? parts : parts.reversed())

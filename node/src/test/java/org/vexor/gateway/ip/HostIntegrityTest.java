@@ -32,10 +32,14 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Tunnels must neither break their host nor leak its traffic.
+/// Verifies that tunnels neither break their host's networking nor leak its traffic. In the
+/// [NetworkLab], `laptop` runs the tunnel client and `gate` is the proxy host.
 @RequiresRoot
 final class HostIntegrityTest {
+  /// The prefix of the proxy host's IPv4 addresses, which are the source of tunneled traffic.
   private static final String GATE = "198.51.100.";
+
+  /// The prefix of the proxy host's IPv6 addresses.
   private static final String GATE6 = "2001:db8:2:";
 
   @TempDir private Path directory;
@@ -167,7 +171,8 @@ final class HostIntegrityTest {
     await("IPv6 fragments", () -> udp(lab.laptop, SITE6, 3_000).startsWith(GATE6));
   }
 
-  /// Connects the container to the gate's private side, and routes the router there.
+  /// Puts the container on a private network behind the proxy host, and adds routes to that network
+  /// on the router.
   private void addPrivateNetwork() {
     sh(lab.gate, "ip link add private type veth peer name back netns " + lab.container.namespace());
     sh(
@@ -201,9 +206,9 @@ final class HostIntegrityTest {
     assertEquals(0, first.terminate());
     assertEquals("1", sh(lab.gate, "sysctl -n net.ipv4.conf.eth0.forwarding").strip());
     sh(lab.gate, "nft flush ruleset");
-    await("the guard is restored", () -> state(lab.gate).contains("vexor_forwarding"));
+    await("the filter is restored", () -> state(lab.gate).contains("vexor_forwarding"));
     assertFalse(gateRoutes("10.5.0.2") || gateRoutes("fd05::2"));
-    sh(lab.gate, "sysctl -qw net.ipv4.ip_forward=1"); // as Docker does
+    sh(lab.gate, "sysctl -qw net.ipv4.ip_forward=1"); // Enable forwarding globally, as Docker does.
     await("forwarding for others", () -> gateRoutes("10.5.0.2"));
     assertEquals(0, second.terminate());
     assertTrue(gateRoutes("10.5.0.2"));

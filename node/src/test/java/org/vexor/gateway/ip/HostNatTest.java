@@ -14,7 +14,8 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// NAT egress to a host that has no route back to the address pool.
+/// Tests NAT egress from an IP tunnel to an external host that has no route back to the address
+/// pool.
 @RequiresRoot
 final class HostNatTest {
   private static final String WORLD = "192.0.2.9";

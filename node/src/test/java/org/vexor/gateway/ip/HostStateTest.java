@@ -27,11 +27,12 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Runs each command that changes kernel state on a host where other programs own such state, and
-/// compares it before and after.
+/// Runs each command that changes kernel networking state on a host that already has routes, rules
+/// and neighbour entries of other programs, and verifies that the state is the same afterwards.
 @RequiresRoot
 final class HostStateTest {
-  /// AF_XDP refreshes its neighbours every 30 s.
+  /// How long to send traffic: slightly longer than the 30 s after which the AF_XDP backend
+  /// refreshes its neighbour entries.
   private static final long XDP_SECONDS = 33;
 
   private static void addStaticEntries(Host host) {
@@ -139,7 +140,8 @@ final class HostStateTest {
     return answersQuic(server);
   }
 
-  /// A server answers an unknown QUIC version with Version Negotiation (RFC 9000 §6.1).
+  /// Whether the server responds to a packet with an unknown QUIC version, as it should with
+  /// Version Negotiation (RFC 9000 §6.1).
   private static boolean answersQuic(Host server) throws IOException {
     byte[] initial =
         Arrays.copyOf(HexFormat.of().parseHex("c00a0a0a0a08010203040506070800"), 1_200);

@@ -16,8 +16,8 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Recovery of an IP tunnel from failures, and cleanup of the host afterwards. The proxy's pool has
-/// a single client address.
+/// Tests that an IP tunnel recovers from failures and restores the host's network state afterwards.
+/// The proxy's pool has a single client address.
 @RequiresRoot
 final class IpTunnelLifeTest {
   private static final String PORT = ":22544";

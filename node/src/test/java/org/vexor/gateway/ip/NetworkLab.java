@@ -39,13 +39,17 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// container ─172.17.0.0/24─ laptop ─192.0.2.0/24─ router ─198.51.100.0/24─ gate
 /// ```
 final class NetworkLab implements AutoCloseable {
+  /// The address of the remote test server, which the router hosts.
   static final String SITE = "203.0.113.80";
   static final String SITE6 = "2001:db8:80::80";
   static final String DNS = "203.0.113.53";
   static final int PORT = 8001;
 
+  /// The host that runs the tunnel client.
   final Host laptop;
   final Host router;
+
+  /// The host that runs the MASQUE proxy.
   final Host gate;
   final Host container;
   private final Path directory;
@@ -141,7 +145,7 @@ final class NetworkLab implements AutoCloseable {
     return host.run("sh", "-ec", script);
   }
 
-  /// Starts a program whose output goes to a file of this name.
+  /// Starts a program on `host`. Its output goes to the file `name` in the lab's directory.
   Process spawn(Host host, String name, String command) throws IOException {
     Process process =
         new ProcessBuilder("ip", "netns", "exec", host.namespace(), "sh", "-fc", "exec " + command)
@@ -181,7 +185,9 @@ final class NetworkLab implements AutoCloseable {
     return process;
   }
 
-  /// Starts a proxy with NAT egress, and points `proxy.test` at it.
+  /// Starts a proxy with NAT egress on the proxy host, and points the DNS name `proxy.test` at it.
+  ///
+  /// @param pool the number N that selects the address pools `10.N.0.0/24` and `fdN::/64`
   VexorProcess proxy(String address, int pool) throws IOException {
     Files.writeString(directory.resolve("names"), address + " proxy.test\n");
     sh(router, "kill -HUP " + dnsmasq.pid());
@@ -202,7 +208,7 @@ final class NetworkLab implements AutoCloseable {
         arguments.startsWith("ip") ? ": addresses" : "goes through");
   }
 
-  /// Interfaces, static neighbours, routes, rules, firewall and sysctls.
+  /// Returns the host's interfaces, static neighbours, routes, rules, firewall and sysctls as text.
   static String state(Host host) {
     return sh(
         host,
@@ -226,7 +232,7 @@ final class NetworkLab implements AutoCloseable {
     }
   }
 
-  /// Runs a task in a host, on a thread of its own.
+  /// Runs a task on a new thread in the host's network namespace.
   static <T> CompletableFuture<T> on(Host host, Callable<T> task) {
     var result = new CompletableFuture<T>();
     Thread.ofPlatform()
@@ -303,14 +309,14 @@ final class NetworkLab implements AutoCloseable {
         .join();
   }
 
-  /// The address that the server sees on an open connection.
+  /// Returns the client address that the server sees on an open connection.
   static String sourceAddressSeen(Socket socket) throws IOException {
     socket.getOutputStream().write(0);
     return new DataInputStream(socket.getInputStream()).readUTF();
   }
 
-  /// The address that a TCP server sees, provided that the connection also closes cleanly;
-  /// otherwise the error.
+  /// Connects over TCP and returns the client address that the server sees. Returns the error text
+  /// instead if the connection fails or does not close cleanly.
   String tcp(Host host, String address, int port) {
     try (Socket socket = connect(host, address, port)) {
       socket.setSoTimeout(3_000);
@@ -322,7 +328,8 @@ final class NetworkLab implements AutoCloseable {
     }
   }
 
-  /// The address that the site sees for a datagram from its own port number, or the error.
+  /// Sends a datagram from and to [#PORT], and returns the client address that the server sees, or
+  /// the error text.
   static String udp(Host host, String address, int bytes) {
     return on(
             host,

@@ -23,8 +23,9 @@ import org.vexor.node.status.StatusTable;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// The setup of docs/firewall.md. The node's host may send only to one proxy; the other host runs
-/// the proxies, a localnet and an aggregator, and alone resolves their names.
+/// Tests the setup of docs/firewall.md. The node's host (`office`) may send only to one proxy. The
+/// other host (`server`) runs the proxies, a localnet and an aggregator, and only that host can
+/// resolve their names.
 @RequiresRoot
 final class EgressFirewallTest {
   private static final String SERVER = "10.77.0.2";
@@ -128,8 +129,9 @@ final class EgressFirewallTest {
     assertFalse(node.err().toString().contains(office.ipv4()), node.err()::toString);
   }
 
-  /// Drops and counts all other packets, including queries to a name server on loopback. Segments
-  /// of the previous node's TCP connection are not counted.
+  /// Allows outbound packets to the server only if they satisfy the nftables expression `match`.
+  /// All other packets that leave the host, and DNS queries on loopback, are dropped and counted.
+  /// Leftover segments of the previous node's TCP connection are dropped without being counted.
   private static void permitOnly(VirtualHosts.Host office, String match) {
     office.run(
         "nft",
@@ -162,7 +164,8 @@ final class EgressFirewallTest {
             .formatted(path));
   }
 
-  /// `DIR` in the arguments stands for the test's directory.
+  /// Starts a main class on `host`. `DIR` in the environment and arguments stands for the test's
+  /// directory.
   private VexorProcess start(
       VirtualHosts.Host host, String environment, Class<?> main, String arguments)
       throws IOException {

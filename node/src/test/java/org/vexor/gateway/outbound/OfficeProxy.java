@@ -26,7 +26,7 @@ final class OfficeProxy implements AutoCloseable {
 
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
 
-  /// Serves on `ADDRESS PORT` for five minutes.
+  /// Runs the proxy for five minutes. The arguments are the listen address and port.
   public static void main(String[] arguments) throws IOException, InterruptedException {
     try (var _ =
         new OfficeProxy(new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1])))) {
@@ -60,7 +60,7 @@ final class OfficeProxy implements AutoCloseable {
         Thread.startVirtualThread(() -> serve(client));
       }
     } catch (IOException _) {
-      // closed
+      // The listener was closed.
     }
   }
 

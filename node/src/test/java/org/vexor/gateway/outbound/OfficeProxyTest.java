@@ -28,8 +28,8 @@ import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
 
-/// Reaches an RPC node whose name only the corporate proxy resolves. A process reads its proxy
-/// variables once, so each case runs in its own process.
+/// Tests access to an RPC node whose name only a corporate HTTP proxy can resolve. A process reads
+/// its proxy environment variables once, so each case runs in its own process.
 final class OfficeProxyTest {
   static final String RESULT = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
 

@@ -31,8 +31,9 @@ import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.WebSockets;
 
-/// A process that keeps using every kind of outbound connection, and prints `KIND: RESULT` whenever
-/// a result changes. Routing and trust are process-wide, so a test cannot do this itself.
+/// A process that repeatedly uses every kind of outbound connection, and prints `KIND: RESULT`
+/// whenever a result changes. It is a separate process because routing and the trust store are
+/// process-wide.
 final class OutboundClients {
   static final String HOST = "server.example";
   static final String WRONG_HOST = "other.example";
@@ -124,9 +125,10 @@ final class OutboundClients {
             .abort();
   }
 
-  /// A client of IP echo. The router reaches loopback directly unless a tunnel is required, so
-  /// behind the HTTP proxy the wildcard address stands in for a remote one. The JDK cannot connect
-  /// to that directly without a local host name in the hosts file.
+  /// Returns an IP echo client. The router connects to loopback directly unless a tunnel is
+  /// required, so to exercise the HTTP proxy the client uses the wildcard address instead. A direct
+  /// connection to that address would fail, because the JDK would look up the local host name,
+  /// which is not in the test's hosts file.
   private static Client ipEcho(String port, boolean hasTunnel) {
     boolean hasHttpProxy = System.getenv("ALL_PROXY") != null;
     Endpoint server = Endpoint.parse((hasHttpProxy ? "0.0.0.0:" : "127.0.0.1:") + port);

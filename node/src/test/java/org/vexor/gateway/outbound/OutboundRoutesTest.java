@@ -50,8 +50,8 @@ import org.vexor.serve.page.PageFeed;
 import org.vexor.serve.source.ShredstreamProbe;
 import org.vexor.solana.crypto.KeypairFile;
 
-/// Every kind of outbound connection over every route. Behind a proxy the clients cannot resolve
-/// the servers' name, so a connection that bypasses it fails.
+/// Tests every kind of outbound connection over every route. When a proxy is used, the clients
+/// cannot resolve the servers' host name, so a connection that bypasses the proxy fails.
 final class OutboundRoutesTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -121,7 +121,8 @@ final class OutboundRoutesTest {
                 .isPresent());
   }
 
-  /// Returns the ports, in the order of the clients' arguments.
+  /// Starts the servers, and returns their ports in the order in which [OutboundClients] takes them
+  /// as arguments.
   private List<Integer> startServers(LocalAuthority pki) throws Exception {
     HttpSite site =
         new Aggregator(

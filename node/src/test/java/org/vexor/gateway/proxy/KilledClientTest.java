@@ -24,8 +24,8 @@ import org.vexor.quic.CloseReason;
 
 @EnabledOnOs(OS.LINUX)
 final class KilledClientTest {
-  /// Well below the keep-alive and idle timeouts, so only an ICMP port unreachable can end the
-  /// connection in time.
+  /// How long the proxy may take to notice that the client was killed. It is well below the
+  /// keep-alive and idle timeouts, so only an ICMP port unreachable can end the connection in time.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final int ROUNDS = 100;

@@ -16,7 +16,7 @@ public final class LocalProxy {
   ///
   /// @param directory receives the configuration and certificates; see [#authority]
   /// @param port 0 for an ephemeral port
-  /// @param more additional configuration lines
+  /// @param extraConfig additional configuration lines
   public static MasqueProxy start(Path directory, int port, String more) throws Exception {
     return start(directory, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", more);
   }

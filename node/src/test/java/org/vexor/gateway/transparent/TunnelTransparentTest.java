@@ -29,8 +29,9 @@ import org.vexor.node.VexorProcess;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Applications run on one host, the proxy and the servers on another. Each server replies with the
-/// source address that it sees, which shows whether the proxy was used.
+/// Tests `vexor tunnel transparent`. The clients run on one host, and the proxy and the servers on
+/// another. Each server replies with the source address that it sees, which shows whether the proxy
+/// was used.
 @EnabledOnOs(OS.LINUX)
 @RequiresRoot
 final class TunnelTransparentTest {

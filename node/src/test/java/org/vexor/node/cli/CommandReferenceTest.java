@@ -32,7 +32,7 @@ final class CommandReferenceTest {
           .toList();
   private final GeneratedPage page = new GeneratedPage();
 
-  /// The command under which each option row is listed.
+  /// Maps each option's table row to the first command under which it is listed.
   private final Map<List<String>, CommandSpec> listedUnder = new HashMap<>();
 
   @Test
@@ -106,7 +106,8 @@ final class CommandReferenceTest {
             page.paragraph("As for " + link("", first) + ": " + String.join(", ", names) + "."));
   }
 
-  /// Further paragraphs of a description follow the table.
+  /// Appends the table of `options`. If a description has more than one paragraph, the further
+  /// paragraphs are appended after the table.
   private void table(List<OptionSpec> options) {
     page.table(
         List.of("Option", "Description", "Default"),

@@ -16,8 +16,8 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.proxy.policy.OwnAddresses;
 
-/// Describes an object graph by its content. This compares types that have no `equals`, or whose
-/// `toString` omits secrets.
+/// Describes an object graph by its content. Tests use it to compare types that have no `equals`,
+/// or whose `toString` omits secrets.
 final class DeepDescription {
   private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
 

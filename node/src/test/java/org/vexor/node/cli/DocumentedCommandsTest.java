@@ -31,7 +31,7 @@ final class DocumentedCommandsTest {
   private static final Pattern IN_TEXT = Pattern.compile("`(?:\\./)?vexor ([^`]+)`");
   private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
 
-  /// A command line and the page that has it.
+  /// A command line and the name of the page on which it appears.
   private record Example(String page, List<String> words) {
     static Example of(Path page, MatchResult found) {
       return new Example(page.getFileName().toString(), List.of(found.group(1).split("\\s+", -1)));
@@ -61,7 +61,7 @@ final class DocumentedCommandsTest {
     return all;
   }
 
-  /// Values are not checked, since many are placeholders.
+  /// Checks only the syntax. Option values are not checked, since many are placeholders.
   @Test
   void everyCommandLineInACodeBlockParses() throws IOException {
     List<Example> lines = examples();

@@ -40,8 +40,9 @@ import picocli.CommandLine;
 final class FileOptionsTest {
   private static final String BOM = "\uFEFF";
 
-  /// Options that name an output, a directory, a socket, an executable or a file that Vexor writes.
-  /// The transaction of `--like` is covered by [TransactionFilesTest].
+  /// The keys of path options that this test skips, because they name an output, a directory, a
+  /// socket, an executable or a file that Vexor writes. The transaction file of `--like` is covered
+  /// by [TransactionFilesTest].
   private static final Set<String> OTHER_PATHS =
       Set.of(
           "access_log",
@@ -56,7 +57,7 @@ final class FileOptionsTest {
           "socket",
           "status_socket");
 
-  /// Settings with which each table is valid. `@NAME` is a sample file.
+  /// A valid set of settings for each table. `@NAME` stands for the path of the sample file `NAME`.
   private static final Map<String, String> TABLES =
       Map.of(
           "run",
@@ -97,7 +98,9 @@ final class FileOptionsTest {
     }
   }
 
-  /// @param digit makes each sample differ from that of another call
+  /// Writes one sample of each kind of file into `target`.
+  ///
+  /// @param digit included in the samples, so that different calls write different content
   private static void writeSamples(Path target, int digit) throws Exception {
     Pubkey key = KeypairFile.generate(target.resolve("keypair"), false).publicKey();
     LocalAuthority.create(List.of("localhost"), List.of(), Instant.now(), new SecureRandom())
@@ -214,7 +217,8 @@ final class FileOptionsTest {
     assertEquals(List.of(), missing, "add these options to TABLES");
   }
 
-  /// Describes the values that a command parses from its files, with `variant` for one key.
+  /// Describes the values that a command parses from its files when `key` points to the file named
+  /// `variant`.
   private static String parse(String table, String key) throws Exception {
     return DeepDescription.of(
         ConfigCheck.run(VEXOR.getCommandSpec(), config(table, key, "variant")));

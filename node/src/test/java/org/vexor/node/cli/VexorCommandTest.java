@@ -136,14 +136,14 @@ final class VexorCommandTest {
       List<String> sections =
           Stream.of(help.split("\n\n", -1)).filter(each -> !each.startsWith("Arguments:")).toList();
       assertTrue(sections.get(1).startsWith("Examples:\n  " + name), help);
-      // Besides --help, --version and --config.
+      // A command with only --help, --version and --config has no common options.
       assertTrue(
           command.options().size() <= 3 || sections.get(2).startsWith("Common options:\n  -"),
           help);
       for (String example : CommandTree.examples(command)) {
         var result = program.parseArgs(example.substring("vexor ".length()).split(" ", -1));
         for (; result != null; result = result.subcommand()) {
-          // Files and placeholders of an example do not exist.
+          // Invalid values are expected, because examples use placeholders and missing files.
           result
               .errors()
               .forEach(e -> assertTrue(e.toString().contains("Invalid value"), example + ": " + e));

@@ -19,7 +19,7 @@ final class LineOutputTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   @TempDir private Path directory;
 
-  /// Accepts one byte at a time, up to its size.
+  /// A fake disk that accepts one byte per write, and fails once it holds `size` bytes.
   private static final class Disk implements WritableByteChannel {
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
     private volatile int size = 3;

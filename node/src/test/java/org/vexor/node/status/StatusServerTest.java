@@ -117,7 +117,8 @@ final class StatusServerTest {
     assertTrue(Files.exists(directory.resolve("status.sock")), "not ours to delete");
   }
 
-  /// A stale socket is left by a node that was killed, and whose process id has been reused.
+  /// A stale socket remains when a node was killed. A new node with the same process ID must
+  /// replace it.
   @Test
   void replacesAStaleSocket() throws Exception {
     Path socket = directory.resolve("1.sock");

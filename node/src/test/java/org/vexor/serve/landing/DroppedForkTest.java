@@ -36,7 +36,8 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// The RPC node's validator builds its own fork every two seconds, which the cluster drops.
+/// Tests sending transactions when the RPC node's validator builds its own fork every two seconds,
+/// and the cluster abandons each of these forks.
 final class DroppedForkTest {
   private static final int MIN_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
   private static final int BATCH_SIZE = 20;
@@ -102,7 +103,9 @@ final class DroppedForkTest {
     return chain;
   }
 
-  /// Every second transfer uses the processed blockhash, which may be of a dead fork.
+  /// Sends transfers until there are enough of them and one has been in a dropped block. Every
+  /// second transfer uses the blockhash at the processed commitment level, which may belong to a
+  /// dead fork.
   private static List<Signature> send(Landing landing, ClusterRpc rpc) throws Exception {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     List<Signature> signatures = new ArrayList<>();

@@ -40,7 +40,7 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.Submission;
 
-/// An RPC-only sender against a localnet, over QUIC.
+/// Tests a sender that gets its cluster data only from RPC, and sends to a localnet over QUIC.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LandingTest {
   private static final long TIMEOUT_NS = 20_000_000_000L;

@@ -23,15 +23,17 @@ import org.vexor.proto.ShredstreamProto;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Verifier;
 
-/// A fake block engine that has approved one key.
+/// A fake Jito block engine that authenticates one approved key and accepts its ShredStream
+/// heartbeats.
 final class FakeBlockEngine
     implements AutoCloseable,
         AuthServiceGrpc.AsyncService,
         ShredstreamGrpc.AsyncService,
         ServerInterceptor {
-  /// The requests, as `ADDR:PORT [regions]`.
+  /// The heartbeat requests received so far, each as `ADDR:PORT [regions]`.
   final List<String> heartbeats = new CopyOnWriteArrayList<>();
 
+  /// The responses that were withheld because authentication failed.
   final List<String> refused = new CopyOnWriteArrayList<>();
   private final Pubkey approved;
   private final Server server;

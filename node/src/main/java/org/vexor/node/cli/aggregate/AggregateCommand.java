@@ -136,8 +136,8 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
-  /// The address to print for nodes: the host name if `bound` is a wildcard address, to which they
-  /// cannot connect.
+  /// Returns the address that nodes should report to. If `bound` is a wildcard address, to which
+  /// nodes cannot connect, the host name is used instead.
   private static String advertisedAddress(InetSocketAddress bound) throws UserException {
     return bound.getAddress().isAnyLocalAddress()
         ? ReportOptions.hostName() + ":" + bound.getPort()

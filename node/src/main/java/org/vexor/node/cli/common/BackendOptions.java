@@ -57,7 +57,7 @@ public final class BackendOptions {
               + " against losing a remote host (default: off)")
   private int confirmSeconds;
 
-  /// The timeout for confirming AF_XDP; 0 if no confirmation is required.
+  /// Returns the `--xdp-confirm` timeout in seconds, or 0 if no confirmation is required.
   public int confirmSeconds() {
     return confirmSeconds;
   }
@@ -70,7 +70,7 @@ public final class BackendOptions {
     return Optional.ofNullable(networkInterface);
   }
 
-  /// The backend selection for a port at `bind`.
+  /// Returns the backend selection for a port that is bound to `bind`.
   public Selection selection(Endpoint bind, EngineOptions engine) throws UserException {
     Selection selection =
         Selection.automatic(bind)
@@ -82,7 +82,7 @@ public final class BackendOptions {
     return networkInterface == null ? selection : selection.withInterface(networkInterface);
   }
 
-  /// Whether no option names a backend, XDP mode, interface or address.
+  /// Whether `selection` leaves the backend, XDP mode, interface and bind address unspecified.
   public static boolean isAutomatic(Selection selection) {
     return selection.wanted() == Wanted.AUTO
         && selection.xdpMode() == DeviceMode.AUTO

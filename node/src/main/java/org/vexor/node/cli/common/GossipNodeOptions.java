@@ -11,7 +11,8 @@ import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The gossip identity and the contacts file.
+/// The options for a node's gossip identity and its contacts file, and parsers for gossip
+/// addresses.
 public final class GossipNodeOptions {
   private static final System.Logger LOG = System.getLogger(GossipNodeOptions.class.getName());
 
@@ -23,6 +24,7 @@ public final class GossipNodeOptions {
       description = "File that stores known gossip peers, to bootstrap from them after a restart")
   private @Nullable Path contacts;
 
+  /// Returns the keypair of `--identity`, or a newly generated one if that option is not set.
   public Keypair keypair() throws UserException {
     return identity.keypair();
   }
@@ -35,7 +37,10 @@ public final class GossipNodeOptions {
     return Optional.ofNullable(contacts);
   }
 
-  /// The addresses of the entrypoints. A name that does not resolve is a warning if another does.
+  /// Resolves the entrypoints. Names that do not resolve are logged as warnings, unless none
+  /// resolves.
+  ///
+  /// @throws UserException if an entrypoint is malformed or none resolves
   public static List<Endpoint> entrypoints(List<String> texts) throws UserException {
     var endpoints = new ArrayList<Endpoint>();
     var failures = new ArrayList<UserException>();
@@ -53,6 +58,7 @@ public final class GossipNodeOptions {
     return endpoints;
   }
 
+  /// Parses the values of `--entrypoint`.
   public static Entrypoints entrypointNames(List<String> texts) throws UserException {
     try {
       return new Entrypoints(texts);

@@ -10,8 +10,8 @@ import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Adds reporting to an aggregator to [MetricsOption], and `--http`, a former name of `--metrics`.
-/// Both may be given.
+/// Extends [MetricsOption] with the options for reporting to an aggregator, and with `--http`, a
+/// former name of `--metrics`. `--http` and `--metrics` may be used together.
 public final class HttpOptions extends MetricsOption {
   @Option(
       names = "--http",

@@ -21,6 +21,7 @@ public final class IdentityOption implements Validated {
     return file != null;
   }
 
+  /// Reads the keypair file, or generates a keypair if the option is not set.
   public Keypair keypair() throws UserException {
     if (file == null) {
       return Keypair.generate();

@@ -11,12 +11,12 @@ import org.vexor.turbine.verify.SlotLeaders;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/// A leader schedule that is given on the command line.
+/// The options that set the slot leaders explicitly: a single leader or a leader schedule file.
 public final class LeaderOptions implements Validated {
   /// Slots in an epoch of the public clusters.
   private static final int EPOCH_SLOTS = 432_000;
 
-  /// The two mutually exclusive sources.
+  /// The two mutually exclusive ways to specify the leaders.
   static final class Leaders {
     @Option(
         names = "--leader",

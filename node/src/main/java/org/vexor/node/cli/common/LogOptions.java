@@ -26,10 +26,11 @@ public final class LogOptions {
   private static final String MIXIN = "log";
   private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
 
-  /// Commands that colour or redraw the terminal, and print no remote text.
+  /// Commands whose control characters are not escaped, because they color or redraw the terminal.
   private static final Set<String> OWN_CONTROL_CHARACTERS = Set.of("help", "spy");
 
-  /// Commands whose standard output is a log as well. `run` opens its own.
+  /// Commands that also write log lines to standard output. `run` is not listed because it sets up
+  /// its standard output itself.
   private static final Set<String> LOGS_TO_STDOUT =
       Set.of("proxy", "ip", "socks", "transparent", "udp");
 
@@ -81,6 +82,7 @@ public final class LogOptions {
     }
   }
 
+  /// Adds the logging options to `command`.
   public static void addTo(CommandSpec command) {
     command.addMixin(MIXIN, CommandSpec.forAnnotatedObject(new LogOptions()));
   }
@@ -133,8 +135,8 @@ public final class LogOptions {
       throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
     }
     SystemSignal.on("USR1", LineOutput::reopenAll);
-    // SIGHUP reopens the outputs. It is not caught for a log on a terminal, since closing the
-    // terminal must still stop the command.
+    // Installing a SIGHUP handler makes the signal reopen the outputs. No handler is installed when
+    // logging to a terminal, since closing the terminal must still stop the command.
     if (path.isPresent() || (SERVICES.contains(command) && !Progress.isTerminal())) {
       HangupSignal.on(() -> {});
     }

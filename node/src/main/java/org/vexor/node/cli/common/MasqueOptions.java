@@ -26,13 +26,16 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The MASQUE client options of sending commands. Each overrides its key in `[masque]`.
+/// The MASQUE client options. Each option overrides the corresponding key in the `[masque]` table
+/// of the configuration file.
 @SuppressWarnings("UnusedVariable") // Settings reads the options from the parse result
 public final class MasqueOptions implements Validated {
-  /// Covers most handshakes and the health check.
+  /// How long to wait for an optional proxy. It is long enough for most handshakes and the health
+  /// check.
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-  /// Exceeds the handshake timeout, so that the cause of a failure is known.
+  /// How long to wait for a required proxy. It exceeds the handshake timeout, so that the cause of
+  /// a failure can be reported.
   private static final Duration TIMEOUT_IF_REQUIRED = Duration.ofSeconds(12);
 
   @Option(
@@ -119,7 +122,7 @@ public final class MasqueOptions implements Validated {
     }
   }
 
-  /// Starts the proxy of a short-lived command, and waits for its first health check.
+  /// Starts the proxy client for a short-lived command, and waits for its first health check.
   ///
   /// @throws UserException if a setting is invalid, or a required proxy is unavailable
   public Outward open(PrintWriter messages) throws UserException {

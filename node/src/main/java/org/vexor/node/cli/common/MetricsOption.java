@@ -19,7 +19,7 @@ import org.vexor.serve.page.PageFeed;
 import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Option;
 
-/// The HTTP port for the dashboard, metrics and health checks.
+/// The `--metrics` option, which opens an HTTP port for the dashboard, metrics and health checks.
 public class MetricsOption implements Validated {
   @Option(
       names = "--metrics",
@@ -28,7 +28,7 @@ public class MetricsOption implements Validated {
           "Serve the dashboard, /metrics, /livez and /readyz without authentication (default ADDR: 127.0.0.1)")
   private @Nullable String metrics;
 
-  /// The addresses that were given, by option.
+  /// Returns the configured listen addresses, keyed by option name.
   public Map<String, String> given() {
     return metrics == null ? Map.of() : Map.of("--metrics", metrics);
   }
@@ -85,8 +85,9 @@ public class MetricsOption implements Validated {
 
   /// Monitors a program, and opens the configured HTTP ports.
   ///
-  /// @param program its feed is closed with the result
-  /// @param supervisor must be closed before the result
+  /// @param program the program to monitor; closing the returned handle also closes its dashboard
+  ///   feed
+  /// @param supervisor must be closed before the returned handle
   public StatusOptions.Served serve(Watched program, PrintWriter messages, Supervisor supervisor)
       throws UserException {
     var _ = validate();
@@ -113,7 +114,8 @@ public class MetricsOption implements Validated {
     return served;
   }
 
-  /// Creates the dashboard feed, and adds the outputs of the process to `components`.
+  /// Creates the dashboard feed, and adds the status of the process's log and event outputs to
+  /// `components`.
   ///
   /// @param program the name of the command
   public static PageFeed feed(String program, Components components) throws UserException {

@@ -59,6 +59,7 @@ public final class NodePortOptions {
           "Advertise the TVU even if another node has one on the same public IP address; turbine then serves only one of them")
   private boolean advertiseSharedTvu;
 
+  /// Returns the dynamic port range and the addresses to advertise.
   public PortConfig config() throws UserException {
     Optional<Endpoint> host =
         publicAddress == null
@@ -76,6 +77,7 @@ public final class NodePortOptions {
     return new PortConfig(range(), host.map(Endpoint::address), tvu, advertiseSharedTvu);
   }
 
+  /// Returns the address to bind the TVU port to.
   public Endpoint tvu(ClusterConfig cluster) throws UserException {
     if (tvuBind != null && bindAddress != null) {
       throw new UserException("set either --tvu-bind or --bind-address, not both");
@@ -89,6 +91,7 @@ public final class NodePortOptions {
     return firstFree(host, gossip).orElse(host.withPort(DEFAULT_TVU_PORT));
   }
 
+  /// Returns `cluster` with the gossip bind address that these options select.
   public ClusterConfig withGossip(ClusterConfig cluster, Endpoint tvu) throws UserException {
     if (cluster.gossipBind().isPresent()) {
       if (gossipPort != null) {
@@ -106,8 +109,9 @@ public final class NodePortOptions {
         gossipPort == null ? firstFree(tvu, tvu.port()) : Optional.of(tvu.withPort(gossipPort)));
   }
 
-  /// The first free port of `--dynamic-port-range` other than `reserved`. If none is free, returns
-  /// the first of the range, so that binding it reports why.
+  /// Returns the first free port of `--dynamic-port-range` other than `reserved`, or empty if no
+  /// range is set. If no port is free, returns the first port of the range, so that the attempt to
+  /// bind it reports the error.
   private Optional<Endpoint> firstFree(Endpoint host, int reserved) throws UserException {
     return range()
         .map(

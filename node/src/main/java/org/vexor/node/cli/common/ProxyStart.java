@@ -25,6 +25,8 @@ public final class ProxyStart implements AutoCloseable {
 
   private final ProxyUsage usage;
   private final Optional<FutureTask<ProxyUse>> starting;
+
+  /// Whether the node cannot start without the proxy and is still waiting for it.
   private volatile boolean isAwaited;
   private boolean closed;
 
@@ -42,7 +44,7 @@ public final class ProxyStart implements AutoCloseable {
                     () -> MasqueOptions.start(proxy, identity, messages, () -> isAwaited)));
   }
 
-  /// Makes the proxy a route for outbound TCP.
+  /// Registers the proxy as a route for outbound TCP connections.
   static void route(MasqueConfig config, Future<ProxyUse> started) {
     OutboundRouter.installed().ifPresent(router -> router.useTunnel(started, config.isRequired()));
   }
@@ -68,7 +70,8 @@ public final class ProxyStart implements AutoCloseable {
 
   /// Waits until the proxy is usable, if the node cannot start without it.
   ///
-  /// @param onWait receives the current reason, and empty at the end
+  /// @param onWait repeatedly receives the reason for waiting, and then empty once the proxy is
+  ///   usable
   /// @throws UserException if the proxy rejects the credentials
   public void awaitUsable(Consumer<Optional<String>> onWait, NodeLog log)
       throws UserException, InterruptedException {
@@ -95,7 +98,7 @@ public final class ProxyStart implements AutoCloseable {
     onWait.accept(Optional.empty());
   }
 
-  /// Waits until the client has started; empty without a proxy.
+  /// Waits until the client has started and returns it. Returns empty if no proxy is enabled.
   ///
   /// @throws UserException if a setting is invalid
   public Optional<ProxyUse> await() throws UserException {

@@ -53,6 +53,7 @@ public final class ReportOptions {
     return () -> uplink.ifPresent(Uplink::close);
   }
 
+  /// Returns the aggregator to report to, or empty if `--report-to` is not set.
   Optional<Uplink.Destination> target() throws UserException {
     if (url == null) {
       return Optional.empty();
@@ -82,7 +83,8 @@ public final class ReportOptions {
     }
   }
 
-  /// The host name, preferably from the kernel, because the JDK fails if the name does not resolve.
+  /// Returns the host name. It is read from the kernel if possible, because the JDK's lookup fails
+  /// if the name does not resolve.
   public static String hostName() throws UserException {
     Path kernel = Path.of("/proc/sys/kernel/hostname");
     try {
@@ -103,7 +105,7 @@ public final class ReportOptions {
     }
   }
 
-  /// Reads a token file.
+  /// Reads the token in `file`. Returns empty if `file` is null.
   public static Optional<String> secret(String option, @Nullable Path file) throws UserException {
     if (file == null) {
       return Optional.empty();

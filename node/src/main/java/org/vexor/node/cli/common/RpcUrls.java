@@ -10,7 +10,7 @@ import org.vexor.solana.rpc.RpcUrl;
 public final class RpcUrls {
   private RpcUrls() {}
 
-  /// A client with failover in the given order.
+  /// Creates a client that fails over between the URLs in the order in which they are listed.
   public static RpcClient client(List<String> given, Duration timeout) throws UserException {
     return new RpcClient(read(given), timeout);
   }

@@ -20,14 +20,14 @@ public final class StakesFile implements Stakes {
 
   /// Reads a stakes file.
   ///
-  /// @throws IOException if it cannot be read or is not text
-  /// @throws IllegalArgumentException if it is malformed; for a table, the message has the line
-  ///   number
+  /// @throws IOException if the file cannot be read or is not text
+  /// @throws IllegalArgumentException if the file is blank or malformed
   public static StakesFile read(Path file) throws IOException {
     return new StakesFile(parse(file));
   }
 
-  /// The stakes of a `--stakes` file, which must not be empty: that is usually a failed download.
+  /// Returns the stake of each identity in a `--stakes` file. A blank file is rejected, because it
+  /// usually results from a failed download.
   public static Map<Pubkey, Long> parse(Path file) throws IOException {
     String text = UserFile.CLUSTER_DATA.read(file);
     if (text.isBlank()) {

@@ -24,13 +24,13 @@ public final class StatusOptions {
           "Unix socket for 'vexor status', in a directory with mode 0700, or none (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
   private @Nullable String socket;
 
-  /// A started service, whose `close` throws no checked exception.
+  /// A handle to a running service. Closing it stops the service and throws no checked exception.
   public interface Served extends AutoCloseable {
     @Override
     void close();
   }
 
-  /// Opens the status socket. A failure is only a warning.
+  /// Opens the status socket. If that fails, prints a warning and continues without it.
   public Served serve(Components components, Supplier<EngineStatus> engine, PrintWriter messages) {
     return serve(components, Optional.of(engine), messages);
   }

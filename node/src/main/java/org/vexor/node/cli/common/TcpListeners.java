@@ -20,7 +20,7 @@ public final class TcpListeners {
 
   /// Fails if two of the options would bind the same port.
   ///
-  /// @param options whose values are `[ADDR:]PORT`
+  /// @param options the names of options whose values have the form `[ADDR:]PORT`
   public static void requireDistinct(CommandSpec command, String... options) throws UserException {
     List<Listener> listeners = new ArrayList<>();
     for (String option : options) {

@@ -25,8 +25,8 @@ import org.vexor.solana.rpc.RpcClients;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// Checks each assumption that `vexor run` makes about a cluster and the path to it. It joins with
-/// a temporary identity, and its report contains no secrets. Not thread-safe.
+/// Checks each assumption that `vexor run` makes about a cluster and the network path to it. It
+/// joins with a temporary identity, and its report contains no secrets. Not thread-safe.
 public final class ClusterDoctor {
   private static final Duration PORT_TIMEOUT = Duration.ofSeconds(2);
   private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
@@ -41,7 +41,9 @@ public final class ClusterDoctor {
     String run() throws RpcException;
   }
 
-  /// @param config with entrypoints and an RPC URL
+  /// Creates the checks for one cluster.
+  ///
+  /// @param config must contain entrypoints and an RPC URL
   public ClusterDoctor(
       ClusterConfig config,
       Endpoint tvu,

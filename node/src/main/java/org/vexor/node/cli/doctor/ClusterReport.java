@@ -11,7 +11,8 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.Remedy;
 import org.vexor.packet.doctor.State;
 
-/// The findings of a [ClusterDoctor], passed on as they are made. Not thread-safe.
+/// Collects the findings of a [ClusterDoctor], and passes each one to a listener as it is added.
+/// Not thread-safe.
 public final class ClusterReport {
   private final List<Finding> findings = new ArrayList<>();
   private final Consumer<Finding> listener;
@@ -20,7 +21,7 @@ public final class ClusterReport {
     this.listener = listener;
   }
 
-  /// A report that prints each finding at once.
+  /// Returns a report that prints each finding as it is added.
   public static ClusterReport printing(PrintWriter out) {
     return new ClusterReport(
         finding -> {
@@ -43,6 +44,7 @@ public final class ClusterReport {
     add(check, State.PROBLEM, fact, Remedy.advice(fix));
   }
 
+  /// Records that `checks` were not run, and the reason.
   void skipped(String why, String... checks) {
     for (String check : checks) {
       add(check, State.UNKNOWN, "not checked: " + why);
@@ -60,7 +62,7 @@ public final class ClusterReport {
     return findings.stream().noneMatch(finding -> finding.state() == State.PROBLEM);
   }
 
-  /// The whole report.
+  /// Returns the whole report as JSON.
   public ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("passed", passed());
     ArrayNode checks = json.putArray("checks");

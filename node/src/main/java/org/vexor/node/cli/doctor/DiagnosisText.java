@@ -20,7 +20,8 @@ public final class DiagnosisText {
 
   /// Prints findings without the backend selection.
   ///
-  /// @param root how this user runs a command as root
+  /// @param root the way to run a command as root, such as `sudo`, which is used in the printed
+  ///   fixes
   public static void print(PrintWriter out, AsRoot root, List<Finding> findings) {
     new FindingLines(out, root).print("process and host", "interface ", findings);
   }

@@ -89,7 +89,7 @@ public final class DoctorCommand implements Callable<Integer> {
   @ArgGroup(exclusive = true)
   private OutputFormat format = new OutputFormat();
 
-  /// Selects the check for another validator client.
+  /// The options that check the host against the requirements of another validator client.
   static final class OtherValidator {
     @Option(
         names = "--for",
@@ -108,7 +108,7 @@ public final class DoctorCommand implements Callable<Integer> {
   @ArgGroup(exclusive = false, heading = "%nFor another validator:%n")
   private @Nullable OtherValidator other;
 
-  /// Selects the proxy check.
+  /// The options of the MASQUE proxy check.
   static final class ProxyCheck {
     @ArgGroup(exclusive = false, multiplicity = "1")
     private ProxyAccessOptions access = new ProxyAccessOptions();
@@ -262,7 +262,7 @@ public final class DoctorCommand implements Callable<Integer> {
     return diagnosis.isOptimal() ? 0 : PROBLEMS_FOUND;
   }
 
-  /// The backend selection of `vexor run` with the same options.
+  /// Returns the backend selection that `vexor run` would use with the same options.
   private Selection selection() throws UserException {
     try {
       return backendOptions.selection(

@@ -21,8 +21,10 @@ final class FindingLines {
     this.root = root;
   }
 
+  /// Prints findings, grouped by their subject, such as a network interface.
+  ///
   /// @param heading the heading of findings without a subject
-  /// @param subjects the prefix of each subject's heading
+  /// @param subjectPrefix the text that precedes the subject in each group's heading
   void print(String heading, String subjects, List<Finding> findings) {
     Optional<String> subject = Optional.empty();
     out.println(heading);

@@ -8,8 +8,8 @@ import org.vexor.node.manual.CommandTree;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Lets `doctor` take the command line of `run`, by adding the options that it lacks as hidden ones
-/// without effect.
+/// Lets `vexor doctor` accept the command line of `vexor run`. Each option of `run` that `doctor`
+/// lacks is added as a hidden option that has no effect.
 public final class RunOnlyOptions {
   private static final String DESCRIPTION = "Ignored";
 
@@ -31,7 +31,7 @@ public final class RunOnlyOptions {
     }
   }
 
-  /// Names the given options that have no effect.
+  /// Prints the options on the command line that `doctor` ignores.
   static void reportIgnored(CommandSpec doctor) {
     List<String> ignored =
         doctor.commandLine().getParseResult().matchedOptions().stream()

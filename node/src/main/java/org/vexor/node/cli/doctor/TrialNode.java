@@ -28,7 +28,8 @@ import org.vexor.turbine.tvu.TvuReceiver;
 final class TrialNode implements Service {
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /// After this time without a peer that serves repair, the cluster is assumed to have none.
+  /// If no peer that serves repair is discovered within this time, the cluster is assumed to have
+  /// none.
   private static final long DISCOVERY_NS = TimeUnit.SECONDS.toNanos(20);
 
   /// Repair requests cycle through this many slots below the RPC node's slot, since some may have

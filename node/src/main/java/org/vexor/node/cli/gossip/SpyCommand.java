@@ -132,7 +132,7 @@ public final class SpyCommand implements Callable<Integer> {
     };
   }
 
-  /// @return the exit status
+  /// Joins gossip, prints the discovered nodes, and returns the exit status.
   private int spy(List<Endpoint> seeds, Bootstrap.Outcome.Learned learned) throws UserException {
     Endpoint local = GossipNodeOptions.endpoint("--gossip-bind", bind);
     Endpoint advertised = advertised(local, learned.address());
@@ -187,7 +187,7 @@ public final class SpyCommand implements Callable<Integer> {
           return;
         }
         if (watch) {
-          messages.print("\u001b[H\u001b[J"); // home, erase to the end of the screen
+          messages.print("\u001b[H\u001b[J"); // Move the cursor home and clear the screen.
           ContactTable.print(rows(service), WATCHED_ROWS, messages);
           messages.println(second + " s of " + seconds + "; press Ctrl-C to stop");
           messages.flush();

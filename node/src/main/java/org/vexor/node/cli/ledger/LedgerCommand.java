@@ -12,7 +12,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger`: the parent of the commands for the ledger of `run --ledger`.
+/// `vexor ledger`: the parent of the commands that operate on the ledger written by `vexor run
+/// --ledger`.
 @Command(
     name = "ledger",
     description = {
@@ -59,8 +60,8 @@ public final class LedgerCommand implements Runnable {
     }
   }
 
-  /// Counts the stored slots and shreds in a range, in batches, so that a ledger of any length fits
-  /// the heap.
+  /// Counts the stored slots and shreds in a range. It reads in batches, so that memory use does
+  /// not grow with the size of the ledger.
   static Count count(StoreContent content, SlotSpan span) {
     long slots = 0;
     long shreds = 0;
@@ -76,6 +77,7 @@ public final class LedgerCommand implements Runnable {
     return new Count(slots, shreds);
   }
 
+  /// Converts an I/O error into an exception whose message names the ledger directory.
   static UserException unreadable(Path directory, IOException cause) {
     String message = Files.isRegularFile(directory) ? "not a directory" : FileFailure.why(cause);
     return new UserException(

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger export`.
+/// `vexor ledger export`: writes a ledger's shreds to a capture file.
 @Command(
     name = "export",
     description = {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger import`.
+/// `vexor ledger import`: adds the shreds in capture files to a ledger.
 @Command(
     name = "import",
     description = {

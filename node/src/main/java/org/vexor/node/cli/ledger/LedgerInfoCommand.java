@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger info`.
+/// `vexor ledger info`: prints a ledger's slot range, finality, gaps and disk usage.
 @Command(
     name = "info",
     description = {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger slot`.
+/// `vexor ledger slot`: reassembles, verifies and prints stored blocks.
 @Command(
     name = "slot",
     description = {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger verify`.
+/// `vexor ledger verify`: checks a ledger for damage, and optionally requests its repair.
 @Command(
     name = "verify",
     description = {

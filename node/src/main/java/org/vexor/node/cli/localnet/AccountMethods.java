@@ -31,7 +31,8 @@ final class AccountMethods {
   private static final int INVALID_PARAMS = -32602;
   private static final int INTERNAL = -32603;
 
-  /// As in Agave (rpc-client-api/src/request.rs).
+  /// The maximum number of keys in a `getMultipleAccounts` request, as in Agave
+  /// (rpc-client-api/src/request.rs).
   private static final int MAX_ACCOUNTS = 100;
 
   /// The `rentEpoch` of a rent-exempt account: the maximum u64.
@@ -47,14 +48,16 @@ final class AccountMethods {
   private final Banks banks;
   private final ToLongFunction<Commitment> slots;
 
-  /// @param slots the highest slot at a commitment level
+  /// Creates the handler.
+  ///
+  /// @param slotAtCommitment returns the highest slot at a commitment level
   AccountMethods(Localnet localnet, Banks banks, ToLongFunction<Commitment> slots) {
     this.localnet = localnet;
     this.banks = banks;
     this.slots = slots;
   }
 
-  /// The result of an account method; empty for other methods.
+  /// Executes an account method and returns its result. Returns empty for any other method.
   Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
     return switch (method) {
       case "getBalance" -> {
@@ -147,7 +150,8 @@ final class AccountMethods {
     return Arrays.copyOfRange(data, from, from + length);
   }
 
-  /// The first byte of the message header is the number of required signatures.
+  /// Returns the result of `getFeeForMessage`. The fee depends on the number of required
+  /// signatures, which is the first byte of the message header.
   private JsonNode fee(JsonNode params) throws RpcException {
     byte[] message = base64(params.path(0));
     int header =

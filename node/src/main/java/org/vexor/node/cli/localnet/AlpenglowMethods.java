@@ -12,14 +12,16 @@ import org.vexor.solana.entry.BlsAggregate;
 
 /// The JSON-RPC methods that only Alpenglow clusters have (Agave 4.5).
 final class AlpenglowMethods {
-  /// The flag of the point at infinity, which is the aggregate of no signatures.
+  /// The flag in the first byte of a BLS signature that marks the point at infinity, which is the
+  /// aggregate of zero signatures.
   private static final int INFINITY = 0x40;
 
   private AlpenglowMethods() {}
 
-  /// getVatActiveSetRankMap. The value is null for a slot of another epoch.
+  /// Returns the result of `getVatActiveSetRankMap`. Its `value` is null if `slot` is not in the
+  /// epoch of `ranks`.
   ///
-  /// @param now the context slot
+  /// @param contextSlot the slot to report in the `context` of the response
   static JsonNode rankMap(RankMap ranks, JsonNode slot, long now) {
     ObjectNode response = JsonNodeFactory.instance.objectNode();
     response.putObject("context").put("slot", now);
@@ -41,7 +43,8 @@ final class AlpenglowMethods {
     return response;
   }
 
-  /// getAgGenesisCert: the genesis block, with an empty set of signers.
+  /// Returns the result of `getAgGenesisCert`: a certificate for the genesis block with an empty
+  /// set of signers.
   static JsonNode genesisCertificate(Hash genesis) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     ObjectNode block = result.putObject("block").put("slot", 0);

@@ -10,8 +10,9 @@ import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// The status row of a localnet, which is degraded while no block is finalized. Forwards all events
-/// to the output. One thread sends events; the status is thread-safe.
+/// Provides the status row of a localnet, and forwards all events to another listener. The status
+/// is degraded during discovery and while finalization is stalled. Events must come from one
+/// thread; reading the status is thread-safe.
 public final class ClusterRow implements LocalnetListener, ComponentSource {
   private final LocalnetListener output;
   private volatile String stallReason = "the nodes are discovering each other";
@@ -50,12 +51,14 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
     output.slot(report);
   }
 
+  /// Counts a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
     skipped.increment();
     output.skipped(slot, leader, lateNs);
   }
 
+  /// Counts a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String why) {
     skipped.increment();

@@ -15,7 +15,8 @@ import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotReport;
 
-/// Prints one JSON object per line, with the kind in `event`. Nodes are numbered from 1.
+/// Prints each localnet event as one JSON object per line, with the event type in the `event`
+/// field. Nodes are numbered from 1.
 final class JsonLines implements LocalnetOutput {
   private static final double NS_PER_MS = 1e6;
 
@@ -97,6 +98,7 @@ final class JsonLines implements LocalnetOutput {
     nodes.forEach(node -> array.add(node + 1));
   }
 
+  /// Prints a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
     print(
@@ -106,6 +108,7 @@ final class JsonLines implements LocalnetOutput {
             .put("late_ms", lateNs / NS_PER_MS));
   }
 
+  /// Prints a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String why) {
     print(event("skipped").put("slot", slot).put("leader", leader + 1).put("why", why));

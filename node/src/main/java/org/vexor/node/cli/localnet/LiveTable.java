@@ -6,7 +6,7 @@ import org.vexor.localnet.SlotReport;
 
 /// A table of the newest slots and the totals, redrawn in place with ANSI sequences.
 final class LiveTable extends TextOutput {
-  /// Fits a terminal of 24 lines together with the header and the totals.
+  /// The number of rows that fit a 24-line terminal together with the header and the totals.
   private static final int ROWS = 14;
 
   private final ArrayDeque<String> rows = new ArrayDeque<>();
@@ -29,11 +29,13 @@ final class LiveTable extends TextOutput {
     draw(Text.line(report));
   }
 
+  /// Prints a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
     draw(Text.skipped(slot, leader, lateNs));
   }
 
+  /// Prints a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String why) {
     draw(Text.passedOver(slot, leader, why));

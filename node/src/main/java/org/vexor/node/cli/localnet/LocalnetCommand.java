@@ -151,7 +151,7 @@ public final class LocalnetCommand implements Callable<Integer> {
       warmUp();
       summary = localnet.run();
     } catch (UserException e) {
-      // Only run() closes the nodes.
+      // Only run() closes the nodes. After stop(), it does so without producing blocks.
       localnet.stop();
       LocalnetSummary _ = localnet.run();
       throw e;
@@ -161,14 +161,15 @@ public final class LocalnetCommand implements Callable<Integer> {
     return summary.isGood() ? 0 : 1;
   }
 
-  /// Compiles the receive path while the nodes discover each other, so that the first slots do not
-  /// run in the interpreter.
+  /// Has the JIT compile the receive path while the nodes discover each other, so that the first
+  /// slots do not run in the interpreter.
   private static void warmUp() {
     long startNs = System.nanoTime();
     long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > WARM_UP_NS);
   }
 
-  /// The IP echo server, from which joining nodes learn the shred version.
+  /// Starts the IP echo server, from which joining nodes learn the shred version. If that fails,
+  /// prints the error and returns null.
   private @Nullable IpEchoServer echo(Localnet localnet) {
     try {
       return IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion());
@@ -178,8 +179,8 @@ public final class LocalnetCommand implements Callable<Integer> {
     }
   }
 
-  /// Ctrl-C and SIGTERM stop the cluster instead of the JVM, so that the command can print its
-  /// summary and set the exit status.
+  /// Makes Ctrl-C and SIGTERM stop the cluster instead of the JVM, so that the command can print
+  /// its summary and set the exit status.
   private static void onStop(Runnable stop) {
     SystemSignal.on("INT", stop);
     SystemSignal.on("TERM", stop);

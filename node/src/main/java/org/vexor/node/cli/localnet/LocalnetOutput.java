@@ -15,9 +15,9 @@ public interface LocalnetOutput extends LocalnetListener {
   /// Called before the first slot.
   void start(LocalnetOptions options, Localnet localnet);
 
-  /// Called when JSON-RPC is available.
+  /// Called when the JSON-RPC server has started.
   ///
-  /// @param address the HTTP address; WebSocket is also on the next port
+  /// @param address the HTTP address; WebSocket is served there and on the following port
   void rpc(InetSocketAddress address);
 
   /// Called after the last slot.

@@ -125,7 +125,7 @@ public final class LocalnetRpc implements RpcSource {
         default -> {}
       }
     } else if (method.equals("getAgGenesisCert")) {
-      return Optional.of(JsonNodeFactory.instance.nullNode()); // Tower consensus
+      return Optional.of(JsonNodeFactory.instance.nullNode()); // Tower has no genesis certificate.
     }
     return accounts.isPresent() ? accounts.get().call(method, params) : Optional.empty();
   }
@@ -207,7 +207,8 @@ public final class LocalnetRpc implements RpcSource {
     view.onFinal(() -> publish(subscribers));
   }
 
-  /// Synchronized because blocks and votes arrive on several threads.
+  /// Notifies subscribers of the latest slot and of signature statuses. It synchronizes because
+  /// blocks and votes arrive on several threads.
   private void publish(Subscribers subscribers) {
     synchronized (subscribers) {
       RecentBlocks.Block latest = view.blocks().latest();

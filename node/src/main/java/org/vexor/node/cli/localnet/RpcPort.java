@@ -24,8 +24,8 @@ final class RpcPort implements AutoCloseable {
 
   /// Starts the server on loopback.
   ///
-  /// @param port 0 to disable it
-  /// @param program whose dashboard is served on the same port
+  /// @param port the TCP port, or 0 to start no server
+  /// @param program the program whose dashboard is served on the same port
   static RpcPort open(int port, Supplier<RpcSource> source, Watched program) throws UserException {
     if (port == 0) {
       return new RpcPort(Optional.empty());
@@ -48,7 +48,7 @@ final class RpcPort implements AutoCloseable {
 
   /// Finds two consecutive free ports at or above `from`.
   ///
-  /// @return the first, or 0 if none is free within 40 ports
+  /// @return the lower port of the pair, or 0 if there is no free pair within 40 ports
   static int findFreePair(int from) {
     for (int port = from; port < from + 2 * MAX_PAIRS; port += 2) {
       if (isFree(port) && isFree(port + 1)) {

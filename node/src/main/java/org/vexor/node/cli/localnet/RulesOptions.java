@@ -25,7 +25,8 @@ final class RulesOptions {
   private static final int MIN_SLOT_MS = 50;
   private static final int MAX_SLOT_MS = 60_000;
 
-  /// `6,7`, `6,7@5` or `6,7@5-15`.
+  /// The syntax `NODES[@FROM[-TO]]` of `--cut-off` and `--fork`, with times in seconds: `6,7`,
+  /// `6,7@5` or `6,7@5-15`.
   private static final Pattern CUT_OFF =
       Pattern.compile("(\\d+(?:,\\d+)*)(?:@(\\d+(?:\\.\\d+)?)(?:-(\\d+(?:\\.\\d+)?))?)?");
 
@@ -92,6 +93,8 @@ final class RulesOptions {
     }
   }
 
+  /// Returns the localnet rules that the options select.
+  ///
   /// @param nodes the number of validators
   LocalnetRules rules(int nodes) throws UserException {
     List<Fault> faults = new ArrayList<>();

@@ -3,7 +3,7 @@ package org.vexor.node.cli.localnet;
 import java.io.PrintWriter;
 import org.vexor.localnet.SlotReport;
 
-/// A line for each slot.
+/// The plain text output of a localnet, which prints one line for each slot.
 final class SlotLines extends TextOutput {
   SlotLines(PrintWriter out) {
     super(out);
@@ -15,6 +15,7 @@ final class SlotLines extends TextOutput {
     out().flush();
   }
 
+  /// Prints a slot that the cluster voted to skip.
   @Override
   public void passedOver(long slot, int leader, String why) {
     out().println(Text.passedOver(slot, leader, why));
@@ -27,6 +28,7 @@ final class SlotLines extends TextOutput {
     out().flush();
   }
 
+  /// Prints a slot that ended before its leader could start it.
   @Override
   public void skipped(long slot, int leader, long lateNs) {
     out().println(Text.skipped(slot, leader, lateNs));

@@ -16,7 +16,7 @@ import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
 
-/// The human-readable output. Nodes are numbered from 1.
+/// Formats the human-readable output of `vexor localnet`. Nodes are numbered from 1.
 final class Text {
   private static final double NS_PER_MS = 1e6;
 
@@ -52,7 +52,7 @@ final class Text {
         "  gossip entrypoint " + localnet.entrypoint());
   }
 
-  /// The RPC addresses and example commands.
+  /// Returns the lines that show the RPC addresses and example commands.
   static List<String> rpc(InetSocketAddress address, String entrypoint) {
     String url = http(address);
     return List.of(
@@ -124,16 +124,19 @@ final class Text {
             finality.longestNs() / NS_PER_MS);
   }
 
+  /// Formats the line for a slot that the cluster voted to skip.
   static String passedOver(long slot, int leader, String why) {
     return String.format(Locale.ROOT, "%6d  %6d  skipped by votes: %s", slot, leader + 1, why);
   }
 
+  /// Formats the line for stalled finalization. A duration of 0 means that it has resumed.
   static String standstill(long forNs, String why) {
     return forNs == 0
         ? "        finality resumed"
         : String.format(Locale.ROOT, "        no block finalized for %.1f s: %s", forNs / 1e9, why);
   }
 
+  /// Formats the line for a slot that ended before its leader could start it.
   static String skipped(long slot, int leader, long lateNs) {
     return String.format(
         Locale.ROOT,

@@ -7,7 +7,8 @@ import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
 
-/// The banner and summary of the text outputs. Subclasses print the slots.
+/// The base class of the human-readable localnet outputs. It prints the banner and the summary;
+/// subclasses print the slots.
 abstract class TextOutput implements LocalnetOutput {
   private final PrintWriter out;
   private int nodes;

@@ -6,15 +6,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.vexor.localnet.Cluster;
 import org.vexor.localnet.chain.ChainView;
 
-/// getVoteAccounts (solana.com/docs/rpc/http/getvoteaccounts): each validator's stake and last
-/// vote.
+/// Builds the result of `getVoteAccounts` (solana.com/docs/rpc/http/getvoteaccounts), which lists
+/// each validator's stake and last vote.
 final class VoteAccountsJson {
-  /// A vote account that lags the newest block by more slots is delinquent.
+  /// A vote account is delinquent if its last vote is more than this many slots behind the newest
+  /// block.
   private static final long DELINQUENT_SLOTS = 128;
 
   private VoteAccountsJson() {}
 
-  /// @param options the request's configuration; `votePubkey` selects one account
+  /// Returns the result for the current state of the cluster.
+  ///
+  /// @param options the request's configuration object; its `votePubkey` selects one account
   static JsonNode of(Cluster cluster, ChainView view, JsonNode options) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     var current = result.putArray("current");

@@ -33,13 +33,13 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     writer = Thread.ofPlatform().daemon().name("access-log").start(this::write);
   }
 
-  /// Appends to a file.
+  /// Creates an access log that appends to `file`.
   public static AccessLogFile append(Path file) throws IOException {
     return new AccessLogFile(
         LineOutput.file("access-log", file, LineOutput.JSON_MARKER).flushingWriter());
   }
 
-  /// Writes to `out`, and does not close it.
+  /// Creates an access log that writes to `out`. Closing the log does not close `out`.
   public static AccessLogFile to(PrintWriter out) {
     return new AccessLogFile(out);
   }

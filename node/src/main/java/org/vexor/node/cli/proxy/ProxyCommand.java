@@ -177,15 +177,16 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
           startupKeys::changes);
       printSummary(proxy, report);
     } finally {
-      // After SIGINT the JVM halts as soon as `stop` is finished, so restore the host's network
-      // settings first.
+      // After SIGINT the JVM halts as soon as stop.finished() is called, so restore the host's
+      // network settings first.
       service.restoreHost();
       stop.finished();
     }
   }
 
   private static Watched watched(Components components, MasqueProxy proxy) throws UserException {
-    // An unreachable aggregator must not take the proxy out of service.
+    // Readiness ignores the aggregator connection: an unreachable aggregator must not take the
+    // proxy out of service.
     var essential = new Components();
     essential.add(
         () ->
@@ -272,7 +273,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     ProxyConfig config = proxyOptions.config();
     Object stakes = spec.findOption("--stakes").getValue();
     var parsed = new ArrayList<Object>();
-    // Skipped for a stakes URL, since validation must not query an RPC node.
+    // Skip loading the credentials if --stakes is a URL, since validation must not query an RPC
+    // node.
     if (!String.valueOf(stakes).contains("://")) {
       parsed.add(ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked())));
     }

@@ -19,7 +19,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The options of `vexor proxy`. Each overrides its key in `[proxy]`.
+/// The options of `vexor proxy`. Each option overrides the corresponding key in the `[proxy]` table
+/// of the configuration file.
 @SuppressWarnings("UnusedVariable") // Settings reads the options from the parse result
 final class ProxyOptionsMixin {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
@@ -198,7 +199,7 @@ final class ProxyOptionsMixin {
     return seconds;
   }
 
-  /// The bound UDP service, if it is enabled.
+  /// Returns the service that offers public UDP ports to clients, if `--bound-udp` is set.
   ///
   /// @throws ConfigException if an address is invalid
   Optional<BindService> ports() throws ConfigException, UserException {

@@ -16,13 +16,15 @@ public final class BlockEvents implements NodeListener {
   private final PrintWriter output;
   private final boolean json;
 
-  /// @param json whether lines are JSON objects
+  /// Creates a listener that prints to `output`.
+  ///
+  /// @param json true to print JSON objects, false to print text
   public BlockEvents(PrintWriter output, boolean json) {
     this.output = output;
     this.json = json;
   }
 
-  /// Prints a change of the packet backend.
+  /// Prints an event for a change of the packet backend. Does nothing in text mode.
   @Override
   public void backend(BackendReport report) {
     if (json) {

@@ -3,7 +3,7 @@ package org.vexor.node.cli.run;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// Optional, expensive verification of blocks.
+/// The options that enable additional, CPU-intensive verification of blocks.
 final class CheckOptions {
   @Option(
       names = "--check-transactions",

@@ -59,6 +59,7 @@ public final class ClusterAccessOptions {
     return cluster != null || !rpc.isEmpty();
   }
 
+  /// Whether any of these options is set.
   public boolean isGiven() {
     return hasEntrypoints() || hasRpc() || genesis != null || gossipBind != null;
   }
@@ -90,6 +91,7 @@ public final class ClusterAccessOptions {
     }
   }
 
+  /// Returns the value of `--cluster`, or an empty string.
   String name() {
     return cluster == null ? "" : cluster;
   }

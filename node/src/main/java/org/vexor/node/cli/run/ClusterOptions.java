@@ -15,7 +15,7 @@ import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The cluster that a node joins, and its identity there.
+/// The options that select the cluster that a node joins, and the node's identity.
 final class ClusterOptions {
 
   private static final int UNKNOWN = -1;
@@ -49,7 +49,7 @@ final class ClusterOptions {
     }
   }
 
-  /// The identity of `--identity`, if it is set.
+  /// Returns the keypair in the `--identity` file, if that option is set.
   Optional<Keypair> identity() throws UserException {
     return nodeOptions.configuredKeypair();
   }

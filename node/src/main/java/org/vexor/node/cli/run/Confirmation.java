@@ -4,14 +4,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 
-/// Asks the operator to confirm that the host is still reachable. If XDP has cut off the session,
-/// no confirmation arrives and the program is detached.
+/// Asks the operator to confirm that the host is still reachable after the XDP program was
+/// attached. If the program has cut off the operator's SSH session, no confirmation arrives and the
+/// program is detached.
 final class Confirmation {
   private static final System.Logger LOG = System.getLogger(Confirmation.class.getName());
 
   private Confirmation() {}
 
-  /// Prompts, and calls `confirmed` on another thread when a line is entered.
+  /// Prints the prompt, and runs `onConfirmed` on another thread when a line is entered.
   ///
   /// @param seconds the timeout to show in the prompt
   static void ask(int seconds, InputStream input, PrintWriter messages, Runnable confirmed) {

@@ -8,7 +8,8 @@ import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.status.ConfigException;
 
-/// Pins the TVU's threads in pipeline order. Threads beyond the list stay unpinned.
+/// Pins the TVU's threads to `cpus`, one CPU each, in pipeline order. If there are more threads
+/// than CPUs in the list, the remaining threads are not pinned.
 record CpuPinning(List<Integer> cpus) implements Service {
   @Override
   public void prepare(NodeContext node) throws ConfigException {

@@ -10,7 +10,7 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.io.FileFailure;
 import picocli.CommandLine.Option;
 
-/// The output of block and finality events.
+/// The options that control the output of block and finality events.
 final class EventsOption {
   @Option(
       names = "--events",
@@ -38,8 +38,8 @@ final class EventsOption {
           events == null || events.equals("-")
               ? LineOutput.stdout(json ? LineOutput.JSON_MARKER : count -> count + " lines lost")
               : LineOutput.file("events", Path.of(events), LineOutput.JSON_MARKER);
-      // A finalized block must reach the file before the ledger records it, or a crash loses the
-      // event.
+      // The event for a finalized block must reach the file before the ledger records the block, or
+      // a crash would lose the event.
       node.digests(json)
           .listener(new BlockEvents(output.writer(), json))
           .listener(new FinalityEvents(json ? output.flushingWriter() : output.writer(), json));

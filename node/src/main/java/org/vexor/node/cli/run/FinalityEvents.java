@@ -17,8 +17,10 @@ public final class FinalityEvents implements NodeListener {
   private final PrintWriter output;
   private final boolean json;
 
-  /// @param output shared with the events of blocks; each line is written at once
-  /// @param json whether lines are JSON objects
+  /// Creates a listener that prints to `output`.
+  ///
+  /// @param output may be shared with [BlockEvents]; each line is written with a single call
+  /// @param json true to print JSON objects, false to print text
   public FinalityEvents(PrintWriter output, boolean json) {
     this.output = output;
     this.json = json;

@@ -4,7 +4,7 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.serve.stream.table.KnownTables;
 import picocli.CommandLine.Option;
 
-/// The cache of address lookup tables.
+/// The option that sizes the cache of address lookup tables.
 final class LookupTableOptions {
   @Option(
       names = "--lookup-table-cache",

@@ -32,7 +32,8 @@ final class NodeOptions {
   @Mixin private final RetransmitOptions retransmit = new RetransmitOptions();
   @Mixin private final SourceOptions source = new SourceOptions();
 
-  /// Reads the options and the files that they name. Keeps no port open and starts no thread.
+  /// Builds the node's configuration from the options and the files that they refer to. It leaves
+  /// no port open and starts no thread.
   NodeConfig.Builder configure() throws UserException {
     ClusterConfig access = cluster.access();
     Endpoint tvu = ports.tvu(access);
@@ -66,8 +67,8 @@ final class NodeOptions {
     return node;
   }
 
-  /// Logs why the backend defaults to UDP: the shreds of a cluster on this host never arrive on a
-  /// NIC, so XDP is attached only on request.
+  /// Logs that the backend defaults to UDP because the cluster is on this host. Its shreds never
+  /// pass through a NIC, so XDP is attached only on request.
   private static final class LoopbackNotice implements Service {
     @Override
     public void prepare(NodeContext node) {

@@ -17,7 +17,10 @@ public final class NodeSignals implements AutoCloseable {
   private final CompletableFuture<Void> requested = new CompletableFuture<>();
   private Optional<StopSignal> signal = Optional.empty();
 
-  /// @param timeout from a signal until [#close]
+  /// Creates the signal handling for one node.
+  ///
+  /// @param extraShutdownTime added to the default shutdown timeout, which runs from the signal
+  ///   until [#close]
   public NodeSignals(Duration timeout) {
     this.timeout = timeout;
   }
@@ -43,7 +46,7 @@ public final class NodeSignals implements AutoCloseable {
     }
   }
 
-  /// Lets the process exit.
+  /// Marks the shutdown as finished, which lets the process exit.
   @Override
   public void close() {
     signal.ifPresent(StopSignal::finished);

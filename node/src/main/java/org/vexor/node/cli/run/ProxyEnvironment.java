@@ -12,9 +12,10 @@ import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 
-/// Routes a node's ports through its MASQUE proxy, if it has one, and publishes its start-up waits.
+/// Routes a node's ports through its MASQUE proxy, if it has one, and reports to the
+/// [StartupMonitor] what the node is waiting for during start-up.
 record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements NodeEnvironment {
-  /// Waits until the proxy's client has started.
+  /// Waits until the proxy client has started and returns it. Returns empty if no proxy is enabled.
   Optional<ProxyUse> use() throws ConfigException {
     try {
       return proxy.await();
@@ -53,6 +54,7 @@ record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements Nod
     return routes().engine(role, options);
   }
 
+  /// Whether the port with this role uses a local socket instead of the proxy.
   @Override
   public boolean isDirect(String role) {
     ProxyUsage usage = proxyUsage();

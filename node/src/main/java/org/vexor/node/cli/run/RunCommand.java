@@ -38,11 +38,11 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 public final class RunCommand implements Callable<Integer>, Validated {
-  /// The time that the ledger and the streams get to write pending data.
+  /// The extra time at shutdown for the ledger and the streams to write pending data.
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(8);
 
-  /// Delays the JIT warm-up, so that it does not compete for CPU with the handshake with the MASQUE
-  /// proxy.
+  /// The delay of the JIT warm-up when a MASQUE proxy is used, so that the warm-up does not compete
+  /// with the proxy handshake for CPU.
   private static final Duration WARM_UP_AFTER_PROXY = Duration.ofSeconds(1);
 
   @Mixin private NodeOptions options = new NodeOptions();
@@ -104,7 +104,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
     }
   }
 
-  /// Applies `--user`; does nothing the second time.
+  /// Switches to the user set by `--user`. Does nothing if the process already runs as that user.
   public void switchUser() throws UserException, InterruptedException {
     user.apply(options.backend.mayUseXdp());
   }

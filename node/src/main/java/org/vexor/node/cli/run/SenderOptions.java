@@ -7,7 +7,7 @@ import org.vexor.packet.Subnet;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// The allowlist of the TVU port.
+/// The option that restricts which networks may send shreds to the TVU port.
 final class SenderOptions {
   @Option(
       names = "--tvu-allow",

@@ -50,6 +50,8 @@ final class SourceOptions {
 
   private final List<SourceAddress> addresses = new ArrayList<>();
 
+  /// Adds the configured shred sources to the node.
+  ///
   /// @param networkInterface the default interface for multicast groups
   /// @param identity the node's identity, if it is configured
   void configure(

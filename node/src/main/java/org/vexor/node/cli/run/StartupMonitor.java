@@ -18,14 +18,17 @@ import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.page.PageFeed;
 import org.vexor.serve.page.Watched;
 
-/// Serves the status socket and the HTTP ports while a node starts, and reports what it is waiting
-/// for. The [MonitoringService] then takes the addresses over. Only [#status] is thread-safe.
+/// Serves the status socket and the HTTP ports while a node starts, and reports what the node is
+/// waiting for. After start-up, [MonitoringService] serves the same addresses. Only [#status] is
+/// thread-safe.
 final class StartupMonitor implements ComponentSource, AutoCloseable {
   private static final String STARTING = "starting";
 
   private final ArrayDeque<StatusOptions.Served> servers = new ArrayDeque<>();
   private volatile Optional<String> waitReason = Optional.empty();
 
+  /// Opens the status socket and the HTTP ports.
+  ///
   /// @throws UserException if an HTTP port cannot be bound
   void open(HttpOptions http, StatusOptions status, PrintWriter messages) throws UserException {
     var components = new Components();
@@ -44,8 +47,9 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Serves `/livez`, and `/metrics` during a wait. All other requests get 503 with the reason, so
-  /// that no client takes an empty dashboard or partial metrics for a running node.
+  /// Returns a site that always serves `/livez`, and serves `/metrics` while the node is waiting
+  /// for something. All other requests get status 503 with the reason, so that no client mistakes
+  /// an empty dashboard or partial metrics for those of a running node.
   private HttpSite site(PageFeed feed) throws IOException {
     return new Watched(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
         .site()

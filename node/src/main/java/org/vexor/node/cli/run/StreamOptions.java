@@ -27,7 +27,7 @@ import org.vexor.serve.stream.sse.SseConfig;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The outputs of a node: gRPC, server-sent events, NATS and forwarded shreds.
+/// The options for a node's outputs: gRPC, server-sent events, NATS and forwarded shreds.
 final class StreamOptions implements Validated {
   private static final int MAX_REQUEST_MIB = 256;
   private static final int MAX_REPLICAS = 5;
@@ -263,7 +263,8 @@ final class StreamOptions implements Validated {
     for (String url : urls.split(",", -1)) {
       try {
         servers.add(URI.create(url.contains("://") ? url : "nats://" + url));
-      } catch (IllegalArgumentException _) { // its message may contain the password
+      } catch (IllegalArgumentException _) {
+        // Omit the cause, because its message may contain the password.
         throw new UserException(invalid);
       }
       require(servers.getLast().getHost() != null, invalid);

@@ -11,9 +11,10 @@ import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.turbine.tvu.ThreadingMode;
 import picocli.CommandLine.Option;
 
-/// The threading and idle strategy of the TVU.
+/// The options for the threading and idle strategy of the TVU.
 public final class ThreadOptions {
-  /// Two for the TVU, one for garbage collection and the other threads, and one for the kernel.
+  /// The minimum number of cores at which `--threads auto` selects dedicated threads: two for the
+  /// TVU, one for garbage collection and the other threads, and one for the kernel.
   private static final int CORES_FOR_DEDICATED = 4;
 
   @Option(

@@ -13,7 +13,7 @@ import org.vexor.packet.probe.Surroundings;
 import org.vexor.runtime.status.NodeLog;
 import picocli.CommandLine.Option;
 
-/// Drops root before the node opens its files and ports.
+/// The `--user` option, which drops root privileges before the node opens its files and ports.
 final class UserOption implements Validated {
   @Option(
       names = "--user",
@@ -23,9 +23,10 @@ final class UserOption implements Validated {
               + " AF_XDP needs (default: keep the current user)")
   private @Nullable String user;
 
-  /// Restarts the process as the user, unless it runs as that user already.
+  /// Restarts the process as the configured user, unless it already runs as that user.
   ///
-  /// @param mayUseXdp false drops every capability
+  /// @param mayUseXdp true to keep the capabilities that AF_XDP needs, false to drop all
+  ///   capabilities
   void apply(boolean mayUseXdp) throws UserException, InterruptedException {
     if (user == null) {
       return;
@@ -46,7 +47,8 @@ final class UserOption implements Validated {
     }
   }
 
-  /// Lowers the capabilities of AF_XDP in this thread and in the threads that it starts.
+  /// Removes the capabilities that AF_XDP needs from the effective set of this thread, and
+  /// therefore of the threads that it starts.
   static EffectiveCapabilities lowerCapabilities(NodeLog log) {
     try {
       if (System.getProperty("os.name", "").equals("Linux")) {

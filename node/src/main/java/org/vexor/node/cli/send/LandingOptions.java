@@ -43,7 +43,8 @@ public final class LandingOptions {
   /// After this delay, a message reports what the command is waiting for.
   private static final long SLOW_NS = 700_000_000L;
 
-  /// The handshake timeout of Agave's servers.
+  /// How long to wait for connections to the leaders. It equals the handshake timeout of Agave's
+  /// servers.
   private static final long CONNECT_NS = 2_000_000_000L;
 
   @Option(
@@ -86,7 +87,7 @@ public final class LandingOptions {
 
   @Mixin private final LinkOptions linkOptions = new LinkOptions();
 
-  /// Uses the Solana CLI's RPC URL if no cluster is configured, and reports it.
+  /// Uses the Solana CLI's RPC URL if no cluster is configured, and prints which URL is used.
   void applyDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
     if (urls.isEmpty() && !hasEntrypoints() && config.rpc().isPresent()) {
       urls = List.of(config.rpc().get());
@@ -153,7 +154,8 @@ public final class LandingOptions {
     return wanted;
   }
 
-  /// The local address to send from: loopback if the RPC node is on loopback.
+  /// Returns the local address to send from: loopback if the RPC node is on loopback, otherwise the
+  /// wildcard address.
   public Endpoint local() throws UserException {
     try {
       InetAddress node = Connector.SYSTEM.router().resolve(Target.of(url().uri()));
@@ -169,16 +171,17 @@ public final class LandingOptions {
     return hasEntrypoints() ? link(Keypair.generate(), messages) : Optional.empty();
   }
 
-  /// An unopened gossip connection; empty without `--entrypoint`.
+  /// Returns a gossip connection that is not yet started, or empty if `--entrypoint` is not set.
   ///
   /// @param identity must not be in use by another gossip node
   public Optional<ClusterLink> link(Keypair identity, PrintWriter messages) throws UserException {
     return linkOptions.link(identity, local(), messages);
   }
 
-  /// Opens a sender that uses only gossip, once it has a target.
+  /// Opens a sender that finds its targets through gossip alone, without an RPC node.
   ///
   /// @param schedule the leader schedule, if one is configured
+  /// @throws UserException if no target is found
   Broadcast broadcast(
       Optional<SlotLeaders> schedule,
       Egress egress,
@@ -231,9 +234,9 @@ public final class LandingOptions {
     return linkOptions.isGiven();
   }
 
-  /// Opens a sender, once it knows at least one leader.
+  /// Opens a sender, and waits until it knows at least one leader.
   ///
-  /// @param link is closed with the result
+  /// @param link the gossip connection, if any; closing the returned sender closes it
   public Landing landing(
       ClusterRpc rpc,
       Optional<ClusterLink> link,
@@ -271,8 +274,8 @@ public final class LandingOptions {
       warnings.accept(
           "no complete block from turbine yet; using the RPC node for transaction status");
     }
-    // Connect first, or the first transactions would miss their slots during handshakes. An
-    // unresponsive leader is not waited for.
+    // Wait for the connections, or the first transactions would miss their slots during the
+    // handshakes. The wait is limited, because a leader may be unresponsive.
     if (!await(landing::isConnected, SLOW_NS)) {
       warnings.accept("connecting to the next leaders");
       boolean _ = await(landing::isConnected, CONNECT_NS - SLOW_NS);

@@ -44,15 +44,16 @@ final class LinkOptions {
     return !entrypoints.isEmpty();
   }
 
-  /// The default bind address: loopback if the first entrypoint is on loopback.
+  /// Returns the default bind address: loopback if the first entrypoint is on loopback, otherwise
+  /// the wildcard address.
   Endpoint local() throws UserException {
     Endpoint first = GossipNodeOptions.entrypoints(entrypoints).getFirst();
     InetSocketAddress address = first.toSocketAddress();
     return address.getAddress().isLoopbackAddress() ? Endpoint.loopback(0) : first.anyLocal();
   }
 
-  /// A cluster connection for use without RPC. It always has a TVU port, since only blocks can then
-  /// confirm transactions.
+  /// Returns a cluster connection for use without an RPC node. It always has a TVU port, because
+  /// transactions can then be confirmed only from received blocks.
   ClusterLink linkWithoutRpc(Keypair identity, PrintWriter messages) throws UserException {
     if (tvuBind == null) {
       tvuBind = local().toString();
@@ -60,7 +61,7 @@ final class LinkOptions {
     return link(identity, local(), messages).orElseThrow();
   }
 
-  /// An unopened cluster connection; empty without `--entrypoint`.
+  /// Returns a cluster connection that is not yet started, or empty if `--entrypoint` is not set.
   ///
   /// @param identity the gossip identity
   /// @param local the default bind address

@@ -177,7 +177,8 @@ public final class SendCommand implements Callable<Integer> {
     return report.isSuccess() ? 0 : 1;
   }
 
-  /// Finds the transactions that have already landed, in the RPC node's history if it has one.
+  /// Returns the statuses of the transactions that have already landed. The RPC node's transaction
+  /// history is searched if it has one.
   private static Map<Signature, SignatureStatus> landedBefore(
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
     Map<Signature, SignatureStatus> before = new HashMap<>();

@@ -15,8 +15,8 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.io.FileFailure;
 
 /// The settings of the Solana CLI (`solana config set`), which are the defaults for the RPC URL and
-/// the fee payer. The file is read only when a setting is needed. If it is unreadable or ambiguous,
-/// that is an error: a default could pay from the wrong key.
+/// the fee payer. The file is read only when a setting is needed. An unreadable or ambiguous file
+/// is an error, because falling back to a default could pay fees from the wrong account.
 ///
 /// @param directory contains `cli/config.yml` and `id.json`, both optional
 record SolanaConfig(Path directory) {
@@ -37,7 +37,7 @@ record SolanaConfig(Path directory) {
     return setting("json_rpc_url").filter(value -> !value.isEmpty());
   }
 
-  /// The WebSocket URL; empty if it derives from the RPC URL.
+  /// Returns the WebSocket URL, or empty if it is not set and must be derived from the RPC URL.
   Optional<String> webSocket() throws UserException {
     return setting("websocket_url").filter(value -> !value.isEmpty());
   }

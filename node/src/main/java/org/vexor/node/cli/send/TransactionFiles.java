@@ -12,7 +12,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Reads the keypairs and transactions that commands name.
+/// Reads the keypairs and transactions that are specified on the command line.
 public final class TransactionFiles {
 
   private static final int MAX_PATH_LENGTH = 1_024;
@@ -37,9 +37,9 @@ public final class TransactionFiles {
     return all.getFirst();
   }
 
-  /// Reads at least one sanitized transaction, in any encoding of [TransactionText].
+  /// Reads and sanitizes one or more transactions, in any encoding that [TransactionText] supports.
   ///
-  /// @param given a file, `-` for standard input, or the text itself
+  /// @param source a file, `-` for standard input, or the encoded text itself
   static List<TransactionView> transactions(String given, InputStream standardInput)
       throws UserException {
     boolean isFile = given.length() < MAX_PATH_LENGTH && Files.exists(Path.of(given));

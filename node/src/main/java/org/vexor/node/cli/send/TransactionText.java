@@ -14,13 +14,15 @@ import org.vexor.solana.internal.JsonInput;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Decodes signed transactions from binary, base64, base58, hex or a JSON byte array. The encoding
-/// is the first that yields a valid transaction.
+/// Decodes signed transactions from binary, base64, base58, hex or a JSON byte array. The encodings
+/// are tried in turn until one yields a valid transaction.
 final class TransactionText {
-  /// A JSON byte array is the longest encoding, with five characters for each byte.
+  /// The maximum length of one encoded transaction. It allows for the longest encoding, a JSON byte
+  /// array, which takes five characters per byte.
   private static final int MAX_TEXT_LENGTH = 32 * 1024;
 
-  /// Longer than the lines of wrapped base64 or hex, and shorter than any transaction.
+  /// The line length that distinguishes one wrapped transaction from a list of transactions. Lines
+  /// of wrapped base64 or hex are not longer than this, and every whole transaction is longer.
   private static final int MAX_WRAPPED_LENGTH = 128;
 
   private static final Pattern STRING_ARRAY = Pattern.compile("\\[\\s*\"");
@@ -28,7 +30,9 @@ final class TransactionText {
   private TransactionText() {}
 
   private interface Decoder {
-    /// @throws IllegalArgumentException if the text has another encoding
+    /// Decodes `text`.
+    ///
+    /// @throws IllegalArgumentException if the text is not in this decoder's encoding
     byte[] bytes(String text);
   }
 
@@ -42,9 +46,11 @@ final class TransactionText {
           new Encoding("base64", text -> Base64.getUrlDecoder().decode(text)),
           new Encoding("base58", Base58::decode));
 
-  /// Parses one transaction, one on each line, or a JSON array of encoded ones.
+  /// Parses a single transaction, a list with one transaction per line, or a JSON array of encoded
+  /// transactions.
   ///
-  /// @throws IllegalArgumentException with the reason, and the line or element
+  /// @throws IllegalArgumentException if the content is invalid; the message gives the reason and,
+  ///   for a list, the position of the invalid transaction
   static List<TransactionView> read(byte[] content) {
     TransactionView view = new TransactionView();
     if (refusal(view, content) == TransactionRefusal.NONE) {

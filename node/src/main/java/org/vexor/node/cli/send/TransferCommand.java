@@ -50,7 +50,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   private static final long POLL_INTERVAL_NS = 5_000_000;
   private static final int MAX_COUNT = 50_000;
 
-  /// Up to this count, the JDK's signer finishes before the native one has loaded.
+  /// The maximum number of transfers that are signed with the JDK's signer. Up to this count, it
+  /// finishes before the native signer would have loaded.
   private static final int MAX_JDK_SIGNATURES = 20;
 
   @Spec private CommandSpec spec;
@@ -165,7 +166,8 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       Blockhashes.Current current = blockhashes.current();
       Transaction transfer = transfer(signer, receiver, reference(random), current.blockhash());
       if (i == 0) {
-        cluster.preflight(rpc, transfer.toByteArray()); // the other transfers are equivalent
+        // Simulate only the first transfer; the others are equivalent.
+        cluster.preflight(rpc, transfer.toByteArray());
       }
       Signature signature = transfer.signatures().getFirst();
       signatures.add(signature);
@@ -210,13 +212,16 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   static final class Blockhashes {
     private static final long REFRESH_NS = 5 * NS_PER_SECOND;
 
-    /// A blockhash expires by block height, so skipped slots extend its life in slots.
+    /// The estimated number of slots per block. A blockhash expires by block height, so skipped
+    /// slots extend its lifetime as measured in slots.
     private static final double SLOTS_PER_BLOCK = 1.1;
 
     private final ClusterRpc rpc;
     private long fetchedNs;
     private Optional<Current> known = Optional.empty();
 
+    /// A recent blockhash and its expiry.
+    ///
     /// @param lastValidSlot the estimated slot after which the blockhash has expired
     record Current(Hash blockhash, long lastValidSlot) {}
 

@@ -33,7 +33,9 @@ public final class CaptureDecoder {
   private final byte[] root = new byte[Hash.LENGTH];
   private int datagrams;
 
-  /// @param leaderCheck verifies shred signatures; empty to skip that
+  /// Creates a decoder.
+  ///
+  /// @param leaderCheck verifies shred signatures; if empty, they are not verified
   public CaptureDecoder(BlockChecks checks, Optional<LeaderCheck> leaderCheck) {
     this.leaderCheck = leaderCheck;
     assembler =
@@ -61,7 +63,7 @@ public final class CaptureDecoder {
     return finish();
   }
 
-  /// Returns the result, including incomplete blocks.
+  /// Ends the capture and returns the result, which includes incomplete blocks.
   public Decoded finish() {
     assembler.finish();
     return new Decoded(
@@ -104,6 +106,7 @@ public final class CaptureDecoder {
         block, leaderCheck.map(LeaderCheck::leader), badSignatures.getOrDefault(block.slot(), 0));
   }
 
+  /// Counts, by reason, the dropped shreds that are not included in any block's own counts.
   private Map<String, Integer> withoutBlock() {
     var remaining = new TreeMap<String, Integer>();
     outcomes.forEach(

@@ -16,7 +16,7 @@ import org.vexor.turbine.capture.DatagramSink;
 
 /// Reads capture files for commands, with errors that name the file.
 public final class CaptureFiles {
-  /// The heap overhead of one array in a list.
+  /// The estimated heap overhead of one byte array in a list.
   private static final int OBJECT_BYTES = 24;
 
   private CaptureFiles() {}
@@ -48,9 +48,10 @@ public final class CaptureFiles {
     }
   }
 
-  /// Loads all datagrams of a file.
+  /// Loads all datagrams of a file into memory.
   ///
-  /// @throws UserException also if they need more than half of the heap
+  /// @throws UserException if the file is unreadable, its format is unknown, or its datagrams need
+  ///   more than half of the heap
   static List<byte[]> readAll(Path file, PrintWriter warnings) throws UserException {
     List<byte[]> datagrams = new ArrayList<>();
     long maxBytes = Runtime.getRuntime().maxMemory() / 2;

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 public final class DecodeCommand implements Callable<Integer> {
-  /// Sixteen ticks at the highest hash rate. No valid entry has more, and the limit keeps
+  /// The maximum PoH hash count of an entry: 16 ticks of 62,500 hashes. The limit keeps
   /// verification time proportional to the file size.
   private static final long MAX_HASHES_PER_ENTRY = 1_000_000;
 
@@ -95,7 +95,7 @@ public final class DecodeCommand implements Callable<Integer> {
     return decoder.finish();
   }
 
-  /// Enables all block checks.
+  /// Returns a configuration in which all block checks are enabled.
   public static BlockChecks checks() {
     return new BlockChecks(true, MAX_HASHES_PER_ENTRY, Optional.empty())
         .withSignatures(new Ed25519Verifier());

@@ -17,7 +17,8 @@ import org.vexor.turbine.block.BlockSummary;
 public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badSignatures) {
   static final String BAD_SIGNATURE = "bad_signature";
 
-  /// The JSON of `vexor run --events`, plus the count of invalid signatures.
+  /// Returns the block in the JSON format of `vexor run --events`, plus the count of invalid
+  /// signatures.
   public ObjectNode toJson() {
     ObjectNode json = BlockJson.of(block, leader);
     if (badSignatures > 0) {
@@ -36,12 +37,12 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
     return rejected;
   }
 
-  /// An enum constant in lower case, as in reports.
+  /// Returns the name of an enum constant in lower case, as it appears in reports.
   static String name(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  /// `reason count, reason count`, or `none`.
+  /// Formats counts as `reason count, reason count`. Returns `none` if the map is empty.
   static String list(Map<String, Integer> counts) {
     if (counts.isEmpty()) {
       return "none";

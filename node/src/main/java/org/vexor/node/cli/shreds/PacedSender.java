@@ -13,7 +13,8 @@ public final class PacedSender {
   /// The pacing interval, short enough that a burst fits any receive buffer.
   private static final long WAIT_NS = 200_000;
 
-  /// The timeout for a port that accepts nothing. The kernel normally takes microseconds.
+  /// How long the port may make no progress before sending is abandoned. The kernel normally
+  /// accepts a datagram within microseconds.
   private static final long STALL_TIMEOUT_NS = 5_000_000_000L;
 
   private static final double NS_PER_SECOND = 1e9;
@@ -23,8 +24,10 @@ public final class PacedSender {
   private final LongSupplier clockNs;
   private final LongConsumer waitNs;
 
-  /// @param clockNs a monotonic clock
-  /// @param waitNs sleeps for about that many nanoseconds
+  /// Creates a sender.
+  ///
+  /// @param clockNs a monotonic clock in nanoseconds
+  /// @param waitNs sleeps for about the number of nanoseconds that it is passed
   public PacedSender(
       PacketEngine engine, PacketPort port, LongSupplier clockNs, LongConsumer waitNs) {
     this.engine = engine;
@@ -33,11 +36,12 @@ public final class PacedSender {
     this.waitNs = waitNs;
   }
 
-  /// Sends all datagrams, and waits until the port's queue is empty. The port counts oversized ones
-  /// as dropped.
+  /// Sends all datagrams, and waits until the port's queue is empty. The port counts oversized
+  /// datagrams as dropped.
   ///
-  /// @param perSecond the rate; 0 is unlimited
-  /// @return the number passed to the port, which is lower if it stalled for five seconds
+  /// @param perSecond the rate in datagrams per second; 0 is unlimited
+  /// @return the number of datagrams passed to the port, which may be less than all of them if the
+  ///   port stalled for five seconds
   public int send(List<byte[]> datagrams, Endpoint to, int perSecond) {
     long start = clockNs.getAsLong();
     long lastProgress = start;

@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class ReplayCommand implements Callable<Integer> {
-  /// Well below the rate at which a default socket buffer overflows.
+  /// The default rate in datagrams per second. It is well below the rate at which a socket buffer
+  /// of the default size overflows.
   private static final String DEFAULT_RATE = "10000";
 
   @Spec private CommandSpec spec;

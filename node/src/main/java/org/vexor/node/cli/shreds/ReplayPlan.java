@@ -5,10 +5,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/// The datagrams to send, in order.
+/// The datagrams that a replay sends, after injected loss and reordering.
 ///
-/// @param datagrams the arrays are shared, and must not be modified
-/// @param lost the number removed by injected packet loss
+/// @param datagrams the datagrams in sending order; the arrays are shared, and must not be modified
+/// @param lost the number of datagrams removed by injected packet loss
 public record ReplayPlan(List<byte[]> datagrams, int lost) {
   public ReplayPlan {
     datagrams = List.copyOf(datagrams);

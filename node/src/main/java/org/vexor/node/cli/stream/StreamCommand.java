@@ -43,7 +43,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor stream`: prints pre-execution transactions.
+/// `vexor stream`: prints transactions from a node's gRPC stream as their shreds arrive, before
+/// they are executed.
 @Command(
     name = "stream",
     description = {

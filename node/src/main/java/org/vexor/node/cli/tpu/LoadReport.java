@@ -13,7 +13,7 @@ import org.vexor.tpu.send.Submission;
 /// The result of a load test, as text or JSON.
 ///
 /// @param transactionBytes the size of each transaction
-/// @param targets the number of servers that each was sent to
+/// @param targets the number of servers that each transaction was sent to
 /// @param seconds the time from the first to the last submission
 public record LoadReport(
     SenderCounters counters, SendMeter meter, int transactionBytes, int targets, double seconds) {

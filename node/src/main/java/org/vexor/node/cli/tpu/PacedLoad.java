@@ -29,7 +29,7 @@ public final class PacedLoad {
   private final Queue<SendRequest> signed = new ArrayDeque<>();
   private final int transactionBytes;
 
-  /// Signs the first transfers.
+  /// Creates the load, and signs the first transfers in advance.
   ///
   /// @param rate transactions per second; 0 sends as fast as they are acknowledged
   public PacedLoad(TransferLoad transfers, List<TpuTarget> targets, int count, int rate) {

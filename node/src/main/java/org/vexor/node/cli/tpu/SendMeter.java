@@ -11,7 +11,7 @@ import org.vexor.tpu.send.TpuTarget;
 public final class SendMeter implements SendListener {
   private static final int DIGITS = 3;
 
-  /// Longer than any attempt.
+  /// The highest time that the histograms can record. It is longer than any send attempt.
   private static final long MAX_NS = TimeUnit.MINUTES.toNanos(5);
 
   private final Histogram waited = new ConcurrentHistogram(MAX_NS, DIGITS);
@@ -36,7 +36,8 @@ public final class SendMeter implements SendListener {
     return waited;
   }
 
-  /// Returns the times from then until the acknowledgement, in nanoseconds.
+  /// Returns the times from when QUIC accepted the transaction until the server acknowledged it, in
+  /// nanoseconds.
   public Histogram acknowledged() {
     return acknowledged;
   }

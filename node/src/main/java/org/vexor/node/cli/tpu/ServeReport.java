@@ -9,7 +9,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.tpu.server.ServerEvent;
 import org.vexor.tpu.server.TpuServer;
 
-/// The output of `vexor tpu serve`: at start, each second, and at exit. Not thread-safe.
+/// Formats the output of `vexor tpu serve`: a line at start-up, a report every second, and a
+/// summary at exit. Not thread-safe.
 public final class ServeReport {
   private final TpuServer server;
   private final Pubkey identity;
@@ -43,7 +44,8 @@ public final class ServeReport {
         .put("identity", identity.toString());
   }
 
-  /// Returns the report for the last second. As text, a second without transactions has none.
+  /// Returns the report for the last second; call it once per second. In text mode, returns empty
+  /// if no transaction arrived.
   public Optional<Object> second(boolean json) {
     seconds++;
     long total = count(ServerEvent.RECEIVED);

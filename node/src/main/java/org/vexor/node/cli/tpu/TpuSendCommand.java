@@ -107,7 +107,7 @@ final class TpuSendCommand implements Callable<Integer> {
   @Mixin private final BackendOptions backend = new BackendOptions();
   @Mixin private final MasqueOptions masque = new MasqueOptions();
 
-  /// The reason for each target without a connection.
+  /// The latest connection error of each unconnected target, keyed by its address.
   private final Map<String, String> unreached = new ConcurrentSkipListMap<>();
 
   TpuSendCommand() {}
@@ -198,7 +198,7 @@ final class TpuSendCommand implements Callable<Integer> {
     }
   }
 
-  /// Disables resending, so that losses appear in the report.
+  /// Returns the sender's options. Resending is disabled, so that losses appear in the report.
   private SenderOptions options() {
     return SenderOptions.DEFAULT
         .withResendEvery(Duration.ZERO)

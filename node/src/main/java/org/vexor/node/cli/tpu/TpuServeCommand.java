@@ -126,7 +126,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
                 limits(),
                 stakes,
                 (_, _) -> {
-                  // Counted by the server.
+                  // Discard the transaction; the server has already counted it.
                 })) {
       serve(server, keypair);
     } catch (PortException | IllegalStateException e) {

@@ -18,16 +18,16 @@ import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionSigner;
 
 /// Generates distinct signed transfers between two accounts; each moves one lamport more than the
-/// last. A memo pads them to the requested size, and those above 1,232 bytes use version 1. Not
-/// thread-safe.
+/// previous one. A memo pads each transaction to the requested size. Transactions above 1,232 bytes
+/// use the version 1 format. Not thread-safe.
 public final class TransferLoad {
-  /// The maximum size before version 1 (`PACKET_DATA_SIZE` of solana-packet).
+  /// The maximum size of a legacy transaction (`PACKET_DATA_SIZE` of solana-packet).
   private static final int LEGACY_BYTES = 1_232;
 
-  /// The maximum size of version 1 (SIMD-0385).
+  /// The maximum size of a version 1 transaction (SIMD-0385).
   private static final int MAX_BYTES = 4_096;
 
-  /// Version 2 of the SPL Memo program.
+  /// The address of version 2 of the SPL Memo program.
   private static final Pubkey MEMO =
       Pubkey.fromBase58("MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr");
 
@@ -35,6 +35,8 @@ public final class TransferLoad {
   private final Pubkey recipient;
   private final Hash blockhash;
   private final boolean versionOne;
+
+  /// The length of the memo; negative if the transactions have no memo.
   private final int memoBytes;
   private long generated;
 
@@ -50,8 +52,12 @@ public final class TransferLoad {
     }
   }
 
-  /// @param bytes the transaction size, rounded down to a possible one; 0 for a plain transfer
-  /// @throws IllegalArgumentException if no transaction can have that size
+  /// Creates a generator.
+  ///
+  /// @param bytes the transaction size, rounded down to the nearest size that can be encoded; 0 for
+  ///   a transfer without a memo
+  /// @throws IllegalArgumentException if `bytes` is below the size of a plain transfer or above the
+  ///   maximum
   public TransferLoad(Keypair from, Hash blockhash, int bytes) {
     this.payer = new Payer(new Ed25519Signer(from));
     this.recipient = Keypair.generate().publicKey();

@@ -35,7 +35,7 @@ final class AlpenglowVote {
     this.messages = messages;
   }
 
-  /// Refuses a Tower vote on an Alpenglow cluster, where it would fail and still cost a fee.
+  /// Fails if the cluster runs Alpenglow, where a Tower vote would fail and still cost a fee.
   static void refuseTower(RpcClient rpc) throws UserException, RpcException {
     OptionalLong genesis = AlpenglowGenesis.slot(rpc);
     if (genesis.isPresent()) {
@@ -90,6 +90,7 @@ final class AlpenglowVote {
     }
   }
 
+  /// Warns that an empty vote history gives no protection against votes that were sent earlier.
   static void warnOfNewHistory(Path historyDirectory, PrintWriter messages) {
     messages.println(
         "warning: the vote history in %s (--guard) is empty; it cannot prevent a conflict with votes that a validator has sent for this vote account"

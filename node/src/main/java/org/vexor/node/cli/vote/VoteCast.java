@@ -26,12 +26,13 @@ import org.vexor.votor.transport.VotorDialler;
 import org.vexor.votor.voter.Admission;
 import org.vexor.votor.voter.VoteHistory;
 
-/// Sends one Alpenglow vote to the validator set, after recording it in the vote history. Each
-/// validator gets it as soon as gossip has found it and it is connected.
+/// Sends one Alpenglow vote to the validator set, after recording it in the vote history. The vote
+/// is sent to each validator as soon as that validator is found in gossip and connected.
 public final class VoteCast {
   private static final long TICK_NS = 150_000_000;
 
-  /// A datagram may be lost, and a repeated vote is harmless.
+  /// How many times the vote is sent to each validator. A datagram may be lost, and a repeated vote
+  /// is harmless.
   private static final int COPIES = 3;
 
   /// A validator that rejects a vote closes the connection within this time.
@@ -41,7 +42,7 @@ public final class VoteCast {
   /// counts.
   private static final int QUORUM_PERCENT = 60;
 
-  /// How long the remaining validators are awaited once the quorum has the vote.
+  /// How long to wait for the remaining validators after a quorum of stake has received the vote.
   private static final long STRAGGLER_WAIT_NS = 3_000_000_000L;
 
   private final Keypair identity;
@@ -57,10 +58,11 @@ public final class VoteCast {
 
     /// The vote was recorded and sent.
     ///
-    /// @param reached the validators that kept their connection after receiving it
-    /// @param peers the other validators of the epoch
-    /// @param discovered those of them that gossip found
-    /// @param stakePercent of the reached validators
+    /// @param reached the number of validators that kept their connection open after the vote was
+    ///   sent
+    /// @param peers the number of other validators in the epoch
+    /// @param discovered the number of other validators that were found in gossip
+    /// @param stakePercent the reached validators' percentage of the total stake
     /// @param closed the number of validators that closed the connection, by reason
     record Sent(
         int reached,
@@ -71,11 +73,14 @@ public final class VoteCast {
         implements Outcome {}
   }
 
-  /// The copies sent on a peer's current connection.
+  /// The number of copies of the vote sent on a peer's current connection, and when the last was
+  /// sent.
   private record Progress(int copies, long lastSentNs) {}
 
+  /// Creates a sender.
+  ///
   /// @param voter the vote account's authorized voter
-  /// @param history of the vote account; remains the caller's to close
+  /// @param history the vote account's history, which the caller must close
   /// @param ranks the validator set of the vote's epoch
   public VoteCast(
       Keypair identity, Keypair voter, VoteHistory history, int shredVersion, RankMap ranks) {
@@ -86,11 +91,12 @@ public final class VoteCast {
     this.ranks = ranks;
   }
 
-  /// Sends until every validator has the vote or has banned the sender, until shortly after a
-  /// quorum has it, or until the timeout.
+  /// Sends the vote. Returns when every validator has received it or has banned the sender, shortly
+  /// after a quorum has received it, or after the timeout, whichever comes first.
   ///
-  /// @param addresses the votor addresses that gossip knows at each moment
-  /// @throws IOException if the history cannot be written; nothing was sent
+  /// @param addresses supplies the validators' Alpenglow addresses that are currently known from
+  ///   gossip
+  /// @throws IOException if the history cannot be written; in that case nothing was sent
   public Outcome send(
       Vote vote, Supplier<Map<Pubkey, InetSocketAddress>> addresses, Duration timeout)
       throws IOException {
@@ -216,7 +222,7 @@ public final class VoteCast {
     return 100.0 * stake / ranks.totalStake();
   }
 
-  /// Loopback for a cluster on this host.
+  /// Returns the loopback address if all peers are on loopback, and otherwise the wildcard address.
   private static InetSocketAddress bindAddress(Map<Pubkey, InetSocketAddress> peers) {
     boolean isLocal =
         !peers.isEmpty()

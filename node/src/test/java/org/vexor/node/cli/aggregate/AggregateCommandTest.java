@@ -17,7 +17,8 @@ import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.quic.tls.LocalAuthority;
 
-/// A node and an aggregator as services: TLS with a private CA, log rotation and `status --check`.
+/// Runs a node and an aggregator as separate processes, and tests TLS with a private CA, log
+/// rotation and `status --check`.
 final class AggregateCommandTest {
   @TempDir private Path directory;
 

@@ -18,6 +18,8 @@ import org.vexor.testkit.net.RequiresRoot;
 /// `vexor doctor --json` in processes with missing capabilities or a seccomp filter.
 @RequiresRoot
 final class DoctorSituationsTest {
+  /// Runs `vexor doctor --json` in a new process and returns its output.
+  ///
   /// @param wrappers commands that restrict the process that they start
   private static JsonNode doctor(List<String> wrappers, String main, String... mainArguments)
       throws IOException, InterruptedException {

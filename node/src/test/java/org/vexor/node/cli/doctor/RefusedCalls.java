@@ -20,7 +20,7 @@ final class RefusedCalls {
   private static final int SECCOMP_RET_KILL_PROCESS = 0x8000_0000;
   private static final int SECCOMP_RET_ERRNO = 0x0005_0000;
 
-  // struct sock_filter: code 0:2, jt 2:1, jf 3:1, k 4:4.
+  // The size of struct sock_filter: u16 code, u8 jt, u8 jf, u32 k.
   private static final int INSTRUCTION_BYTES = 8;
   private static final int LOAD_WORD = 0x20;
   private static final int JUMP_IF_EQUAL = 0x15;
@@ -58,7 +58,9 @@ final class RefusedCalls {
     }
   }
 
-  /// @param elseSkip instructions to skip when a comparison fails
+  /// Writes one BPF instruction at `index`.
+  ///
+  /// @param elseSkip the number of instructions to skip when a comparison fails
   private static void put(MemorySegment filter, int index, int code, int elseSkip, int value) {
     long at = (long) index * INSTRUCTION_BYTES;
     filter.set(JAVA_SHORT, at, (short) code);

@@ -16,8 +16,8 @@ import org.vexor.localnet.SlotReport;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Signature;
 
-/// A localnet, by default of three nodes, with QUIC TPU ports and JSON-RPC and WebSocket on one
-/// port. Runs until it is closed.
+/// A running localnet for tests, with three nodes by default. The nodes have QUIC TPU ports, and
+/// JSON-RPC and WebSocket share one port. It runs until it is closed.
 public final class RunningLocalnet implements AutoCloseable {
   private static final long TIMEOUT_NS = 20_000_000_000L;
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
 
-/// `--log` of `proxy` and `tunnel`, which only a separate process installs.
+/// Tests the `--log` option of `proxy` and `tunnel`. The commands run as separate processes,
+/// because only the main program installs the log.
 final class ProxyLogTest {
   @TempDir private Path directory;
 

@@ -28,7 +28,7 @@ import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.rpc.StubRpc;
 
-/// `vexor run` as a member of a cluster of three.
+/// Tests `vexor run` as a member of a gossip cluster of three nodes.
 final class JoinTest {
   private static final int SHRED_VERSION = 77;
 

@@ -23,7 +23,8 @@ import org.vexor.node.cli.CliRun;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// `vexor run` on AF_XDP in one host, `vexor shreds replay` in another.
+/// Runs `vexor run` on AF_XDP on one virtual host, and sends it shreds with `vexor shreds replay`
+/// from another.
 @RequiresRoot
 final class RunOnXdpTest {
   private static final int SLOTS = 40;

@@ -63,7 +63,7 @@ final class RunPeerServicesTest {
           false,
           (bytes, at, length) -> {
             if (length == shred.length) {
-              System.arraycopy(bytes, at, shred, 0, length); // keeps the last one
+              System.arraycopy(bytes, at, shred, 0, length); // Keep the last data shred.
               shreds.add(shred.clone());
             }
           });

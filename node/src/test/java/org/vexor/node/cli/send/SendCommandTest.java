@@ -22,7 +22,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// `vexor send` into a localnet.
+/// Tests `vexor send` against a localnet.
 final class SendCommandTest {
   private static Transaction transfer(Hash blockhash) {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());

@@ -14,7 +14,7 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 
-/// `vexor transfer` into a localnet.
+/// Tests `vexor transfer` against a localnet.
 final class TransferCommandTest {
   @TempDir private Path directory;
 

@@ -54,7 +54,8 @@ final class ReplayCommandTest {
     return "127.0.0.1:" + ((InetSocketAddress) channel.getLocalAddress()).getPort();
   }
 
-  /// Does not wait: on loopback, sent datagrams are already in the receive buffer.
+  /// Returns all received datagrams without waiting: on loopback, sent datagrams are already in the
+  /// receive buffer.
   private static List<byte[]> drain(DatagramChannel channel) throws IOException {
     var received = new ArrayList<byte[]>();
     ByteBuffer buffer = ByteBuffer.allocate(2000);

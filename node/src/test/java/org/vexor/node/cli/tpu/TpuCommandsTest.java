@@ -15,7 +15,7 @@ import org.vexor.node.cli.CliRun;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.KeypairFile;
 
-/// `vexor tpu send` into `vexor tpu serve`.
+/// Tests `vexor tpu send` against `vexor tpu serve`.
 final class TpuCommandsTest {
   @TempDir private Path directory;
 

@@ -24,7 +24,8 @@ final class TransferLoadTest {
     assertEquals(TransactionRefusal.NONE, first.sanitize());
     assertNotEquals(first.signatures(), load.next().signatures());
     if (bytes > 0) {
-      // One size is unreachable, where the memo's length prefix grows by a byte.
+      // The size may be one byte short: one size cannot be encoded, because the memo's length
+      // prefix grows by a byte at that point.
       assertTrue(first.lengthBytes() == bytes || first.lengthBytes() == bytes - 1);
     }
   }

@@ -30,7 +30,7 @@ import org.vexor.solana.vote.TowerSync;
 import org.vexor.solana.vote.VoteInstruction;
 import org.vexor.solana.vote.VoteTransactions;
 
-/// The checks of `vexor vote send` before it sends anything.
+/// Tests the checks that `vexor vote send` makes before it sends anything.
 final class VoteSendCommandTest {
   @TempDir private Path directory;
   private final Keypair identity = Keypair.generate();
