@@ -98,7 +98,7 @@ final class FloodTest {
     fixture.runUntilIdle();
     long capacity = (long) steps * VERIFIED_PER_STEP + 2 * NodeFixture.VERIFY_QUEUE_CAPACITY;
     assertTrue(
-        verifiedPushes() - verifiedBefore <= capacity, "the flood is above what can be checked");
+        verifiedPushes() - verifiedBefore <= capacity, "verified pushes must not exceed the verifier's capacity");
     assertCountersReconcile();
     assertTableIsConsistent();
   }
@@ -176,11 +176,11 @@ final class FloodTest {
     assertEquals(1 + HONEST_COUNT + FLOODER_COUNT, table.ownerCount());
     assertTrue(
         table.size() <= 1 + HONEST_COUNT + FLOODER_COUNT * (1 + CrdsData.EpochSlots.COUNT),
-        "values of labels");
+        "the table holds at most one value per label");
     int[] valuesInPartitions = new int[1];
     for (long part = 0; part < 64; part++) {
       table.forEachInPart((part << 58) | (-1L >>> 6), 6, entry -> valuesInPartitions[0]++);
     }
-    assertEquals(table.size(), valuesInPartitions[0], "every value is in its part, and only there");
+    assertEquals(table.size(), valuesInPartitions[0], "each value is in exactly one partition");
   }
 }
