@@ -260,10 +260,9 @@ final class ProxyConnections {
   }
 
   private void onRedialed(ProxyLink link) {
-    boolean worse =
-        !activeLinks.isEmpty()
-            && activeLinks.getFirst().link.version().compareTo(link.version()) <= 0;
-    if (worse) {
+    // The new link is redundant if an active link has the same or a preferred HTTP version.
+    if (!activeLinks.isEmpty()
+        && activeLinks.getFirst().link.version().compareTo(link.version()) <= 0) {
       link.close("another connection was established first");
       return;
     }

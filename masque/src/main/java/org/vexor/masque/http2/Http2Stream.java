@@ -117,8 +117,9 @@ final class Http2Stream implements ServerStream {
     }
   }
 
-  /// Sends RST_STREAM once the END_STREAM frame has been written, which asks the peer to stop
-  /// sending without losing the data sent to it (RFC 9113 §8.1).
+  /// Sends RST_STREAM, which asks the peer to stop sending. If [#finish] was called, the reset
+  /// waits until the END_STREAM frame has been written, so that the data sent to the peer is not
+  /// lost (RFC 9113 §8.1).
   @Override
   public void stopReceiving(StreamError error) {
     if (!reset && channel.isActive()) {

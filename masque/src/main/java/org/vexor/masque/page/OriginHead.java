@@ -17,7 +17,8 @@ public final class OriginHead {
   private static final String TRANSFER_ENCODING = "transfer-encoding";
   private static final int MAX_LENGTH_DIGITS = 18;
 
-  /// The hop-by-hop fields (RFC 9110 §7.6.1), and `Host`, which is rewritten.
+  /// The fields that are not forwarded as received: the hop-by-hop fields (RFC 9110 §7.6.1),
+  /// `Trailer`, and `Host`, which is rewritten.
   private static final Set<String> HOP_BY_HOP =
       Set.of("connection", "keep-alive", "te", "trailer", TRANSFER_ENCODING, "upgrade", "host");
 

@@ -108,7 +108,7 @@ final class MasqueClientTest extends ClientLab {
     UdpTunnel tunnel = client.open(TARGET, recorder);
     // Wait for path MTU discovery to reach 1,452 bytes. QUIC takes 34 of them, and the quarter
     // stream ID and the context ID one each.
-    MasqueLab.await("discovery", () -> tunnel.maxPayloadBytes() == 1_452 - 36);
+    MasqueLab.await("path MTU discovery", () -> tunnel.maxPayloadBytes() == 1_452 - 36);
     MasqueLab.await(
         "the server's", () -> echo.flows.getFirst().stream().maxDatagramBytes() == 1_452 - 35);
     assertEcho(tunnel, recorder, 1_452 - 36);
@@ -126,7 +126,7 @@ final class MasqueClientTest extends ClientLab {
     long startNs = System.nanoTime();
     awaitPhase(client, Phase.DEGRADED);
     assertTrue(
-        System.nanoTime() - startNs < Duration.ofSeconds(3).toNanos(), "before HTTP/3 gives up");
+        System.nanoTime() - startNs < Duration.ofSeconds(3).toNanos(), "must connect before the HTTP/3 handshake times out");
     assertEquals(Optional.of(HttpVersion.HTTP_2), client.status().version());
     var recorder = new TunnelRecorder();
     UdpTunnel tunnel = client.open(TARGET, recorder);
@@ -138,7 +138,7 @@ final class MasqueClientTest extends ClientLab {
     awaitPhase(client, Phase.READY);
     awaitOpenOver(tunnel, HttpVersion.HTTP_3);
     assertEcho(tunnel, recorder, 200);
-    MasqueLab.await("the old link to go", () -> client.links() == 1);
+    MasqueLab.await("the old link to close", () -> client.links() == 1);
     assertFalse(recorder.states.stream().anyMatch(TunnelState.Lost.class::isInstance));
   }
 
@@ -265,7 +265,7 @@ final class MasqueClientTest extends ClientLab {
     assertEcho(tunnel, recorder, 10);
     var flow = echo.flows.getFirst();
     flow.stream().eventLoop().execute(flow::close);
-    MasqueLab.await("the second opening", () -> tunnel.counters().opened() == 2);
+    MasqueLab.await("the tunnel to reopen", () -> tunnel.counters().opened() == 2);
     assertEcho(tunnel, recorder, 20);
     assertTrue(recorder.states.contains(new TunnelState.Lost("the proxy closed the tunnel")));
   }
@@ -279,7 +279,7 @@ final class MasqueClientTest extends ClientLab {
     client.close();
     assertInstanceOf(TunnelState.Closed.class, tunnel.state());
     assertEquals(Phase.CLOSED, client.status().phase());
-    MasqueLab.await("the proxy's end", () -> echo.flowEnds.size() == 1);
+    MasqueLab.await("the proxy's flow to end", () -> echo.flowEnds.size() == 1);
   }
 
   @Test

@@ -42,7 +42,7 @@ final class MasqueGoProxyTest {
   void startProxy() throws Exception {
     port = PeerProgram.freePort();
     proxy = start("-self-signed", directory.toString());
-    MasqueLab.await("its certificate", () -> Files.exists(directory.resolve("ca.pem")));
+    MasqueLab.await("the proxy's CA certificate", () -> Files.exists(directory.resolve("ca.pem")));
   }
 
   private String file(String name) {
@@ -122,7 +122,7 @@ final class MasqueGoProxyTest {
     }
     var open = assertInstanceOf(TunnelState.Open.class, tunnel.state());
     assertTrue(open.datagrams());
-    MasqueLab.await("discovery", () -> tunnel.maxPayloadBytes() > 1_400);
+    MasqueLab.await("path MTU discovery", () -> tunnel.maxPayloadBytes() > 1_400);
     assertEcho(tunnel, recorder, 1_200);
     int maxPayload = tunnel.maxPayloadBytes();
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[maxPayload + 1])));
@@ -162,7 +162,7 @@ final class MasqueGoProxyTest {
         () -> "all to be open again, " + client.status(),
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Open));
     Duration elapsed = Duration.ofNanos(System.nanoTime() - restartedNs);
-    assertTrue(elapsed.compareTo(Duration.ofSeconds(3)) < 0, () -> "it took " + elapsed);
+    assertTrue(elapsed.compareTo(Duration.ofSeconds(3)) < 0, () -> "elapsed time: " + elapsed);
     for (int i = 0; i < 100; i++) {
       recorders.get(i).received.clear();
       assertEcho(tunnels.get(i), recorders.get(i), 200 + i);

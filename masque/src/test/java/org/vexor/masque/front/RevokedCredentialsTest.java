@@ -66,8 +66,8 @@ final class RevokedCredentialsTest {
 
         assertEquals(Map.of("user alice", 2), replaceCredentials(lab, "basic alice changed"));
         assertThrows(
-            IOException.class, () -> application.getInputStream().read(), "no orderly end");
-        assertThrows(IOException.class, () -> accepted.getInputStream().read(), "no orderly end");
+            IOException.class, () -> application.getInputStream().read(), "the connection must be reset, not closed gracefully");
+        assertThrows(IOException.class, () -> accepted.getInputStream().read(), "the connection must be reset, not closed gracefully");
       }
       MasqueLab.await(
           "the reason",

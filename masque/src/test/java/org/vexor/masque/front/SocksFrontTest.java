@@ -267,7 +267,7 @@ final class SocksFrontTest {
       assertArrayEquals(
           emptyDatagram, FrontLab.exchange(lab.newSocket(), firstRelay, emptyDatagram));
       control.close();
-      MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
+      MasqueLab.await("tunnel closure", () -> front.counters().tunnels() == 0);
 
       Socket second = connect(lab, front);
       byte[] wildcardAssociateRequest = HexFormat.of().parseHex("05030001000000000000");
@@ -294,7 +294,7 @@ final class SocksFrontTest {
           () -> front.counters().figures().getOrDefault("dropped_malformed", 0).longValue() == 3);
       assertEquals(2, front.counters().tunnels());
       second.close();
-      MasqueLab.await("the end", () -> front.counters().tunnels() == 0);
+      MasqueLab.await("tunnel closure", () -> front.counters().tunnels() == 0);
     }
   }
 

@@ -125,7 +125,7 @@ final class TransferTest {
     socket.getOutputStream().write(request);
     byte[] reply = new byte[12];
     new DataInputStream(socket.getInputStream()).readFully(reply);
-    assertEquals(0, reply[3], "granted");
+    assertEquals(0, reply[3], "the SOCKS reply must be 'succeeded'");
     return socket;
   }
 
@@ -169,7 +169,7 @@ final class TransferTest {
                 try {
                   return runSide(accepted, !isUpload, !clientClosesFirst);
                 } catch (IOException e) {
-                  throw new AssertionError("at the target", e);
+                  throw new AssertionError("I/O failed at the target", e);
                 }
               },
               task -> Thread.ofVirtual().start(task));

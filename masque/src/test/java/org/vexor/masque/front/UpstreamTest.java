@@ -91,7 +91,7 @@ final class UpstreamTest {
       }
       assertEquals(203, MasqueLab.await(page.head).status());
       assertEquals("page", MasqueLab.await(page.body));
-      MasqueLab.await("the end", () -> lab.proxy.gate().ledger().tunnels() == 0);
+      MasqueLab.await("tunnel closure", () -> lab.proxy.gate().ledger().tunnels() == 0);
     }
   }
 

@@ -162,7 +162,7 @@ final class TcpVersionsTest {
     UdpFlow flow = first.flow.join();
     flow.stream().eventLoop().execute(flow::close);
     assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(first.end).kind());
-    MasqueLab.await("the server's end", () -> echo.flowEnds.size() == 1);
+    MasqueLab.await("the server's flow to end", () -> echo.flowEnds.size() == 1);
     assertEquals(FlowEnd.Kind.FINISHED, echo.flowEnds.getFirst().kind());
 
     var second = new RecordedTunnel();
@@ -189,7 +189,7 @@ final class TcpVersionsTest {
               stream.write(truncated);
               stream.finish();
             });
-    MasqueLab.await("the server's end", () -> echo.flowEnds.size() == 1);
+    MasqueLab.await("the server's flow to end", () -> echo.flowEnds.size() == 1);
     assertEquals(FlowEnd.Kind.MALFORMED, echo.flowEnds.getFirst().kind());
   }
 

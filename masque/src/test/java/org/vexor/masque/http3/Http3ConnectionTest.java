@@ -136,7 +136,7 @@ final class Http3ConnectionTest {
     UdpFlow flow = MasqueLab.await(first.flow);
     flow.stream().eventLoop().execute(flow::close);
     assertEquals(FlowEnd.Kind.LOCAL, MasqueLab.await(first.end).kind());
-    MasqueLab.await("the server's end", () -> echo.flowEnds.size() == 1);
+    MasqueLab.await("the server's flow to end", () -> echo.flowEnds.size() == 1);
     assertEquals(FlowEnd.Kind.FINISHED, echo.flowEnds.getFirst().kind());
 
     RecordedTunnel second = tunnel(connection);
@@ -246,7 +246,7 @@ final class Http3ConnectionTest {
     var received = new RawPeer.StreamRecorder();
     QuicStream stream = request(peer, received, RawPeer.connectUdp("/udp/"));
     stream.finish();
-    MasqueLab.await("the end", () -> received.finished);
+    MasqueLab.await("the end of the stream", () -> received.finished);
     sendDatagram(peer, 0, 0, 1);
     MasqueLab.await(
         "its arrival", () -> accepted.element().registry().total(DatagramFate.FINISHED) == 1);
@@ -265,7 +265,7 @@ final class Http3ConnectionTest {
       var _ = stream.channel().eventLoop().submit(() -> finishAndStopSending(stream, 0x10c)).get();
     }
     Http3Connection connection = accepted.element();
-    MasqueLab.await("all ends", () -> echo.flowEnds.size() == 20);
+    MasqueLab.await("all 20 flows to end", () -> echo.flowEnds.size() == 20);
     // The server releases discarded streams when new ones open, so open some.
     for (int i = 0; i < 10; i++) {
       request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
@@ -306,7 +306,7 @@ final class Http3ConnectionTest {
     stream.write(RawPeer.frame(RawPeer.DATA, truncated).nioBuffer());
     stream.finish();
     assertEquals(0x10e, MasqueLab.await(received.reset));
-    MasqueLab.await("the server's own end", () -> !echo.flowEnds.isEmpty());
+    MasqueLab.await("the server to end the flow", () -> !echo.flowEnds.isEmpty());
     assertEquals(FlowEnd.Kind.MALFORMED, echo.flowEnds.getFirst().kind());
   }
 

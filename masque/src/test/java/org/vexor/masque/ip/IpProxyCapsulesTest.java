@@ -67,7 +67,7 @@ final class IpProxyCapsulesTest {
     assertEquals(
         response(address(7, "10.9.0.2"), address(9, "0.0.0.0/32"), address(0, "fd09::2")),
         tunnel.capsule(),
-        "one of each version, and a refusal");
+        "one address per IP version is assigned, and request 9 is refused");
   }
 
   @Test

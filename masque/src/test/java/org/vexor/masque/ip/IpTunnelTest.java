@@ -93,7 +93,7 @@ final class IpTunnelTest {
       ByteBuf icmp = lab.egress.next();
       assertEquals(0x0304, icmp.getUnsignedShort(20));
       int mtu = icmp.getInt(24);
-      assertTrue(mtu >= 1_100 && mtu < 1_500, "fits: " + mtu);
+      assertTrue(mtu >= 1_100 && mtu < 1_500, "reported MTU: " + mtu);
       // The error's source is the client's address, 10.9.0.2, rather than the proxy's 10.9.0.1,
       // because the kernel drops inbound packets whose source is one of its own addresses.
       assertEquals(0x0a090002, icmp.getInt(12));
@@ -123,7 +123,7 @@ final class IpTunnelTest {
       var firstHost = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       assertEquals("10.9.0.2", firstHost.nextAddress());
       firstHost.tunnel.close();
-      MasqueLab.await("the end", () -> counters(lab).open() == 0);
+      MasqueLab.await("tunnel closure", () -> counters(lab).open() == 0);
       assertEquals("10.9.0.2", lab.host(HttpVersion.HTTP_2, IpScope.ALL).nextAddress());
     }
   }

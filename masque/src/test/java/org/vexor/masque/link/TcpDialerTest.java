@@ -29,7 +29,7 @@ final class TcpDialerTest {
               Optional.empty(),
               Optional.of(TcpTransport.nio(loops)));
       try (Socket accepted = proxy.accept()) {
-        assertTrue(accepted.getInputStream().read() >= 0, "a handshake begins");
+        assertTrue(accepted.getInputStream().read() >= 0, "the client must start a TLS handshake");
         client.close();
         // This is shorter than the handshake timeout, so only `close` can cause the EOF.
         accepted.setSoTimeout(5_000);

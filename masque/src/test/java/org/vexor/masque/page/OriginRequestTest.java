@@ -73,7 +73,7 @@ final class OriginRequestTest {
     assertEquals("", output.text());
     assertTrue(request.data(bytes("abc")) && request.data(bytes("")) && request.data(bytes("d")));
     assertTrue(request.finish());
-    assertTrue(request.finish(), "again");
+    assertTrue(request.finish(), "finish() must be idempotent");
     assertEquals(
         "POST / HTTP/1.1\r\nHost: a.test\r\n"
             + VIA
@@ -137,9 +137,9 @@ final class OriginRequestTest {
       assertEquals(requestParts[0], decoded.method().name());
       assertEquals(body.size(), decoded.content().readableBytes());
       assertTrue(decoded.decoderResult().isSuccess());
-      assertFalse(origin.finish(), "a second request");
+      assertFalse(origin.finish(), "the origin must not decode a second request");
     } else {
-      assertNull(origin.readInbound(), "a second request");
+      assertNull(origin.readInbound(), "the origin must not decode a second request");
     }
     ReferenceCountUtil.release(decoded);
   }

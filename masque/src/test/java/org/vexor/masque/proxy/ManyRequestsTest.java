@@ -80,7 +80,7 @@ final class ManyRequestsTest {
       }
       int granted = 0;
       for (RecordedTunnel each : tunnels) {
-        MasqueLab.await("an end", () -> each.flow.isDone() || each.failure.isDone());
+        MasqueLab.await("a response or failure", () -> each.flow.isDone() || each.failure.isDone());
         if (each.flow.isDone()) {
           granted++;
           close(each);
@@ -89,14 +89,14 @@ final class ManyRequestsTest {
         }
       }
       assertTrue(granted <= MAX_STREAMS, granted + " in burst " + burst);
-      MasqueLab.await("streams that are free again", () -> proxy.gate().ledger().tunnels() == 0);
-      MasqueLab.await("credit for them", () -> isGranted(client, target));
+      MasqueLab.await("all tunnels to close", () -> proxy.gate().ledger().tunnels() == 0);
+      MasqueLab.await("new stream credit", () -> isGranted(client, target));
     }
   }
 
   private static boolean isGranted(ProxyLab.ClientConnection client, UdpTarget target) {
     RecordedTunnel tunnel = client.udp(target);
-    MasqueLab.await("an end", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
+    MasqueLab.await("a response or failure", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
     try {
       if (tunnel.flow.isDone()) {
         close(tunnel);
@@ -118,7 +118,7 @@ final class ManyRequestsTest {
     UdpTarget target = lab.echo();
     for (int i = 0; i < 300; i++) {
       RecordedTunnel tunnel = client.udp(target);
-      MasqueLab.await("an end", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
+      MasqueLab.await("a response or failure", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
       if (tunnel.flow.isDone()) {
         UdpFlow flow = tunnel.flow.join();
         flow.stream().eventLoop().execute(() -> flow.abort(StreamError.CANCELLED, "no longer"));

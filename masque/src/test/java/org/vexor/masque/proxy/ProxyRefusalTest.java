@@ -228,7 +228,7 @@ final class ProxyRefusalTest {
     UdpTarget target = lab.echo();
     RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).udp(target);
     tunnel.assertEchoes(1);
-    assertTrue(!proxy.drain(Duration.ofMillis(1)), "a tunnel is still there");
+    assertTrue(!proxy.drain(Duration.ofMillis(1)), "drain must time out while a tunnel is open");
     tunnel.assertEchoes(2);
     assertRefused(
         lab.client(HttpVersion.HTTP_2, proxy).udp(target), 503, "destination_unavailable");

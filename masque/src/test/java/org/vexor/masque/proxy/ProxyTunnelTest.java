@@ -133,7 +133,7 @@ final class ProxyTunnelTest {
     var _ = tunnel.send(new byte[10]);
     FlowEnd end = MasqueLab.await(tunnel.end);
     assertTrue(end.kind() != FlowEnd.Kind.LOCAL, end.toString());
-    MasqueLab.await("the end", () -> proxy.counters().endedByTarget() == 1);
+    MasqueLab.await("the tunnel to close", () -> proxy.counters().endedByTarget() == 1);
     MasqueLab.await("the socket closed", () -> proxy.sockets().openSockets() == 0);
   }
 
@@ -150,7 +150,7 @@ final class ProxyTunnelTest {
     client.close();
     MasqueLab.await("sockets freed", () -> proxy.sockets().openSockets() == 0);
     assertTrue(System.nanoTime() - disconnectedNs < Duration.ofSeconds(1).toNanos());
-    MasqueLab.await("places freed", () -> proxy.gate().ledger().tunnels() == 0);
+    MasqueLab.await("tunnel slots released", () -> proxy.gate().ledger().tunnels() == 0);
     MasqueLab.await("records", () -> lab.records.size() == tunnels);
     assertTrue(lab.records.peek().target().isEmpty(), "targets are not logged by default");
   }
@@ -229,7 +229,7 @@ final class ProxyTunnelTest {
       assertEquals(200, MasqueLab.await(lineClient.head).status());
       assertFalse(lineClient.head.join().fields().contains("capsule-protocol"));
       assertEquals("hello\n", MasqueLab.await(lineClient.reply));
-      assertTrue(MasqueLab.await(lineClient.finished), "the target's end comes through");
+      assertTrue(MasqueLab.await(lineClient.finished), "the target's EOF must reach the client");
       assertEquals(1, proxy.counters().granted(Transport.TCP));
     }
   }

@@ -70,7 +70,7 @@ final class TunnelEngineTest {
       }
       if (System.nanoTime() - startNs > TIMEOUT_NS) {
         throw new AssertionError(
-            "waited in vain; received "
+            "timed out; received "
                 + received.size()
                 + ", drops near "
                 + tunnelEngine.counters().drops()

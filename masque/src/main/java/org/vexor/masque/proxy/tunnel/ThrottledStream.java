@@ -35,7 +35,8 @@ final class ThrottledStream implements ServerStream {
             });
   }
 
-  /// Charges bytes that the client sent to the rate limit, and pauses reading if necessary.
+  /// Counts bytes received from the client against the rate limit, and pauses reading if the limit
+  /// is exceeded.
   void received(int length) {
     readPause.charge(length);
     if (readPause.active) {

@@ -55,9 +55,9 @@ final class TunnelLedgerTest {
     assertTrue(first.take(100, 0));
     assertTrue(second.take(100, 0));
     assertTrue(first.take(100, 0));
-    assertFalse(second.take(100, 0), "three datagrams a second");
+    assertFalse(second.take(100, 0), "the rate limit is 3 datagrams per second");
     assertTrue(second.take(100, 400_000_000));
-    assertFalse(first.take(2_000, 10_000_000_000L), "1000 bytes a second");
+    assertFalse(first.take(2_000, 10_000_000_000L), "the rate limit is 1,000 bytes per second");
     assertNotEquals(first, assertAdmitted(ledger.open("b")).allowance());
   }
 

@@ -232,7 +232,7 @@ final class AddressPolicyTest {
     assertInstanceOf(
         Verdict.Denied.class,
         policy.judge(embed("64:ff9b::", 12, "8.8.8.8", false), 53),
-        "an IPv4 rule holds in IPv6 forms");
+        "an IPv4 rule also applies to IPv4-embedded IPv6 addresses");
   }
 
   @ParameterizedTest
