@@ -10,7 +10,7 @@ final class MemorySuiteTest extends DatagramSuite {
       "its peer is a socket of the JDK, which no simulated network reaches";
   private static final String NO_MULTICAST = "the simulated network has no multicast";
   private static final String NO_WILDCARD =
-      "the simulated network delivers to the very address that was bound";
+      "the simulated network does not support wildcard addresses";
 
   private final MemoryNetwork network = new MemoryNetwork(1);
 
