@@ -50,7 +50,7 @@ public final class EchoLab implements AutoCloseable {
         (port, datagram) -> {
           if (!port.send(
               datagram.segment(), datagram.offset(), datagram.length(), datagram.source())) {
-            throw new AssertionError("no room for an answer");
+            throw new AssertionError("no send buffer for the response");
           }
         });
   }
@@ -112,7 +112,7 @@ public final class EchoLab implements AutoCloseable {
   public static void send(PacketPort client, String server) {
     if (!client.send(
         MemorySegment.ofArray(new byte[PAYLOAD_BYTES]), 0, PAYLOAD_BYTES, at(server))) {
-      throw new AssertionError("no room for a question");
+      throw new AssertionError("no send buffer for the request");
     }
   }
 
@@ -133,7 +133,7 @@ public final class EchoLab implements AutoCloseable {
       }
       if (System.nanoTime() - start > TIMEOUT_NS) {
         throw new AssertionError(
-            "waited in vain: %s; %s; received %d, drops %s; at the other end %d, %s"
+            "timed out: %s; %s; received %d, drops %s; at the other end %d, %s"
                 .formatted(
                     what,
                     near.report().toText(),

@@ -461,7 +461,7 @@ public abstract class PacketPortContract {
     waiting.start();
     far.wakeup();
     waiting.join();
-    assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "await did not end by wakeup");
+    assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "await did not return on wakeup");
   }
 
   @Test
@@ -474,7 +474,7 @@ public abstract class PacketPortContract {
       far.await(TIMEOUT_NS);
       far.doWork();
     }
-    assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "await did not end by arrival");
+    assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "await did not return when a datagram arrived");
     assertEquals(1, received.size());
   }
 
@@ -516,7 +516,7 @@ public abstract class PacketPortContract {
   void bindsEphemeralPortForZero() {
     assertNotEquals(0, openReceiver().localEndpoint().port());
     assertNotEquals(
-        openReceiver().localEndpoint(), openReceiver().localEndpoint(), "two ports, two numbers");
+        openReceiver().localEndpoint(), openReceiver().localEndpoint(), "ephemeral ports must differ");
   }
 
   @Test
@@ -538,7 +538,7 @@ public abstract class PacketPortContract {
             });
     PacketPort receiver = openReceiver();
     Endpoint peer = receiver.localEndpoint();
-    assumeTrue(sender.connect(peer), "this backend connects no ports");
+    assumeTrue(sender.connect(peer), "this backend does not support connect");
     assertTrue(send(sender, bytes(9, 1), peer));
     drive(() -> received.size() == 1);
     receiver.close();
@@ -546,7 +546,7 @@ public abstract class PacketPortContract {
     assertTrue(send(sender, bytes(9, 2), peer));
     drive(() -> refusals[0] > 0);
     PacketPort rebound = far.open(PortOptions.bind(peer), this::collect);
-    assertTrue(send(sender, bytes(9, 3), rebound.localEndpoint()), "it goes on after that");
+    assertTrue(send(sender, bytes(9, 3), rebound.localEndpoint()), "the port can still send after the ICMP error");
     drive(() -> received.size() == 2);
     sender.disconnect();
     PacketPort other = openReceiver();
@@ -563,7 +563,7 @@ public abstract class PacketPortContract {
       }
       if (System.nanoTime() - start > TIMEOUT_NS) {
         throw new AssertionError(
-            "waited in vain; received "
+            "timed out; received "
                 + received.size()
                 + ", drops near "
                 + near.counters().drops()

@@ -64,7 +64,7 @@ final class SocketCandidates {
         throw new PortException("io_uring " + NEEDS_LINUX, "");
       }
       Surroundings environment = Surroundings.here();
-      // Do not even try if a seccomp filter would kill the process.
+      // Fail early if a seccomp filter would kill the process for using io_uring.
       throwIfPresent(environment.uring().deadly());
       try {
         return wrapping.apply(new UringEngine(options));
@@ -91,6 +91,7 @@ final class SocketCandidates {
       if (!isLinux()) {
         return new Prospect.Closed(Backend.UDP, "recvmmsg " + NEEDS_LINUX, "");
       }
+      // Probe whether recvmmsg and sendmmsg work on this host.
       return switch (Surroundings.here().batches().move()) {
         case Probe.Supported(String how) -> new Prospect.Open(Backend.UDP, how);
         case Probe.Unsupported(Cause _, String why, String remedy) ->
@@ -102,7 +103,8 @@ final class SocketCandidates {
 
     @Override
     public SocketEngine sockets(EngineOptions options) {
-      // Probe first: the engine would fail only on its first datagram, too late for a fallback.
+      // Probe recvmmsg and sendmmsg first. The engine would fail only on its first datagram, which
+      // is too late for a fallback.
       if (isLinux()
           && Surroundings.here().batches().move()
               instanceof Probe.Unsupported(Cause _, String why, String remedy)) {

@@ -190,7 +190,7 @@ final class ConnectedSocketsTest {
       peer.send(ByteBuffer.allocate(100), socket.local().toSocketAddress());
     }
     int first = engine.sockets().receive();
-    assertTrue(first < 700, () -> "in one turn: " + first);
+    assertTrue(first < 700, () -> "datagrams received in one cycle: " + first);
     assertEquals(700 - first, engine.sockets().receive());
   }
 
@@ -202,7 +202,7 @@ final class ConnectedSocketsTest {
     workUntil(() -> !handler.failures.isEmpty());
     assertEquals(List.of(Errno.ECONNREFUSED), handler.failures);
     assertEquals(0, engine.sockets().open());
-    assertFalse(socket.send(ByteBuffer.allocate(1)), "it is closed");
+    assertFalse(socket.send(ByteBuffer.allocate(1)), "send must fail on a closed socket");
   }
 
   @Test

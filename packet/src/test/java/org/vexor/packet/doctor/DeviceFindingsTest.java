@@ -125,7 +125,7 @@ final class DeviceFindingsTest {
         State.OK,
         find(device(link(UP | RUNNING, 9000), Optional.of(NO_XDP_FEATURES), List.of()), "mtu")
             .state(),
-        "generic mode takes every MTU");
+        "generic mode supports every MTU");
   }
 
   @Test

@@ -36,7 +36,7 @@ final class DoctorTest {
     assertEquals("interface", found.topic());
     assertEquals(State.PROBLEM, found.state());
     assertTrue(found.remedies().getFirst().text().contains("lo"), found::toString);
-    assertTrue(diagnosis.choice().isPresent(), "something always runs");
+    assertTrue(diagnosis.choice().isPresent(), "a fallback backend is always available");
   }
 
   @Test

@@ -125,7 +125,7 @@ final class HostFindingsTest {
     assertEquals(
         "apply the fix for 'capabilities', which includes CAP_IPC_LOCK",
         memlockFinding(0).remedies().getFirst().text(),
-        "one command is not given twice");
+        "the same command must not be suggested twice");
   }
 
   @Test

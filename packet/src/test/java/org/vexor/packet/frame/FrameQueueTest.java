@@ -105,7 +105,7 @@ final class FrameQueueTest {
     send(port, 99);
     engine.doWork();
     engine.doWork();
-    assertEquals(Offer.TAKEN, offers.getLast(), "the drained frames are back");
+    assertEquals(Offer.TAKEN, offers.getLast(), "drained frames must be reusable");
   }
 
   @Test

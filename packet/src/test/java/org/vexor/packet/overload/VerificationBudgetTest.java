@@ -21,7 +21,7 @@ final class VerificationBudgetTest {
       }
       assertTrue(budget.admits(-1, source * 100_000));
     }
-    assertEquals(2 * 100 * 100, checks, 60, "two buckets for 100 s");
+    assertEquals(2 * 100 * 100, checks, 60, "two token buckets at 100 per second for 100 s");
   }
 
   @Test

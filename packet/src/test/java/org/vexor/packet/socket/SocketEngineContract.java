@@ -275,7 +275,7 @@ public abstract class SocketEngineContract {
         int _ = engine.doWork();
       }
       if (System.nanoTime() - start > TIMEOUT_NS) {
-        StringBuilder drops = new StringBuilder("waited in vain; drops");
+        StringBuilder drops = new StringBuilder("timed out; drops");
         for (PacketEngine engine : engines) {
           drops.append(' ').append(engine.counters().drops());
         }

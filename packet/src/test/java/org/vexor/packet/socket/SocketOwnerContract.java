@@ -96,7 +96,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       }
       other.join();
       assertEquals(rounds, replies[0]);
-      assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "a sleeper was not woken");
+      assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "a waiting thread was not woken");
     }
   }
 

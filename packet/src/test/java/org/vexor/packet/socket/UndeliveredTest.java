@@ -65,7 +65,7 @@ final class UndeliveredTest {
   private static void await(PacketEngine engine, BooleanSupplier condition) {
     long endNs = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, "waited in vain");
+      assertTrue(System.nanoTime() < endNs, "timed out");
       engine.await(10_000_000);
       int _ = engine.doWork();
     }
@@ -109,7 +109,7 @@ final class UndeliveredTest {
       }
       send(port, new byte[] {4}, port.localEndpoint());
       await(engine, () -> recorder.received == 1);
-      assertEquals(0, recorder.refused, "it is connected to nobody");
+      assertEquals(0, recorder.refused, "an unconnected port must not report a refusal");
     }
   }
 

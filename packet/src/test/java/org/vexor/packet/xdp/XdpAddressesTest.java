@@ -75,7 +75,7 @@ final class XdpAddressesTest {
       }
       lab.await(() -> notes(lab).contains("arrive through kernel sockets"), "a note");
       assertTrue(notes(lab).contains("v0 does not have, such as " + SERVICE_ADDRESS), notes(lab));
-      assertEquals(programId, programId(lab), "the program stays where it is");
+      assertEquals(programId, programId(lab), "the XDP program must not be replaced");
     }
   }
 

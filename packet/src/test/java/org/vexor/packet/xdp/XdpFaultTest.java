@@ -175,7 +175,7 @@ final class XdpFaultTest {
           "the rings get some again");
       assertTrue(XdpLab.socketCounters(xdpPort).received() > 0);
       assertEquals(
-          xdpPort.counters().received(), lab.received().size(), "none is lost, none comes twice");
+          xdpPort.counters().received(), lab.received().size(), "no datagram is lost or duplicated");
     }
   }
 

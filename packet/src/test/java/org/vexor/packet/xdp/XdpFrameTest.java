@@ -48,7 +48,7 @@ final class XdpFrameTest {
       }
       lab.await(() -> receivedOrDropped(lab) == 301, "an account for each datagram");
       assertTrue(lab.xdp().counters().received() >= 8);
-      assertTrue(lab.xdp().counters().received() < 301, "some were lost");
+      assertTrue(lab.xdp().counters().received() < 301, "some datagrams must have been dropped");
       assertEquals(
           lab.xdp().counters().dropped(DropReason.RECEIVE_NO_FRAME),
           lab.xdp().report().kernelCounters().get("rx_fill_ring_empty_descs"));

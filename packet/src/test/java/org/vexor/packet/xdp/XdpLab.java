@@ -176,7 +176,7 @@ final class XdpLab implements AutoCloseable {
   static void send(PacketPort from, String text, Endpoint to) {
     byte[] bytes = text.getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     if (!from.send(MemorySegment.ofArray(bytes), 0, bytes.length, to)) {
-      throw new AssertionError("no room to send " + text);
+      throw new AssertionError("no send buffer for " + text);
     }
   }
 
@@ -201,7 +201,7 @@ final class XdpLab implements AutoCloseable {
       }
       if (System.nanoTime() - start > TIMEOUT_NS) {
         throw new AssertionError(
-            "waited in vain: "
+            "timed out: "
                 + what
                 + "; "
                 + xdp.report().toText()

@@ -86,7 +86,7 @@ final class XdpRefusalTest {
       assertMessageContains(
           assertOpenFails(XdpLab.rings().withMode(DeviceMode.NATIVE)), "ERANGE", "mtu");
       try (XdpEngine automatic = open(XdpLab.rings())) {
-        assertEquals("generic, copy", automatic.report().mode(), "the next best");
+        assertEquals("generic, copy", automatic.report().mode(), "must fall back to generic mode");
         assertEquals("auto", automatic.report().device().orElseThrow().modeAsked());
       }
     } finally {

@@ -58,8 +58,8 @@ final class XdpTrafficTest {
       XdpLab.send(peerPort, "wake", lab.endpointOf(lab.hosts().left().ipv4(), xdpPort));
       assertEquals(1, peerPort.flush());
       waitingThread.join(10_000);
-      assertFalse(waitingThread.isAlive(), "still asleep");
-      assertTrue(lab.received().contains("wake"), () -> "what woke it: " + lab.received());
+      assertFalse(waitingThread.isAlive(), "the waiting thread was not woken");
+      assertTrue(lab.received().contains("wake"), () -> "received: " + lab.received());
     }
   }
 

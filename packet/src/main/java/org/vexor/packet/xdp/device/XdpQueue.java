@@ -118,7 +118,7 @@ public final class XdpQueue {
   }
 
   /// Returns whether the current session has received a packet, or the kernel has dropped one on
-  /// this queue. Supervisor only.
+  /// this queue. Called only by the [Supervisor].
   boolean wasUsed() {
     return is(QueueSession.State.BOUND)
         && (session.orElseThrow().rings().wasUsed()

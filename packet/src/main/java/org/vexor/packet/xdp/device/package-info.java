@@ -3,10 +3,12 @@
 ///
 /// ```
 ///   engine thread                                control thread of the device
-///     QueueSession ◀── opened, bound ──────────── XdpDevice ──▶ XdpFilter, XdpLink (one of each)
+///     QueueSession ◀── OPENED, BOUND ──────────── XdpDevice ──▶ XdpFilter, XdpLink (one of each)
 ///         │  rings, frames                            │
-///         └── given up ─────────────────────────▶ closed      netlink ──▶ DeviceState (published)
+///         └── GIVEN_UP (released by the engine) ▶ CLOSED      netlink ──▶ DeviceState (published)
 /// ```
+///
+/// `OPENED`, `BOUND`, `GIVEN_UP` and `CLOSED` are [QueueSession.State] constants.
 ///
 /// A session is owned by one thread at a time, according to its state. Slow operations, such as
 /// recovery, run on the control thread. The sockets of an engine share its UMEM, which the first

@@ -176,7 +176,7 @@ final class FrameOwnershipTest {
     assertEquals(TRANSMIT_FRAMES, sending + committed.size() + memory.transmitAvailable());
     Set<Integer> free = free(true);
     free.addAll(free(false));
-    assertTrue(free.stream().allMatch(seen::add), "a free frame is elsewhere too");
+    assertTrue(free.stream().allMatch(seen::add), "a free frame has another owner");
   }
 
   /// Returns the free receive frames, or else the free transmit frames, by taking them all and
@@ -195,7 +195,7 @@ final class FrameOwnershipTest {
       }
     }
     Set<Integer> distinct = new HashSet<>(freeFrames);
-    assertEquals(freeFrames.size(), distinct.size(), "a frame is free twice");
+    assertEquals(freeFrames.size(), distinct.size(), "a frame is in the free list twice");
     return distinct;
   }
 }

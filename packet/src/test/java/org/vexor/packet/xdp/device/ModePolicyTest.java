@@ -64,7 +64,7 @@ final class ModePolicyTest {
     assertTrue(plans.fallBack(bindError(Errno.EOPNOTSUPP)));
     assertEquals(ModePlan.GENERIC_COPY, plans.current());
     assertEquals(Errno.EOPNOTSUPP, plans.preferredModeFailure().orElseThrow().errno());
-    assertFalse(plans.fallBack(bindError(Errno.ERANGE)), "all were tried");
+    assertFalse(plans.fallBack(bindError(Errno.ERANGE)), "no fallback mode remains");
     assertEquals(ModePlan.NATIVE_COPY, plans.current());
   }
 

@@ -31,11 +31,11 @@ final class NeighbourRefresherTest {
       refresher.refresh(index, 30);
       long start = System.nanoTime();
       while (!isResolved(hosts)) {
-        assertTrue(System.nanoTime() - start < TIMEOUT_NS, "the neighbour is found");
+        assertTrue(System.nanoTime() - start < TIMEOUT_NS, "timed out resolving the neighbour");
       }
       hosts.left().ip("neigh", "flush", "dev", "v0");
       refresher.refresh(index, 60);
-      assertFalse(isResolved(hosts), "one that is not in use any more is let go");
+      assertFalse(isResolved(hosts), "an unused neighbour must not be refreshed");
     }
   }
 

@@ -153,6 +153,6 @@ final class FrameTest {
     }
     assertTrue(
         acceptedCount > 5_000 && acceptedCount < 45_000,
-        "both answers are tried: " + acceptedCount);
+        "some frames must be accepted and some rejected; accepted: " + acceptedCount);
   }
 }
