@@ -84,6 +84,7 @@ public final class QuicClient extends QuicEndpoint {
     };
   }
 
+  /// Creates the TLS engine of a new connection.
   private QuicSslEngine newSslEngine(QuicChannel connection) {
     ConnectRequest request = connection.attr(REQUEST).get();
     return tls.connect(

@@ -103,7 +103,7 @@ final class AdmissionTest {
     awaitCount(server, AdmissionOutcome.ESTABLISHED, 1);
     assertEquals(1, server.admission().count(AdmissionOutcome.RETRY_SENT));
     connection.close(0, "");
-    Lab.await("place given back", () -> server.admission().connections() == 0);
+    Lab.await("connection slot released", () -> server.admission().connections() == 0);
   }
 
   @Test

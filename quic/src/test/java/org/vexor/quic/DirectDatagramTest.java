@@ -117,7 +117,7 @@ final class DirectDatagramTest {
                   new Application.Callbacks(_ -> echoClient))));
     }
     for (EchoClient echoClient : echoClients) {
-      Lab.await("all back", () -> echoClient.echoed.size() == DATAGRAMS);
+      Lab.await("all echoes", () -> echoClient.echoed.size() == DATAGRAMS);
       for (byte[] sent : echoClient.datagrams) {
         assertArrayEquals(sent, echoClient.echoed.remove());
       }

@@ -192,8 +192,8 @@ final class EndpointTest {
                 connection.channel().eventLoop()));
     assertEquals(1_000, counters.offered());
     assertEquals(0, counters.queued());
-    assertTrue(counters.sent() > 16, () -> "none went out meanwhile: " + counters);
-    assertTrue(counters.queueFull() > 0, () -> "no window lets out so many: " + counters);
+    assertTrue(counters.sent() > 16, () -> "no datagram was sent during the burst: " + counters);
+    assertTrue(counters.queueFull() > 0, () -> "the burst must overflow the queue: " + counters);
     Lab.await(
         "room again",
         () ->

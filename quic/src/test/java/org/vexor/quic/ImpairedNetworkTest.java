@@ -185,7 +185,7 @@ final class ImpairedNetworkTest {
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(connection.closed()).kind());
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(serverSide.closed).kind());
     long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-    assertTrue(elapsedMs < 5 * idleTimeout.toMillis(), () -> "noticed after " + elapsedMs + " ms");
+    assertTrue(elapsedMs < 5 * idleTimeout.toMillis(), () -> "detected after " + elapsedMs + " ms");
   }
 
   /// On a lossless network, every datagram that counts as sent arrives.

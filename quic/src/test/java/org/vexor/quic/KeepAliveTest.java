@@ -55,11 +55,11 @@ final class KeepAliveTest {
         Lab.await(
             Lab.runOnEventLoop(
                 connection, () -> stream.write(ByteBuffer.allocate(10 * WINDOW_BYTES))));
-    assertFalse(stream.isWritable(), "the window is used up");
+    assertFalse(stream.isWritable(), "the flow control window is exhausted");
     for (int probe = 1; probe <= 3; probe++) {
       int expected = probe;
       boolean _ = connection.execute(() -> AbandonedStream.send(connection.channel()));
-      Lab.await("sign " + probe, () -> serverHandler.recorder.resets.size() == expected);
+      Lab.await("keep-alive probe " + probe, () -> serverHandler.recorder.resets.size() == expected);
     }
   }
 }

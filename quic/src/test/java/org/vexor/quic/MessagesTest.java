@@ -200,7 +200,7 @@ final class MessagesTest {
           boolean _ = receiver.read(System.nanoTime());
           receiver.flush();
         });
-    Lab.await("the rest", () -> sink.count.get() == 1_000);
+    Lab.await("all 1,000 messages", () -> sink.count.get() == 1_000);
     assertEquals(1_000, sink.messages.size());
   }
 
@@ -219,8 +219,8 @@ final class MessagesTest {
     aborted.reset(7);
     // The reset stream is not checked, because whether the sink sees it depends on timing.
     Lab.await("the message", () -> sink.messages.size() == 1);
-    Lab.await("both", () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
-    Lab.await("empty", () -> sink.refusals.getOrDefault(MessageSink.Refusal.EMPTY, 0) == 1);
+    Lab.await("two TOO_LARGE refusals", () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
+    Lab.await("the EMPTY refusal", () -> sink.refusals.getOrDefault(MessageSink.Refusal.EMPTY, 0) == 1);
     Lab.await(
         "outcomes", () -> sendingClient.acknowledged.size() + sendingClient.stopped.size() == 3);
     assertTrue(sendingClient.acknowledged.contains(1));
@@ -237,7 +237,7 @@ final class MessagesTest {
     MessageReceiver receiver = Lab.await(sink.receiver);
     Lab.await("first bytes", () -> receiver.unfinished() == 1);
     connection.execute(() -> receiver.expire(System.nanoTime() + Duration.ofSeconds(3).toNanos()));
-    Lab.await("given up", () -> sink.count.get() == 1);
+    Lab.await("the stream timeout", () -> sink.count.get() == 1);
     assertEquals(1, sink.refusals.get(MessageSink.Refusal.TOO_SLOW));
     assertEquals(0, receiver.unfinished());
   }

@@ -46,7 +46,7 @@ final class SegmentsTest {
       stream.flush();
       Lab.await("stream", () -> !recorder.streams.isEmpty());
       assertArrayEquals(sent, recorder.streams.peek());
-      assertTrue(gsoMessages.get() > 0, "some packets were joined");
+      assertTrue(gsoMessages.get() > 0, "some packets must be sent with GSO");
     }
   }
 

@@ -136,7 +136,7 @@ final class SeveralLoopsTest {
     for (QuicConnection connection : accepted) {
       threads.add(Lab.await(Lab.runOnEventLoop(connection, Thread::currentThread)));
     }
-    assertEquals(2, threads.size(), "both loops got connections");
+    assertEquals(2, threads.size(), "both event loops must have connections");
     for (int round = 0; round < 4; round++) {
       for (QuicConnection connection : connections) {
         echo(connection);

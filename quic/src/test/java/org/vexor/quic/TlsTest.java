@@ -92,7 +92,7 @@ final class TlsTest {
         Lab.await(lab.client(ANONYMOUS_TLS, OPTIONS).connect(request(server, Lab.serverKey())));
     CloseReason reason = Lab.await(connection.closed());
     assertEquals(CloseReason.Kind.PEER_TLS, reason.kind());
-    // 0x174 is the TLS alert certificate_required.
+    // 0x174 is CRYPTO_ERROR (0x100) plus the TLS alert certificate_required (116); RFC 9001 §4.8.
     assertEquals(0x174, reason.code());
     assertFalse(serverSide.opened.isDone());
   }
@@ -107,7 +107,7 @@ final class TlsTest {
     assertTrue(
         reason.kind() == CloseReason.Kind.HANDSHAKE_TIMEOUT
             || reason.kind() == CloseReason.Kind.PEER_TLS,
-        () -> "kind " + reason);
+        () -> "unexpected close reason: " + reason);
   }
 
   @ParameterizedTest

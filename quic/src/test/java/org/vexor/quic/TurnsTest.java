@@ -23,11 +23,11 @@ final class TurnsTest {
     submit("a", "b", "c", "d");
     assertEquals(List.of("a", "b"), started);
     semaphore.end();
-    assertEquals(List.of("a", "b", "c"), started, "in the order of asking");
+    assertEquals(List.of("a", "b", "c"), started, "tasks start in submission order");
     semaphore.end();
     semaphore.end();
     submit("e", "f");
-    assertEquals(List.of("a", "b", "c", "d", "e"), started, "d has a place, and e");
+    assertEquals(List.of("a", "b", "c", "d", "e"), started, "d and e get the released permits");
     semaphore.end();
     assertEquals("f", started.getLast());
   }

@@ -104,7 +104,7 @@ final class XdpTest {
     boolean entirelyOnBackend = false;
     long deadlineNs = System.nanoTime() + 20_000_000_000L;
     while (!entirelyOnBackend) {
-      assertTrue(System.nanoTime() < deadlineNs, () -> "never on " + backend);
+      assertTrue(System.nanoTime() < deadlineNs, () -> "timed out waiting for backend " + backend);
       boolean startedOnBackend = engine.report().backend() == backend;
       echo(connection);
       entirelyOnBackend = startedOnBackend && engine.report().backend() == backend;

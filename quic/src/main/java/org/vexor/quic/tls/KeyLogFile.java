@@ -9,7 +9,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import javax.net.ssl.SSLEngine;
 
-/// Writes TLS secrets in the NSS key log format, to a file that only its owner can read.
+/// Appends TLS secrets to a file in the NSS key log format. A new file is created with mode 0600;
+/// an existing file keeps its permissions.
 final class KeyLogFile implements BoringSSLKeylog {
   private static final System.Logger LOG = System.getLogger(KeyLogFile.class.getName());
 

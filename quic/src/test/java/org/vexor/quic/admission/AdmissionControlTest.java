@@ -48,7 +48,7 @@ final class AdmissionControlTest {
     assertTrue(first.establish());
     AdmissionControl.Ticket third = admit("10.0.0.1");
     assertTrue(second.establish());
-    assertFalse(third.establish(), "third connection of one address");
+    assertFalse(third.establish(), "a third connection from one address must be refused");
     third.giveBack();
     assertEquals(2, control.connections());
     first.giveBack();

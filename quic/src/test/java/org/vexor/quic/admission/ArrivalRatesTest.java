@@ -31,7 +31,7 @@ final class ArrivalRatesTest {
     assertTrue(isAdmitted(1));
     assertTrue(isAdmitted(1));
     assertEquals(Optional.of(AdmissionOutcome.TOO_OFTEN), control.exceededLimit(address(1)));
-    assertTrue(isAdmitted(2), "others may");
+    assertTrue(isAdmitted(2), "other addresses are still admitted");
     nowNs.addAndGet(TimeUnit.MINUTES.toNanos(1));
     assertTrue(isAdmitted(1));
   }

@@ -84,7 +84,7 @@ final class RetryTokensTest {
     var usedTokens = new UsedTokens(2, nowMs::get);
     assertTrue(usedTokens.add(1, nowMs.get() + 10));
     assertTrue(usedTokens.add(2, nowMs.get() + 20));
-    assertFalse(usedTokens.add(3, nowMs.get() + 30), "full");
+    assertFalse(usedTokens.add(3, nowMs.get() + 30), "add must fail when the set is full");
     assertTrue(usedTokens.contains(1));
     nowMs.addAndGet(11);
     assertTrue(usedTokens.add(3, nowMs.get() + 30));

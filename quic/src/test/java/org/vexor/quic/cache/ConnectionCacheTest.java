@@ -155,7 +155,7 @@ final class ConnectionCacheTest {
     for (int i = 0; i < backoffs.size(); i++) {
       long maxMs = 100L << i;
       long backoffMs = backoffs.get(i).toMillis();
-      assertTrue(backoffMs >= maxMs / 2 && backoffMs <= maxMs, () -> "pauses " + backoffs);
+      assertTrue(backoffMs >= maxMs / 2 && backoffMs <= maxMs, () -> "backoff delays: " + backoffs);
     }
     reachable = true;
     timer.advance(Duration.ofSeconds(10));
@@ -171,7 +171,7 @@ final class ConnectionCacheTest {
     QuicConnection first = open(target);
     first.close(1, "lost"); // The cache treats this like a close by the peer.
     Lab.await(first.closed());
-    Lab.await("noticed", () -> cache.count(CacheEvent.LOST) == 1);
+    Lab.await("connection loss", () -> cache.count(CacheEvent.LOST) == 1);
     assertInstanceOf(Lookup.BackedOff.class, cache.find(target));
     Lab.await(
         "open again",
@@ -197,9 +197,9 @@ final class ConnectionCacheTest {
     Lab.await(first.closed());
     assertTrue(second.isOpen());
     assertSame(second, open(target));
-    assertEquals(0, cache.count(CacheEvent.LOST), "nobody lost anything");
+    assertEquals(0, cache.count(CacheEvent.LOST), "a replaced connection must not count as lost");
     second.close(1, "lost"); // The cache treats this like a close by the peer.
-    Lab.await("noticed", () -> cache.count(CacheEvent.LOST) == 1);
+    Lab.await("connection loss", () -> cache.count(CacheEvent.LOST) == 1);
   }
 
   @Test

@@ -198,13 +198,13 @@ final class PathSelectorTest {
     succeed(tunnel);
     RouteDecision tunnelDecision = Lab.await(first).decision();
     assertEquals(
-        Optional.empty(), selector.better(tunnelDecision, request), "it has failed just now");
+        Optional.empty(), selector.better(tunnelDecision, request), "the direct path must not be retried right after it failed");
 
     timer.advance(PathOptions.DEFAULT.returnInterval());
     var failedRetry = selector.better(tunnelDecision, request).orElseThrow();
     direct.fail();
     expectNoRoute(failedRetry);
-    assertEquals(List.of(tunnelDecision), decisions, "nothing has changed");
+    assertEquals(List.of(tunnelDecision), decisions, "no new route decision is reported");
     assertEquals(Optional.empty(), selector.better(tunnelDecision, request));
 
     timer.advance(PathOptions.DEFAULT.returnInterval());
@@ -215,7 +215,7 @@ final class PathSelectorTest {
     assertEquals(List.of(tunnelDecision, directDecision), decisions);
     timer.advance(PathOptions.DEFAULT.returnInterval());
     assertEquals(
-        Optional.empty(), selector.better(directDecision, request), "there is nothing better");
+        Optional.empty(), selector.better(directDecision, request), "no route is preferred to the direct one");
     assertEquals(1, tunnel.attempts.size());
   }
 

@@ -117,7 +117,7 @@ final class SilentPeerTest {
     peer.heard();
     advance(100);
     advance(600);
-    assertEquals(7, connection.probes, "it was lively, so it is asked early again");
+    assertEquals(7, connection.probes, "traffic from the peer resets the probe interval");
   }
 
   /// Answers this many probes with ICMP port unreachable errors. Each error is reported twice, and
@@ -135,8 +135,7 @@ final class SilentPeerTest {
     advance(600);
     failProbes(8);
     assertEquals(9, connection.probes);
-    assertEquals(
-        Optional.empty(), connection.closeReason, "a router may have given it another port");
+    assertEquals(Optional.empty(), connection.closeReason, "must stay open, because NAT rebinding may have changed the port");
     reportPortUnreachable(ID);
     assertEquals(Optional.of("the peer's port is closed"), connection.closeReason);
   }
@@ -158,7 +157,7 @@ final class SilentPeerTest {
     advance(0);
     advance(1_200);
     failProbes(8);
-    assertEquals(Optional.empty(), connection.closeReason, "it begins anew");
+    assertEquals(Optional.empty(), connection.closeReason, "a packet resets the ICMP error count");
   }
 
   @Test
