@@ -95,7 +95,7 @@ final class AggregatorTest {
     while (line != null && !line.contains(text)) {
       line = logLines.poll(2, TimeUnit.MINUTES);
     }
-    assertTrue(line != null, "nothing was said of " + text);
+    assertTrue(line != null, "no log line contains " + text);
     return line;
   }
 

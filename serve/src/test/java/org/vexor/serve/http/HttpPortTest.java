@@ -138,7 +138,7 @@ final class HttpPortTest {
   void streamsEventsUntilTheClientDisconnects() throws Exception {
     try (Socket socket = connect("GET /events HTTP/1.1\r\n\r\n")) {
       SocketClient reader = clients.poll(2, TimeUnit.MINUTES);
-      assertTrue(reader != null, "nobody joined");
+      assertTrue(reader != null, "no client connected");
       reader.send("data: 1\n\n");
       var received = new StringBuilder();
       while (received.indexOf("data: 1\n\n") < 0) {

@@ -96,7 +96,7 @@ final class PageFeedTest {
                 new ComponentStatus("AF_XDP", State.OFF, "no rights", "", "setcap"),
                 new ComponentStatus("TVU", State.DEGRADED, "drops", "", "more memory")));
     var json = PartsJson.of(components.status());
-    assertFalse(json.at("/0/now").asBoolean(), "another backend does its work");
+    assertFalse(json.at("/0/now").asBoolean(), "not urgent, because a fallback backend is in use");
     assertTrue(json.at("/1/now").asBoolean());
     assertEquals(Optional.of("AF_XDP off: no rights"), components.worse(State.READY));
     assertEquals(Optional.of("AF_XDP off: no rights"), components.worse(State.DEGRADED));

@@ -80,7 +80,7 @@ final class RpcMethodsTest {
     assertEquals(RpcAnswer.PREFLIGHT_FAILURE, answer.at("/error/code").asInt());
     assertEquals("BlockhashNotFound", answer.at("/error/data/err").asText());
     assertEquals(0, source.submitted.size());
-    assertTrue(send(expired, ",\"skipPreflight\":true").has("result"), "unless told to skip it");
+    assertTrue(send(expired, ",\"skipPreflight\":true").has("result"), "accepted with skipPreflight");
   }
 
   @Test
@@ -97,7 +97,7 @@ final class RpcMethodsTest {
         error.path("message").asText());
     assertEquals(1, error.at("/data/logs").size());
     assertTrue(
-        send(transaction, ",\"skipPreflight\":true").has("result"), "unless told to skip it");
+        send(transaction, ",\"skipPreflight\":true").has("result"), "accepted with skipPreflight");
   }
 
   @Test

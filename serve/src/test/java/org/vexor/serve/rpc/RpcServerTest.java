@@ -123,7 +123,7 @@ final class RpcServerTest {
                 .formatted(id),
             true)
         .join();
-    assertTrue(next().has("error"), "it was told and is gone");
+    assertTrue(next().has("error"), "the subscription is removed after its notification");
     socket.abort();
   }
 

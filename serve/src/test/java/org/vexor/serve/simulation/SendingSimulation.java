@@ -148,7 +148,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
               || sending.transactions().open() > 0
               || episode != Episode.HEALTHY;
           steps++) {
-        assertTrue(age() < MAX_SLOTS, "transactions never end");
+        assertTrue(age() < MAX_SLOTS, "timed out waiting for the transactions to end");
         if (steps % STEPS_PER_SLOT == 0) {
           beginSlot();
         }
@@ -280,7 +280,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
 
   private static Optional<String> error(ExecutingChain.Block block, Signature signature) {
     String error = block.errors().get(signature);
-    assertNotNull(error, "reported in a block that does not hold it");
+    assertNotNull(error, "reported in a block that does not contain the transaction");
     return error.isEmpty() ? Optional.empty() : Optional.of('"' + error + '"');
   }
 
@@ -325,7 +325,7 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     assertEquals(
         chain.servedSchedules.stream().distinct().toList(),
         chain.servedSchedules,
-        "schedules fetched");
+        "a leader schedule was fetched twice");
   }
 
   private TransactionSender sender(

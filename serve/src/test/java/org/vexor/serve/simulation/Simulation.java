@@ -159,7 +159,7 @@ final class Simulation implements NodeListener {
     if (node.notReadyReason().isEmpty()) {
       assertTrue(
           cluster.nanoTime() - lastDeliveryNs < 7_000_000_000L && cluster.slot() - nextSlot < 48,
-          "ready while behind");
+          "the node reports ready while it lags the cluster");
     }
   }
 
@@ -199,7 +199,7 @@ final class Simulation implements NodeListener {
               || chain.blocks.tailMap(slot).keySet().stream()
                   .limit(3)
                   .anyMatch(later -> faults.has(FaultSchedule.Kind.WITHHELD, later)),
-          () -> "avoidable " + gap);
+          () -> "the gap was avoidable: " + gap);
     }
   }
 

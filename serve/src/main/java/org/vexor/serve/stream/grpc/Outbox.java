@@ -205,6 +205,8 @@ public final class Outbox {
     while (poll() != null) {}
   }
 
+  /// Aborts the call if the client has read none of the queued messages for more than
+  /// [#STALL_TIMEOUT_SECONDS]. Must be called once per second.
   void everySecond() {
     if (!queue.isEmpty() && stalledSeconds.incrementAndGet() > STALL_TIMEOUT_SECONDS) {
       fellBehind(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
@@ -216,7 +218,7 @@ public final class Outbox {
     return queuedBytes.get();
   }
 
-  /// Whether the final status was passed to the transport. Thread-safe.
+  /// Whether the call is closed, by this side or by the transport. Thread-safe.
   boolean isClosed() {
     return isClosed;
   }

@@ -30,12 +30,14 @@ final class Position<S> {
   /// from memory.
   StoredBlocks.@Nullable Load load;
 
-  /// The number of ticks for which the consumer has had no room for events.
+  /// The number of timer ticks ([Feed#TICK_MS] each) for which the consumer has had no room for
+  /// events.
   int stalledTicks;
 
-  /// The number of ticks spent waiting for the ledger to store a block.
+  /// The number of timer ticks ([Feed#TICK_MS] each) spent waiting for the ledger to store a block.
   int ledgerTicks;
 
+  /// Whether the consumer is waiting for the ledger to store a block.
   boolean awaitsLedger;
 
   /// The slots of which this consumer lost a batch. Their further events are withheld until a

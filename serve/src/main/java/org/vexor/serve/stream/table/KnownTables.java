@@ -193,8 +193,8 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     return extended;
   }
 
-  /// The status of the cache. The counters `resolved` and `unresolved` count a transaction once for
-  /// each output that looks it up.
+  /// The status of the cache. The counters `resolved` and `unresolved` count lookups, so a
+  /// transaction can be counted more than once.
   @Override
   public synchronized List<ComponentStatus> status() {
     Map<String, Number> metrics = new LinkedHashMap<>();
@@ -257,8 +257,8 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   }
 
   /// Requests the unknown tables of a transaction in `slot`, and returns whether the transaction
-  /// should wait for any of them. It need not wait for a table that an RPC node which has reached
-  /// `slot` does not have.
+  /// should wait for any of them. It does not wait for a table if the RPC node has already
+  /// responded for that table at `slot` or later.
   public boolean isPending(TransactionView transaction, long slot) {
     return source.isPresent() && transaction.lookupCount() > 0 && request(transaction, slot);
   }

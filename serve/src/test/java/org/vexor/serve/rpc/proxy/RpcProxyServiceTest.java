@@ -325,6 +325,6 @@ final class RpcProxyServiceTest {
             .path(LEADER.publicKey().toString())
             .size());
     assertEquals(
-        2, Collections.frequency(requests, "getLeaderSchedule"), "this epoch and the next");
+        2, Collections.frequency(requests, "getLeaderSchedule"), "one request each for the current and the next epoch");
   }
 }
