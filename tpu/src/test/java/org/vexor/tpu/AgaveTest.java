@@ -100,7 +100,7 @@ final class AgaveTest {
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(4_000, server.target());
       send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
-      TpuLab.await("all", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+      TpuLab.await("all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), bytes(transfers));
     }
   }
@@ -113,7 +113,7 @@ final class AgaveTest {
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(500, server.target());
       send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
-      TpuLab.await("all", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+      TpuLab.await("all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), bytes(transfers));
     }
   }
@@ -127,7 +127,7 @@ final class AgaveTest {
     List<SendRequest> before = transfers(100, first.target());
     try (var _ = first.peer()) {
       send(sender, before, TRANSACTIONS_PER_SECOND);
-      TpuLab.await("before", () -> lab.events.endings(Ending.DELIVERED) == before.size());
+      TpuLab.await("the first batch", () -> lab.events.endings(Ending.DELIVERED) == before.size());
       first.peer().kill();
     }
     List<SendRequest> after = transfers(100, first.target());
@@ -150,11 +150,11 @@ final class AgaveTest {
       List<SendRequest> transfers = transfers(2, server.target());
       QuicSender first = lab.sender(NO_RETRIES, LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, first.submit(transfers.getFirst()));
-      TpuLab.await("the first", () -> lab.events.endings(Ending.DELIVERED) == 1);
+      TpuLab.await("the delivery", () -> lab.events.endings(Ending.DELIVERED) == 1);
       QuicSender second =
           lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(800)), LeaderSource.NONE);
       assertEquals(Submission.ACCEPTED, second.submit(transfers.getLast()));
-      TpuLab.await("the second", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+      TpuLab.await("the failed delivery", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
       assertTrue(
           lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
           lab.events.details::toString);
@@ -179,7 +179,7 @@ final class AgaveTest {
             "10")) {
       String finalReport = client.await("\"final\"");
       assertEquals("2000", AgavePeer.field(finalReport, "sent"), finalReport);
-      TpuLab.await("all", () -> lab.received.count.get() == 2_000);
+      TpuLab.await("all transactions", () -> lab.received.count.get() == 2_000);
       assertEquals(2_000, lab.received.transactions.size());
       assertEquals(2_000, server.counters().count(ServerEvent.RECEIVED));
       assertTrue(lab.received.transactions.values().stream().allMatch(each -> each.length == 215));

@@ -13,7 +13,8 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
 /// Polls an RPC node for the slot and the cluster's contacts, and keeps the last contacts during an
-/// outage. Thread-safe, except for [#doWork], which blocks for up to the RPC timeout.
+/// outage. Thread-safe, except for [#doWork], which can block for up to the RPC timeout per
+/// request.
 public final class RpcFollower implements LeaderContacts {
   private static final long CONTACTS_PERIOD_NS = 30_000_000_000L;
   private static final long POLL_SUSPENSION_NS = 2_000_000_000L;
@@ -64,7 +65,7 @@ public final class RpcFollower implements LeaderContacts {
   ///
   /// @param clockNs monotonic time; it is read again after the slot response, because requests
   ///   block
-  /// @return the number of responses
+  /// @return the number of slot and contact polls made; 0 if none was due or one failed
   public int doWork(LongSupplier clockNs) {
     long nowNs = clockNs.getAsLong();
     if (!started) {

@@ -66,7 +66,9 @@ public record ServerLimits(
         || unstakedPerSecond < 1
         || streams < 1
         || transactionBytes < 1) {
-      throw new IllegalArgumentException("TPU server limits must be positive");
+      throw new IllegalArgumentException(
+          "invalid TPU server limits: stakedConnections and unstakedConnections must not be"
+              + " negative, and the other counts must be positive");
     }
   }
 

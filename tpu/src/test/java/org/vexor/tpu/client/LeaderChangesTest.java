@@ -155,7 +155,7 @@ final class LeaderChangesTest {
     firstServer.close();
     Signature lost = submit();
     slot(9);
-    assertEquals(0, next.connections(), "the first one still leads");
+    assertEquals(0, next.connections(), "the first validator is still the leader");
     slot(12);
     awaitArrival(lost, second);
     land(lost, 12);

@@ -120,7 +120,7 @@ final class TransactionHistoryTest {
     history.ended(signature(1), Ending.EXPIRED);
     assertTrue(history.seen(signature(1), sighting(150, MS)));
     assertEquals(Stage.SEEN, story(1).stage());
-    assertFalse(history.seen(signature(1), sighting(151, MS)), "twice is once");
+    assertFalse(history.seen(signature(1), sighting(151, MS)), "a second sighting is ignored");
     assertEquals(150, story(1).seen().orElseThrow().slot());
   }
 

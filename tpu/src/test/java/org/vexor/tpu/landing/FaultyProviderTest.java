@@ -91,11 +91,11 @@ final class FaultyProviderTest {
         Transaction transfer = transfer(payer, received.size());
         Signature signature = transfer.signatures().getFirst();
         assertEquals(Submission.ACCEPTED, landing.submit(signature, transfer.toByteArray(), 9_999));
-        await("it reaches the leader", () -> received.contains(signature));
+        await("the transaction reaches the leader", () -> received.contains(signature));
         provider.landed(signature);
         LockSupport.parkNanos(20_000_000);
       }
-      await("the provider tells that they landed", () -> landing.open() == 0);
+      await("the provider reports that the transactions landed", () -> landing.open() == 0);
       received.forEach(
           each -> assertEquals(Stage.SEEN, landing.history().find(each).orElseThrow().stage()));
     }

@@ -125,7 +125,7 @@ final class LeaderTrackerTest {
     assertEquals(1, keeper.doWork(10, 0));
     assertEquals(1, keeper.doWork(40, 0));
     LeaderPlan plan = plan(62);
-    assertEquals(List.of(key(15), key(14)), identities(plan.targets()), "15 leads on both sides");
+    assertEquals(List.of(key(15), key(14)), identities(plan.targets()), "validator 15 leads before and after the epoch boundary");
     assertEquals(List.of(), plan.troubles());
   }
 
@@ -170,7 +170,7 @@ final class LeaderTrackerTest {
     assertTrue(logged.getFirst().contains("estimated from the clock"), logged.toString());
     clock.observe(SlotSource.RPC, 29, 29 * SLOT_NS);
     log.update(tracker.plan(29 * SLOT_NS).troubles());
-    assertEquals(2, logged.size(), "and says when it is over");
+    assertEquals(2, logged.size(), "the recovery is logged");
   }
 
   @Test

@@ -79,7 +79,7 @@ final class RpcFollowerTest {
     var follower = new RpcFollower(new ClusterRpc(client), clock, new Epochs(64, false));
     follower.doWork(() -> nowNs);
     assertEquals(
-        List.of("getSlot", "getClusterNodes"), requestedMethods, "what a sender waits for");
+        List.of("getSlot", "getClusterNodes"), requestedMethods, "the first poll makes only the requests needed for sending");
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.told(nowNs);
     follower.doWork(() -> nowNs);
@@ -87,6 +87,6 @@ final class RpcFollowerTest {
     assertEquals(250_000_000, clock.slotNs(nowNs));
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.doWork(() -> nowNs);
-    assertEquals(4, requestedMethods.size(), "the node tells slots by itself");
+    assertEquals(4, requestedMethods.size(), "slot notifications suspend polling");
   }
 }

@@ -32,7 +32,7 @@ final class AttemptQueueTest {
     Attempt normal = attempt(Priority.NORMAL, 2);
     Attempt high = attempt(Priority.HIGH, 3);
     assertTrue(queue.offer(low) && queue.offer(normal) && queue.offer(high));
-    assertFalse(queue.offer(attempt(Priority.HIGH, 4)), "no more than three wait");
+    assertFalse(queue.offer(attempt(Priority.HIGH, 4)), "the queue's capacity is 3");
     assertEquals(high, queue.poll());
     assertEquals(normal, queue.poll());
     assertEquals(low, queue.poll());

@@ -35,7 +35,7 @@ final class HandshakeLimiterTest {
       long withinMinute = startsNs.stream().filter(earlier -> atNs - earlier < MINUTE_NS).count();
       assertTrue(
           withinMinute <= LEADER_LIMIT_PER_MINUTE,
-          () -> "one more within a minute: " + withinMinute);
+          () -> "handshakes within one minute: " + withinMinute);
     }
   }
 

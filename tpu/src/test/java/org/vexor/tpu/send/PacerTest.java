@@ -24,6 +24,8 @@ final class PacerTest {
   @Test
   void sendsTenPacketsAtOnceAndSpreadsTheRest() {
     var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
+    // The minimum burst is 12,000 bytes (ten 1,200-byte packets). It covers 12 messages, so the
+    // 13th still starts without delay.
     assertEquals(0, send(pacer, 13, 0));
     // 1.25 windows per 100 ms are 2,000 bytes per millisecond.
     assertEquals(50, (double) send(pacer, 100, 0) / 1e6, 0.001);

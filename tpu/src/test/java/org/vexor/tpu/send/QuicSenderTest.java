@@ -57,7 +57,7 @@ final class QuicSenderTest {
       requests.add(lab.transfer(lab.target(server)));
     }
     requests.forEach(each -> assertEquals(Submission.ACCEPTED, sender.submit(each)));
-    TpuLab.await("endings", () -> lab.events.endings(Ending.DELIVERED) == requests.size());
+    TpuLab.await("all deliveries", () -> lab.events.endings(Ending.DELIVERED) == requests.size());
     assertEquals(requests.size(), lab.received.count.get());
     for (SendRequest each : requests) {
       assertArrayEquals(each.transaction(), lab.received.transactions.get(each.signature()));
@@ -75,7 +75,7 @@ final class QuicSenderTest {
     assertEquals(Submission.ACCEPTED, sender.submit(request));
     assertEquals(Submission.DUPLICATE, sender.submit(request));
     TpuLab.await("delivered", () -> lab.events.endings(Ending.DELIVERED) == 1);
-    assertEquals(Submission.DUPLICATE, sender.submit(request), "also a while later");
+    assertEquals(Submission.DUPLICATE, sender.submit(request), "still a duplicate after delivery");
     assertEquals(Submission.NO_TARGET, sender.submit(lab.transfer()));
     sender.slot(100);
     SendRequest old = lab.transfer(lab.target(server));
@@ -100,7 +100,7 @@ final class QuicSenderTest {
             () -> List.of(lab.target(server)));
     SendRequest request = lab.transfer();
     assertEquals(Submission.ACCEPTED, sender.submit(request));
-    TpuLab.await("three times", () -> lab.received.count.get() >= 3);
+    TpuLab.await("three transmissions", () -> lab.received.count.get() >= 3);
     assertTrue(sender.landed(request.signature()));
     assertEquals(Ending.LANDED, lab.events.ended.get(request.signature()));
     assertCountersBalance(sender);
@@ -133,7 +133,7 @@ final class QuicSenderTest {
         lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(300)), LeaderSource.NONE);
     SendRequest request = lab.transfer(unreachableTarget(lab.serverKey));
     assertEquals(Submission.ACCEPTED, sender.submit(request));
-    TpuLab.await("given up", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
+    TpuLab.await("the undelivered transaction", () -> lab.events.endings(Ending.UNDELIVERED) == 1);
     assertEquals(1, lab.events.losses(LossReason.NO_CONNECTION));
     assertCountersBalance(sender);
   }
@@ -158,7 +158,7 @@ final class QuicSenderTest {
         NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(500)).withAnyCertificate(_ -> false);
     QuicSender sender = lab.sender(strict, LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(wrongIdentityTarget)));
-    TpuLab.await("given up", () -> lab.events.losses(LossReason.NO_CONNECTION) == 1);
+    TpuLab.await("the connection failure", () -> lab.events.losses(LossReason.NO_CONNECTION) == 1);
     assertEquals(0, lab.received.count.get());
     assertTrue(lab.events.details.peek().contains("HANDSHAKE_FAILED"), lab.events.details::peek);
   }

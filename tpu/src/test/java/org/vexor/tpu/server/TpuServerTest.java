@@ -44,7 +44,7 @@ final class TpuServerTest {
     for (int i = 0; i < 60; i++) {
       assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
     }
-    TpuLab.await("all of them", () -> lab.received.count.get() == 60);
+    TpuLab.await("60 received transactions", () -> lab.received.count.get() == 60);
     long elapsedNs = System.nanoTime() - startNs;
     assertTrue(elapsedNs >= Quota.WINDOW_NS, () -> "took " + elapsedNs + " ns");
     assertTrue(server.counters().count(ServerEvent.THROTTLED) >= 2);
@@ -64,13 +64,13 @@ final class TpuServerTest {
             NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)),
             LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, second.submit(lab.transfer(lab.target(server))));
-    TpuLab.await("turned away", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
-    TpuLab.await("given up", () -> lab.events.ended.size() == 1);
+    TpuLab.await("the connection refusal", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
+    TpuLab.await("the undelivered transaction", () -> lab.events.ended.size() == 1);
     assertEquals(1, lab.events.endings(Ending.UNDELIVERED));
     assertTrue(
         lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
         lab.events.details::toString);
-    assertEquals(1, server.counters().count(ServerEvent.TOO_MANY), "it keeps away for a while");
+    assertEquals(1, server.counters().count(ServerEvent.TOO_MANY), "the sender backs off before reconnecting");
   }
 
   @Test
@@ -79,7 +79,7 @@ final class TpuServerTest {
     QuicSender sender =
         lab.sender(NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
-    TpuLab.await("given up", () -> lab.events.ended.size() == 1);
+    TpuLab.await("the undelivered transaction", () -> lab.events.ended.size() == 1);
     assertEquals(1, server.counters().count(ServerEvent.DISALLOWED));
     assertEquals(0, lab.received.count.get());
   }
@@ -106,7 +106,7 @@ final class TpuServerTest {
         lab.events.losses(LossReason.INVALID)
             + lab.events.losses(LossReason.STOPPED)
             + lab.events.endings(Ending.DELIVERED));
-    TpuLab.await("ended", () -> server.counters().count(ServerEvent.ENDED) == 1);
+    TpuLab.await("the end of the connection", () -> server.counters().count(ServerEvent.ENDED) == 1);
   }
 
   @Test

@@ -64,7 +64,7 @@ final class VoteGuardTest {
     try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(-1, 5)));
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(-1, 5)));
-      assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(2, 4, 5)), "with another content");
+      assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(2, 4, 5)), "a different vote for the same slot");
       assertEquals(GuardVerdict.LOWER_SLOT, guard.admit(tower(-1, 4)));
       assertEquals(GuardVerdict.NO_SLOT, guard.admit(tower(-1)));
       assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(4, 5, 6)));
@@ -107,7 +107,7 @@ final class VoteGuardTest {
       childProcess.destroyForcibly();
     }
     assertTrue(childProcess.waitFor(10, TimeUnit.SECONDS));
-    assertEquals(128 + 9, childProcess.exitValue(), "by SIGKILL");
+    assertEquals(128 + 9, childProcess.exitValue(), "the process must be killed by SIGKILL");
     try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(7, guard.last().orElseThrow().slot());
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(3, 6, 7)));
@@ -146,6 +146,6 @@ final class VoteGuardTest {
     Files.writeString(file, "something else");
     IOException refused = assertThrows(IOException.class, () -> VoteGuard.open(directory, ACCOUNT));
     assertTrue(String.valueOf(refused.getMessage()).contains("corrupt"), refused.toString());
-    assertNotNull(Files.readString(file), "and leaves it as it is");
+    assertNotNull(Files.readString(file), "the corrupt file must not be deleted");
   }
 }
