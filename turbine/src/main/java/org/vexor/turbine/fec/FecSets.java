@@ -10,9 +10,10 @@ import org.vexor.turbine.shred.ShredView;
 /// N data shreds, the missing shreds are recovered as soon as N distinct shreds have arrived,
 /// counting both data and coding shreds.
 ///
-/// Shreds are stored in slabs, which are pooled arrays of 39,296 bytes. A set takes one slab when
-/// its first data shred arrives, and another when its first coding shred arrives. A complete set
-/// keeps only the data slab.
+/// Shreds are stored in slabs, which are pooled arrays of 39,296 bytes. With [Geometry#ANY], a set
+/// can need a larger slab, which is allocated outside the pool. A set takes one slab when its first
+/// data shred arrives, and another when its first coding shred arrives. A complete set keeps only
+/// the data slab.
 public final class FecSets {
   /// The FEC set sizes that are accepted.
   public enum Geometry {
