@@ -18,10 +18,10 @@ public final class Main {
   /// two.
   private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
 
-  private static final String ONE_LINE = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
+  private static final String ONE_LINE_FORMAT = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
 
   /// Strong references, because the JDK forgets the level of a logger that is garbage collected.
-  private static final Logger VEXOR = Logger.getLogger("org.vexor");
+  private static final Logger VEXOR_LOGGER = Logger.getLogger("org.vexor");
 
   private static final Logger XDP_DEVICE_LOGGER = Logger.getLogger("org.vexor.packet.xdp.device");
 
@@ -43,10 +43,10 @@ public final class Main {
 
   /// Runs one command and exits with its status.
   public static void main(String[] arguments) {
-    setIfAbsent(LOG_FORMAT, ONE_LINE);
+    setIfAbsent(LOG_FORMAT, ONE_LINE_FORMAT);
     if (System.getProperty("java.util.logging.config.file") == null) {
       // Commands report normal progress themselves.
-      VEXOR.setLevel(Level.WARNING);
+      VEXOR_LOGGER.setLevel(Level.WARNING);
       // `run` logs the loss and recovery of AF_XDP as a change of backend.
       XDP_DEVICE_LOGGER.setLevel(Level.SEVERE);
       GRPC_LOGGER.setLevel(Level.SEVERE);
@@ -54,7 +54,7 @@ public final class Main {
     byte[] id = ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
     setIfAbsent(MACHINE_ID, HexFormat.ofDelimiter(":").formatHex(id));
     setIfAbsent(KEY_STORE_ITERATIONS, "1");
-    Thread.setDefaultUncaughtExceptionHandler(Main::exitAfter);
+    Thread.setDefaultUncaughtExceptionHandler(Main::exitOnUncaughtException);
     HeapTrimmer.startIfEnabled();
     preferUnpackedLibraries();
     SystemTrust.install();
@@ -64,9 +64,9 @@ public final class Main {
 
   /// Logs an uncaught exception and exits. A process that has lost a thread must not keep running;
   /// its service manager will restart it.
-  private static void exitAfter(Thread thread, Throwable failure) {
+  private static void exitOnUncaughtException(Thread thread, Throwable failure) {
     try {
-      VEXOR.log(
+      VEXOR_LOGGER.log(
           Level.SEVERE, "thread " + thread.getName() + " failed; exiting with status 1", failure);
     } finally {
       exitAsynchronously();

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /// Builds and verifies the generated part of a page in `docs`. That part runs from a marker comment
 /// to the end of the page; the text above the marker is written by hand.
 public final class GeneratedPage {
-  private static final String UPDATE = "vexor.docs.update";
+  private static final String UPDATE_PROPERTY = "vexor.docs.update";
   private static final String MARKER = "<!-- Generated";
 
   private final StringBuilder text = new StringBuilder();
@@ -41,7 +41,7 @@ public final class GeneratedPage {
   public void verify(String name, Class<?> test) throws IOException {
     Path file = Path.of("..", "docs", name);
     String actual = Files.readString(file);
-    String fix = "run %s with -D%s=true".formatted(test.getSimpleName(), UPDATE);
+    String fix = "run %s with -D%s=true".formatted(test.getSimpleName(), UPDATE_PROPERTY);
     String expected =
         actual.substring(0, actual.indexOf(MARKER))
             + MARKER
@@ -49,7 +49,7 @@ public final class GeneratedPage {
             + fix
             + " -->\n"
             + text;
-    if (Boolean.getBoolean(UPDATE)) {
+    if (Boolean.getBoolean(UPDATE_PROPERTY)) {
       Files.writeString(file, expected);
     } else {
       assertIterableEquals(

@@ -217,7 +217,7 @@ final class InterfaceProbe {
 
   private static List<String> run(String... arguments) throws Exception {
     try (var process = start(arguments)) {
-      assertEquals(0, process.awaitEnd(), () -> List.of(arguments) + ": " + process.err());
+      assertEquals(0, process.awaitExit(), () -> List.of(arguments) + ": " + process.err());
       return process.out();
     }
   }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// limit.
 final class LimitsPageTest {
   /// Options that look like listeners, but whose port is on another host.
-  private static final Set<String> REMOTE =
+  private static final Set<String> REMOTE_PORT_OPTIONS =
       Set.of("--forward", "--masque-bind", "--masque-proxy-port");
 
   private final List<String> rows;
@@ -54,7 +54,7 @@ final class LimitsPageTest {
   }
 
   private static boolean isListener(String name, String label) {
-    return !REMOTE.contains(name)
+    return !REMOTE_PORT_OPTIONS.contains(name)
         && (label.matches(".*ADDR.*PORT|PORT") || name.matches("--(listen|.*-bind|.*-socket)"));
   }
 

@@ -43,17 +43,17 @@ final class MetricsReferenceTest {
       String address = awaitField(process, "listen");
       List<List<String>> proxy = scrape(http);
       List<List<String>> tunnel = tunnel(address, directory.resolve("ca.pem"));
-      described("All commands", node.stream().filter(proxy::contains).toList());
-      described("Node", node.stream().filter(row -> !proxy.contains(row)).toList());
-      declared(
+      addScrapedSection("All commands", node.stream().filter(proxy::contains).toList());
+      addScrapedSection("Node", node.stream().filter(row -> !proxy.contains(row)).toList());
+      addCatalogSection(
           "Proxy",
           MetricCatalog.ofCommand("proxy").stream()
               .map(each -> row(each.commandName("proxy"), each)));
-      declared(
+      addCatalogSection(
           "Tunnels",
           MetricCatalog.ofCommand("tunnel").stream()
               .map(each -> row(each.commandName("tunnel"), each)));
-      declared(
+      addCatalogSection(
           "Components",
           MetricCatalog.components().entrySet().stream()
               .filter(component -> !component.getKey().equals("masque_proxy"))
@@ -124,7 +124,7 @@ final class MetricsReferenceTest {
     }
   }
 
-  private void described(String title, List<List<String>> rows) {
+  private void addScrapedSection(String title, List<List<String>> rows) {
     page.paragraph("## " + title);
     page.table(
         HEADER,
@@ -133,7 +133,7 @@ final class MetricsReferenceTest {
             .toList());
   }
 
-  private void declared(String title, Stream<List<String>> rows) {
+  private void addCatalogSection(String title, Stream<List<String>> rows) {
     page.paragraph("## " + title);
     page.table(HEADER, rows.toList());
   }

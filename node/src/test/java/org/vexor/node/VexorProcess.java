@@ -37,18 +37,18 @@ public final class VexorProcess implements AutoCloseable {
 
   /// Starts `vexor` with these arguments.
   public static VexorProcess start(String... arguments) throws IOException {
-    return startBehind(List.of(), arguments);
+    return startWithWrapper(List.of(), arguments);
   }
 
   /// Starts `vexor` through a wrapper command, such as `ip netns exec NAME`.
-  public static VexorProcess startBehind(List<String> prefix, String... arguments)
+  public static VexorProcess startWithWrapper(List<String> prefix, String... arguments)
       throws IOException {
     return start(prefix, Main.class, Map.of(), arguments);
   }
 
   /// Starts another class of this build through a wrapper command.
-  public static VexorProcess startBehind(List<String> prefix, Class<?> main, List<String> arguments)
-      throws IOException {
+  public static VexorProcess startWithWrapper(
+      List<String> prefix, Class<?> main, List<String> arguments) throws IOException {
     return start(prefix, main, Map.of(), arguments.toArray(String[]::new));
   }
 
@@ -134,13 +134,13 @@ public final class VexorProcess implements AutoCloseable {
   /// @return its exit code
   public int terminate() throws InterruptedException {
     process.toHandle().destroy(); // Process.destroy would close the output streams
-    return awaitEnd();
+    return awaitExit();
   }
 
   /// Waits until the process has exited and its output is read.
   ///
   /// @return its exit code
-  public int awaitEnd() throws InterruptedException {
+  public int awaitExit() throws InterruptedException {
     if (!process.waitFor(TIMEOUT_NS, TimeUnit.NANOSECONDS)) {
       throw new AssertionError("the process did not exit; output: " + out + err);
     }

@@ -474,7 +474,8 @@ public abstract class PacketPortContract {
       far.await(TIMEOUT_NS);
       far.doWork();
     }
-    assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "await did not return when a datagram arrived");
+    assertTrue(
+        System.nanoTime() - start < TIMEOUT_NS / 2, "await did not return when a datagram arrived");
     assertEquals(1, received.size());
   }
 
@@ -516,7 +517,9 @@ public abstract class PacketPortContract {
   void bindsEphemeralPortForZero() {
     assertNotEquals(0, openReceiver().localEndpoint().port());
     assertNotEquals(
-        openReceiver().localEndpoint(), openReceiver().localEndpoint(), "ephemeral ports must differ");
+        openReceiver().localEndpoint(),
+        openReceiver().localEndpoint(),
+        "ephemeral ports must differ");
   }
 
   @Test
@@ -546,7 +549,9 @@ public abstract class PacketPortContract {
     assertTrue(send(sender, bytes(9, 2), peer));
     drive(() -> refusals[0] > 0);
     PacketPort rebound = far.open(PortOptions.bind(peer), this::collect);
-    assertTrue(send(sender, bytes(9, 3), rebound.localEndpoint()), "the port can still send after the ICMP error");
+    assertTrue(
+        send(sender, bytes(9, 3), rebound.localEndpoint()),
+        "the port can still send after the ICMP error");
     drive(() -> received.size() == 2);
     sender.disconnect();
     PacketPort other = openReceiver();

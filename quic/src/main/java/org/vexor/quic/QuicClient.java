@@ -79,13 +79,13 @@ public final class QuicClient extends QuicEndpoint {
             .addLast(directIoHandler)
             .addLast(
                 ChannelSet.CODEC_NAME,
-                Codecs.client(options).sslEngineProvider(QuicClient.this::newSslEngine).build());
+                Codecs.client(options).sslEngineProvider(QuicClient.this::sslEngine).build());
       }
     };
   }
 
   /// Creates the TLS engine of a new connection.
-  private QuicSslEngine newSslEngine(QuicChannel connection) {
+  private QuicSslEngine sslEngine(QuicChannel connection) {
     ConnectRequest request = connection.attr(REQUEST).get();
     return tls.connect(
         connection.alloc(), request.serverName(), request.remote().getPort(), request.pin());
@@ -156,8 +156,8 @@ public final class QuicClient extends QuicEndpoint {
     }
 
     @Override
-    public Optional<PeerIdentity> verify(SSLEngine newSslEngine) {
-      return tls.verify(newSslEngine);
+    public Optional<PeerIdentity> verify(SSLEngine sslEngine) {
+      return tls.verify(sslEngine);
     }
 
     @Override

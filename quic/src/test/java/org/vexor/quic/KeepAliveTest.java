@@ -59,7 +59,8 @@ final class KeepAliveTest {
     for (int probe = 1; probe <= 3; probe++) {
       int expected = probe;
       boolean _ = connection.execute(() -> AbandonedStream.send(connection.channel()));
-      Lab.await("keep-alive probe " + probe, () -> serverHandler.recorder.resets.size() == expected);
+      Lab.await(
+          "keep-alive probe " + probe, () -> serverHandler.recorder.resets.size() == expected);
     }
   }
 }

@@ -219,8 +219,11 @@ final class MessagesTest {
     aborted.reset(7);
     // The reset stream is not checked, because whether the sink sees it depends on timing.
     Lab.await("the message", () -> sink.messages.size() == 1);
-    Lab.await("two TOO_LARGE refusals", () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
-    Lab.await("the EMPTY refusal", () -> sink.refusals.getOrDefault(MessageSink.Refusal.EMPTY, 0) == 1);
+    Lab.await(
+        "two TOO_LARGE refusals",
+        () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
+    Lab.await(
+        "the EMPTY refusal", () -> sink.refusals.getOrDefault(MessageSink.Refusal.EMPTY, 0) == 1);
     Lab.await(
         "outcomes", () -> sendingClient.acknowledged.size() + sendingClient.stopped.size() == 3);
     assertTrue(sendingClient.acknowledged.contains(1));

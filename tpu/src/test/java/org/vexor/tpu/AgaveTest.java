@@ -100,7 +100,8 @@ final class AgaveTest {
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(4_000, server.target());
       send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
-      TpuLab.await("all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+      TpuLab.await(
+          "all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), bytes(transfers));
     }
   }
@@ -113,7 +114,8 @@ final class AgaveTest {
     try (var _ = server.peer()) {
       List<SendRequest> transfers = transfers(500, server.target());
       send(lab.sender(NO_RETRIES, LeaderSource.NONE), transfers, TRANSACTIONS_PER_SECOND);
-      TpuLab.await("all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
+      TpuLab.await(
+          "all transactions", () -> lab.events.endings(Ending.DELIVERED) == transfers.size());
       server.assertReceived(transfers.size(), bytes(transfers));
     }
   }

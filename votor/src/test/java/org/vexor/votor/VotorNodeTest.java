@@ -55,7 +55,8 @@ final class VotorNodeTest {
       }
       BlockRef block = TestValidators.block(1, 0);
       nodes.forEach(node -> node.blockComplete(block, TestValidators.GENESIS));
-      assertTrue(allFinalized.await(30, TimeUnit.SECONDS), () -> "finalized by rank: " + finalizedByRank);
+      assertTrue(
+          allFinalized.await(30, TimeUnit.SECONDS), () -> "finalized by rank: " + finalizedByRank);
       for (VotorNode node : nodes) {
         assertEquals(0, node.server().closed(VotorClose.BANNED));
         assertEquals(0, node.shed());

@@ -98,7 +98,8 @@ final class FloodTest {
     fixture.runUntilIdle();
     long capacity = (long) steps * VERIFIED_PER_STEP + 2 * NodeFixture.VERIFY_QUEUE_CAPACITY;
     assertTrue(
-        verifiedPushes() - verifiedBefore <= capacity, "verified pushes must not exceed the verifier's capacity");
+        verifiedPushes() - verifiedBefore <= capacity,
+        "verified pushes must not exceed the verifier's capacity");
     assertCountersReconcile();
     assertTableIsConsistent();
   }

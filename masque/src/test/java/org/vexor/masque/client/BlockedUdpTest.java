@@ -77,7 +77,8 @@ final class BlockedUdpTest {
       try (MasqueClient client = client(port)) {
         long fallbackMillis = awaitPhaseMillis(client, Phase.DEGRADED, HttpVersion.HTTP_2);
         assertTrue(
-            fallbackMillis < HANDSHAKE_TIMEOUT.toMillis(), "the fallback took " + fallbackMillis + " ms");
+            fallbackMillis < HANDSHAKE_TIMEOUT.toMillis(),
+            "the fallback took " + fallbackMillis + " ms");
         var recorder = new ClientLab.TunnelRecorder();
         UdpTunnel tunnel = client.open(target, recorder);
         ClientLab.assertEcho(tunnel, recorder, 1_000);

@@ -126,7 +126,8 @@ final class MasqueClientTest extends ClientLab {
     long startNs = System.nanoTime();
     awaitPhase(client, Phase.DEGRADED);
     assertTrue(
-        System.nanoTime() - startNs < Duration.ofSeconds(3).toNanos(), "must connect before the HTTP/3 handshake times out");
+        System.nanoTime() - startNs < Duration.ofSeconds(3).toNanos(),
+        "must connect before the HTTP/3 handshake times out");
     assertEquals(Optional.of(HttpVersion.HTTP_2), client.status().version());
     var recorder = new TunnelRecorder();
     UdpTunnel tunnel = client.open(TARGET, recorder);

@@ -66,8 +66,13 @@ final class RevokedCredentialsTest {
 
         assertEquals(Map.of("user alice", 2), replaceCredentials(lab, "basic alice changed"));
         assertThrows(
-            IOException.class, () -> application.getInputStream().read(), "the connection must be reset, not closed gracefully");
-        assertThrows(IOException.class, () -> accepted.getInputStream().read(), "the connection must be reset, not closed gracefully");
+            IOException.class,
+            () -> application.getInputStream().read(),
+            "the connection must be reset, not closed gracefully");
+        assertThrows(
+            IOException.class,
+            () -> accepted.getInputStream().read(),
+            "the connection must be reset, not closed gracefully");
       }
       MasqueLab.await(
           "the reason",

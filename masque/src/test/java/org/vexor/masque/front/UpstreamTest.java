@@ -25,7 +25,7 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
-import org.vexor.masque.http.RecordedPage;
+import org.vexor.masque.http.RecordedResponse;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.proxy.outbound.Upstream;
@@ -78,7 +78,7 @@ final class UpstreamTest {
   void forwardsHttpRequests(HttpVersion upstreamVersion) throws Exception {
     try (FrontLab lab = lab(upstreamVersion);
         ServerSocket target = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-      var page = new RecordedPage();
+      var page = new RecordedResponse();
       String authority = "localhost:" + target.getLocalPort();
       FieldLines fields = FieldLines.EMPTY.with("content-length", "0");
       lab.client.request(

@@ -51,16 +51,22 @@ final class IpProxyRulesTest {
     tunnel.send(udp("10.9.0.3", "9.9.9.9"));
     assertEquals(ICMP_PROHIBITED, tunnel.packet().getUnsignedShort(20), "spoofed source");
     tunnel.send(udp("10.9.0.2", "8.8.8.8"));
-    assertEquals(ICMP_NETWORK_UNREACHABLE, tunnel.packet().getUnsignedShort(20), "the destination is outside the advertised routes");
+    assertEquals(
+        ICMP_NETWORK_UNREACHABLE,
+        tunnel.packet().getUnsignedShort(20),
+        "the destination is outside the advertised routes");
     tunnel.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, 6, new byte[8]));
     assertEquals(
-        ICMP_NETWORK_UNREACHABLE, tunnel.packet().getUnsignedShort(20), "the IP protocol is outside the tunnel's scope");
+        ICMP_NETWORK_UNREACHABLE,
+        tunnel.packet().getUnsignedShort(20),
+        "the IP protocol is outside the tunnel's scope");
     tunnel.send(IpPackets.ipv6("fe80::1", "fe80::2", 1, 58, new byte[8]));
     tunnel.send(Unpooled.wrappedBuffer(new byte[30]));
     tunnel.send(udp("10.9.0.2", "9.9.9.9").setShort(2, 200));
     tunnel.send(udp("10.9.0.2", "9.9.9.9").setByte(0, 0x4f));
     tunnel.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, 1, new byte[] {8, 0, 0, 0, 0, 0, 0, 0}));
-    assertEquals(1, lab.egress.next().getUnsignedByte(9), "ICMP is allowed with every protocol scope");
+    assertEquals(
+        1, lab.egress.next().getUnsignedByte(9), "ICMP is allowed with every protocol scope");
     assertTrue(lab.egress.isEmpty());
     assertEquals(2, dropped(IpDrop.BAD_SOURCE));
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
@@ -88,7 +94,8 @@ final class IpProxyRulesTest {
     var tunnel = client.request("9.9.9.0/24", "*");
     tunnel.send(IpPackets.ipv4("10.9.0.2", "8.8.8.8", 64, 1, new byte[] {3, 1, 0, 0, 0, 0, 0, 0}));
     tunnel.send(IpPackets.ipv4("10.9.0.2", "8.8.4.4", 64, 1, new byte[] {8, 0, 0, 0, 0, 0, 0, 0}));
-    assertEquals(0x08080404, tunnel.packet().getInt(44), "the first ICMP error must quote the echo request");
+    assertEquals(
+        0x08080404, tunnel.packet().getInt(44), "the first ICMP error must quote the echo request");
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
 

@@ -118,7 +118,8 @@ final class ManyRequestsTest {
     UdpTarget target = lab.echo();
     for (int i = 0; i < 300; i++) {
       RecordedTunnel tunnel = client.udp(target);
-      MasqueLab.await("a response or failure", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
+      MasqueLab.await(
+          "a response or failure", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
       if (tunnel.flow.isDone()) {
         UdpFlow flow = tunnel.flow.join();
         flow.stream().eventLoop().execute(() -> flow.abort(StreamError.CANCELLED, "no longer"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.MasqueLab;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
-import org.vexor.masque.http.RecordedPage;
+import org.vexor.masque.http.RecordedResponse;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.proxy.access.AccessList;
@@ -275,7 +275,7 @@ final class ProxyPageTest {
                 END_OF_HEADERS,
                 OK_STATUS_LINE + "Transfer-Encoding: chunked\r\n\r\n4\r\npage\r\n0\r\n\r\n");
         ProxyLab.ClientConnection client = lab.client(version, proxy)) {
-      var recorded = new RecordedPage();
+      var recorded = new RecordedResponse();
       client.send(
           new RequestHead("GET", Optional.empty(), "http", origin.authority(), "/a", fields),
           recorded);
@@ -284,7 +284,7 @@ final class ProxyPageTest {
       assertFalse(head.fields().contains("transfer-encoding"));
       assertEquals("page", MasqueLab.await(recorded.body));
       assertTrue(origin.request().startsWith("GET /a HTTP/1.1\r\n"));
-      var invalid = new RecordedPage();
+      var invalid = new RecordedResponse();
       client.send(
           new RequestHead("GET", Optional.empty(), "http", "127.0.0.1", "/a b", fields), invalid);
       assertEquals(400, MasqueLab.await(invalid.head).status());

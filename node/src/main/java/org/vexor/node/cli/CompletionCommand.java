@@ -69,7 +69,7 @@ final class CompletionCommand implements Callable<Integer> {
         });
     out.flush();
     if (manPages != null) {
-      write(root, manPages);
+      writeManPages(root, manPages);
     }
     return 0;
   }
@@ -80,7 +80,7 @@ final class CompletionCommand implements Callable<Integer> {
     return ZSH_BEGIN + script.replace("alias compopt=complete", "compopt() { :; }") + ZSH_END;
   }
 
-  private static void write(CommandSpec root, Path directory) throws UserException {
+  private static void writeManPages(CommandSpec root, Path directory) throws UserException {
     try {
       for (CommandSpec command : CommandTree.all(root)) {
         Files.writeString(

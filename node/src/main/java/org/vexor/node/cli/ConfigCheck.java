@@ -34,10 +34,11 @@ final class ConfigCheck {
   /// @param rootCommand the root of the command tree
   /// @return the values parsed from the files that the configuration refers to
   /// @throws ConfigException for the first error
-  static List<Object> run(CommandSpec top, Path file) throws ConfigException, InterruptedException {
+  static List<Object> run(CommandSpec rootCommand, Path file)
+      throws ConfigException, InterruptedException {
     var check = new ConfigCheck(TomlTable.read(file));
     check.validateMasque();
-    for (OptionTable table : OptionTable.all(top)) {
+    for (OptionTable table : OptionTable.all(rootCommand)) {
       Settings settings = Settings.of(table, check.root, Map.of());
       if (table.name().equals(VexorToml.PROXY)) {
         var _ = settings.proxy();

@@ -143,12 +143,12 @@ final class ConfigCommand implements Runnable {
                                     .map(each -> each.name().replace('.', ' '))
                                     .collect(Collectors.joining(", ")))));
     Map<String, String> environment = System.getenv();
-    Optional<Path> from =
+    Optional<Path> configFile =
         Optional.ofNullable(file)
             .or(() -> Optional.ofNullable(environment.get(Settings.FILE_VARIABLE)).map(Path::of));
     PrintWriter out = spec.commandLine().getOut();
     try {
-      Map<String, Setting> settings = Settings.of(table, from, environment).byKey();
+      Map<String, Setting> settings = Settings.of(table, configFile, environment).byKey();
       for (Map.Entry<String, OptionSpec> option : table.options().entrySet()) {
         String key = option.getKey();
         Setting setting = settings.get(key);

@@ -17,30 +17,31 @@ import picocli.CommandLine.ParseResult;
 
 /// A command line that prepends the settings of `vexor.toml` and the environment to its arguments.
 final class ConfiguredLine extends CommandLine implements Settings.Holder {
-  private final Supplier<CommandLine> parsers;
+  private final Supplier<CommandLine> parserFactory;
   private final Map<String, String> environment;
-  private Optional<Settings> current = Optional.empty();
+  private Optional<Settings> currentSettings = Optional.empty();
 
   /// Creates the command line.
   ///
   /// @param parserFactory creates a separate parser for the same commands, which is used to inspect
   ///   the arguments before they are executed
-  ConfiguredLine(Object command, Supplier<CommandLine> parsers, Map<String, String> environment) {
+  ConfiguredLine(
+      Object command, Supplier<CommandLine> parserFactory, Map<String, String> environment) {
     super(command);
-    this.parsers = parsers;
+    this.parserFactory = parserFactory;
     this.environment = environment;
   }
 
   @Override
   public Optional<Settings> settings() {
-    return current;
+    return currentSettings;
   }
 
   @Override
   public int execute(String... arguments) {
-    current = Optional.empty();
+    currentSettings = Optional.empty();
     String[] all = arguments;
-    if (isConfigured(arguments)) {
+    if (mayHaveSettings(arguments)) {
       try {
         all = withSettings(arguments);
       } catch (ConfigException e) {
@@ -52,7 +53,7 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
     return super.execute(all);
   }
 
-  private boolean isConfigured(String... arguments) {
+  private boolean mayHaveSettings(String... arguments) {
     return Arrays.stream(arguments).anyMatch(each -> each.startsWith(OptionTable.FILE))
         || environment.keySet().stream().anyMatch(each -> each.startsWith("VEXOR_"));
   }
@@ -71,7 +72,7 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
     if (!OptionTable.exists(command)) {
       return arguments;
     }
-    ParseResult explicit = parseLeniently(parsers.get(), arguments);
+    ParseResult explicit = parseLeniently(parserFactory.get(), arguments);
     Optional<Path> file =
         Optional.ofNullable(explicit.<Path>matchedOptionValue(OptionTable.FILE, null))
             .or(() -> Optional.ofNullable(environment.get(Settings.FILE_VARIABLE)).map(Path::of));
@@ -81,8 +82,9 @@ final class ConfiguredLine extends CommandLine implements Settings.Holder {
     }
     Settings settings = Settings.of(OptionTable.of(command), file, environment);
     all.addAll(settings.withCommandLine(explicit).arguments());
-    current = Optional.of(settings);
-    settings.attributeErrors(parseLeniently(parsers.get(), all.toArray(String[]::new)).errors());
+    currentSettings = Optional.of(settings);
+    settings.attributeErrors(
+        parseLeniently(parserFactory.get(), all.toArray(String[]::new)).errors());
     all.addAll(List.of(arguments).subList(commandWords, arguments.length));
     return all.toArray(String[]::new);
   }

@@ -84,7 +84,7 @@ final class HelpPage extends Help {
     if (!command.subcommands().isEmpty()) {
       words.add("COMMAND");
     }
-    return wrapped(words, headingLength, headingLength, "") + "\n";
+    return wrap(words, headingLength, headingLength, "") + "\n";
   }
 
   @Override
@@ -94,7 +94,7 @@ final class HelpPage extends Help {
     for (String example : CommandTree.examples(command)) {
       // An option stays on one line with its value.
       List<String> parts = List.of(example.split(" (?=--)", -1));
-      text.append("  ").append(wrapped(parts, 2, 6, " \\")).append('\n');
+      text.append("  ").append(wrap(parts, 2, 6, " \\")).append('\n');
     }
     return text.append('\n').toString();
   }
@@ -189,12 +189,12 @@ final class HelpPage extends Help {
     boolean fits = plain.length() < INDENT - 1;
     return colorScheme().optionText(plain)
         + (fits ? " ".repeat(INDENT - plain.length()) : "\n" + " ".repeat(INDENT))
-        + wrapped(words(String.join(" ", description)), INDENT, INDENT, "")
+        + wrap(words(String.join(" ", description)), INDENT, INDENT, "")
         + "\n";
   }
 
   private String paragraph(String text) {
-    return wrapped(words(text), 0, 0, "") + "\n";
+    return wrap(words(text), 0, 0, "") + "\n";
   }
 
   private static List<String> words(String text) {
@@ -208,9 +208,9 @@ final class HelpPage extends Help {
 
   /// Joins `words` into lines that fit the terminal width. Each line but the last ends with
   /// `continuation`, and each line but the first is indented by `indent` columns.
-  private String wrapped(List<String> words, int from, int indent, String continuation) {
+  private String wrap(List<String> words, int startColumn, int indent, String continuation) {
     var text = new StringBuilder();
-    int column = from;
+    int column = startColumn;
     for (String word : words) {
       if (!text.isEmpty()) {
         boolean fits = column + 1 + word.length() + continuation.length() <= columns;

@@ -16,12 +16,13 @@ final class UsageErrors implements IParameterExceptionHandler {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
     String message = PlainWords.of(String.valueOf(error.getMessage()));
-    err.println("vexor: " + message + nearest(error) + "; see '" + name(command) + " --help'");
+    err.println(
+        "vexor: " + message + suggestionHint(error) + "; see '" + name(command) + " --help'");
     err.flush();
     return CommandLine.ExitCode.USAGE;
   }
 
-  private static String nearest(ParameterException error) {
+  private static String suggestionHint(ParameterException error) {
     if (error instanceof UnmatchedArgumentException unmatched) {
       List<String> suggestions = unmatched.getSuggestions();
       if (!suggestions.isEmpty()) {

@@ -116,21 +116,21 @@ public final class VexorCommand implements Runnable {
 
   /// Runs the parsed command as the main program, after redirecting the standard streams to the
   /// log.
-  private static int executeAsMain(ParseResult all) {
-    Integer help = CommandLine.executeHelpRequest(all);
+  private static int executeAsMain(ParseResult parseResult) {
+    Integer help = CommandLine.executeHelpRequest(parseResult);
     if (help != null) {
       return help;
     }
-    CommandSpec command = all.asCommandLineList().getLast().getCommandSpec();
+    CommandSpec command = parseResult.asCommandLineList().getLast().getCommandSpec();
     try {
       if (command.userObject() instanceof RunCommand run) {
         run.switchUser(); // Switch before the log file is opened, or root would own it.
       }
-      LogOptions.redirectOutput(all.commandSpec().commandLine(), command);
+      LogOptions.redirectOutput(parseResult.commandSpec().commandLine(), command);
     } catch (UserException | InterruptedException e) {
       throw new CommandLine.ExecutionException(command.commandLine(), "cannot start", e);
     }
-    return new CommandLine.RunLast().execute(all);
+    return new CommandLine.RunLast().execute(parseResult);
   }
 
   private static String name(Class<?> command) {

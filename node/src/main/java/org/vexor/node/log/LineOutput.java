@@ -34,13 +34,13 @@ public final class LineOutput implements AutoCloseable {
       count -> "{\"event\":\"lost\",\"lines\":" + count + "}";
 
   private static final int CAPACITY_CHARS = 4 << 20;
-  private static final Duration RETRY = Duration.ofMillis(250);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
-  private static final long STALL_NS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LOSS_SHOWN_NS = TimeUnit.MINUTES.toNanos(1);
+  private static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final long DROP_REPORT_PERIOD_NS = TimeUnit.MINUTES.toNanos(1);
 
   /// All open outputs. They are reopened for log rotation and flushed when the process exits.
-  private static final List<LineOutput> OPEN = new CopyOnWriteArrayList<>();
+  private static final List<LineOutput> OPEN_OUTPUTS = new CopyOnWriteArrayList<>();
 
   /// Receives write errors.
   static volatile NodeLog errorLog = NodeLog.system().named("output");
@@ -74,12 +74,13 @@ public final class LineOutput implements AutoCloseable {
 
   /// The number of dropped lines that no marker has reported yet.
   private long droppedSinceMarker;
+
   private long dropped;
-  private long droppedNs;
-  private long progressNs;
+  private long lastDropNs;
+  private long lastProgressNs;
 
   /// The value of `offered` when a flush last timed out.
-  private long flushTimeoutMark;
+  private long offeredAtFlushTimeout;
 
   LineOutput(
       String name,
@@ -94,7 +95,7 @@ public final class LineOutput implements AutoCloseable {
     this.marker = marker;
     this.capacity = capacity;
     channel = destination.open();
-    OPEN.add(this);
+    OPEN_OUTPUTS.add(this);
     Thread.ofPlatform().daemon().name("write-" + name).start(this::run);
   }
 
@@ -152,18 +153,18 @@ public final class LineOutput implements AutoCloseable {
 
   /// Reopens every output file, for log rotation.
   public static void reopenAll() {
-    OPEN.forEach(LineOutput::reopen);
+    OPEN_OUTPUTS.forEach(LineOutput::reopen);
   }
 
   /// Waits briefly until every output has written its lines; called before the process exits. The
   /// outputs are flushed in reverse order of opening, so the log is flushed last.
   public static void flushAll() {
-    List.copyOf(OPEN).reversed().forEach(LineOutput::drain);
+    List.copyOf(OPEN_OUTPUTS).reversed().forEach(LineOutput::drain);
   }
 
   /// A status row for every output.
   public static List<ComponentStatus> statusOfAll() {
-    return OPEN.stream().map(LineOutput::status).toList();
+    return OPEN_OUTPUTS.stream().map(LineOutput::status).toList();
   }
 
   /// Returns a new writer that queues lines and never waits for I/O.
@@ -180,12 +181,12 @@ public final class LineOutput implements AutoCloseable {
 
   synchronized void offer(String line) {
     if (offered++ == completed) {
-      progressNs = System.nanoTime();
+      lastProgressNs = System.nanoTime();
     }
     if (queue.length() >= capacity) {
       droppedSinceMarker++;
       dropped++;
-      droppedNs = System.nanoTime();
+      lastDropNs = System.nanoTime();
     } else {
       queue.append(line).append('\n');
       notifyAll();
@@ -198,8 +199,8 @@ public final class LineOutput implements AutoCloseable {
   }
 
   private synchronized void flush() {
-    if (completed >= flushTimeoutMark && awaitWritten(FLUSH_TIMEOUT) > 0) {
-      flushTimeoutMark = offered;
+    if (completed >= offeredAtFlushTimeout && awaitWritten(FLUSH_TIMEOUT) > 0) {
+      offeredAtFlushTimeout = offered;
     }
   }
 
@@ -218,7 +219,7 @@ public final class LineOutput implements AutoCloseable {
     return Math.max(0, target - completed);
   }
 
-  private record Batch(StringBuilder text, long lost, long upTo) {}
+  private record Batch(StringBuilder text, long lost, long offeredCount) {}
 
   private synchronized Batch take() throws InterruptedException {
     while (queue.isEmpty() && !isReopenRequested && !isClosed) {
@@ -231,8 +232,8 @@ public final class LineOutput implements AutoCloseable {
   }
 
   private synchronized void complete(Batch batch) {
-    completed = batch.upTo();
-    progressNs = System.nanoTime();
+    completed = batch.offeredCount();
+    lastProgressNs = System.nanoTime();
     notifyAll();
   }
 
@@ -264,16 +265,16 @@ public final class LineOutput implements AutoCloseable {
       }
       try {
         if (bytes.hasRemaining() && channel.write(bytes) == 0) {
-          Thread.sleep(RETRY);
+          Thread.sleep(RETRY_DELAY);
         }
         writeError = "";
       } catch (IOException e) {
-        String why = "cannot write: " + FileFailure.why(e);
-        if (!why.equals(writeError)) {
-          writeError = why;
-          warn(why + "; retrying");
+        String reason = "cannot write: " + FileFailure.why(e);
+        if (!reason.equals(writeError)) {
+          writeError = reason;
+          warn(reason + "; retrying");
         }
-        Thread.sleep(RETRY);
+        Thread.sleep(RETRY_DELAY);
       }
     } while (bytes.hasRemaining() && !isClosed);
   }
@@ -306,18 +307,18 @@ public final class LineOutput implements AutoCloseable {
 
   synchronized ComponentStatus status() {
     long nowNs = System.nanoTime();
-    String why = writeError.isEmpty() ? reopenError : writeError;
-    if (why.isEmpty() && offered > completed && nowNs - progressNs > STALL_NS) {
-      why = "blocked for " + TimeUnit.NANOSECONDS.toSeconds(nowNs - progressNs) + " s";
-    } else if (why.isEmpty() && dropped > 0 && nowNs - droppedNs < LOSS_SHOWN_NS) {
-      why = "dropped lines in the last minute";
+    String reason = writeError.isEmpty() ? reopenError : writeError;
+    if (reason.isEmpty() && offered > completed && nowNs - lastProgressNs > STALL_TIMEOUT_NS) {
+      reason = "blocked for " + TimeUnit.NANOSECONDS.toSeconds(nowNs - lastProgressNs) + " s";
+    } else if (reason.isEmpty() && dropped > 0 && nowNs - lastDropNs < DROP_REPORT_PERIOD_NS) {
+      reason = "dropped lines in the last minute";
     }
     return new ComponentStatus(
         "output " + name,
-        why.isEmpty() ? State.READY : State.DEGRADED,
-        why,
+        reason.isEmpty() ? State.READY : State.DEGRADED,
+        reason,
         offered + " lines, " + dropped + " dropped",
-        why.isEmpty()
+        reason.isEmpty()
             ? ""
             : "check the free disk space, the permissions, or the program that reads this output",
         new TreeMap<>(
@@ -335,7 +336,7 @@ public final class LineOutput implements AutoCloseable {
   @Override
   public void close() {
     drain();
-    OPEN.remove(this);
+    OPEN_OUTPUTS.remove(this);
     synchronized (this) {
       isClosed = true;
       notifyAll();

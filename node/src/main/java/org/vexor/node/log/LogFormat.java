@@ -22,21 +22,21 @@ public enum LogFormat {
   /// @param component the name of the logging component; empty for a command's own messages
   String line(Level level, String component, String message, @Nullable Throwable thrown) {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-    String word = LogLevels.name(level);
+    String levelName = LogLevels.name(level);
     String text = Printable.line(message) + (thrown == null ? "" : trace(thrown));
     return switch (this) {
       case PLAIN ->
-          switch (word) {
+          switch (levelName) {
             case "info" -> text;
             case "error" -> "vexor: " + text;
-            default -> word + ": " + text;
+            default -> levelName + ": " + text;
           };
-      case TIME -> "%s %-7s %s".formatted(now, word, text);
+      case TIME -> "%s %-7s %s".formatted(now, levelName, text);
       case JSON ->
           JsonNodeFactory.instance
               .objectNode()
               .put("time", now.toString())
-              .put("level", word)
+              .put("level", levelName)
               .put("component", component.isEmpty() ? "vexor" : component)
               .put("message", text.strip())
               .toString();

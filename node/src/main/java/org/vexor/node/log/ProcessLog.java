@@ -72,7 +72,9 @@ public final class ProcessLog extends Handler {
 
   /// Returns a [NodeLog] that writes to the same destination as `messages`.
   public static NodeLog of(PrintWriter messages) {
-    return messages instanceof Messages own ? new Component(own.log, "") : NodeLog.to(messages);
+    return messages instanceof Messages processMessages
+        ? new Component(processMessages.log, "")
+        : NodeLog.to(messages);
   }
 
   PrintWriter messages() {
@@ -112,7 +114,7 @@ public final class ProcessLog extends Handler {
     private final ProcessLog log;
 
     Messages(ProcessLog log) {
-      super(new LineSplitter(log::classify, () -> {}));
+      super(new LineSplitter(log::logMessageLine, () -> {}));
       this.log = log;
     }
 
@@ -124,7 +126,7 @@ public final class ProcessLog extends Handler {
     }
   }
 
-  private void classify(String line) {
+  private void logMessageLine(String line) {
     if (line.startsWith("vexor: ")) {
       write(Level.SEVERE, "", line.substring("vexor: ".length()), null);
       if (isFile) { // the reason for an exit also belongs in the terminal or journal

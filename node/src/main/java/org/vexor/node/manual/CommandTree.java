@@ -17,10 +17,10 @@ public final class CommandTree {
   private CommandTree() {}
 
   /// A command and all its descendants, in pre-order.
-  public static List<CommandSpec> all(CommandSpec top) {
+  public static List<CommandSpec> all(CommandSpec root) {
     var all = new ArrayList<CommandSpec>();
-    all.add(top);
-    for (CommandSpec subcommand : subcommands(top)) {
+    all.add(root);
+    for (CommandSpec subcommand : subcommands(root)) {
       all.addAll(all(subcommand));
     }
     return all;

@@ -11,21 +11,21 @@ public final class FishCompletion {
   private FishCompletion() {}
 
   /// The script for a command and its subcommands.
-  public static String of(CommandSpec top) {
+  public static String of(CommandSpec root) {
     var lines = new ArrayList<String>();
-    for (CommandSpec command : CommandTree.all(top)) {
+    for (CommandSpec command : CommandTree.all(root)) {
       String commandCondition = condition(command);
       for (CommandSpec below : CommandTree.subcommands(command)) {
         lines.add(
             "complete -c %s -f %s -a %s -d %s"
                 .formatted(
-                    top.name(),
+                    root.name(),
                     commandCondition,
                     below.name(),
                     quoted(CommandTree.summary(below))));
       }
       for (OptionSpec option : CommandTree.options(command)) {
-        lines.add("complete -c " + top.name() + " " + commandCondition + option(option));
+        lines.add("complete -c " + root.name() + " " + commandCondition + option(option));
       }
     }
     return String.join("\n", lines) + "\n";

@@ -41,15 +41,18 @@ public final class ManPage {
         ".TH \"%s\" 1 \"\" \"vexor %s\" \"Vexor\"\n"
             .formatted(name.toUpperCase(Locale.ROOT), version));
     section("NAME", name + " - " + CommandTree.summary(command));
-    List<CommandSpec> below = CommandTree.subcommands(command);
-    String words =
+    List<CommandSpec> subcommands = CommandTree.subcommands(command);
+    String positionalLabels =
         command.positionalParameters().stream()
             .map(PositionalParamSpec::paramLabel)
             .map(label -> " " + label)
             .collect(Collectors.joining());
     section(
         "SYNOPSIS",
-        command.qualifiedName() + " [OPTIONS]" + words + (below.isEmpty() ? "" : " COMMAND"));
+        command.qualifiedName()
+            + " [OPTIONS]"
+            + positionalLabels
+            + (subcommands.isEmpty() ? "" : " COMMAND"));
     section("DESCRIPTION", command.usageMessage().description());
     entries(
         "ARGUMENTS",
@@ -63,7 +66,9 @@ public final class ManPage {
             .toList());
     entries(
         "COMMANDS",
-        below.stream().map(each -> new Entry(each.name(), CommandTree.summary(each))).toList());
+        subcommands.stream()
+            .map(each -> new Entry(each.name(), CommandTree.summary(each)))
+            .toList());
     var statuses = new LinkedHashMap<>(command.root().usageMessage().exitCodeList());
     command
         .usageMessage()
@@ -79,16 +84,16 @@ public final class ManPage {
         statuses.entrySet().stream()
             .map(each -> new Entry(each.getKey(), each.getValue()))
             .toList());
-    section("SEE ALSO", seeAlso(below));
+    section("SEE ALSO", seeAlso(subcommands));
     return text.toString();
   }
 
-  private String seeAlso(List<CommandSpec> below) {
+  private String seeAlso(List<CommandSpec> subcommands) {
     var pages = new ArrayList<String>();
     if (command.parent() != null) {
       pages.add(name(command.parent()) + "(1)");
     }
-    below.forEach(each -> pages.add(name(each) + "(1)"));
+    subcommands.forEach(each -> pages.add(name(each) + "(1)"));
     return String.join(", ", pages);
   }
 

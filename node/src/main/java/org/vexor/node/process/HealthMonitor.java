@@ -14,39 +14,41 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.metrics.ComponentMetrics;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.PartsJson;
-import org.vexor.serve.page.Watched;
 
 /// Logs persistent changes of component state, and notifies systemd's watchdog as long as no thread
 /// is stalled. The watchdog is notified even if the node is not ready, since a restart would not
 /// help. Not thread-safe.
 public final class HealthMonitor {
-  private static final int CHECK_SECONDS = 5;
+  private static final int CHECK_INTERVAL_SECONDS = 5;
 
   /// The number of consecutive failed checks that triggers a warning. It is more than one because
   /// components are briefly degraded at every start.
   private static final int CHECKS_UNTIL_WARNING = 4;
 
-  private final Watched program;
+  private final MonitoringSources program;
   private final Supervisor supervisor;
   private final NodeLog log;
   private final Consumer<String> systemd;
   private final Map<String, Integer> failedChecks = new HashMap<>();
-  private final long notifySeconds;
-  private long seconds;
+  private final long notifyIntervalSeconds;
+  private long elapsedSeconds;
 
   /// Creates a monitor.
   ///
   /// @param watchdog the systemd unit's `WatchdogSec`; zero if the unit has no watchdog
   HealthMonitor(
-      Watched program,
+      MonitoringSources program,
       Supervisor supervisor,
       NodeLog log,
       Consumer<String> systemd,
       Duration watchdog) {
     // Half of the timeout, as sd_watchdog_enabled(3) recommends.
-    notifySeconds =
-        watchdog.isZero() ? CHECK_SECONDS : Math.clamp(watchdog.toSeconds() / 2, 1, CHECK_SECONDS);
+    notifyIntervalSeconds =
+        watchdog.isZero()
+            ? CHECK_INTERVAL_SECONDS
+            : Math.clamp(watchdog.toSeconds() / 2, 1, CHECK_INTERVAL_SECONDS);
     if (watchdog.isPositive() && watchdog.toSeconds() < 2) {
       log.warn(
           "systemd's watchdog is notified at most once a second; set WatchdogSec= to 2 or more");
@@ -59,7 +61,7 @@ public final class HealthMonitor {
 
   /// Schedules the monitoring of `program` on the supervisor. Monitoring begins when the supervisor
   /// starts.
-  public static void attach(Watched program, Supervisor supervisor, NodeLog log) {
+  public static void attach(MonitoringSources program, Supervisor supervisor, NodeLog log) {
     Optional<NotifySocket> socket =
         Optional.ofNullable(System.getenv("NOTIFY_SOCKET"))
             .filter(path -> !path.isEmpty())
@@ -69,16 +71,20 @@ public final class HealthMonitor {
         Duration.of(micros.matches("[0-9]{1,18}") ? Long.parseLong(micros) : 0, ChronoUnit.MICROS);
     supervisor.everySecond(
         new HealthMonitor(
-                program, supervisor, log, state -> socket.ifPresent(to -> to.send(state)), watchdog)
+                program,
+                supervisor,
+                log,
+                state -> socket.ifPresent(notifySocket -> notifySocket.send(state)),
+                watchdog)
             ::tick);
   }
 
   void tick() {
-    long second = seconds++;
-    if (second % CHECK_SECONDS == 0) {
+    long second = elapsedSeconds++;
+    if (second % CHECK_INTERVAL_SECONDS == 0) {
       program.feed().components().status().forEach(this::check);
     }
-    if (second % notifySeconds == 0) {
+    if (second % notifyIntervalSeconds == 0) {
       notifySystemd();
     }
   }
@@ -96,7 +102,7 @@ public final class HealthMonitor {
         program
             .notReadyReason()
             .get()
-            .map(why -> "not ready: " + Printable.line(why))
+            .map(reason -> "not ready: " + Printable.line(reason))
             .orElse("ready");
     systemd.accept((isStalled ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
   }

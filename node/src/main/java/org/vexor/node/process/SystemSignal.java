@@ -28,8 +28,8 @@ public final class SystemSignal {
                 }
                 return null;
               });
-      Object which = signal.getConstructor(String.class).newInstance(name);
-      Object _ = signal.getMethod("handle", signal, handler).invoke(null, which, proxy);
+      Object signalInstance = signal.getConstructor(String.class).newInstance(name);
+      Object _ = signal.getMethod("handle", signal, handler).invoke(null, signalInstance, proxy);
     } catch (ReflectiveOperationException | IllegalArgumentException e) {
       Throwable cause = e instanceof InvocationTargetException inner ? inner.getCause() : e;
       LOG.log(

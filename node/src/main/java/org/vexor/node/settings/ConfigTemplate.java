@@ -12,17 +12,20 @@ public final class ConfigTemplate {
   private ConfigTemplate() {}
 
   /// The template for a command tree.
-  public static String of(CommandSpec top) {
+  public static String of(CommandSpec root) {
     var tables = new LinkedHashMap<String, List<ConfigKey>>();
     tables.put("run", List.of()); // Insert [run] now, so that it comes first in the file.
-    for (OptionTable table : OptionTable.all(top)) {
+    for (OptionTable table : OptionTable.all(root)) {
       var keys = new ArrayList<ConfigKey>();
-      List<ConfigKey> owned = ConfigKey.WITHOUT_OPTION.getOrDefault(table.name(), List.of());
+      List<ConfigKey> keysWithoutOption =
+          ConfigKey.WITHOUT_OPTION.getOrDefault(table.name(), List.of());
       table.options().entrySet().stream()
           .filter(option -> !option.getValue().hidden())
-          .filter(option -> owned.stream().noneMatch(each -> each.name().equals(option.getKey())))
+          .filter(
+              option ->
+                  keysWithoutOption.stream().noneMatch(each -> each.name().equals(option.getKey())))
           .forEach(option -> keys.add(ConfigKey.of(option.getKey(), option.getValue())));
-      keys.addAll(owned);
+      keys.addAll(keysWithoutOption);
       tables.put(table.name(), keys);
       if (table.name().equals("proxy")) {
         tables.put(

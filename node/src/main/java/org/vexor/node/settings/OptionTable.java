@@ -107,8 +107,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   }
 
   /// The tables of all commands that have one.
-  public static List<OptionTable> all(CommandSpec top) {
-    return CommandTree.all(top).stream().filter(OptionTable::exists).map(OptionTable::of).toList();
+  public static List<OptionTable> all(CommandSpec root) {
+    return CommandTree.all(root).stream().filter(OptionTable::exists).map(OptionTable::of).toList();
   }
 
   /// Whether this key belongs to [ProxyConfig], and is therefore read again by a reload.

@@ -79,13 +79,13 @@ public final class Settings {
   /// Like [#of(OptionTable, Optional, Map)], for a file that has been read.
   public static Settings of(OptionTable table, TomlTable root, Map<String, String> environment)
       throws ConfigException {
-    var all = new Settings(table, root, Map.of());
-    all.addFile();
+    var settings = new Settings(table, root, Map.of());
+    settings.addFile();
     Map<String, OptionSpec> variables = table.variables();
     for (Map.Entry<String, String> entry : environment.entrySet()) {
       OptionSpec option = variables.get(entry.getKey());
       if (option != null && !isServiceUrl(entry)) {
-        all.addVariable(option, entry.getKey(), entry.getValue());
+        settings.addVariable(option, entry.getKey(), entry.getValue());
       } else if (entry.getKey().startsWith(table.prefix()) && !isServiceLink(entry)) {
         throw new ConfigException(
             entry.getKey()
@@ -93,7 +93,7 @@ public final class Settings {
                 + SpellingHint.of(entry.getKey(), variables.keySet()));
       }
     }
-    return all;
+    return settings;
   }
 
   /// Whether `variable` is a Kubernetes service link. Kubernetes sets these in every pod, and for a
@@ -126,14 +126,14 @@ public final class Settings {
   }
 
   private void addFile() throws ConfigException {
-    TomlTable own = ownTable();
+    TomlTable commandTable = ownTable();
     for (Map.Entry<String, OptionSpec> option : table.acceptedKeys().entrySet()) {
-      String written = option.getKey();
+      String keyInFile = option.getKey();
       String key = OptionTable.key(option.getValue());
-      Optional<List<String>> values = own.arguments(written);
+      Optional<List<String>> values = commandTable.arguments(keyInFile);
       // In [proxy], "name" is a separate key, and must not be read as the option alias --name.
-      if (values.isPresent() && (written.equals(key) || !table.isReloadable(written))) {
-        String source = root.file() + ": " + table.name() + "." + written;
+      if (values.isPresent() && (keyInFile.equals(key) || !table.isReloadable(keyInFile))) {
+        String source = root.file() + ": " + table.name() + "." + keyInFile;
         if (entries.containsKey(key)) {
           throw new ConfigException(
               source
@@ -147,29 +147,29 @@ public final class Settings {
   }
 
   private TomlTable ownTable() throws ConfigException {
-    Set<String> known = new TreeSet<>(table.acceptedKeys().keySet());
+    Set<String> knownKeys = new TreeSet<>(table.acceptedKeys().keySet());
     if (table.name().equals(VexorToml.PROXY)) {
-      known.addAll(ProxyConfig.KEYS);
+      knownKeys.addAll(ProxyConfig.KEYS);
     }
     int dot = table.name().indexOf('.');
     if (dot < 0) {
-      return VexorToml.table(root, table.name(), known);
+      return VexorToml.table(root, table.name(), knownKeys);
     }
     Set<String> siblings = table.command().parent().subcommands().keySet();
     return VexorToml.table(root, table.name().substring(0, dot), siblings)
         .table(table.name().substring(dot + 1))
-        .requireKnownKeys(known);
+        .requireKnownKeys(knownKeys);
   }
 
   /// Returns these settings with the options of a command line added. Each option overrides its own
   /// setting, and removes the settings that are mutually exclusive with it.
   public Settings withCommandLine(ParseResult parsed) {
-    var all = new Settings(table, root, entries);
-    all.entries.values().removeIf(each -> isExcluded(each.setting().option(), parsed));
+    var settings = new Settings(table, root, entries);
+    settings.entries.values().removeIf(each -> isExcluded(each.setting().option(), parsed));
     for (OptionSpec option : parsed.matchedOptionsSet()) {
-      all.add(Setting.matched(option), Origin.COMMAND_LINE);
+      settings.add(Setting.matched(option), Origin.COMMAND_LINE);
     }
-    return all;
+    return settings;
   }
 
   private static boolean isExcluded(OptionSpec option, ParseResult parsed) {
@@ -201,9 +201,9 @@ public final class Settings {
           && invalid.getArgSpec() instanceof OptionSpec option) {
         for (Setting setting : byKey().values()) {
           if (setting.option().longestName().equals(option.longestName())) {
-            String why = PlainWords.of(String.valueOf(error.getMessage()));
+            String reason = PlainWords.of(String.valueOf(error.getMessage()));
             throw new ConfigException(
-                setting.source() + ": " + why.replaceFirst("^-\\S+: ", ""), error);
+                setting.source() + ": " + reason.replaceFirst("^-\\S+: ", ""), error);
           }
         }
       }

@@ -12,12 +12,12 @@ import org.vexor.runtime.status.ConfigException;
 public final class StartupKeys {
   private final OptionTable table;
   private final Optional<Path> file;
-  private final Map<String, Setting> atStart;
+  private final Map<String, Setting> initialSettings;
 
   public StartupKeys(OptionTable table, Optional<Path> file) throws ConfigException {
     this.table = table;
     this.file = file.filter(Files::isRegularFile);
-    atStart = read();
+    initialSettings = read();
   }
 
   private Map<String, Setting> read() throws ConfigException {
@@ -28,12 +28,13 @@ public final class StartupKeys {
   /// restart. Returns an empty string if there are none.
   public String changes() {
     try {
-      Map<String, Setting> now = read();
+      Map<String, Setting> current = read();
       List<String> changed =
           table.options().keySet().stream()
               .filter(
                   key ->
-                      !table.isReloadable(key) && !Objects.equals(atStart.get(key), now.get(key)))
+                      !table.isReloadable(key)
+                          && !Objects.equals(initialSettings.get(key), current.get(key)))
               .toList();
       return changed.isEmpty() ? "" : "; restart to apply " + String.join(", ", changed);
     } catch (ConfigException _) {

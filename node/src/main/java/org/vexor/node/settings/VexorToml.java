@@ -60,16 +60,16 @@ public final class VexorToml {
   /// @throws ConfigException if the file has an unknown table or key
   static TomlTable table(TomlTable root, String name, Set<String> keys) throws ConfigException {
     Path file = root.file();
-    var known = new TreeSet<>(TABLES);
-    known.add(name);
+    var knownTables = new TreeSet<>(TABLES);
+    knownTables.add(name);
     for (String key : root.keys()) {
-      if (!known.contains(key) && (keys.contains(key) || !root.isTable(key))) {
+      if (!knownTables.contains(key) && (keys.contains(key) || !root.isTable(key))) {
         throw new ConfigException(
             root.isTable(key)
                 ? "%s: unknown table [%s]; write [%s.%s]".formatted(file, key, name, key)
                 : "%s: key %s is outside a table; add [%s] above it".formatted(file, key, name));
       }
     }
-    return root.requireKnownKeys(known).table(name).requireKnownKeys(keys);
+    return root.requireKnownKeys(knownTables).table(name).requireKnownKeys(keys);
   }
 }

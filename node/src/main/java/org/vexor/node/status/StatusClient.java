@@ -29,8 +29,8 @@ public final class StatusClient {
   ///
   /// @throws StatusException if there is none, or more than one
   public static Path find() throws StatusException {
-    StatusDirectory own = StatusDirectory.ofThisUser();
-    return find(own, StatusDirectory.alternatives());
+    StatusDirectory userDirectory = StatusDirectory.ofThisUser();
+    return find(userDirectory, StatusDirectory.alternatives());
   }
 
   static Path find(StatusDirectory directory) throws StatusException {
@@ -68,7 +68,7 @@ public final class StatusClient {
 
   private static boolean responds(Path socket) {
     try {
-      return !ask(socket).isMissingNode();
+      return !query(socket).isMissingNode();
     } catch (StatusException e) {
       return false;
     }
@@ -77,7 +77,7 @@ public final class StatusClient {
   /// Fetches the status document.
   ///
   /// @throws StatusException if the connection fails or takes more than five seconds
-  public static JsonNode ask(Path socket) throws StatusException {
+  public static JsonNode query(Path socket) throws StatusException {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       byte[] response = read(channel, socket);
       return new ObjectMapper().readTree(new String(response, StandardCharsets.UTF_8));
@@ -104,12 +104,12 @@ public final class StatusClient {
     try (Selector selector = Selector.open()) {
       channel.register(selector, SelectionKey.OP_READ);
       while (channel.read(buffer) >= 0) {
-        long leftNs = deadlineNs - System.nanoTime();
-        if (leftNs <= 0 || !buffer.hasRemaining()) {
+        long remainingNs = deadlineNs - System.nanoTime();
+        if (remainingNs <= 0 || !buffer.hasRemaining()) {
           throw new StatusException(
               "the status request to " + socket + " timed out; the node may be overloaded");
         }
-        selector.select(Math.max(1, leftNs / 1_000_000));
+        selector.select(Math.max(1, remainingNs / 1_000_000));
         selector.selectedKeys().clear();
       }
     }

@@ -113,8 +113,8 @@ final class StatusDirectory {
     try {
       PosixFileAttributes found =
           Files.readAttributes(directory, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-      boolean ours = found.owner().equals(Files.getOwner(Path.of("/proc/self")));
-      if (!found.isDirectory() || !ours || !found.permissions().equals(OWNER_ONLY)) {
+      boolean isOwnedByThisUser = found.owner().equals(Files.getOwner(Path.of("/proc/self")));
+      if (!found.isDirectory() || !isOwnedByThisUser || !found.permissions().equals(OWNER_ONLY)) {
         throw new StatusException(
             "the status socket directory %s must be accessible only to this user; run chmod 700 %s, or remove it"
                 .formatted(directory, directory));

@@ -85,7 +85,7 @@ public final class StatusServer implements AutoCloseable {
   private void serve() {
     while (server.isOpen()) {
       try (SocketChannel client = server.accept()) {
-        if (isOwner(client)) {
+        if (isAuthorized(client)) {
           respond(client);
         }
       } catch (AsynchronousCloseException e) {
@@ -101,7 +101,7 @@ public final class StatusServer implements AutoCloseable {
 
   /// Whether the peer is the socket's owner or root. This check is in addition to the directory's
   /// permissions, and passes if peer credentials are unavailable.
-  private boolean isOwner(SocketChannel client) throws IOException {
+  private boolean isAuthorized(SocketChannel client) throws IOException {
     if (!client.supportedOptions().contains(ExtendedSocketOptions.SO_PEERCRED)) {
       return true;
     }
@@ -116,12 +116,12 @@ public final class StatusServer implements AutoCloseable {
     try (Selector selector = Selector.open()) {
       client.register(selector, SelectionKey.OP_WRITE);
       while (bytes.hasRemaining()) {
-        long leftNs = deadlineNs - clockNs.getAsLong();
-        if (leftNs <= 0) {
+        long remainingNs = deadlineNs - clockNs.getAsLong();
+        if (remainingNs <= 0) {
           return;
         }
         if (client.write(bytes) == 0) {
-          selector.select(Math.max(1, leftNs / 1_000_000));
+          selector.select(Math.max(1, remainingNs / 1_000_000));
           selector.selectedKeys().clear();
         }
       }

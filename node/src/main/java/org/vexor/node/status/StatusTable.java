@@ -33,7 +33,7 @@ public final class StatusTable {
             .formatted(
                 field(status, "version"),
                 status.path("pid").asLong(),
-                time(status.path("uptime_seconds").asLong())));
+                formatUptime(status.path("uptime_seconds").asLong())));
     lines.add("");
     addRow(lines, nameWidth, "component", "state", "details");
     for (JsonNode row : components) {
@@ -60,25 +60,25 @@ public final class StatusTable {
     if (isLong) {
       lines.add(name);
     }
-    String start =
+    String prefix =
         ("%-" + nameWidth + "s  %-" + STATE_WIDTH + "s  ").formatted(isLong ? "" : name, state);
-    int width = WIDTH - start.length();
+    int width = WIDTH - prefix.length();
     String rest = details;
     while (rest.length() > width) {
       int space = rest.lastIndexOf(' ', width);
       int end = space > 0 ? space : width;
-      lines.add(start + rest.substring(0, end));
+      lines.add(prefix + rest.substring(0, end));
       rest = rest.substring(end).stripLeading();
-      start = " ".repeat(start.length());
+      prefix = " ".repeat(prefix.length());
     }
-    lines.add((start + rest).stripTrailing());
+    lines.add((prefix + rest).stripTrailing());
   }
 
   private static String field(JsonNode object, String name) {
     return Printable.line(object.path(name).asText(""));
   }
 
-  private static String time(long seconds) {
+  private static String formatUptime(long seconds) {
     return "%d:%02d:%02d".formatted(seconds / 3600, seconds / 60 % 60, seconds % 60);
   }
 }

@@ -37,10 +37,10 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 @RequiresRoot
 final class HostIntegrityTest {
   /// The prefix of the proxy host's IPv4 addresses, which are the source of tunneled traffic.
-  private static final String GATE = "198.51.100.";
+  private static final String PROXY_PREFIX = "198.51.100.";
 
   /// The prefix of the proxy host's IPv6 addresses.
-  private static final String GATE6 = "2001:db8:2:";
+  private static final String PROXY_PREFIX_V6 = "2001:db8:2:";
 
   @TempDir private Path directory;
   private NetworkLab lab;
@@ -59,10 +59,10 @@ final class HostIntegrityTest {
 
   private void awaitTunneled() {
     for (Host host : List.of(lab.laptop, lab.container)) {
-      await("TCP from " + host, () -> lab.tcp(host, SITE, PORT).startsWith(GATE));
-      await("TCP/IPv6 from " + host, () -> lab.tcp(host, SITE6, PORT).startsWith(GATE6));
-      await("UDP from " + host, () -> udp(host, SITE, 64).startsWith(GATE));
-      await("UDP/IPv6 from " + host, () -> udp(host, SITE6, 64).startsWith(GATE6));
+      await("TCP from " + host, () -> lab.tcp(host, SITE, PORT).startsWith(PROXY_PREFIX));
+      await("TCP/IPv6 from " + host, () -> lab.tcp(host, SITE6, PORT).startsWith(PROXY_PREFIX_V6));
+      await("UDP from " + host, () -> udp(host, SITE, 64).startsWith(PROXY_PREFIX));
+      await("UDP/IPv6 from " + host, () -> udp(host, SITE6, 64).startsWith(PROXY_PREFIX_V6));
     }
   }
 
@@ -98,7 +98,7 @@ final class HostIntegrityTest {
   }
 
   private void assertHostIntactThroughLifecycle(String mode) throws Exception {
-    boolean ip = mode.startsWith("ip");
+    boolean isIpTunnel = mode.startsWith("ip");
     lab.serve(lab.laptop, "::", 22);
     lab.serve(lab.container, "172.17.0.2", 80);
     lab.serve(lab.router, "192.0.2.50", 631);
@@ -118,7 +118,7 @@ final class HostIntegrityTest {
     for (Host host : List.of(lab.laptop, lab.container)) {
       lab.probe(host, SITE, PORT);
       lab.probe(host, SITE6, PORT);
-      if (ip) {
+      if (isIpTunnel) {
         lab.probe(host, DNS, 53);
       }
     }
@@ -126,7 +126,7 @@ final class HostIntegrityTest {
     assertHostWorks(sessions);
 
     // Roam to a new source address, on a network that blocks QUIC.
-    Socket inside = lab.connect(lab.laptop, SITE, PORT);
+    Socket tunneledConnection = lab.connect(lab.laptop, SITE, PORT);
     sh(
         lab.router,
         """
@@ -139,7 +139,8 @@ final class HostIntegrityTest {
     awaitTunneled();
     assertHostWorks(sessions);
     assertTrue(
-        !ip || sourceAddressSeen(inside).startsWith(GATE), "connections survive in an IP tunnel");
+        !isIpTunnel || sourceAddressSeen(tunneledConnection).startsWith(PROXY_PREFIX),
+        "connections survive in an IP tunnel");
 
     kill(proxy);
     assertHostWorks(sessions);
@@ -167,8 +168,8 @@ final class HostIntegrityTest {
     assertEquals(0, first.terminate());
     assertNotEquals("192.0.2.2", udp(lab.laptop, SITE, 64));
     awaitTunneled();
-    await("fragments", () -> udp(lab.laptop, SITE, 3_000).startsWith(GATE));
-    await("IPv6 fragments", () -> udp(lab.laptop, SITE6, 3_000).startsWith(GATE6));
+    await("fragments", () -> udp(lab.laptop, SITE, 3_000).startsWith(PROXY_PREFIX));
+    await("IPv6 fragments", () -> udp(lab.laptop, SITE6, 3_000).startsWith(PROXY_PREFIX_V6));
   }
 
   /// Puts the container on a private network behind the proxy host, and adds routes to that network
@@ -192,7 +193,7 @@ final class HostIntegrityTest {
     await("the private network", () -> lab.tcp(lab.gate, "fd05::2", 80).startsWith("fd05"));
   }
 
-  private boolean gateRoutes(String address) {
+  private boolean proxyHostForwardsTo(String address) {
     return !lab.tcp(lab.router, address, 80).contains("Exception");
   }
 
@@ -200,18 +201,18 @@ final class HostIntegrityTest {
   void natForwardsOnlyThePoolAndYieldsToOtherUsersOfForwarding() throws Exception {
     addPrivateNetwork();
     kill(lab.proxy("198.51.100.2", 99));
-    assertFalse(gateRoutes("10.5.0.2") || gateRoutes("fd05::2"));
+    assertFalse(proxyHostForwardsTo("10.5.0.2") || proxyHostForwardsTo("fd05::2"));
     VexorProcess first = lab.proxy("198.51.100.2", 99);
     VexorProcess second = lab.proxy("198.51.100.3", 98);
     assertEquals(0, first.terminate());
     assertEquals("1", sh(lab.gate, "sysctl -n net.ipv4.conf.eth0.forwarding").strip());
     sh(lab.gate, "nft flush ruleset");
     await("the filter is restored", () -> state(lab.gate).contains("vexor_forwarding"));
-    assertFalse(gateRoutes("10.5.0.2") || gateRoutes("fd05::2"));
+    assertFalse(proxyHostForwardsTo("10.5.0.2") || proxyHostForwardsTo("fd05::2"));
     sh(lab.gate, "sysctl -qw net.ipv4.ip_forward=1"); // Enable forwarding globally, as Docker does.
-    await("forwarding for others", () -> gateRoutes("10.5.0.2"));
+    await("forwarding for others", () -> proxyHostForwardsTo("10.5.0.2"));
     assertEquals(0, second.terminate());
-    assertTrue(gateRoutes("10.5.0.2"));
+    assertTrue(proxyHostForwardsTo("10.5.0.2"));
     assertEquals("", sh(lab.gate, "nft list ruleset"));
   }
 
@@ -228,7 +229,7 @@ final class HostIntegrityTest {
         .join();
     assertTrue(hasAdvertisedRoute(lab.gate));
     assertEquals("1", sh(lab.gate, "sysctl -n net.ipv6.conf.all.forwarding").strip());
-    assertFalse(gateRoutes("fd05::2"));
+    assertFalse(proxyHostForwardsTo("fd05::2"));
     on(
             lab.gate,
             () -> {

@@ -18,31 +18,34 @@ import org.vexor.testkit.net.VirtualHosts;
 /// pool.
 @RequiresRoot
 final class HostNatTest {
-  private static final String WORLD = "192.0.2.9";
+  private static final String EXTERNAL_ADDRESS = "192.0.2.9";
   private static final int PORT = 22_543;
 
   @TempDir private Path directory;
 
   @BeforeEach
-  void needsNft() {
+  void requireNft() {
     Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/sbin/nft")), "nft is not installed");
   }
 
-  private static VexorProcess at(VirtualHosts.Host host, String... arguments) throws Exception {
-    return VexorProcess.startBehind(List.of("ip", "netns", "exec", host.namespace()), arguments);
+  private static VexorProcess startOn(VirtualHosts.Host host, String... arguments)
+      throws Exception {
+    return VexorProcess.startWithWrapper(
+        List.of("ip", "netns", "exec", host.namespace()), arguments);
   }
 
-  private static void connect(VirtualHosts.Host proxy, VirtualHosts.Host world) {
-    proxy.run("ip", "link", "add", "out", "type", "veth", "peer", "in", "netns", world.namespace());
+  private static void connect(VirtualHosts.Host proxy, VirtualHosts.Host external) {
+    proxy.run(
+        "ip", "link", "add", "out", "type", "veth", "peer", "in", "netns", external.namespace());
     proxy.run("ip", "addr", "add", "192.0.2.1/24", "dev", "out");
     proxy.run("ip", "link", "set", "out", "up");
-    world.run("ip", "addr", "add", WORLD + "/24", "dev", "in");
-    world.run("ip", "link", "set", "in", "up");
+    external.run("ip", "addr", "add", EXTERNAL_ADDRESS + "/24", "dev", "in");
+    external.run("ip", "link", "set", "in", "up");
   }
 
   private VexorProcess proxy(VirtualHosts.Host host) throws Exception {
     VexorProcess proxy =
-        at(
+        startOn(
             host,
             "proxy",
             "--listen",
@@ -62,7 +65,7 @@ final class HostNatTest {
   }
 
   private VexorProcess client(VirtualHosts.Host host, VirtualHosts.Host proxy) throws Exception {
-    return at(
+    return startOn(
         host,
         "tunnel",
         "ip",
@@ -71,21 +74,28 @@ final class HostNatTest {
         "--ca",
         directory.resolve("ca.pem").toString(),
         "--target",
-        WORLD);
+        EXTERNAL_ADDRESS);
   }
 
   @Test
   void masqueradesClientsAndRemovesItsRules() throws Exception {
     try (VirtualHosts hosts = VirtualHosts.create("vxnat");
-        VirtualHosts world = VirtualHosts.create("vxout")) {
-      connect(hosts.right(), world.left());
+        VirtualHosts external = VirtualHosts.create("vxout")) {
+      connect(hosts.right(), external.left());
       for (boolean killed : new boolean[] {true, false}) {
         try (VexorProcess proxy = proxy(hosts.right());
             VexorProcess client = client(hosts.left(), hosts.right())) {
           client.await(
-              () -> hosts.left().run("ip", "-4", "route", "show", "table", "all").contains(WORLD));
+              () ->
+                  hosts
+                      .left()
+                      .run("ip", "-4", "route", "show", "table", "all")
+                      .contains(EXTERNAL_ADDRESS));
           assertTrue(
-              hosts.left().run("ping", "-c", "3", "-i", "0.2", WORLD).contains(" 0% packet loss"));
+              hosts
+                  .left()
+                  .run("ping", "-c", "3", "-i", "0.2", EXTERNAL_ADDRESS)
+                  .contains(" 0% packet loss"));
           if (killed) {
             assertTrue(ProcessHandle.of(proxy.pid()).orElseThrow().destroyForcibly());
           } else {

@@ -33,7 +33,7 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 final class HostStateTest {
   /// How long to send traffic: slightly longer than the 30 s after which the AF_XDP backend
   /// refreshes its neighbour entries.
-  private static final long XDP_SECONDS = 33;
+  private static final long TRAFFIC_SECONDS = 33;
 
   private static void addStaticEntries(Host host) {
     sh(
@@ -58,7 +58,7 @@ final class HostStateTest {
       addStaticEntries(lab.laptop);
       addStaticEntries(lab.gate);
       VexorProcess tpu =
-          VexorProcess.startBehind(
+          VexorProcess.startWithWrapper(
               List.of("ip", "netns", "exec", server.namespace()),
               "tpu",
               "serve",
@@ -133,7 +133,7 @@ final class HostStateTest {
   }
 
   private static boolean sendQuicUntilRefresh(Host server) throws Exception {
-    for (int second = 0; second < XDP_SECONDS; second++) {
+    for (int second = 0; second < TRAFFIC_SECONDS; second++) {
       boolean _ = answersQuic(server);
       Thread.sleep(1_000);
     }

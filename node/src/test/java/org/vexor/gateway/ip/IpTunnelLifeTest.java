@@ -20,16 +20,16 @@ import org.vexor.testkit.net.VirtualHosts;
 /// The proxy's pool has a single client address.
 @RequiresRoot
 final class IpTunnelLifeTest {
-  private static final String PORT = ":22544";
+  private static final String PORT_SUFFIX = ":22544";
   private static final Pattern MTU = Pattern.compile("mtu (\\d+)");
 
   @TempDir private Path directory;
   private final VirtualHosts hosts = VirtualHosts.create("vxlife");
-  private String before = "";
+  private String initialState = "";
 
   @BeforeEach
   void recordState() {
-    before = state();
+    initialState = state();
   }
 
   @AfterEach
@@ -49,7 +49,8 @@ final class IpTunnelLifeTest {
   }
 
   private VexorProcess start(VirtualHosts.Host host, String... arguments) throws IOException {
-    return VexorProcess.startBehind(List.of("ip", "netns", "exec", host.namespace()), arguments);
+    return VexorProcess.startWithWrapper(
+        List.of("ip", "netns", "exec", host.namespace()), arguments);
   }
 
   private VexorProcess proxy() throws IOException {
@@ -58,7 +59,7 @@ final class IpTunnelLifeTest {
             hosts.right(),
             "proxy",
             "--listen",
-            hosts.right().ipv4() + PORT,
+            hosts.right().ipv4() + PORT_SUFFIX,
             "--self-signed",
             directory.toString(),
             "--auth",
@@ -80,7 +81,7 @@ final class IpTunnelLifeTest {
         "--tun",
         name,
         "--proxy",
-        "https://" + name + ":secret@" + hosts.right().ipv4() + PORT,
+        "https://" + name + ":secret@" + hosts.right().ipv4() + PORT_SUFFIX,
         "--ca",
         directory.resolve("ca.pem").toString(),
         "--status-socket",
@@ -95,7 +96,7 @@ final class IpTunnelLifeTest {
     return ProcessHandle.of(process.pid()).orElseThrow().destroyForcibly();
   }
 
-  private boolean has(String device) {
+  private boolean hasTunnelAddress(String device) {
     return hosts
         .left()
         .run("ip", "-br", "addr")
@@ -119,10 +120,10 @@ final class IpTunnelLifeTest {
   void survivesAProxyRestartALinkFlapAndAnMtuChange() throws Exception {
     try (VexorProcess first = proxy();
         VexorProcess client = client("alice")) {
-      client.await(() -> has("alice") && pings(1_400));
+      client.await(() -> hasTunnelAddress("alice") && pings(1_400));
       assertTrue(kill(first));
       awaitLine(client, "lost");
-      assertTrue(has("alice"), "the interface stays while the tunnel is down");
+      assertTrue(hasTunnelAddress("alice"), "the interface stays while the tunnel is down");
       try (VexorProcess _ = proxy()) {
         client.await(() -> pings(100));
         hosts.cut();
@@ -138,21 +139,21 @@ final class IpTunnelLifeTest {
       }
     }
     hosts.left().ip("link", "set", "v0", "mtu", "1500");
-    assertEquals(before, state());
+    assertEquals(initialState, state());
   }
 
   @Test
   void aKilledClientsAddressIsReassignedAndItsRulesAreRemoved() throws Exception {
     try (VexorProcess _ = proxy();
         VexorProcess alice = client("alice")) {
-      alice.await(() -> has("alice"));
+      alice.await(() -> hasTunnelAddress("alice"));
       try (VexorProcess bob = client("bob")) {
         awaitLine(bob, "pool is exhausted");
         assertTrue(kill(alice));
-        bob.await(() -> has("bob") && pings(1_400));
+        bob.await(() -> hasTunnelAddress("bob") && pings(1_400));
         assertEquals(0, bob.terminate());
       }
     }
-    assertEquals(before, state());
+    assertEquals(initialState, state());
   }
 }

@@ -41,16 +41,19 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 final class NetworkLab implements AutoCloseable {
   /// The address of the remote test server, which the router hosts.
   static final String SITE = "203.0.113.80";
+
   static final String SITE6 = "2001:db8:80::80";
   static final String DNS = "203.0.113.53";
   static final int PORT = 8001;
 
   /// The host that runs the tunnel client.
   final Host laptop;
+
   final Host router;
 
   /// The host that runs the MASQUE proxy.
   final Host gate;
+
   final Host container;
   private final Path directory;
   private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
@@ -61,12 +64,12 @@ final class NetworkLab implements AutoCloseable {
       Assumptions.assumeTrue(Files.isExecutable(Path.of(program)), program + " is not installed");
     }
     this.directory = directory;
-    VirtualHosts near = hosts();
-    VirtualHosts far = hosts();
-    laptop = near.left();
-    container = near.right();
-    router = far.left();
-    gate = far.right();
+    VirtualHosts clientHosts = hosts();
+    VirtualHosts serverHosts = hosts();
+    laptop = clientHosts.left();
+    container = clientHosts.right();
+    router = serverHosts.left();
+    gate = serverHosts.right();
     sh(
         router,
         """
@@ -157,12 +160,12 @@ final class NetworkLab implements AutoCloseable {
   }
 
   /// Runs Vexor with the lab's name server, in a private mount namespace.
-  private VexorProcess vexor(Host host, String arguments, String ready) throws IOException {
+  private VexorProcess vexor(Host host, String arguments, String readyText) throws IOException {
     String mounts =
         "mount -t tmpfs run /run && mount -t overlay -o lowerdir=%s:/etc etc /etc && exec \"$@\""
             .formatted(directory.resolve("etc"));
     VexorProcess process =
-        VexorProcess.startBehind(
+        VexorProcess.startWithWrapper(
             List.of(
                 "ip",
                 "netns",
@@ -180,8 +183,10 @@ final class NetworkLab implements AutoCloseable {
     resources.push(process::close);
     process.await(
         () ->
-            process.out().toString().contains(ready) || ProcessHandle.of(process.pid()).isEmpty());
-    assertTrue(process.out().toString().contains(ready), () -> process.out() + " " + process.err());
+            process.out().toString().contains(readyText)
+                || ProcessHandle.of(process.pid()).isEmpty());
+    assertTrue(
+        process.out().toString().contains(readyText), () -> process.out() + " " + process.err());
     return process;
   }
 
@@ -221,7 +226,7 @@ final class NetworkLab implements AutoCloseable {
 
   static void kill(VexorProcess process) throws InterruptedException {
     process.close();
-    int _ = process.awaitEnd();
+    int _ = process.awaitExit();
   }
 
   static void await(String what, BooleanSupplier condition) {

@@ -33,7 +33,7 @@ final class MasqueNodeTest {
   private static final long TIMEOUT_NS = 20_000_000_000L;
 
   @TempDir private Path directory;
-  private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final List<String> logLines = new CopyOnWriteArrayList<>();
   private final UdpEcho echo = UdpEcho.start();
 
   @AfterEach
@@ -46,7 +46,8 @@ final class MasqueNodeTest {
   }
 
   private MasqueNode node(int port, Optional<String> auth, boolean withEcho) throws Exception {
-    return MasqueNode.start(config(port, auth, List.of(), withEcho), (_, line) -> lines.add(line));
+    return MasqueNode.start(
+        config(port, auth, List.of(), withEcho), (_, line) -> logLines.add(line));
   }
 
   private MasqueConfig config(
@@ -55,7 +56,7 @@ final class MasqueNodeTest {
         true,
         Optional.of("127.0.0.1"),
         port,
-        Optional.of(LocalProxy.authority(directory)),
+        Optional.of(LocalProxy.caCertificate(directory)),
         Optional.empty(),
         auth,
         versions,
@@ -67,7 +68,7 @@ final class MasqueNodeTest {
   private void await(String what, BooleanSupplier condition) {
     long endNs = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, () -> "waited in vain: " + what + "; " + lines);
+      assertTrue(System.nanoTime() < endNs, () -> "waited in vain: " + what + "; " + logLines);
       LockSupport.parkNanos(5_000_000);
     }
   }
@@ -76,24 +77,25 @@ final class MasqueNodeTest {
   void passesTheEchoCheckAndCarriesDatagrams() throws Exception {
     try (MasqueProxy proxy = proxy(0, "");
         MasqueNode node = node(proxy.localAddress().getPort(), Optional.empty(), true)) {
-      assertEquals(Kind.READY, node.awaitVerdict(Duration.ofSeconds(20)).kind(), lines::toString);
+      assertEquals(
+          Kind.READY, node.awaitVerdict(Duration.ofSeconds(20)).kind(), logLines::toString);
       assertTrue(node.isUsable());
       assertTrue(node.status().getFirst().performance().startsWith("echo in "));
-      await("the line", () -> !lines.isEmpty());
-      assertTrue(lines.getFirst().contains(" ready over HTTP/3, echo of 127.0.0.1:"));
+      await("the line", () -> !logLines.isEmpty());
+      assertTrue(logLines.getFirst().contains(" ready over HTTP/3, echo of 127.0.0.1:"));
       try (PacketEngine engine = node.engine(EngineOptions.DEFAULT.withFrames(64, 64))) {
-        var answers = new CopyOnWriteArrayList<Integer>();
+        var responseLengths = new CopyOnWriteArrayList<Integer>();
         PacketPort port =
             engine.open(
                 PortOptions.bind(Endpoint.parse("0.0.0.0:0")),
-                (_, datagram) -> answers.add(datagram.length()));
+                (_, datagram) -> responseLengths.add(datagram.length()));
         var payload = MemorySegment.ofArray(new byte[99]);
         assertTrue(port.send(payload, 0, 99, Endpoint.loopback(echo.port())));
         await(
             "the answer",
             () -> {
               int _ = engine.doWork();
-              return answers.contains(99);
+              return responseLengths.contains(99);
             });
       }
     }
@@ -103,7 +105,8 @@ final class MasqueNodeTest {
   void becomesReadyWithoutAnEchoServer() throws Exception {
     try (MasqueProxy proxy = proxy(0, "");
         MasqueNode node = node(proxy.localAddress().getPort(), Optional.empty(), false)) {
-      assertEquals(Kind.READY, node.awaitVerdict(Duration.ofSeconds(20)).kind(), lines::toString);
+      assertEquals(
+          Kind.READY, node.awaitVerdict(Duration.ofSeconds(20)).kind(), logLines::toString);
     }
   }
 
@@ -114,10 +117,11 @@ final class MasqueNodeTest {
     try (MasqueProxy proxy = proxy(0, extraConfig);
         MasqueNode node = node(proxy.localAddress().getPort(), Optional.of("bob:wrong"), true)) {
       assertEquals(Kind.REFUSED, node.awaitVerdict(Duration.ofSeconds(20)).kind());
-      await("the line", () -> lines.size() == 1);
-      assertTrue(lines.getFirst().contains("credentials are not accepted"), lines::toString);
-      assertTrue(lines.getFirst().endsWith("; continuing without the proxy"), lines::toString);
-      assertFalse(lines.toString().contains("wrong"), lines::toString);
+      await("the line", () -> logLines.size() == 1);
+      assertTrue(logLines.getFirst().contains("credentials are not accepted"), logLines::toString);
+      assertTrue(
+          logLines.getFirst().endsWith("; continuing without the proxy"), logLines::toString);
+      assertFalse(logLines.toString().contains("wrong"), logLines::toString);
       assertFalse(node.isUsable());
     }
   }
@@ -132,10 +136,11 @@ final class MasqueNodeTest {
       int port = proxy.localAddress().getPort();
       MasqueConfig config = config(port, Optional.empty(), List.of(version), true);
       try (MasqueNode node =
-              MasqueNode.start(config, Optional.of(identity), (_, line) -> lines.add(line));
+              MasqueNode.start(config, Optional.of(identity), (_, line) -> logLines.add(line));
           MasqueNode other =
               MasqueNode.start(config, Optional.of(Keypair.generate()), (_, _) -> {})) {
-        assertEquals(Kind.READY, node.awaitVerdict(Duration.ofSeconds(20)).kind(), lines::toString);
+        assertEquals(
+            Kind.READY, node.awaitVerdict(Duration.ofSeconds(20)).kind(), logLines::toString);
         assertEquals(Kind.REFUSED, other.awaitVerdict(Duration.ofSeconds(20)).kind());
       }
     }
@@ -151,9 +156,9 @@ final class MasqueNodeTest {
       await("the loss", () -> node.verdict().kind() == Kind.UNREACHABLE);
       try (MasqueProxy _ = proxy(port, "")) {
         await("the return", node::isUsable);
-        await("the lines", () -> lines.size() >= 3);
-        assertTrue(lines.get(1).contains(" unreachable: "), lines::toString);
-        assertTrue(lines.get(2).contains(" over HTTP/"), lines::toString);
+        await("the lines", () -> logLines.size() >= 3);
+        assertTrue(logLines.get(1).contains(" unreachable: "), logLines::toString);
+        assertTrue(logLines.get(2).contains(" over HTTP/"), logLines::toString);
       }
     } finally {
       first.close();

@@ -53,14 +53,15 @@ final class EgressFirewallTest {
       VexorProcess localnet =
           start(server, "", Main.class, "localnet --nodes 2 --tps 10 --seconds 240");
       var _ = start(server, "", OfficeProxy.class, SERVER + " 3128");
-      var _ = find(proxy, "(allowed)");
+      var _ = awaitMatch(proxy, "(allowed)");
       VexorProcess aggregator =
           start(
               server,
               "",
               Main.class,
               "aggregate --listen 127.0.0.1:9100 --cert DIR/pki/cert.pem --key DIR/pki/key.pem --token DIR/token");
-      String entrypoint = "cluster.example:" + find(localnet, "--entrypoint 127.0.0.1:(\\d+)");
+      String entrypoint =
+          "cluster.example:" + awaitMatch(localnet, "--entrypoint 127.0.0.1:(\\d+)");
       String httpProxy = "HTTPS_PROXY=http://me:p%40ss@" + SERVER + ":3128";
       VexorProcess doctor =
           start(
@@ -68,12 +69,12 @@ final class EgressFirewallTest {
               httpProxy + " JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=/dev/null",
               Main.class,
               "doctor --proxy proxy.example:4443 --ca DIR/pki/ca.pem --auth DIR/clients");
-      assertEquals(0, doctor.awaitEnd(), () -> doctor.out() + " " + doctor.err());
+      assertEquals(0, doctor.awaitExit(), () -> doctor.out() + " " + doctor.err());
       int _ = proxy.terminate();
 
       permitOnly(office, "tcp dport 3128");
       VexorProcess node = startNode(office, httpProxy, "proxy.example", entrypoint, "behind-http");
-      var _ = find(node, "(waiting for the MASQUE proxy)");
+      var _ = awaitMatch(node, "(waiting for the MASQUE proxy)");
       node.await(() -> status().contains("waiting for the MASQUE proxy proxy.example"));
       assertTrue(get(office, "livez").startsWith("HTTP/1.1 200"));
       for (String path : List.of("", "readyz")) {
@@ -81,13 +82,13 @@ final class EgressFirewallTest {
       }
       assertTrue(get(office, "metrics").contains("vexor_ready 0"));
       var _ = startProxy(server);
-      var _ = find(node, "(ready over HTTP/2)");
-      assertFollows(node, office, aggregator, "behind-http");
+      var _ = awaitMatch(node, "(ready over HTTP/2)");
+      assertFollowsCluster(node, office, aggregator, "behind-http");
 
       permitOnly(office, "th dport 4443");
       node = startNode(office, "", SERVER, entrypoint, "behind-masque");
-      var _ = find(node, "(ready over HTTP/3)");
-      assertFollows(node, office, aggregator, "behind-masque");
+      var _ = awaitMatch(node, "(ready over HTTP/3)");
+      assertFollowsCluster(node, office, aggregator, "behind-masque");
     }
   }
 
@@ -116,12 +117,12 @@ final class EgressFirewallTest {
             .formatted(entrypoint, proxy, name));
   }
 
-  private void assertFollows(
+  private void assertFollowsCluster(
       VexorProcess node, VirtualHosts.Host office, VexorProcess aggregator, String name)
       throws InterruptedException {
-    var _ = find(node, "(tvu +127\\.0\\.0\\.1:1000\\d)");
-    var _ = find(aggregator, "(" + name + " connected)");
-    var _ = find(node, "(final: in [a-z ]+, [0-9.]+ % of stake)");
+    var _ = awaitMatch(node, "(tvu +127\\.0\\.0\\.1:1000\\d)");
+    var _ = awaitMatch(aggregator, "(" + name + " connected)");
+    var _ = awaitMatch(node, "(final: in [a-z ]+, [0-9.]+ % of stake)");
     node.await(() -> status().matches("(?s).*aggregator +ready.*"));
     String bypassed = office.run("nft", "list", "counter", "ip", "egress", "bypassed");
     assertTrue(bypassed.contains("packets 0 "), bypassed);
@@ -150,7 +151,7 @@ final class EgressFirewallTest {
 
   private String status() {
     try {
-      return StatusTable.of(StatusClient.ask(directory.resolve("status.sock")));
+      return StatusTable.of(StatusClient.query(directory.resolve("status.sock")));
     } catch (StatusException e) {
       return e.toString();
     }
@@ -173,7 +174,7 @@ final class EgressFirewallTest {
         words(
             "ip netns exec %s env JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 %s"
                 .formatted(host.namespace(), environment));
-    processes.push(VexorProcess.startBehind(prefix, main, words(arguments)));
+    processes.push(VexorProcess.startWithWrapper(prefix, main, words(arguments)));
     return processes.getFirst();
   }
 
@@ -184,7 +185,7 @@ final class EgressFirewallTest {
   }
 
   /// Waits for output that matches, and returns the first group.
-  private static String find(VexorProcess process, String regex) {
+  private static String awaitMatch(VexorProcess process, String regex) {
     Pattern pattern = Pattern.compile(regex);
     process.await(() -> pattern.matcher(process.out() + " " + process.err()).find());
     return pattern

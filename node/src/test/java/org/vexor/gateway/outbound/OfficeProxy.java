@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A corporate HTTP/1.1 proxy with Basic authentication, which maps every host to loopback.
 final class OfficeProxy implements AutoCloseable {
-  private static final String LOGIN =
+  private static final String AUTHORIZATION =
       "Basic " + Base64.getEncoder().encodeToString("me:p@ss".getBytes(StandardCharsets.UTF_8));
 
   private final ServerSocket listener;
@@ -67,8 +67,8 @@ final class OfficeProxy implements AutoCloseable {
   private void serve(Socket client) {
     try (client) {
       List<String> head = head(client.getInputStream());
-      if (!head.contains("proxy-authorization: " + LOGIN)) {
-        answer(
+      if (!head.contains("proxy-authorization: " + AUTHORIZATION)) {
+        respond(
             client, "407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"a\"");
         return;
       }
@@ -77,17 +77,17 @@ final class OfficeProxy implements AutoCloseable {
       boolean isTunnel = request.startsWith("CONNECT ");
       String authority = request.replaceAll("^[A-Z]+ (http://)?([^/ ]+).*", "$2");
       int port = Integer.parseInt(authority.substring(authority.indexOf(':') + 1));
-      try (var node = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      try (var upstream = new Socket(InetAddress.getLoopbackAddress(), port)) {
         if (isTunnel) {
           client
               .getOutputStream()
               .write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.UTF_8));
         } else {
-          send(node, head);
+          send(upstream, head);
         }
-        Thread up = Thread.startVirtualThread(() -> relay(client, node));
-        relay(node, client);
-        up.join();
+        Thread uploadThread = Thread.startVirtualThread(() -> relay(client, upstream));
+        relay(upstream, client);
+        uploadThread.join();
       }
     } catch (IOException _) {
       // one side has closed
@@ -96,20 +96,20 @@ final class OfficeProxy implements AutoCloseable {
     }
   }
 
-  private static void answer(Socket client, String status) throws IOException {
+  private static void respond(Socket client, String status) throws IOException {
     String text = "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
     client.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /// Forwards the request in origin form, with `Connection: close`.
-  private static void send(Socket node, List<String> head) throws IOException {
+  private static void send(Socket upstream, List<String> head) throws IOException {
     var text = new StringBuilder(head.getFirst().replaceFirst("http://[^/ ]+/?", "/"));
     head.stream()
         .skip(1)
         .filter(line -> !line.startsWith("proxy-") && !line.startsWith("connection:"))
         .forEach(line -> text.append("\r\n").append(line));
     text.append("\r\nconnection: close\r\n\r\n");
-    node.getOutputStream().write(text.toString().getBytes(StandardCharsets.UTF_8));
+    upstream.getOutputStream().write(text.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   private static void relay(Socket from, Socket to) {

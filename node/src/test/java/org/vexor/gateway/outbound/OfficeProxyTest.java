@@ -60,7 +60,7 @@ final class OfficeProxyTest {
     }
   }
 
-  static final class Silent implements SocketListener {
+  static final class NoOpSocketListener implements SocketListener {
     @Override
     public void joined(HttpCall call, SocketClient client) {}
 
@@ -76,20 +76,20 @@ final class OfficeProxyTest {
     HttpSite site =
         new HttpSite()
             .on("POST", "/", _ -> HttpAnswer.of("application/json", RESULT))
-            .socket("/", new Silent());
-    try (var office = new OfficeProxy();
+            .socket("/", new NoOpSocketListener());
+    try (var httpProxy = new OfficeProxy();
         HttpPort node =
             HttpPort.start(site, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
       String name = "rpc.example:" + node.address().getPort();
       try (VexorProcess caller =
           VexorProcess.startClass(
-              RpcCaller.class, Map.of("HTTP_PROXY", office.url("me:p%40ss")), name)) {
-        assertEquals(0, caller.awaitEnd(), () -> caller.out() + " " + caller.err());
+              RpcCaller.class, Map.of("HTTP_PROXY", httpProxy.url("me:p%40ss")), name)) {
+        assertEquals(0, caller.awaitExit(), () -> caller.out() + " " + caller.err());
         assertEquals(List.of("slot 40", "connected"), caller.out());
       }
       assertEquals(
           List.of("POST http://" + name + " HTTP/1.1", "CONNECT " + name + " HTTP/1.1"),
-          office.served());
+          httpProxy.served());
     }
   }
 
@@ -97,19 +97,19 @@ final class OfficeProxyTest {
   void commandsReportFailedProxyAuthentication() throws Exception {
     Path payer = directory.resolve("payer.json");
     Keypair key = KeypairFile.generate(payer, false);
-    try (var office = new OfficeProxy();
+    try (var httpProxy = new OfficeProxy();
         VexorProcess sender =
             VexorProcess.startWith(
-                Map.of("ALL_PROXY", office.url("me:wrong")),
+                Map.of("ALL_PROXY", httpProxy.url("me:wrong")),
                 "transfer",
                 "--rpc=http://rpc.example:8899",
                 "--identity=" + payer,
                 "--to=" + key.publicKey(),
                 "--lamports=5")) {
-      assertEquals(2, sender.awaitEnd(), () -> sender.out() + " " + sender.err());
+      assertEquals(2, sender.awaitExit(), () -> sender.out() + " " + sender.err());
       String message = sender.err().getLast();
       assertTrue(message.contains("proxy authentication failed"), message);
-      assertEquals(List.of(), office.served());
+      assertEquals(List.of(), httpProxy.served());
     }
   }
 }

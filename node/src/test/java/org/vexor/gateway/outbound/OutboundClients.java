@@ -22,8 +22,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.aggregate.Uplink;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.PageFeed;
-import org.vexor.serve.page.Watched;
 import org.vexor.serve.source.ShredstreamProbe;
 import org.vexor.serve.stream.nats.NatsProbe;
 import org.vexor.solana.crypto.Keypair;
@@ -142,9 +142,12 @@ final class OutboundClients {
   }
 
   private static Client report(String url) {
-    var to = new Uplink.Destination(URI.create(url), "node", Optional.empty(), Optional.empty());
+    var destination =
+        new Uplink.Destination(URI.create(url), "node", Optional.empty(), Optional.empty());
     var feed = new PageFeed("run", "1", new Components());
-    var _ = Uplink.start(to, new Watched(feed, () -> "", Optional::empty), (_, _) -> {});
+    var _ =
+        Uplink.start(
+            destination, new MonitoringSources(feed, () -> "", Optional::empty), (_, _) -> {});
     return () -> {
       ComponentStatus row = feed.components().status().getFirst();
       if (row.state() != ComponentStatus.State.READY) {

@@ -72,7 +72,7 @@ final class OutboundRoutesTest {
     }
   }
 
-  private <T extends AutoCloseable> T own(T resource) {
+  private <T extends AutoCloseable> T closeAfterTest(T resource) {
     resources.push(resource);
     return resource;
   }
@@ -128,21 +128,23 @@ final class OutboundRoutesTest {
         new Aggregator(
                 Optional.empty(),
                 new NodeRegistry(Optional.empty(), (_, _) -> {}, System::nanoTime),
-                own(new PageFeed("aggregate", "1", new Components())))
+                closeAfterTest(new PageFeed("aggregate", "1", new Components())))
             .site()
             .on("POST", "/", _ -> HttpAnswer.of("application/json", OfficeProxyTest.RESULT))
-            .socket("/", new OfficeProxyTest.Silent());
-    var any = new InetSocketAddress(LOOPBACK, 0);
+            .socket("/", new OfficeProxyTest.NoOpSocketListener());
+    var ephemeralAddress = new InetSocketAddress(LOOPBACK, 0);
     var tls = TcpTlsContext.server(TlsOptions.of("http/1.1").withIdentity(pki.server()));
     Path certificate = directory.resolve("pki/cert.pem");
     Path key = directory.resolve("pki/key.pem");
     var client = KeypairFile.generate(directory.resolve("key.json"), false);
     return List.of(
-        own(HttpPort.start(site, any)).address().getPort(),
-        own(HttpPort.start(site, Optional.of(tls), any)).address().getPort(),
-        own(IpEchoServer.start(Endpoint.loopback(0), 7)).localEndpoint().port(),
+        closeAfterTest(HttpPort.start(site, ephemeralAddress)).address().getPort(),
+        closeAfterTest(HttpPort.start(site, Optional.of(tls), ephemeralAddress))
+            .address()
+            .getPort(),
+        closeAfterTest(IpEchoServer.start(Endpoint.loopback(0), 7)).localEndpoint().port(),
         startNats(certificate, key),
-        own(new ShredstreamProbe(client, certificate, key)).port());
+        closeAfterTest(new ShredstreamProbe(client, certificate, key)).port());
   }
 
   private int startNats(Path certificate, Path key) throws IOException {
@@ -199,7 +201,7 @@ final class OutboundRoutesTest {
         Stream.concat(Stream.of(directory), ports.stream())
             .map(Object::toString)
             .toArray(String[]::new);
-    return own(VexorProcess.startClass(OutboundClients.class, environment, arguments));
+    return closeAfterTest(VexorProcess.startClass(OutboundClients.class, environment, arguments));
   }
 
   private AutoCloseable startProxy(Route route, int port) throws Exception {

@@ -28,7 +28,7 @@ final class KilledClientTest {
   /// keep-alive and idle timeouts, so only an ICMP port unreachable can end the connection in time.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private static final int ROUNDS = 100;
+  private static final int MAX_ATTEMPTS = 100;
 
   @TempDir private Path directory;
 
@@ -55,7 +55,7 @@ final class KilledClientTest {
       socket.setSoTimeout(200);
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       var packet = new DatagramPacket(new byte[32], 32);
-      for (int i = 0; i < ROUNDS; i++) {
+      for (int i = 0; i < MAX_ATTEMPTS; i++) {
         try {
           socket.send(new DatagramPacket(new byte[32], 32));
           target.receive(packet);
@@ -81,7 +81,7 @@ final class KilledClientTest {
                 "--proxy",
                 "127.0.0.1:" + proxy.localAddress().getPort(),
                 "--ca",
-                LocalProxy.authority(directory).toString(),
+                LocalProxy.caCertificate(directory).toString(),
                 "--http",
                 "3",
                 "--target",

@@ -14,23 +14,23 @@ public final class LocalProxy {
 
   /// Starts a proxy on 127.0.0.1 that allows loopback targets.
   ///
-  /// @param directory receives the configuration and certificates; see [#authority]
+  /// @param directory receives the configuration and certificates; see [#caCertificate]
   /// @param port 0 for an ephemeral port
   /// @param extraConfig additional configuration lines
-  public static MasqueProxy start(Path directory, int port, String more) throws Exception {
-    return start(directory, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", more);
+  public static MasqueProxy start(Path directory, int port, String extraConfig) throws Exception {
+    return start(directory, "127.0.0.1:" + port, "[\"127.0.0.0/8\"]", extraConfig);
   }
 
   /// Starts a proxy on `address` with the credentials `tester:secret`.
   ///
   /// @param allow the allowed targets, as a TOML array
-  public static MasqueProxy startOpen(Path directory, String address, String allow)
+  public static MasqueProxy startWithAuthentication(Path directory, String address, String allow)
       throws Exception {
     Path clients = Files.writeString(directory.resolve("clients"), "basic tester secret\n");
     return start(directory, address + ":0", allow, "auth = \"" + clients + "\"");
   }
 
-  private static MasqueProxy start(Path directory, String listen, String allow, String more)
+  private static MasqueProxy start(Path directory, String listen, String allow, String extraConfig)
       throws Exception {
     Path file = directory.resolve("vexor.toml");
     Files.writeString(
@@ -42,7 +42,7 @@ public final class LocalProxy {
         allow = %s
         %s
         """
-            .formatted(listen, directory.resolve("own"), allow, more));
+            .formatted(listen, directory.resolve("own"), allow, extraConfig));
     ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
     return MasqueProxy.start(
         ProxySetup.options(config),
@@ -52,7 +52,7 @@ public final class LocalProxy {
   }
 
   /// Returns the path of the proxy's CA certificate.
-  public static Path authority(Path directory) {
+  public static Path caCertificate(Path directory) {
     return directory.resolve("own/ca.pem");
   }
 }

@@ -124,14 +124,14 @@ final class TunnelTransparentTest {
 
   private VexorProcess tunnel(VirtualHosts hosts, int proxyPort) throws IOException {
     VexorProcess tunnel =
-        VexorProcess.startBehind(
+        VexorProcess.startWithWrapper(
             List.of("ip", "netns", "exec", hosts.right().namespace()),
             "tunnel",
             "transparent",
             "--proxy",
             hosts.left().ipv4() + ":" + proxyPort,
             "--ca",
-            LocalProxy.authority(directory).toString(),
+            LocalProxy.caCertificate(directory).toString(),
             "--auth",
             "tester:secret",
             "--status-socket",
@@ -154,45 +154,45 @@ final class TunnelTransparentTest {
   @Test
   void interceptsTrafficUntilStoppedOrKilled() throws Exception {
     try (VirtualHosts hosts = VirtualHosts.create("transparent")) {
-      VirtualHosts.Host world = hosts.left();
-      VirtualHosts.Host clients = hosts.right();
-      world.ip("addr", "add", SERVERS.get(0) + "/32", "dev", "lo");
-      world.ip("addr", "add", SERVERS.get(1) + "/128", "dev", "lo");
-      clients.ip("route", "add", "default", "via", world.ipv4());
-      clients.ip("-6", "route", "add", "default", "via", world.ipv6());
+      VirtualHosts.Host serverHost = hosts.left();
+      VirtualHosts.Host clientHost = hosts.right();
+      serverHost.ip("addr", "add", SERVERS.get(0) + "/32", "dev", "lo");
+      serverHost.ip("addr", "add", SERVERS.get(1) + "/128", "dev", "lo");
+      clientHost.ip("route", "add", "default", "via", serverHost.ipv4());
+      clientHost.ip("-6", "route", "add", "default", "via", serverHost.ipv6());
       try (MasqueProxy proxy =
           on(
-              world,
+              serverHost,
               () ->
-                  LocalProxy.startOpen(
-                      directory, world.ipv4(), "[\"192.0.2.0/24\", \"2001:db8::/32\"]"))) {
+                  LocalProxy.startWithAuthentication(
+                      directory, serverHost.ipv4(), "[\"192.0.2.0/24\", \"2001:db8::/32\"]"))) {
         for (String address : SERVERS) {
-          var _ = on(world, () -> udpServer(address));
-          var _ = on(world, () -> tcpServer(address));
+          var _ = on(serverHost, () -> udpServer(address));
+          var _ = on(serverHost, () -> tcpServer(address));
         }
-        InetAddress direct = InetAddress.getByName(clients.ipv4());
-        assertEquals(direct, on(clients, () -> sourceSeenOverUdp(SERVERS.getFirst())));
+        InetAddress direct = InetAddress.getByName(clientHost.ipv4());
+        assertEquals(direct, on(clientHost, () -> sourceSeenOverUdp(SERVERS.getFirst())));
         int port = proxy.localAddress().getPort();
 
         try (VexorProcess tunnel = tunnel(hosts, port)) {
           for (String address : SERVERS) {
             // The source is the server's own address, because the proxy runs on its host.
             InetAddress server = InetAddress.getByName(address);
-            assertEquals(server, on(clients, () -> sourceSeenOverTcp(address)));
-            assertEquals(server, on(clients, () -> sourceSeenOverUdp(address)));
+            assertEquals(server, on(clientHost, () -> sourceSeenOverTcp(address)));
+            assertEquals(server, on(clientHost, () -> sourceSeenOverUdp(address)));
           }
           assertTrue(ProcessHandle.of(tunnel.pid()).orElseThrow().destroyForcibly());
-          int _ = tunnel.awaitEnd();
+          int _ = tunnel.awaitExit();
         }
-        assertEquals(direct, on(clients, () -> sourceSeenOverUdp(SERVERS.getFirst())));
+        assertEquals(direct, on(clientHost, () -> sourceSeenOverUdp(SERVERS.getFirst())));
 
         try (VexorProcess tunnel = tunnel(hosts, port)) {
-          assertFalse(direct.equals(on(clients, () -> sourceSeenOverTcp(SERVERS.getFirst()))));
+          assertFalse(direct.equals(on(clientHost, () -> sourceSeenOverTcp(SERVERS.getFirst()))));
           assertEquals(0, tunnel.terminate(), () -> tunnel.err().toString());
         }
-        assertEquals("", clients.run("nft", "list", "ruleset"));
-        assertFalse(clients.ip("rule").contains("fwmark"));
-        assertEquals(direct, on(clients, () -> sourceSeenOverTcp(SERVERS.getFirst())));
+        assertEquals("", clientHost.run("nft", "list", "ruleset"));
+        assertFalse(clientHost.ip("rule").contains("fwmark"));
+        assertEquals(direct, on(clientHost, () -> sourceSeenOverTcp(SERVERS.getFirst())));
       }
     }
   }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Checks and regenerates the tables of commands, exit codes and options.
 final class CommandReferenceTest {
   private static final Pattern DEFAULT = Pattern.compile(" \\(default:? ([^)]*)\\)");
-  private static final Set<String> UNIVERSAL = Set.of("--help", "--version", "--config");
+  private static final Set<String> COMMON_OPTIONS = Set.of("--help", "--version", "--config");
 
   private final CommandSpec root = VexorCommand.commandLine().getCommandSpec();
   private final List<CommandSpec> commands =
@@ -77,14 +77,14 @@ final class CommandReferenceTest {
             .map(each -> List.of(code(each.paramLabel()), markdown(each.description()[0])))
             .toList());
     var shared = new LinkedHashMap<CommandSpec, List<String>>();
-    var own = new ArrayList<OptionSpec>();
+    var newOptions = new ArrayList<OptionSpec>();
     for (OptionSpec option : CommandTree.options(command)) {
-      if (UNIVERSAL.contains(option.longestName())) {
+      if (COMMON_OPTIONS.contains(option.longestName())) {
         continue;
       }
       CommandSpec first = listedUnder.putIfAbsent(row(option), command);
       if (first == null) {
-        own.add(option);
+        newOptions.add(option);
       } else {
         shared.computeIfAbsent(first, _ -> new ArrayList<>()).add(code(CommandTree.name(option)));
       }
@@ -93,13 +93,13 @@ final class CommandReferenceTest {
       HelpPage.byTopic(command)
           .forEach(
               (topic, options) -> {
-                if (options.stream().anyMatch(own::contains)) {
+                if (options.stream().anyMatch(newOptions::contains)) {
                   page.paragraph("### " + topic);
-                  table(options.stream().filter(own::contains).toList());
+                  table(options.stream().filter(newOptions::contains).toList());
                 }
               });
     } else {
-      table(own);
+      table(newOptions);
     }
     shared.forEach(
         (first, names) ->
@@ -128,9 +128,9 @@ final class CommandReferenceTest {
         option.required() && option.group() == null ? "required" : "");
   }
 
-  private static List<String> row(String name, String description, String otherwise) {
+  private static List<String> row(String name, String description, String fallbackDefault) {
     Matcher found = DEFAULT.matcher(description);
-    String value = found.find() ? markdown(found.group(1)) : otherwise;
+    String value = found.find() ? markdown(found.group(1)) : fallbackDefault;
     return List.of(code(name), markdown(found.replaceFirst("")), value);
   }
 

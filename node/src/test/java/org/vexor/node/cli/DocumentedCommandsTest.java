@@ -108,16 +108,17 @@ final class DocumentedCommandsTest {
 
   @Test
   void theConfigExamplesRun(@TempDir Path directory) throws Exception {
-    List<Example> quick =
+    List<Example> configExamples =
         examples().stream()
             .filter(line -> line.page().equals("configuration.md"))
             .filter(line -> line.words().getFirst().equals("config"))
             .toList();
-    assertTrue(quick.size() > 2, quick.toString());
-    for (Example line : quick) {
+    assertTrue(configExamples.size() > 2, configExamples.toString());
+    for (Example line : configExamples) {
       List<String> inDirectory = List.of("env", "-C", directory.toString());
-      try (var run = VexorProcess.startBehind(inDirectory, line.words().toArray(String[]::new))) {
-        assertEquals(0, run.awaitEnd(), () -> line + ": " + run.err());
+      try (var run =
+          VexorProcess.startWithWrapper(inDirectory, line.words().toArray(String[]::new))) {
+        assertEquals(0, run.awaitExit(), () -> line + ": " + run.err());
       }
     }
   }

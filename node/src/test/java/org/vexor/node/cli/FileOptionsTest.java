@@ -226,11 +226,11 @@ final class FileOptionsTest {
 
   private static Path config(String table, String key, String file) throws IOException {
     // Other ways to authenticate would make an empty credentials file valid.
-    String others = key.equals("auth") ? "(client_ca|stakes)=\\S+" : "^";
+    String otherAuthPattern = key.equals("auth") ? "(client_ca|stakes)=\\S+" : "^";
     String settings =
         TABLES
             .getOrDefault(table, "")
-            .replaceAll(others, "")
+            .replaceAll(otherAuthPattern, "")
             .replaceFirst("\\b" + key + "=@\\S+", key + "=@" + file)
             .replaceAll("\\s+", "\n")
             .replaceAll("@(\\S+)", "'" + Matcher.quoteReplacement(directory.toString()) + "/$1'");

@@ -91,8 +91,9 @@ final class VexorCommandTest {
 
   @Test
   void invalidArgumentsGiveOneErrorLineWithAHint() {
-    for (String[] wrong : new String[][] {{}, {"--nope"}, {"nope"}, {"version", "more"}}) {
-      CliRun run = CliRun.of(wrong);
+    for (String[] invalidArguments :
+        new String[][] {{}, {"--nope"}, {"nope"}, {"version", "more"}}) {
+      CliRun run = CliRun.of(invalidArguments);
       assertEquals(2, run.exitCode(), run.err());
       assertEquals(1, run.errLines().size(), run.err());
       assertTrue(run.err().contains("--help"), run.err());

@@ -14,8 +14,8 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.PageFeed;
-import org.vexor.serve.page.Watched;
 
 final class HealthMonitorTest {
   private long nowNs;
@@ -31,7 +31,7 @@ final class HealthMonitorTest {
         var supervisor = new Supervisor(() -> nowNs, (_, _) -> {})) {
       var monitor =
           new HealthMonitor(
-              new Watched(feed, () -> "", () -> Optional.of("no shreds")),
+              new MonitoringSources(feed, () -> "", () -> Optional.of("no shreds")),
               supervisor,
               (level, line) -> {
                 if (level != System.Logger.Level.DEBUG) {
@@ -60,7 +60,7 @@ final class HealthMonitorTest {
         var supervisor = new Supervisor(() -> nowNs, (_, _) -> {})) {
       var monitor =
           new HealthMonitor(
-              new Watched(feed, () -> "", Optional::empty),
+              new MonitoringSources(feed, () -> "", Optional::empty),
               supervisor,
               (_, _) -> {},
               sent::add,

@@ -66,14 +66,14 @@ final class BackendRowsTest {
 
   @Test
   void theActiveBackendIsDegradedWhilePacketsBypassIt() {
-    EngineStatus now = status(Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
-    BackendReport report = now.backend();
+    EngineStatus current = status(Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
+    BackendReport report = current.backend();
     var notes =
         List.of(
             new BackendReport.Note("generic mode", "half the channels"),
             new BackendReport.Note("most come by the kernel", "", true));
     for (int count = 1; count <= 2; count++) {
-      var noted =
+      var reportWithNotes =
           new BackendReport(
               report.backend(),
               report.mode(),
@@ -84,13 +84,13 @@ final class BackendRowsTest {
               notes.subList(0, count));
       ComponentStatus row =
           rows(new EngineStatus(
-                  now.ports(),
-                  noted,
-                  now.kernel(),
-                  now.totals(),
-                  now.drops(),
-                  now.lastSecond(),
-                  now.lastMinute()))
+                  current.ports(),
+                  reportWithNotes,
+                  current.kernel(),
+                  current.totals(),
+                  current.drops(),
+                  current.lastSecond(),
+                  current.lastMinute()))
               .getFirst();
       assertEquals(count == 1 ? State.READY : State.DEGRADED, row.state());
       assertTrue(row.why().contains("generic mode (half the channels)"), row.why());

@@ -37,12 +37,12 @@ final class StatusServerTest {
     try (var server =
         StatusServer.start(socket, () -> "{\"asked\":" + requests.incrementAndGet() + "}")) {
       for (int i = 1; i <= 3; i++) {
-        assertEquals(i, StatusClient.ask(server.socket()).path("asked").asInt());
+        assertEquals(i, StatusClient.query(server.socket()).path("asked").asInt());
       }
       assertEquals("rw-------", permissions(socket));
     }
     assertFalse(Files.exists(socket));
-    assertThrows(StatusException.class, () -> StatusClient.ask(socket));
+    assertThrows(StatusException.class, () -> StatusClient.query(socket));
   }
 
   /// A client that does not read is disconnected, and the next one is served.
@@ -53,7 +53,7 @@ final class StatusServerTest {
     try (var server = StatusServer.start(socket, () -> large);
         var idle = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       assertTrue(idle.isConnected());
-      assertEquals(900_000, StatusClient.ask(server.socket()).path("text").asText().length());
+      assertEquals(900_000, StatusClient.query(server.socket()).path("text").asText().length());
     }
   }
 
@@ -70,8 +70,8 @@ final class StatusServerTest {
               }
               return "{}";
             })) {
-      assertThrows(StatusException.class, () -> StatusClient.ask(server.socket()));
-      assertTrue(StatusClient.ask(server.socket()).isObject());
+      assertThrows(StatusException.class, () -> StatusClient.query(server.socket()));
+      assertTrue(StatusClient.query(server.socket()).isObject());
     }
   }
 
@@ -124,7 +124,7 @@ final class StatusServerTest {
     Path socket = directory.resolve("1.sock");
     createStaleSocket(socket);
     try (var server = StatusServer.start(socket, () -> "{}")) {
-      assertTrue(StatusClient.ask(server.socket()).isObject());
+      assertTrue(StatusClient.query(server.socket()).isObject());
     }
   }
 

@@ -95,9 +95,11 @@ final class DroppedForkTest {
   }
 
   /// The chain from a finalized block back to genesis.
-  private List<SeenBlock> chain(long last) {
+  private List<SeenBlock> chain(long lastSlot) {
     List<SeenBlock> chain = new ArrayList<>();
-    for (SeenBlock block = blocks.get(last); block != null; block = blocks.get(block.parent())) {
+    for (SeenBlock block = blocks.get(lastSlot);
+        block != null;
+        block = blocks.get(block.parent())) {
       chain.add(block);
     }
     return chain;
@@ -114,13 +116,13 @@ final class DroppedForkTest {
         || (landing.history().counts().of(HistoryListener.Step.DROPPED) == 0
             && System.nanoTime() - startNs < TIMEOUT_NS)) {
       var confirmed = rpc.latestBlockhash("confirmed");
-      var newest = rpc.latestBlockhash("processed");
+      var processed = rpc.latestBlockhash("processed");
       for (int i = 0; i < BATCH_SIZE; i++) {
         Transaction transfer =
             Transaction.sign(
                 new MessageBuilder(payer.pubkey())
                     .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), signatures.size()))
-                    .buildLegacy((i % 2 == 0 ? confirmed : newest).blockhash()),
+                    .buildLegacy((i % 2 == 0 ? confirmed : processed).blockhash()),
                 List.of(payer));
         signatures.add(transfer.signatures().getFirst());
         assertEquals(

@@ -61,7 +61,7 @@ final class LandingTest {
   private final ClusterRpc rpc = new ClusterRpc(client);
 
   @AfterAll
-  void end() {
+  void closeCluster() {
     client.close();
     cluster.close();
   }

@@ -35,6 +35,7 @@ final class FakeBlockEngine
 
   /// The responses that were withheld because authentication failed.
   final List<String> refused = new CopyOnWriteArrayList<>();
+
   private final Pubkey approved;
   private final Server server;
   private volatile String authorization = "";

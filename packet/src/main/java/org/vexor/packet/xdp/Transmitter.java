@@ -35,9 +35,9 @@ final class Transmitter {
   }
 
   /// Sets the current device state.
-  void setDevice(DeviceState now) {
-    device = now;
-    destinations.use(now.network(), now.link());
+  void setDevice(DeviceState current) {
+    device = current;
+    destinations.use(current.network(), current.link());
   }
 
   /// Reclaims the frames of completed transmissions if few transmit frames are free.
@@ -209,9 +209,9 @@ final class Transmitter {
     while (stillPending > 0) {
       int errno = -session.kick();
       int _ = rings.complete();
-      int now = rings.pending();
-      boolean more = errno == Errno.EAGAIN && now < stillPending;
-      stillPending = now;
+      int current = rings.pending();
+      boolean more = errno == Errno.EAGAIN && current < stillPending;
+      stillPending = current;
       if (!more) {
         break;
       }

@@ -214,7 +214,8 @@ final class ProbeTest {
             .isEmpty();
     assertEquals(!mayOpenRawSockets, lacksCapability(environment.xdp().socket()));
     assertEquals(!mayLoadProgram, lacksCapability(environment.xdp().program()));
-    assertEquals(false, lacksCapability(environment.uring().receive()), "io_uring needs no capability");
+    assertEquals(
+        false, lacksCapability(environment.uring().receive()), "io_uring needs no capability");
   }
 
   private static boolean lacksCapability(Probe probe) {

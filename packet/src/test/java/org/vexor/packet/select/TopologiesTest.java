@@ -294,7 +294,8 @@ final class TopologiesTest {
         for (int i = 0; i < REQUESTS; i += BATCH_SIZE) {
           lab.roundTrip(client, addresses, BATCH_SIZE);
         }
-        assertEquals(REQUESTS, port.counters().received() - before, "no datagram is received twice");
+        assertEquals(
+            REQUESTS, port.counters().received() - before, "no datagram is received twice");
         // The kernel also counts VXLAN's outer packets as UDP datagrams, so subtract them.
         boolean encapsulated =
             topology == Topology.VXLAN && addresses.equals(topology.addresses().getFirst());

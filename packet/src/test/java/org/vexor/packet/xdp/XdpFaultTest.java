@@ -175,7 +175,9 @@ final class XdpFaultTest {
           "the rings get some again");
       assertTrue(XdpLab.socketCounters(xdpPort).received() > 0);
       assertEquals(
-          xdpPort.counters().received(), lab.received().size(), "no datagram is lost or duplicated");
+          xdpPort.counters().received(),
+          lab.received().size(),
+          "no datagram is lost or duplicated");
     }
   }
 

@@ -198,7 +198,9 @@ final class PathSelectorTest {
     succeed(tunnel);
     RouteDecision tunnelDecision = Lab.await(first).decision();
     assertEquals(
-        Optional.empty(), selector.better(tunnelDecision, request), "the direct path must not be retried right after it failed");
+        Optional.empty(),
+        selector.better(tunnelDecision, request),
+        "the direct path must not be retried right after it failed");
 
     timer.advance(PathOptions.DEFAULT.returnInterval());
     var failedRetry = selector.better(tunnelDecision, request).orElseThrow();
@@ -215,7 +217,9 @@ final class PathSelectorTest {
     assertEquals(List.of(tunnelDecision, directDecision), decisions);
     timer.advance(PathOptions.DEFAULT.returnInterval());
     assertEquals(
-        Optional.empty(), selector.better(directDecision, request), "no route is preferred to the direct one");
+        Optional.empty(),
+        selector.better(directDecision, request),
+        "no route is preferred to the direct one");
     assertEquals(1, tunnel.attempts.size());
   }
 

@@ -135,7 +135,10 @@ final class SilentPeerTest {
     advance(600);
     failProbes(8);
     assertEquals(9, connection.probes);
-    assertEquals(Optional.empty(), connection.closeReason, "must stay open, because NAT rebinding may have changed the port");
+    assertEquals(
+        Optional.empty(),
+        connection.closeReason,
+        "must stay open, because NAT rebinding may have changed the port");
     reportPortUnreachable(ID);
     assertEquals(Optional.of("the peer's port is closed"), connection.closeReason);
   }

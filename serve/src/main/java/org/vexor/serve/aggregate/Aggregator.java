@@ -17,9 +17,9 @@ import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.http.SocketListener;
 import org.vexor.serve.metrics.MetricsSite;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.PageFeed;
 import org.vexor.serve.page.PageSite;
-import org.vexor.serve.page.Watched;
 
 /// Receives the reports of nodes, and serves the fleet's dashboard and metrics. Thread-safe.
 public final class Aggregator {
@@ -58,8 +58,8 @@ public final class Aggregator {
   }
 
   /// The dashboard feed, metrics and readiness of the aggregator itself.
-  public Watched self() {
-    return new Watched(overview, () -> "", Optional::empty);
+  public MonitoringSources self() {
+    return new MonitoringSources(overview, () -> "", Optional::empty);
   }
 
   private ArrayNode rows() {
@@ -96,16 +96,16 @@ public final class Aggregator {
     private final Map<SocketClient, NodeView> nodeByViewer = new ConcurrentHashMap<>();
 
     @Override
-    public void joined(HttpCall call, SocketClient reader) {
+    public void onConnect(HttpCall call, SocketClient reader) {
       Optional<NodeView> node = parameter(call, "node").map(nodes::get);
       node.ifPresent(view -> nodeByViewer.put(reader, view));
       node.ifPresentOrElse(view -> view.join(reader), () -> overview.join(reader));
     }
 
     @Override
-    public void left(SocketClient reader) {
+    public void onDisconnect(SocketClient reader) {
       Optional.ofNullable(nodeByViewer.remove(reader))
-          .ifPresentOrElse(node -> node.leave(reader), () -> overview.left(reader));
+          .ifPresentOrElse(node -> node.leave(reader), () -> overview.onDisconnect(reader));
     }
   }
 

@@ -21,7 +21,7 @@ import org.vexor.base.net.Target;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
-import org.vexor.serve.page.Watched;
+import org.vexor.serve.page.MonitoringSources;
 
 /// Reports a program's dashboard data to an aggregator over one outbound WebSocket, and reconnects
 /// when the connection is lost. It never blocks the program. While no one views this node's page at
@@ -58,7 +58,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   private final Destination destination;
   private final URI address;
-  private final Watched program;
+  private final MonitoringSources program;
   private final NodeLog log;
   private final Connector connector;
   private final HttpClient http;
@@ -106,7 +106,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     }
   }
 
-  private Uplink(Destination destination, Watched program, NodeLog log) {
+  private Uplink(Destination destination, MonitoringSources program, NodeLog log) {
     this.destination = destination;
     this.address = destination.address();
     this.program = program;
@@ -119,7 +119,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   /// Starts reporting.
   ///
   /// @param log receives a line for each change of the connection
-  public static Uplink start(Destination destination, Watched program, NodeLog log) {
+  public static Uplink start(Destination destination, MonitoringSources program, NodeLog log) {
     var uplink = new Uplink(destination, program, log);
     program.feed().recordHistory();
     program.feed().addComponent(uplink);
@@ -191,7 +191,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     if (subscribe && !isSubscribed) {
       program.feed().join(outbox);
     } else if (!subscribe && isSubscribed) {
-      program.feed().left(outbox);
+      program.feed().onDisconnect(outbox);
     }
     isSubscribed = subscribe;
   }
@@ -222,7 +222,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   @Override
   public void close() {
     executor.shutdownNow();
-    program.feed().left(outbox);
+    program.feed().onDisconnect(outbox);
     http.shutdownNow();
   }
 }

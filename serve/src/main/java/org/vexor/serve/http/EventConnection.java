@@ -43,7 +43,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
             context.channel(),
             account,
             text -> new DefaultHttpContent(ByteBufUtil.writeUtf8(context.alloc(), text)));
-    source.joined(call, client);
+    source.onConnect(call, client);
   }
 
   /// Closes the connection, because no further request is allowed on an event stream.
@@ -63,7 +63,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     if (client != null) {
-      source.left(client);
+      source.onDisconnect(client);
       client = null;
     }
     context.fireChannelInactive();

@@ -5,10 +5,10 @@ public interface EventSource {
   /// Called when a client connects.
   ///
   /// @param call the client's request
-  /// @param reader the client; each text sent to it must be a complete event, including the
+  /// @param client the client; each text sent to it must be a complete event, including the
   ///   terminating empty line
-  void joined(HttpCall call, SocketClient reader);
+  void onConnect(HttpCall call, SocketClient client);
 
   /// Called once, when the client has disconnected.
-  void left(SocketClient reader);
+  void onDisconnect(SocketClient client);
 }

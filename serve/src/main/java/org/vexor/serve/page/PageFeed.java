@@ -155,7 +155,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   @Override
-  public void joined(HttpCall call, SocketClient reader) {
+  public void onConnect(HttpCall call, SocketClient reader) {
     join(reader);
   }
 
@@ -171,7 +171,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   @Override
-  public void left(SocketClient reader) {
+  public void onDisconnect(SocketClient reader) {
     broadcast.leave(reader);
   }
 

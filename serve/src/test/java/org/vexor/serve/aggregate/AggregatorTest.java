@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.PageFeed;
-import org.vexor.serve.page.Watched;
 
 final class AggregatorTest {
   private static final String REPORT_TOKEN = "fedcba9876543210";
@@ -64,7 +64,7 @@ final class AggregatorTest {
         new PageFeed("test", "1.2.3", new Components())
             .add("told", 1, () -> TextNode.valueOf("by " + name));
     var program =
-        new Watched(
+        new MonitoringSources(
             feed, () -> "# HELP a_total x\n# TYPE a_total counter\na_total 3\n", Optional::empty);
     return Uplink.start(
         new Uplink.Destination(address, name, Optional.of(token), proxy),

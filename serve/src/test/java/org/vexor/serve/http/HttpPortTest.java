@@ -59,12 +59,12 @@ final class HttpPortTest {
 
   private final class RecordingEventSource implements EventSource {
     @Override
-    public void joined(HttpCall call, SocketClient reader) {
+    public void onConnect(HttpCall call, SocketClient reader) {
       clients.add(reader);
     }
 
     @Override
-    public void left(SocketClient reader) {
+    public void onDisconnect(SocketClient reader) {
       events.add("left");
     }
   }

@@ -70,7 +70,7 @@ final class PageFeedTest {
     value.set(2);
     assertEquals("event: value\ndata: 2\n\n", first.next("value"));
     assertEquals("event: value\ndata: 2\n\n", second.next("value"));
-    feed.left(first);
+    feed.onDisconnect(first);
     assertFalse(second.events.stream().anyMatch(event -> event.startsWith("event: value")));
   }
 
@@ -104,6 +104,6 @@ final class PageFeedTest {
 
   @Test
   void thePageResourcesLoad() throws IOException {
-    assertTrue(new Watched(feed, () -> "", Optional::empty).site() != null);
+    assertTrue(new MonitoringSources(feed, () -> "", Optional::empty).site() != null);
   }
 }

@@ -80,7 +80,8 @@ final class RpcMethodsTest {
     assertEquals(RpcAnswer.PREFLIGHT_FAILURE, answer.at("/error/code").asInt());
     assertEquals("BlockhashNotFound", answer.at("/error/data/err").asText());
     assertEquals(0, source.submitted.size());
-    assertTrue(send(expired, ",\"skipPreflight\":true").has("result"), "accepted with skipPreflight");
+    assertTrue(
+        send(expired, ",\"skipPreflight\":true").has("result"), "accepted with skipPreflight");
   }
 
   @Test

@@ -52,7 +52,9 @@ final class MulticastMembershipTest {
       hosts.join();
       hosts.left().ip("route", "add", "233.252.0.1", "dev", "v0");
       assertEquals(
-          ComponentStatus.State.DEGRADED, stateAfterSeconds(membership, 30), "the group is joined, but no packets arrive");
+          ComponentStatus.State.DEGRADED,
+          stateAfterSeconds(membership, 30),
+          "the group is joined, but no packets arrive");
       assertEquals(1, engine.ports().size());
     }
   }

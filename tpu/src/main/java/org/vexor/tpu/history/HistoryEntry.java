@@ -154,12 +154,12 @@ final class HistoryEntry {
   }
 
   /// Returns whether the transaction is no longer being sent, for whatever reason.
-  boolean isOver() {
+  boolean isSendingStopped() {
     return stage.isOver();
   }
 
   /// Returns whether sending stopped with an unknown outcome ([Stage#ENDED]).
-  boolean isEnded() {
+  boolean hasUnknownOutcome() {
     return stage == Stage.ENDED;
   }
 

@@ -31,7 +31,7 @@ final class HistoryStripe {
     entries.remove(signature);
     if (entries.size() >= limit) {
       evicted++;
-      if (!entries.pollFirstEntry().getValue().isOver()) {
+      if (!entries.pollFirstEntry().getValue().isSendingStopped()) {
         evictedPending++;
       }
     }
@@ -40,7 +40,7 @@ final class HistoryStripe {
   }
 
   synchronized void removeIfEnded(Signature signature) {
-    entries.computeIfPresent(signature, (_, entry) -> entry.isEnded() ? null : entry);
+    entries.computeIfPresent(signature, (_, entry) -> entry.hasUnknownOutcome() ? null : entry);
   }
 
   /// Applies `action` to an entry, under the lock.
@@ -64,7 +64,7 @@ final class HistoryStripe {
   }
 
   synchronized long pendingCount() {
-    return entries.values().stream().filter(entry -> !entry.isOver()).count();
+    return entries.values().stream().filter(entry -> !entry.isSendingStopped()).count();
   }
 
   synchronized long evicted() {

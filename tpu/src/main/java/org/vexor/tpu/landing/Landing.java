@@ -79,7 +79,7 @@ public final class Landing implements AutoCloseable {
   ///   over the RPC node's; this object starts and closes it
   /// @param openPaths opens the paths to the leaders on the given event loops; this object closes
   ///   them
-  /// @param troubleLines receives a message when a problem begins and when it is resolved
+  /// @param problemListener receives a message when a problem begins and when it is resolved
   /// @throws IOException if the RPC node does not respond
   public Landing(
       ClusterRpc clusterRpc,
@@ -87,7 +87,7 @@ public final class Landing implements AutoCloseable {
       Function<PortLoops, LeaderPaths> openPaths,
       LandingRules rules,
       HistoryListener listener,
-      Consumer<String> troubleLines)
+      Consumer<String> problemListener)
       throws IOException {
     feed = clusterFeed.map(source -> source);
     Epochs epochs = clusterRpc.epochs();
@@ -98,7 +98,7 @@ public final class Landing implements AutoCloseable {
     scheduleBook = new ScheduleBook(epochs);
     follower = new RpcFollower(rpc, clock, epochs);
     schedules = new ScheduleKeeper(scheduleBook, ScheduleSource.rpc(rpc, epochs));
-    troubles = new TroubleLog(troubleLines);
+    troubles = new TroubleLog(problemListener);
     List<LeaderContacts> contacts = new ArrayList<>();
     clusterFeed.ifPresent(source -> contacts.add(source.contacts()));
     contacts.add(follower);
@@ -291,9 +291,9 @@ public final class Landing implements AutoCloseable {
   /// Opens a QUIC vote sender that shares this object's paths to the leaders. It must be closed
   /// before this `Landing`.
   ///
-  /// @param lines receives a message with the delivery result of each vote
-  public VoteQuic votes(Consumer<String> lines) {
-    return new VoteQuic(paths, lines);
+  /// @param resultListener receives a message with the delivery result of each vote
+  public VoteQuic votes(Consumer<String> resultListener) {
+    return new VoteQuic(paths, resultListener);
   }
 
   /// The estimated slot duration in nanoseconds.

@@ -111,14 +111,14 @@ public record ServerLimits(
 
   /// Returns a copy with these handshake rate limits: per minute for one IP address, and per second
   /// in total.
-  public ServerLimits withNewConnections(int perMinuteAndAddress, int inTotalPerSecond) {
+  public ServerLimits withNewConnections(int perMinutePerAddress, int totalPerSecond) {
     return new ServerLimits(
         stakedConnections,
         unstakedConnections,
         perIdentity,
         perAddress,
-        perMinuteAndAddress,
-        inTotalPerSecond,
+        perMinutePerAddress,
+        totalPerSecond,
         perSecond,
         unstakedPerSecond,
         streams,
@@ -129,7 +129,7 @@ public record ServerLimits(
 
   /// Returns a copy with these rate limits in transactions per second: in total, and for each
   /// unstaked connection.
-  public ServerLimits withRates(int inTotal, int unstakedConnection) {
+  public ServerLimits withRates(int totalPerSecond, int perUnstakedConnection) {
     return new ServerLimits(
         stakedConnections,
         unstakedConnections,
@@ -137,8 +137,8 @@ public record ServerLimits(
         perAddress,
         newPerMinutePerAddress,
         newPerSecond,
-        inTotal,
-        unstakedConnection,
+        totalPerSecond,
+        perUnstakedConnection,
         streams,
         transactionBytes,
         patience,
@@ -146,7 +146,7 @@ public record ServerLimits(
   }
 
   /// Returns a copy with this maximum transaction size in bytes.
-  public ServerLimits withTransactionBytes(int largest) {
+  public ServerLimits withTransactionBytes(int maxBytes) {
     return new ServerLimits(
         stakedConnections,
         unstakedConnections,
@@ -157,7 +157,7 @@ public record ServerLimits(
         perSecond,
         unstakedPerSecond,
         streams,
-        largest,
+        maxBytes,
         patience,
         idleTimeout);
   }

@@ -125,7 +125,10 @@ final class LeaderTrackerTest {
     assertEquals(1, keeper.doWork(10, 0));
     assertEquals(1, keeper.doWork(40, 0));
     LeaderPlan plan = plan(62);
-    assertEquals(List.of(key(15), key(14)), identities(plan.targets()), "validator 15 leads before and after the epoch boundary");
+    assertEquals(
+        List.of(key(15), key(14)),
+        identities(plan.targets()),
+        "validator 15 leads before and after the epoch boundary");
     assertEquals(List.of(), plan.troubles());
   }
 

@@ -79,7 +79,9 @@ final class RpcFollowerTest {
     var follower = new RpcFollower(new ClusterRpc(client), clock, new Epochs(64, false));
     follower.doWork(() -> nowNs);
     assertEquals(
-        List.of("getSlot", "getClusterNodes"), requestedMethods, "the first poll makes only the requests needed for sending");
+        List.of("getSlot", "getClusterNodes"),
+        requestedMethods,
+        "the first poll makes only the requests needed for sending");
     nowNs += SlotClock.DEFAULT_SLOT_NS;
     follower.told(nowNs);
     follower.doWork(() -> nowNs);

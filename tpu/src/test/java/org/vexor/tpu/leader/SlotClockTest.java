@@ -72,14 +72,16 @@ final class SlotClockTest {
     SlotEstimate combined = estimateAt(111 * SLOT_NS);
     assertEquals(111, combined.slot());
     assertEquals(Basis.SHREDS, combined.basis());
-    assertEquals(81, combined.earliest(), "the estimate's range covers both sources while they disagree");
+    assertEquals(
+        81, combined.earliest(), "the estimate's range covers both sources while they disagree");
   }
 
   @Test
   void acceptsAConsistentJump() {
     observeRpc(100, 120, 0);
     assertFalse(clock.observe(SlotSource.RPC, 151, 121 * SLOT_NS));
-    assertEquals(121, estimateAt(121 * SLOT_NS).slot(), "a single observation of the jump is not accepted");
+    assertEquals(
+        121, estimateAt(121 * SLOT_NS).slot(), "a single observation of the jump is not accepted");
     assertFalse(clock.observe(SlotSource.RPC, 152, 122 * SLOT_NS));
     assertTrue(clock.observe(SlotSource.RPC, 153, 123 * SLOT_NS));
     assertEquals(153, estimateAt(123 * SLOT_NS).slot());

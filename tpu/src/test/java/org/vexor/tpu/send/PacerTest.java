@@ -22,7 +22,7 @@ final class PacerTest {
   }
 
   @Test
-  void sendsTenPacketsAtOnceAndSpreadsTheRest() {
+  void sendsInitialBurstThenPaces() {
     var pacer = new Pacer(WINDOW_BYTES, 100 * MS, 0);
     // The minimum burst is 12,000 bytes (ten 1,200-byte packets). It covers 12 messages, so the
     // 13th still starts without delay.

@@ -64,13 +64,17 @@ final class TpuServerTest {
             NO_RETRIES.withUnreachableTimeout(Duration.ofMillis(600)),
             LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, second.submit(lab.transfer(lab.target(server))));
-    TpuLab.await("the connection refusal", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
+    TpuLab.await(
+        "the connection refusal", () -> server.counters().count(ServerEvent.TOO_MANY) == 1);
     TpuLab.await("the undelivered transaction", () -> lab.events.ended.size() == 1);
     assertEquals(1, lab.events.endings(Ending.UNDELIVERED));
     assertTrue(
         lab.events.details.stream().anyMatch(each -> each.contains("too_many")),
         lab.events.details::toString);
-    assertEquals(1, server.counters().count(ServerEvent.TOO_MANY), "the sender backs off before reconnecting");
+    assertEquals(
+        1,
+        server.counters().count(ServerEvent.TOO_MANY),
+        "the sender backs off before reconnecting");
   }
 
   @Test
@@ -106,7 +110,8 @@ final class TpuServerTest {
         lab.events.losses(LossReason.INVALID)
             + lab.events.losses(LossReason.STOPPED)
             + lab.events.endings(Ending.DELIVERED));
-    TpuLab.await("the end of the connection", () -> server.counters().count(ServerEvent.ENDED) == 1);
+    TpuLab.await(
+        "the end of the connection", () -> server.counters().count(ServerEvent.ENDED) == 1);
   }
 
   @Test

@@ -64,7 +64,10 @@ final class VoteGuardTest {
     try (VoteGuard guard = VoteGuard.open(directory, ACCOUNT)) {
       assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(-1, 5)));
       assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(-1, 5)));
-      assertEquals(GuardVerdict.SAME_SLOT, guard.admit(tower(2, 4, 5)), "a different vote for the same slot");
+      assertEquals(
+          GuardVerdict.SAME_SLOT,
+          guard.admit(tower(2, 4, 5)),
+          "a different vote for the same slot");
       assertEquals(GuardVerdict.LOWER_SLOT, guard.admit(tower(-1, 4)));
       assertEquals(GuardVerdict.NO_SLOT, guard.admit(tower(-1)));
       assertEquals(GuardVerdict.ADMITTED, guard.admit(tower(4, 5, 6)));

@@ -97,9 +97,15 @@ final class VoteHistoryTest {
     fileBytes = Files.readAllBytes(file());
     fileBytes[JournalRecord.LENGTH + 9] ^= 1;
     Files.write(file(), fileBytes);
-    assertThrows(IOException.class, () -> VoteHistory.open(directory, ACCOUNT), "a record before the last one is corrupt");
+    assertThrows(
+        IOException.class,
+        () -> VoteHistory.open(directory, ACCOUNT),
+        "a record before the last one is corrupt");
     Files.write(file(), new byte[] {1}, StandardOpenOption.TRUNCATE_EXISTING);
-    assertThrows(IOException.class, () -> VoteHistory.open(directory, ACCOUNT), "the file is not a vote history");
+    assertThrows(
+        IOException.class,
+        () -> VoteHistory.open(directory, ACCOUNT),
+        "the file is not a vote history");
   }
 
   @Test

@@ -108,9 +108,9 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
     var registry = new NodeRegistry(Optional.ofNullable(state), log, System::nanoTime);
     var components = new Components();
     components.add(registry);
-    var end = new CompletableFuture<Optional<NodeFailure>>();
+    var termination = new CompletableFuture<Optional<NodeFailure>>();
     StopSignal stop =
-        StopSignal.install(() -> end.complete(Optional.empty()), Duration.ofSeconds(2));
+        StopSignal.install(() -> termination.complete(Optional.empty()), Duration.ofSeconds(2));
     try (var feed = MetricsOption.feed("aggregate", components)) {
       var aggregator = new Aggregator(authenticator, registry, feed);
       try (var port = HttpPort.start(aggregator.site(), tls, MetricsOption.address(listen));
@@ -119,10 +119,12 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
         supervisor.watch("vexor-http", port.executor());
         supervisor.everySecond(registry::tick);
         HealthMonitor.attach(aggregator.self(), supervisor, log);
-        var _ = supervisor.failure().thenAccept(failure -> end.complete(Optional.of(failure)));
+        var _ =
+            supervisor.failure().thenAccept(failure -> termination.complete(Optional.of(failure)));
         supervisor.start();
-        announce((tls.isPresent() ? "https://" : "http://") + advertisedAddress(port.address()));
-        end.join()
+        printUrls((tls.isPresent() ? "https://" : "http://") + advertisedAddress(port.address()));
+        termination
+            .join()
             .ifPresent(
                 failure -> {
                   throw failure;
@@ -144,7 +146,7 @@ public final class AggregateCommand implements Callable<Integer>, Validated {
         : Endpoint.of(bound).toString();
   }
 
-  private void announce(String url) {
+  private void printUrls(String url) {
     PrintWriter out = spec.commandLine().getOut();
     out.println("  dashboard     " + url + "/");
     out.println("  metrics       " + url + "/metrics");

@@ -77,7 +77,7 @@ public final class BackendOptions {
             .withWanted(word("--backend", backend, Wanted.values(), Wanted::word))
             .withXdpMode(word("--xdp-mode", xdpMode, DeviceMode.values(), DeviceMode::label))
             .withQueues(queues())
-            .withConfirmation(seconds())
+            .withConfirmation(validatedConfirmSeconds())
             .withEngine(engine);
     return networkInterface == null ? selection : selection.withInterface(networkInterface);
   }
@@ -90,7 +90,7 @@ public final class BackendOptions {
         && selection.bind().isAnyLocal();
   }
 
-  private int seconds() throws UserException {
+  private int validatedConfirmSeconds() throws UserException {
     if (confirmSeconds < 0) {
       throw new UserException("--xdp-confirm " + confirmSeconds + ": must not be negative");
     }
@@ -106,10 +106,10 @@ public final class BackendOptions {
   }
 
   /// Parses an option whose value is one of a fixed set of words.
-  public static <T> T word(String option, String given, T[] values, Function<T, String> word)
+  public static <T> T word(String option, String text, T[] values, Function<T, String> word)
       throws UserException {
     try {
-      return Choice.of(option, given, values, word);
+      return Choice.of(option, text, values, word);
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.supervisor.Supervisor;
-import org.vexor.serve.page.Watched;
+import org.vexor.serve.page.MonitoringSources;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -24,10 +24,10 @@ public final class HttpOptions extends MetricsOption {
   @Mixin private ReportOptions reportOptions = new ReportOptions();
 
   @Override
-  public StatusOptions.Served serve(Watched program, PrintWriter messages, Supervisor supervisor)
-      throws UserException {
-    StatusOptions.Served server = super.serve(program, messages, supervisor);
-    StatusOptions.Served reporter = reportOptions.start(program, messages);
+  public StatusOptions.ServiceHandle serve(
+      MonitoringSources program, PrintWriter messages, Supervisor supervisor) throws UserException {
+    StatusOptions.ServiceHandle server = super.serve(program, messages, supervisor);
+    StatusOptions.ServiceHandle reporter = reportOptions.start(program, messages);
     return () -> {
       reporter.close();
       server.close();

@@ -23,11 +23,11 @@ import picocli.CommandLine.TypeConversionException;
 
 /// The logging options of commands that run until they are stopped.
 public final class LogOptions {
-  private static final String MIXIN = "log";
+  private static final String MIXIN_NAME = "log";
   private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
 
   /// Commands whose control characters are not escaped, because they color or redraw the terminal.
-  private static final Set<String> OWN_CONTROL_CHARACTERS = Set.of("help", "spy");
+  private static final Set<String> UNESCAPED_COMMANDS = Set.of("help", "spy");
 
   /// Commands that also write log lines to standard output. `run` is not listed because it sets up
   /// its standard output itself.
@@ -44,7 +44,7 @@ public final class LogOptions {
   @Option(
       names = "--log-format",
       paramLabel = "plain|time|json",
-      converter = Formats.class,
+      converter = FormatConverter.class,
       description =
           "Log format: plain (message only), time (with timestamp and level) or json (default: plain; time with --log)")
   private @Nullable LogFormat format;
@@ -52,7 +52,7 @@ public final class LogOptions {
   @Option(
       names = "--log-level",
       paramLabel = "LEVELS",
-      converter = Levels.class,
+      converter = LevelsConverter.class,
       description =
           "Log level: error, warn, info or debug, also per component, as in info,gossip=debug (default: info)")
   private @Nullable LogLevels levels;
@@ -60,7 +60,7 @@ public final class LogOptions {
   @Option(names = "--quiet", description = "Log only warnings and errors")
   private boolean quiet;
 
-  static final class Formats implements CommandLine.ITypeConverter<LogFormat> {
+  static final class FormatConverter implements CommandLine.ITypeConverter<LogFormat> {
     @Override
     public LogFormat convert(String text) {
       return Arrays.stream(LogFormat.values())
@@ -71,7 +71,7 @@ public final class LogOptions {
     }
   }
 
-  static final class Levels implements CommandLine.ITypeConverter<LogLevels> {
+  static final class LevelsConverter implements CommandLine.ITypeConverter<LogLevels> {
     @Override
     public LogLevels convert(String text) {
       try {
@@ -84,11 +84,11 @@ public final class LogOptions {
 
   /// Adds the logging options to `command`.
   public static void addTo(CommandSpec command) {
-    command.addMixin(MIXIN, CommandSpec.forAnnotatedObject(new LogOptions()));
+    command.addMixin(MIXIN_NAME, CommandSpec.forAnnotatedObject(new LogOptions()));
   }
 
   private static Optional<LogOptions> of(CommandSpec command) {
-    return Optional.ofNullable(command.mixins().get(MIXIN))
+    return Optional.ofNullable(command.mixins().get(MIXIN_NAME))
         .map(mixin -> (LogOptions) mixin.userObject());
   }
 
@@ -111,7 +111,7 @@ public final class LogOptions {
     Optional<LogOptions> options = of(command);
     if (options.isPresent()) {
       options.get().install(program, command.name());
-    } else if (!OWN_CONTROL_CHARACTERS.contains(command.name())) {
+    } else if (!UNESCAPED_COMMANDS.contains(command.name())) {
       program
           .setOut(EscapingWriter.to(program.getOut()))
           .setErr(EscapingWriter.to(program.getErr()));

@@ -115,7 +115,7 @@ public final class MasqueOptions implements Validated {
   }
 
   /// A command's outbound routes and the proxy client that they use.
-  public record Outward(Egress way, Optional<ProxyUse> proxy) implements AutoCloseable {
+  public record Outbound(Egress egress, Optional<ProxyUse> proxy) implements AutoCloseable {
     @Override
     public void close() {
       proxy.ifPresent(ProxyUse::close);
@@ -125,12 +125,12 @@ public final class MasqueOptions implements Validated {
   /// Starts the proxy client for a short-lived command, and waits for its first health check.
   ///
   /// @throws UserException if a setting is invalid, or a required proxy is unavailable
-  public Outward open(PrintWriter messages) throws UserException {
+  public Outbound open(PrintWriter messages) throws UserException {
     requireNoBypass();
     warn(messages);
     Optional<MasqueConfig> enabledConfig = enabledConfig();
     if (enabledConfig.isEmpty()) {
-      return new Outward(Egress.DIRECT, Optional.empty());
+      return new Outbound(Egress.DIRECT, Optional.empty());
     }
     if (bind) {
       messages.println("warning: --masque-bind has no effect on this command");
@@ -146,7 +146,7 @@ public final class MasqueOptions implements Validated {
       throw new UserException("cannot use the required MASQUE proxy: " + verdict);
     }
     isStarting.set(false);
-    return new Outward(proxy.egress(), Optional.of(proxy));
+    return new Outbound(proxy.egress(), Optional.of(proxy));
   }
 
   /// Rejects the command's options whose traffic would bypass a required proxy.

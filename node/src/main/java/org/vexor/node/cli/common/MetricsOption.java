@@ -15,8 +15,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.PageFeed;
-import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Option;
 
 /// The `--metrics` option, which opens an HTTP port for the dashboard, metrics and health checks.
@@ -42,7 +42,7 @@ public class MetricsOption implements Validated {
   }
 
   /// Monitors a program under a new supervisor, whose failure ends the process.
-  public final StatusOptions.Served serve(Watched program, PrintWriter messages)
+  public final StatusOptions.ServiceHandle serve(MonitoringSources program, PrintWriter messages)
       throws UserException {
     return serve(program, messages, new Components(), Map.of());
   }
@@ -51,8 +51,8 @@ public class MetricsOption implements Validated {
   /// of the loops is stalled.
   ///
   /// @param components receives the status row of the threads
-  public final StatusOptions.Served serve(
-      Watched program,
+  public final StatusOptions.ServiceHandle serve(
+      MonitoringSources program,
       PrintWriter messages,
       Components components,
       Map<String, EventLoopGroup> loops)
@@ -68,9 +68,9 @@ public class MetricsOption implements Validated {
                     Thread.currentThread()
                         .getThreadGroup()
                         .uncaughtException(Thread.currentThread(), failure));
-    StatusOptions.Served served =
+    StatusOptions.ServiceHandle served =
         serve(
-            new Watched(
+            new MonitoringSources(
                 program.feed(),
                 program.metrics(),
                 () -> supervisor.obstacle().or(program.notReadyReason())),
@@ -88,11 +88,11 @@ public class MetricsOption implements Validated {
   /// @param program the program to monitor; closing the returned handle also closes its dashboard
   ///   feed
   /// @param supervisor must be closed before the returned handle
-  public StatusOptions.Served serve(Watched program, PrintWriter messages, Supervisor supervisor)
-      throws UserException {
+  public StatusOptions.ServiceHandle serve(
+      MonitoringSources program, PrintWriter messages, Supervisor supervisor) throws UserException {
     var _ = validate();
     List<HttpPort> ports = new ArrayList<>();
-    StatusOptions.Served served =
+    StatusOptions.ServiceHandle served =
         () -> {
           ports.forEach(HttpPort::close);
           program.feed().close();
@@ -105,9 +105,9 @@ public class MetricsOption implements Validated {
         throw new UserException(given.getKey() + " " + given.getValue() + ": " + e.getMessage(), e);
       }
       supervisor.watch("vexor-http", ports.getLast().executor());
-      Endpoint at = Endpoint.of(ports.getLast().address());
-      messages.println("  dashboard     http://%s/".formatted(at));
-      messages.println("  metrics       http://%s/metrics".formatted(at));
+      Endpoint endpoint = Endpoint.of(ports.getLast().address());
+      messages.println("  dashboard     http://%s/".formatted(endpoint));
+      messages.println("  metrics       http://%s/metrics".formatted(endpoint));
       messages.flush();
     }
     HealthMonitor.attach(program, supervisor, ProcessLog.of(messages));

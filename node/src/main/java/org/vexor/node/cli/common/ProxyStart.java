@@ -24,10 +24,11 @@ public final class ProxyStart implements AutoCloseable {
   private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
   private final ProxyUsage usage;
-  private final Optional<FutureTask<ProxyUse>> starting;
+  private final Optional<FutureTask<ProxyUse>> startTask;
 
   /// Whether the node cannot start without the proxy and is still waiting for it.
-  private volatile boolean isAwaited;
+  private volatile boolean blocksStartup;
+
   private boolean closed;
 
   private ProxyStart(
@@ -36,12 +37,12 @@ public final class ProxyStart implements AutoCloseable {
         config
             .map(proxy -> new ProxyUsage(true, proxy.isRequired(), proxy.hasBoundPorts()))
             .orElse(ProxyUsage.NONE);
-    isAwaited = usage.isRequired() || usage.hasBoundPorts();
-    starting =
+    blocksStartup = usage.isRequired() || usage.hasBoundPorts();
+    startTask =
         config.map(
             proxy ->
                 new FutureTask<>(
-                    () -> MasqueOptions.start(proxy, identity, messages, () -> isAwaited)));
+                    () -> MasqueOptions.start(proxy, identity, messages, () -> blocksStartup)));
   }
 
   /// Registers the proxy as a route for outbound TCP connections.
@@ -57,10 +58,11 @@ public final class ProxyStart implements AutoCloseable {
       MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
       throws UserException {
     options.warn(messages);
-    Optional<MasqueConfig> wanted = options.enabledConfig();
-    var start = new ProxyStart(wanted, identity, messages);
-    start.starting.ifPresent(task -> route(wanted.orElseThrow(), task));
-    start.starting.ifPresent(task -> Thread.ofPlatform().daemon().name("masque-start").start(task));
+    Optional<MasqueConfig> enabledConfig = options.enabledConfig();
+    var start = new ProxyStart(enabledConfig, identity, messages);
+    start.startTask.ifPresent(task -> route(enabledConfig.orElseThrow(), task));
+    start.startTask.ifPresent(
+        task -> Thread.ofPlatform().daemon().name("masque-start").start(task));
     return start;
   }
 
@@ -75,11 +77,11 @@ public final class ProxyStart implements AutoCloseable {
   /// @throws UserException if the proxy rejects the credentials
   public void awaitUsable(Consumer<Optional<String>> onWait, NodeLog log)
       throws UserException, InterruptedException {
-    if (!isAwaited) {
+    if (!blocksStartup) {
       return;
     }
     MasqueNode node = await().orElseThrow().node();
-    long warnedNs = System.nanoTime() - WARNING_INTERVAL_NS;
+    long lastWarningNs = System.nanoTime() - WARNING_INTERVAL_NS;
     for (ProxyVerdict verdict = node.verdict(); !verdict.isUsable(); verdict = node.verdict()) {
       if (verdict.kind() == ProxyVerdict.Kind.REFUSED) {
         throw new UserException(
@@ -88,13 +90,13 @@ public final class ProxyStart implements AutoCloseable {
       String reason = "waiting for the MASQUE proxy " + node.authority() + ": " + verdict;
       onWait.accept(Optional.of(reason));
       if (verdict.kind() != ProxyVerdict.Kind.TRYING
-          && System.nanoTime() - warnedNs >= WARNING_INTERVAL_NS) {
-        warnedNs = System.nanoTime();
+          && System.nanoTime() - lastWarningNs >= WARNING_INTERVAL_NS) {
+        lastWarningNs = System.nanoTime();
         log.warn(reason + "; retrying");
       }
       Thread.sleep(POLL_INTERVAL);
     }
-    isAwaited = false;
+    blocksStartup = false;
     onWait.accept(Optional.empty());
   }
 
@@ -102,7 +104,7 @@ public final class ProxyStart implements AutoCloseable {
   ///
   /// @throws UserException if a setting is invalid
   public Optional<ProxyUse> await() throws UserException {
-    return starting.isEmpty() ? Optional.empty() : Optional.of(result(starting.get()));
+    return startTask.isEmpty() ? Optional.empty() : Optional.of(result(startTask.get()));
   }
 
   private static ProxyUse result(FutureTask<ProxyUse> task) throws UserException {

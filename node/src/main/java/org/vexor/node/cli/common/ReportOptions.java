@@ -15,7 +15,7 @@ import org.vexor.node.log.ProcessLog;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.aggregate.Uplink;
-import org.vexor.serve.page.Watched;
+import org.vexor.serve.page.MonitoringSources;
 import picocli.CommandLine.Option;
 
 /// The options for reporting to an aggregator.
@@ -47,9 +47,13 @@ public final class ReportOptions {
   private @Nullable String proxy;
 
   /// Starts reporting, if it is configured.
-  StatusOptions.Served start(Watched program, PrintWriter messages) throws UserException {
+  StatusOptions.ServiceHandle start(MonitoringSources program, PrintWriter messages)
+      throws UserException {
     Optional<Uplink> uplink =
-        target().map(to -> Uplink.start(to, program, ProcessLog.of(messages).named("report")));
+        target()
+            .map(
+                destination ->
+                    Uplink.start(destination, program, ProcessLog.of(messages).named("report")));
     return () -> uplink.ifPresent(Uplink::close);
   }
 
@@ -86,10 +90,10 @@ public final class ReportOptions {
   /// Returns the host name. It is read from the kernel if possible, because the JDK's lookup fails
   /// if the name does not resolve.
   public static String hostName() throws UserException {
-    Path kernel = Path.of("/proc/sys/kernel/hostname");
+    Path hostnameFile = Path.of("/proc/sys/kernel/hostname");
     try {
-      return Files.isReadable(kernel)
-          ? UserFile.SECRET.read(kernel).strip()
+      return Files.isReadable(hostnameFile)
+          ? UserFile.SECRET.read(hostnameFile).strip()
           : InetAddress.getLocalHost().getHostName();
     } catch (IOException e) {
       throw new UserException(

@@ -11,13 +11,13 @@ public final class RpcUrls {
   private RpcUrls() {}
 
   /// Creates a client that fails over between the URLs in the order in which they are listed.
-  public static RpcClient client(List<String> given, Duration timeout) throws UserException {
-    return new RpcClient(read(given), timeout);
+  public static RpcClient client(List<String> texts, Duration timeout) throws UserException {
+    return new RpcClient(read(texts), timeout);
   }
 
-  public static List<RpcUrl> read(List<String> given) throws UserException {
+  public static List<RpcUrl> read(List<String> texts) throws UserException {
     List<RpcUrl> urls = new ArrayList<>();
-    for (String text : given) {
+    for (String text : texts) {
       try {
         urls.add(RpcUrl.parse(text));
       } catch (IllegalArgumentException e) {

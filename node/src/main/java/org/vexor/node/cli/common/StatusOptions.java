@@ -25,20 +25,21 @@ public final class StatusOptions {
   private @Nullable String socket;
 
   /// A handle to a running service. Closing it stops the service and throws no checked exception.
-  public interface Served extends AutoCloseable {
+  public interface ServiceHandle extends AutoCloseable {
     @Override
     void close();
   }
 
   /// Opens the status socket. If that fails, prints a warning and continues without it.
-  public Served serve(Components components, Supplier<EngineStatus> engine, PrintWriter messages) {
+  public ServiceHandle serve(
+      Components components, Supplier<EngineStatus> engine, PrintWriter messages) {
     return serve(components, Optional.of(engine), messages);
   }
 
   /// Opens the status socket of a process that may have no packet engine yet.
   ///
   /// @param engine empty while a node is starting
-  public Served serve(
+  public ServiceHandle serve(
       Components components, Optional<Supplier<EngineStatus>> engine, PrintWriter messages) {
     if (NONE.equals(socket)) {
       return () -> {};

@@ -45,8 +45,8 @@ final class CertificateProbe implements BlockListener {
   public void abandoned(BlockSummary partial, AbandonReason reason) {}
 
   private void verify(FinalCertificate certificate) {
-    Optional<String> fault =
-        fault(
+    Optional<String> rejectionReason =
+        rejectionReason(
                 certificate.isFast() ? CertificateKind.FAST_FINALIZE : CertificateKind.FINALIZE,
                 certificate,
                 certificate.finalized())
@@ -54,16 +54,19 @@ final class CertificateProbe implements BlockListener {
                 () ->
                     certificate
                         .notarized()
-                        .flatMap(votes -> fault(CertificateKind.NOTARIZE, certificate, votes)));
+                        .flatMap(
+                            votes ->
+                                rejectionReason(CertificateKind.NOTARIZE, certificate, votes)));
     rejection =
-        fault.map(
-            why -> "the certificate for slot " + certificate.slot() + " was rejected: " + why);
-    if (fault.isEmpty()) {
+        rejectionReason.map(
+            reason ->
+                "the certificate for slot " + certificate.slot() + " was rejected: " + reason);
+    if (rejectionReason.isEmpty()) {
       verifiedSlot = OptionalLong.of(certificate.slot());
     }
   }
 
-  private Optional<String> fault(
+  private Optional<String> rejectionReason(
       CertificateKind kind, FinalCertificate certificate, BlsAggregate votes) {
     Optional<RankMap> validators = ranks.apply(certificate.slot());
     if (validators.isEmpty()) {

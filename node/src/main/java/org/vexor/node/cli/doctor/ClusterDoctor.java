@@ -61,7 +61,7 @@ public final class ClusterDoctor {
   ///
   /// @param timeout how long to wait for peers, shreds, a repair response and a certificate
   public void examine(Duration timeout) throws InterruptedException {
-    Optional<JoinPlan> plan = entrypoints();
+    Optional<JoinPlan> plan = checkEntrypoints();
     Optional<EpochFollower> follower = rpc();
     try {
       if (plan.isEmpty()) {
@@ -80,7 +80,7 @@ public final class ClusterDoctor {
     }
   }
 
-  private Optional<JoinPlan> entrypoints() {
+  private Optional<JoinPlan> checkEntrypoints() {
     Entrypoints.Survey survey = config.entrypoints().query();
     String fix = "check --entrypoint, DNS, and that outbound TCP to the entrypoints is allowed";
     if (survey.shredVersion().isEmpty()) {
@@ -89,19 +89,21 @@ public final class ClusterDoctor {
       return Optional.empty();
     }
     int version = survey.shredVersion().getAsInt();
-    Endpoint seen = survey.addresses().getFirst();
-    String fact =
+    Endpoint publicAddress = survey.addresses().getFirst();
+    String summary =
         "%d of %d report shred version %d; this host is seen as %s"
             .formatted(
                 Collections.frequency(survey.versions(), version),
                 survey.answers().size() + survey.failures().size(),
                 version,
-                seen.address().getHostAddress());
+                publicAddress.address().getHostAddress());
     if (survey.failures().isEmpty()) {
-      report.ok("entrypoint", fact);
+      report.ok("entrypoint", summary);
     } else {
       report.warn(
-          "entrypoint", fact + "; no response from " + String.join(", ", survey.failures()), fix);
+          "entrypoint",
+          summary + "; no response from " + String.join(", ", survey.failures()),
+          fix);
     }
     port("gossip_port", config.gossip(tvu), survey);
     port("tvu_port", tvu, survey);
@@ -110,7 +112,7 @@ public final class ClusterDoctor {
             Keypair.generate(),
             version,
             config.gossip(tvu),
-            seen,
+            publicAddress,
             survey.resolved(),
             Optional.empty()));
   }
@@ -124,7 +126,7 @@ public final class ClusterDoctor {
               check,
               "the entrypoint cannot reach " + port,
               "allow it in the firewall, and forward it if this host is behind NAT");
-      case PortCheck.Failed(String why) -> report.skipped(why, check);
+      case PortCheck.Failed(String reason) -> report.skipped(reason, check);
     }
   }
 
@@ -144,7 +146,7 @@ public final class ClusterDoctor {
                           rpc.slot(),
                           orUnknown(() -> client.call("getVersion").path("solana-core").asText()),
                           orUnknown(() -> rpc.genesisHash().toString())));
-      clock(client.clockOffset());
+      checkClock(client.clockOffset());
       if (!responds) {
         report.skipped("needs an RPC node", "lookup_tables", "leader_schedule", "validator_set");
         return Optional.empty();
@@ -152,14 +154,18 @@ public final class ClusterDoctor {
       if (!client.troubles().isEmpty()) {
         report.warn("rpc_failover", String.join("; ", client.troubles()), RPC_FIX);
       }
-      lookupTables(rpc);
+      checkLookupTables(rpc);
       EpochFollower follower = EpochFollower.start(clients.openWithPriority());
-      EpochFollower.Known known = follower.known();
+      EpochFollower.Known epochState = follower.known();
       report.ok(
           "leader_schedule",
           "slot %d, epoch %d; leaders known to slot %d; %d staked identities"
-              .formatted(known.slot(), known.epoch(), known.lastSlot(), follower.stakes().size()));
-      validatorSet(follower);
+              .formatted(
+                  epochState.slot(),
+                  epochState.epoch(),
+                  epochState.lastSlot(),
+                  follower.stakes().size()));
+      checkValidatorSet(follower);
       return Optional.of(follower);
     } catch (RpcException e) {
       report.problem("leader_schedule", String.valueOf(e.getMessage()), RPC_FIX);
@@ -188,7 +194,7 @@ public final class ClusterDoctor {
     }
   }
 
-  private void lookupTables(ClusterRpc rpc) {
+  private void checkLookupTables(ClusterRpc rpc) {
     try {
       var _ = rpc.addressTables(List.of(Pubkey.ZERO));
       report.ok("lookup_tables", "getMultipleAccounts is available");
@@ -198,21 +204,21 @@ public final class ClusterDoctor {
     }
   }
 
-  private void clock(Optional<Duration> offset) {
+  private void checkClock(Optional<Duration> offset) {
     if (offset.isEmpty()) {
       report.skipped("no Date header from the RPC node", "clock");
       return;
     }
     ClockSkew.describe(offset.get())
         .ifPresentOrElse(
-            why -> report.problem("clock", why, ClockSkew.FIX),
+            reason -> report.problem("clock", reason, ClockSkew.FIX),
             () ->
                 report.ok(
                     "clock",
                     "within %d s of the RPC node's".formatted(offset.get().abs().toSeconds() + 1)));
   }
 
-  private void validatorSet(EpochFollower follower) {
+  private void checkValidatorSet(EpochFollower follower) {
     Optional<RankMap> ranks = follower.ranks(follower.known().slot());
     if (ranks.isPresent()) {
       report.ok(

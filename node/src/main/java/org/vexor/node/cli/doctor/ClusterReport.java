@@ -32,28 +32,28 @@ public final class ClusterReport {
         });
   }
 
-  void ok(String check, String fact) {
-    add(check, State.OK, fact);
+  void ok(String check, String detail) {
+    add(check, State.OK, detail);
   }
 
-  void warn(String check, String fact, String fix) {
-    add(check, State.WARN, fact, Remedy.advice(fix));
+  void warn(String check, String detail, String fix) {
+    add(check, State.WARN, detail, Remedy.advice(fix));
   }
 
-  void problem(String check, String fact, String fix) {
-    add(check, State.PROBLEM, fact, Remedy.advice(fix));
+  void problem(String check, String detail, String fix) {
+    add(check, State.PROBLEM, detail, Remedy.advice(fix));
   }
 
   /// Records that `checks` were not run, and the reason.
-  void skipped(String why, String... checks) {
+  void skipped(String reason, String... checks) {
     for (String check : checks) {
-      add(check, State.UNKNOWN, "not checked: " + why);
+      add(check, State.UNKNOWN, "not checked: " + reason);
     }
   }
 
-  private void add(String check, State state, String fact, Remedy... remedies) {
+  private void add(String check, State state, String detail, Remedy... remedies) {
     // Keeps the finding on one line: it may quote a server's multi-line error page.
-    findings.add(Finding.of(check, state, fact.replaceAll("\\p{Cntrl}+", " "), "", remedies));
+    findings.add(Finding.of(check, state, detail.replaceAll("\\p{Cntrl}+", " "), "", remedies));
     listener.accept(findings.getLast());
   }
 

@@ -32,13 +32,13 @@ public final class DiagnosisText {
     lines.print("process and host", "interface ", diagnosis.findings());
     out.println();
     out.println("backend selection");
-    boolean chosen = false;
+    boolean hasChosenBackend = false;
     for (Prospect prospect : diagnosis.prospects()) {
       String backend = prospect.backend().label();
       switch (prospect) {
-        case Prospect.Open(var _, String how) -> {
-          lines.line(chosen ? "behind" : "chosen", backend, how);
-          chosen = true;
+        case Prospect.Open(var _, String description) -> {
+          lines.line(hasChosenBackend ? "behind" : "chosen", backend, description);
+          hasChosenBackend = true;
         }
         case Prospect.Closed(var _, String outcome, String remedy) -> {
           lines.line("not used", backend, outcome);

@@ -226,10 +226,11 @@ public final class DoctorCommand implements Callable<Integer> {
       DiagnosisText.print(out, Surroundings.here().root(), findings);
     }
     out.flush();
-    boolean isBest =
+    boolean passed =
         findings.stream()
-            .noneMatch(one -> one.state() == State.WARN || one.state() == State.PROBLEM);
-    return isBest ? 0 : PROBLEMS_FOUND;
+            .noneMatch(
+                finding -> finding.state() == State.WARN || finding.state() == State.PROBLEM);
+    return passed ? 0 : PROBLEMS_FOUND;
   }
 
   private int examineProxyOfNode() throws UserException, InterruptedException {

@@ -25,14 +25,14 @@ final class FindingLines {
   ///
   /// @param heading the heading of findings without a subject
   /// @param subjectPrefix the text that precedes the subject in each group's heading
-  void print(String heading, String subjects, List<Finding> findings) {
+  void print(String heading, String subjectPrefix, List<Finding> findings) {
     Optional<String> subject = Optional.empty();
     out.println(heading);
     for (Finding finding : findings) {
       if (!finding.subject().equals(subject)) {
         subject = finding.subject();
         out.println();
-        out.println(subjects + subject.orElse(""));
+        out.println(subjectPrefix + subject.orElse(""));
       }
       finding(finding);
     }
@@ -56,7 +56,7 @@ final class FindingLines {
   }
 
   void line(String state, String topic, String text) {
-    String head = "  %-" + STATE_WIDTH + "s%-" + TOPIC_WIDTH + "s%s";
-    out.println(head.formatted(state, topic, text));
+    String format = "  %-" + STATE_WIDTH + "s%-" + TOPIC_WIDTH + "s%s";
+    out.println(format.formatted(state, topic, text));
   }
 }

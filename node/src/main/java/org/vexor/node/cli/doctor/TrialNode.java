@@ -26,11 +26,11 @@ import org.vexor.turbine.tvu.TvuReceiver;
 /// A short-lived unstaked node that joins gossip, receives shreds, requests a repair and verifies a
 /// certificate. Not thread-safe.
 final class TrialNode implements Service {
-  private static final Duration TICK = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /// If no peer that serves repair is discovered within this time, the cluster is assumed to have
   /// none.
-  private static final long DISCOVERY_NS = TimeUnit.SECONDS.toNanos(20);
+  private static final long DISCOVERY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
 
   /// Repair requests cycle through this many slots below the RPC node's slot, since some may have
   /// been skipped.
@@ -80,26 +80,26 @@ final class TrialNode implements Service {
   private void await(Membership membership, RepairClient repair, Duration timeout)
       throws InterruptedException {
     long startNs = clockNs.getAsLong();
-    for (long ticks = 1; !isDone(membership, repair); ticks++) {
+    for (long pollCount = 1; !isDone(membership, repair); pollCount++) {
       long elapsedNs = clockNs.getAsLong() - startNs;
       if (elapsedNs >= timeout.toNanos()) {
         return;
       }
-      hasRepairPeers = elapsedNs < DISCOVERY_NS || !membership.repairPeers().isEmpty();
+      hasRepairPeers = elapsedNs < DISCOVERY_TIMEOUT_NS || !membership.repairPeers().isEmpty();
       if (follower.isPresent() && repair.answered() == 0) {
-        long slot = Math.max(1, follower.get().known().slot() - ticks % PROBED_SLOTS);
+        long slot = Math.max(1, follower.get().known().slot() - pollCount % PROBED_SLOTS);
         boolean _ = repair.request(new MissingShred(slot, 0, true));
       }
-      Thread.sleep(TICK);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
   private boolean isDone(Membership membership, RepairClient repair) {
-    boolean receives =
+    boolean receiveChecksDone =
         (membership.sharedAddress().isPresent()
                 || (turbineShreds.sum() > 0 && (certificates.isVerified() || !hasValidatorSet)))
             && (repair.answered() > 0 || !hasRepairPeers);
-    return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receives);
+    return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receiveChecksDone);
   }
 
   private void report(
@@ -127,9 +127,9 @@ final class TrialNode implements Service {
         turbineShreds.sum()
             + " verified shreds from turbine"
             + (drops.isEmpty() ? "" : "; dropped " + drops);
-    Optional<ReceiveHealth.Trouble> shared = membership.sharedAddress();
-    if (shared.isPresent()) {
-      report.problem("shreds", shared.get().why(), shared.get().action());
+    Optional<ReceiveHealth.Trouble> addressConflict = membership.sharedAddress();
+    if (addressConflict.isPresent()) {
+      report.problem("shreds", addressConflict.get().why(), addressConflict.get().action());
     } else if (turbineShreds.sum() > 0) {
       report.ok("shreds", shreds);
     } else {
@@ -152,7 +152,7 @@ final class TrialNode implements Service {
       report.problem(
           "repair", repairs, "check the clock, and that outbound UDP and its replies are allowed");
     }
-    if (shared.isPresent() && !certificates.isVerified()) {
+    if (addressConflict.isPresent() && !certificates.isVerified()) {
       report.skipped("needs shreds", "certificate");
     } else if (hasValidatorSet) {
       certificates.report(report);

@@ -112,15 +112,15 @@ final class GossipServeCommand implements Callable<Integer> {
     out.println("gossip and IP echo on " + local + ", shred version " + shredVersion);
     out.flush();
     long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    int printed = 0;
+    int printedPeerCount = 0;
     while (service.isRunning()
         && !stop.isRequested()
         && (seconds == 0 || System.nanoTime() < endNs)) {
       int peers = service.node().contacts().size();
-      if (peers != printed) {
+      if (peers != printedPeerCount) {
         out.println("gossip: " + peers + " peers");
         out.flush();
-        printed = peers;
+        printedPeerCount = peers;
       }
       LockSupport.parkNanos(POLL_INTERVAL_NS);
     }

@@ -44,9 +44,9 @@ import picocli.CommandLine.Spec;
     footer = {"", "Exits with status 1 if no node was discovered."})
 public final class SpyCommand implements Callable<Integer> {
   private static final int ECHO_TIMEOUT_MS = 3_000;
-  private static final int WATCHED_ROWS = 30;
-  private static final int UNKNOWN = -1;
-  private static final int NO_NODES = 1;
+  private static final int MAX_WATCH_ROWS = 30;
+  private static final int UNKNOWN_SHRED_VERSION = -1;
+  private static final int EXIT_NO_NODES = 1;
 
   @Option(
       names = "--entrypoint",
@@ -122,18 +122,19 @@ public final class SpyCommand implements Callable<Integer> {
     if (seconds < 1) {
       throw new UserException("--seconds " + seconds + " is out of range: must be at least 1");
     }
-    List<Endpoint> seeds = GossipNodeOptions.entrypoints(entrypoints);
-    OptionalInt wanted =
-        shredVersion == UNKNOWN ? OptionalInt.empty() : OptionalInt.of(shredVersion);
-    return switch (Bootstrap.learn(seeds, wanted, ECHO_TIMEOUT_MS)) {
+    List<Endpoint> entrypointAddresses = GossipNodeOptions.entrypoints(entrypoints);
+    OptionalInt expectedShredVersion =
+        shredVersion == UNKNOWN_SHRED_VERSION ? OptionalInt.empty() : OptionalInt.of(shredVersion);
+    return switch (Bootstrap.learn(entrypointAddresses, expectedShredVersion, ECHO_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Unanswered unanswered -> throw new UserException(unanswered.why());
       case Bootstrap.Outcome.Failed failed -> throw new UserException(failed.why());
-      case Bootstrap.Outcome.Learned learned -> spy(seeds, learned);
+      case Bootstrap.Outcome.Learned learned -> spy(entrypointAddresses, learned);
     };
   }
 
   /// Joins gossip, prints the discovered nodes, and returns the exit status.
-  private int spy(List<Endpoint> seeds, Bootstrap.Outcome.Learned learned) throws UserException {
+  private int spy(List<Endpoint> entrypointAddresses, Bootstrap.Outcome.Learned learned)
+      throws UserException {
     Endpoint local = GossipNodeOptions.endpoint("--gossip-bind", bind);
     Endpoint advertised = advertised(local, learned.address());
     var options =
@@ -141,7 +142,7 @@ public final class SpyCommand implements Callable<Integer> {
             learned.shredVersion(),
             Map.of(SocketKey.GOSSIP, advertised),
             TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
-            seeds);
+            entrypointAddresses);
     try (GossipService service =
         GossipService.start(
             PacketEngines.local(EngineOptions.DEFAULT),
@@ -150,13 +151,13 @@ public final class SpyCommand implements Callable<Integer> {
             options,
             GossipListener.NONE,
             nodeOptions.contactFile())) {
-      listen(service);
+      discoverNodes(service);
       print(service, learned.shredVersion());
       boolean hasPeers = !service.node().contacts().isEmpty();
       if (!hasPeers) {
         reportNoNodes(service.node().port().localEndpoint(), advertised);
       }
-      return hasPeers ? 0 : NO_NODES;
+      return hasPeers ? 0 : EXIT_NO_NODES;
     } catch (PortException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -177,18 +178,18 @@ public final class SpyCommand implements Callable<Integer> {
     return local.isAnyLocal() ? address.withPort(local.port()) : local;
   }
 
-  private void listen(GossipService service) {
+  private void discoverNodes(GossipService service) {
     PrintWriter messages = spec.commandLine().getErr();
-    var never = new CountDownLatch(1);
+    var sleepLatch = new CountDownLatch(1);
     try {
       for (int second = 1; second <= seconds && service.isRunning(); second++) {
-        boolean isEnough = until > 0 && service.node().contacts().size() >= until;
-        if (isEnough || never.await(1, TimeUnit.SECONDS)) {
+        boolean hasEnoughNodes = until > 0 && service.node().contacts().size() >= until;
+        if (hasEnoughNodes || sleepLatch.await(1, TimeUnit.SECONDS)) {
           return;
         }
         if (watch) {
           messages.print("\u001b[H\u001b[J"); // Move the cursor home and clear the screen.
-          ContactTable.print(rows(service), WATCHED_ROWS, messages);
+          ContactTable.print(rows(service), MAX_WATCH_ROWS, messages);
           messages.println(second + " s of " + seconds + "; press Ctrl-C to stop");
           messages.flush();
         }

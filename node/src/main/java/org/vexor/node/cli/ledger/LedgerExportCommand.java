@@ -78,10 +78,10 @@ final class LedgerExportCommand implements Callable<Integer> {
   private CaptureWriter writer() throws IOException {
     String name = file.getFileName().toString();
     OutputStream out = new BufferedOutputStream(Files.newOutputStream(file));
-    OutputStream packed = name.endsWith(".gz") ? new GZIPOutputStream(out) : out;
+    OutputStream output = name.endsWith(".gz") ? new GZIPOutputStream(out) : out;
     return name.contains(".pcap")
-        ? CaptureWriter.pcap(packed, TVU_PORT, TVU_PORT)
-        : CaptureWriter.u16List(packed);
+        ? CaptureWriter.pcap(output, TVU_PORT, TVU_PORT)
+        : CaptureWriter.u16List(output);
   }
 
   private static int write(StoreContent content, long slot, CaptureWriter writer)

@@ -51,7 +51,7 @@ final class LedgerImportCommand implements Callable<Integer> {
 
   private long added;
   private long duplicates;
-  private long refused;
+  private long invalidDatagrams;
 
   @Override
   public Integer call() throws UserException {
@@ -77,7 +77,8 @@ final class LedgerImportCommand implements Callable<Integer> {
       throw LedgerCommand.unreadable(directory, e);
     }
     out.printf(
-        "%,d shreds added, %,d duplicates, %,d invalid datagrams%n", added, duplicates, refused);
+        "%,d shreds added, %,d duplicates, %,d invalid datagrams%n",
+        added, duplicates, invalidDatagrams);
     out.flush();
     return 0;
   }
@@ -92,12 +93,12 @@ final class LedgerImportCommand implements Callable<Integer> {
 
   private void importDatagram(ShredStore store, byte[] datagram) throws IOException {
     if (view.parse(datagram, 0, datagram.length) != ShredRefusal.NONE) {
-      refused++;
+      invalidDatagrams++;
       return;
     }
     Set<Integer> slotKeys = storedBySlot.get(view.slot());
     if (slotKeys == null) {
-      slotKeys = stored(store, view.slot());
+      slotKeys = readStoredKeys(store, view.slot());
       storedBySlot.put(view.slot(), slotKeys);
       view.parse(datagram, 0, datagram.length);
     }
@@ -109,7 +110,7 @@ final class LedgerImportCommand implements Callable<Integer> {
     added++;
   }
 
-  private Set<Integer> stored(ShredStore store, long slot) throws IOException {
+  private Set<Integer> readStoredKeys(ShredStore store, long slot) throws IOException {
     Set<Integer> keys = new HashSet<>();
     store
         .content()

@@ -29,14 +29,14 @@ import org.vexor.solana.transaction.TransactionView;
 /// Thread-safe.
 final class AccountMethods {
   private static final int INVALID_PARAMS = -32602;
-  private static final int INTERNAL = -32603;
+  private static final int INTERNAL_ERROR = -32603;
 
   /// The maximum number of keys in a `getMultipleAccounts` request, as in Agave
   /// (rpc-client-api/src/request.rs).
   private static final int MAX_ACCOUNTS = 100;
 
   /// The `rentEpoch` of a rent-exempt account: the maximum u64.
-  private static final BigInteger RENT_EXEMPT =
+  private static final BigInteger RENT_EXEMPT_EPOCH =
       BigInteger.ONE.shiftLeft(Long.SIZE).subtract(BigInteger.ONE);
 
   /// The cost of a system program instruction (Agave's DEFAULT_COMPUTE_UNITS).
@@ -46,15 +46,15 @@ final class AccountMethods {
 
   private final Localnet localnet;
   private final Banks banks;
-  private final ToLongFunction<Commitment> slots;
+  private final ToLongFunction<Commitment> slotAtCommitment;
 
   /// Creates the handler.
   ///
   /// @param slotAtCommitment returns the highest slot at a commitment level
-  AccountMethods(Localnet localnet, Banks banks, ToLongFunction<Commitment> slots) {
+  AccountMethods(Localnet localnet, Banks banks, ToLongFunction<Commitment> slotAtCommitment) {
     this.localnet = localnet;
     this.banks = banks;
-    this.slots = slots;
+    this.slotAtCommitment = slotAtCommitment;
   }
 
   /// Executes an account method and returns its result. Returns empty for any other method.
@@ -80,13 +80,13 @@ final class AccountMethods {
   }
 
   private long slot(JsonNode options) {
-    String named = options.path("commitment").asText("finalized").toUpperCase(Locale.ROOT);
+    String commitmentName = options.path("commitment").asText("finalized").toUpperCase(Locale.ROOT);
     Commitment commitment =
         Arrays.stream(Commitment.values())
-            .filter(each -> each.name().equals(named))
+            .filter(each -> each.name().equals(commitmentName))
             .findFirst()
             .orElse(Commitment.FINALIZED);
-    return slots.applyAsLong(commitment);
+    return slotAtCommitment.applyAsLong(commitment);
   }
 
   private static JsonNode number(long value) {
@@ -137,7 +137,7 @@ final class AccountMethods {
     return json.put("executable", false)
         .put("lamports", account.lamports())
         .put("owner", account.owner().toString())
-        .put("rentEpoch", RENT_EXEMPT)
+        .put("rentEpoch", RENT_EXEMPT_EPOCH)
         .put("space", account.data().length());
   }
 
@@ -154,12 +154,13 @@ final class AccountMethods {
   /// signatures, which is the first byte of the message header.
   private JsonNode fee(JsonNode params) throws RpcException {
     byte[] message = base64(params.path(0));
-    int header =
+    int headerOffset =
         message.length > 0 && message[0] < 0 ? 1 : 0; // a version prefix has the high bit set
-    if (message.length <= header) {
+    if (message.length <= headerOffset) {
       throw new RpcException("Invalid params: no message", INVALID_PARAMS);
     }
-    return withContext(slot(params.path(1)), number(message[header] * Bank.LAMPORTS_PER_SIGNATURE));
+    return withContext(
+        slot(params.path(1)), number(message[headerOffset] * Bank.LAMPORTS_PER_SIGNATURE));
   }
 
   private static byte[] base64(JsonNode text) throws RpcException {
@@ -176,12 +177,14 @@ final class AccountMethods {
       throw new RpcException("Invalid params: lamports must be above 0", INVALID_PARAMS);
     }
     Transaction airdrop = localnet.gift(key(params.path(0)), lamports.asLong());
-    Outcome outcome = banks.at(slots.applyAsLong(Commitment.PROCESSED)).simulate(airdrop, _ -> {});
+    Outcome outcome =
+        banks.at(slotAtCommitment.applyAsLong(Commitment.PROCESSED)).simulate(airdrop, _ -> {});
     if (outcome.error().isPresent()) {
-      throw new RpcException("airdrop request failed: " + outcome.error().get(), INTERNAL);
+      throw new RpcException("airdrop request failed: " + outcome.error().get(), INTERNAL_ERROR);
     }
     if (!localnet.submit(airdrop.signatures().getFirst(), airdrop.toByteArray())) {
-      throw new RpcException("airdrop request failed: too many transactions are pending", INTERNAL);
+      throw new RpcException(
+          "airdrop request failed: too many transactions are pending", INTERNAL_ERROR);
     }
     return JsonNodeFactory.instance.textNode(airdrop.signatures().getFirst().toString());
   }
@@ -195,7 +198,7 @@ final class AccountMethods {
       throw new RpcException("invalid transaction: failed to sanitize", INVALID_PARAMS);
     }
     Transaction transaction = Transaction.of(view);
-    long slot = slots.applyAsLong(Commitment.PROCESSED);
+    long slot = slotAtCommitment.applyAsLong(Commitment.PROCESSED);
     ObjectNode value = JsonNodeFactory.instance.objectNode();
     ArrayNode log = JsonNodeFactory.instance.arrayNode();
     Outcome outcome = banks.at(slot).simulate(transaction, log::add);

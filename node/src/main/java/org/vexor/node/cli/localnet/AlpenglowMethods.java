@@ -14,7 +14,7 @@ import org.vexor.solana.entry.BlsAggregate;
 final class AlpenglowMethods {
   /// The flag in the first byte of a BLS signature that marks the point at infinity, which is the
   /// aggregate of zero signatures.
-  private static final int INFINITY = 0x40;
+  private static final int INFINITY_FLAG = 0x40;
 
   private AlpenglowMethods() {}
 
@@ -22,9 +22,9 @@ final class AlpenglowMethods {
   /// epoch of `ranks`.
   ///
   /// @param contextSlot the slot to report in the `context` of the response
-  static JsonNode rankMap(RankMap ranks, JsonNode slot, long now) {
+  static JsonNode rankMap(RankMap ranks, JsonNode slot, long contextSlot) {
     ObjectNode response = JsonNodeFactory.instance.objectNode();
-    response.putObject("context").put("slot", now);
+    response.putObject("context").put("slot", contextSlot);
     if (Epochs.PUBLIC_CLUSTERS.epoch(Math.max(0, slot.asLong())) != ranks.epoch()) {
       return response.putNull("value");
     }
@@ -50,7 +50,7 @@ final class AlpenglowMethods {
     ObjectNode block = result.putObject("block").put("slot", 0);
     bytes(block.putArray("blockId"), genesis.bytes());
     byte[] signature = new byte[BlsAggregate.UNCOMPRESSED_BYTES];
-    signature[0] = INFINITY;
+    signature[0] = INFINITY_FLAG;
     ObjectNode votes = result.putObject("signature");
     bytes(votes.putArray("signature"), signature);
     votes.putArray("bitmap");

@@ -16,7 +16,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 public final class ClusterRow implements LocalnetListener, ComponentSource {
   private final LocalnetListener output;
   private volatile String stallReason = "the nodes are discovering each other";
-  private volatile String last = "";
+  private volatile String lastSlotSummary = "";
   private final LongAdder slots = new LongAdder();
   private final LongAdder skipped = new LongAdder();
 
@@ -25,15 +25,15 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
   }
 
   @Override
-  public void discovered(long tookNs) {
+  public void discovered(long elapsedNs) {
     stallReason = "";
-    output.discovered(tookNs);
+    output.discovered(elapsedNs);
   }
 
   @Override
   public void slot(SlotReport report) {
     slots.increment();
-    last =
+    lastSlotSummary =
         "slot %d on %d of %d nodes%s"
             .formatted(
                 report.slot(),
@@ -60,15 +60,15 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
 
   /// Counts a slot that the cluster voted to skip.
   @Override
-  public void passedOver(long slot, int leader, String why) {
+  public void passedOver(long slot, int leader, String reason) {
     skipped.increment();
-    output.passedOver(slot, leader, why);
+    output.passedOver(slot, leader, reason);
   }
 
   @Override
-  public void standstill(long forNs, String why) {
-    stallReason = why;
-    output.standstill(forNs, why);
+  public void standstill(long durationNs, String reason) {
+    stallReason = reason;
+    output.standstill(durationNs, reason);
   }
 
   /// Why finality has stalled; empty if it has not.
@@ -83,7 +83,7 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
             "Cluster",
             stallReason.isEmpty() ? State.READY : State.DEGRADED,
             stallReason,
-            last,
+            lastSlotSummary,
             "",
             Map.of("slots", slots.sum(), "skipped", skipped.sum())));
   }

@@ -63,16 +63,16 @@ final class JsonLines implements LocalnetOutput {
   }
 
   @Override
-  public void discovered(long tookNs) {
-    print(event("discovered").put("after_ms", tookNs / NS_PER_MS));
+  public void discovered(long elapsedNs) {
+    print(event("discovered").put("after_ms", elapsedNs / NS_PER_MS));
   }
 
   @Override
   public void slot(SlotReport report) {
-    print(fill(event("slot"), report));
+    print(putSlotReport(event("slot"), report));
   }
 
-  private static ObjectNode fill(ObjectNode node, SlotReport report) {
+  private static ObjectNode putSlotReport(ObjectNode node, SlotReport report) {
     node.put("slot", report.slot())
         .put("leader", report.leader() + 1)
         .put("shreds", report.shreds())
@@ -81,8 +81,8 @@ final class JsonLines implements LocalnetOutput {
         .put("complete_on", report.completeOn())
         .put("nodes", report.nodes())
         .put("complete_ms", report.completeNs() / NS_PER_MS);
-    numbers(node.putArray("missing_on"), report.missingOn());
-    numbers(node.putArray("different_on"), report.differentOn());
+    addNodeNumbers(node.putArray("missing_on"), report.missingOn());
+    addNodeNumbers(node.putArray("different_on"), report.differentOn());
     report
         .finality()
         .ifPresent(
@@ -94,7 +94,7 @@ final class JsonLines implements LocalnetOutput {
     return node;
   }
 
-  private static void numbers(ArrayNode array, List<Integer> nodes) {
+  private static void addNodeNumbers(ArrayNode array, List<Integer> nodes) {
     nodes.forEach(node -> array.add(node + 1));
   }
 
@@ -110,13 +110,13 @@ final class JsonLines implements LocalnetOutput {
 
   /// Prints a slot that the cluster voted to skip.
   @Override
-  public void passedOver(long slot, int leader, String why) {
-    print(event("skipped").put("slot", slot).put("leader", leader + 1).put("why", why));
+  public void passedOver(long slot, int leader, String reason) {
+    print(event("skipped").put("slot", slot).put("leader", leader + 1).put("why", reason));
   }
 
   @Override
-  public void standstill(long forNs, String why) {
-    print(event("standstill").put("for_ms", forNs / NS_PER_MS).put("why", why));
+  public void standstill(long durationNs, String reason) {
+    print(event("standstill").put("for_ms", durationNs / NS_PER_MS).put("why", reason));
   }
 
   @Override
@@ -164,9 +164,9 @@ final class JsonLines implements LocalnetOutput {
                     .put("median_ms", finality.medianNs() / NS_PER_MS)
                     .put("longest_ms", finality.longestNs() / NS_PER_MS));
     ArrayNode incomplete = node.putArray("incomplete");
-    summary.incomplete().forEach(report -> fill(incomplete.addObject(), report));
+    summary.incomplete().forEach(report -> putSlotReport(incomplete.addObject(), report));
     ShredAccount shreds = summary.shreds();
-    ObjectNode account =
+    ObjectNode shredCounters =
         node.putObject("shreds")
             .put("sent", shreds.sent())
             .put("lost_by_injection", shreds.lostByInjection())
@@ -175,8 +175,8 @@ final class JsonLines implements LocalnetOutput {
             .put("duplicates", shreds.duplicates())
             .put("after_complete", shreds.surplus())
             .put("unexplained", shreds.unexplainedOnTheWay() + shreds.unexplainedAtReceivers());
-    counts(account.putObject("lost_on_the_way"), shreds.lostOnTheWay());
-    counts(account.putObject("refused"), shreds.refused());
+    counts(shredCounters.putObject("lost_on_the_way"), shreds.lostOnTheWay());
+    counts(shredCounters.putObject("refused"), shreds.refused());
     print(node);
   }
 

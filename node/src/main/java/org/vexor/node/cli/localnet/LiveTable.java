@@ -12,9 +12,9 @@ final class LiveTable extends TextOutput {
   private final ArrayDeque<String> rows = new ArrayDeque<>();
   private int drawnLines;
   private long slots;
-  private long complete;
+  private long completeSlots;
   private long transactions;
-  private long recovered;
+  private long recoveredShreds;
 
   LiveTable(PrintWriter out) {
     super(out);
@@ -23,9 +23,9 @@ final class LiveTable extends TextOutput {
   @Override
   public void slot(SlotReport report) {
     slots++;
-    complete += report.isGood() ? 1 : 0;
+    completeSlots += report.isGood() ? 1 : 0;
     transactions += report.transactions();
-    recovered += report.recovered();
+    recoveredShreds += report.recovered();
     draw(Text.line(report));
   }
 
@@ -37,13 +37,13 @@ final class LiveTable extends TextOutput {
 
   /// Prints a slot that the cluster voted to skip.
   @Override
-  public void passedOver(long slot, int leader, String why) {
-    draw(Text.passedOver(slot, leader, why));
+  public void passedOver(long slot, int leader, String reason) {
+    draw(Text.passedOver(slot, leader, reason));
   }
 
   @Override
-  public void standstill(long forNs, String why) {
-    draw(Text.standstill(forNs, why));
+  public void standstill(long durationNs, String reason) {
+    draw(Text.standstill(durationNs, reason));
   }
 
   private void draw(String row) {
@@ -59,7 +59,7 @@ final class LiveTable extends TextOutput {
     rows.forEach(out::println);
     out.printf(
         "%d slots, %d complete on all nodes; %d transactions; %d shreds recovered. Ctrl-C to stop.%n",
-        slots, complete, transactions, recovered);
+        slots, completeSlots, transactions, recoveredShreds);
     out.flush();
     drawnLines = rows.size() + 1;
   }

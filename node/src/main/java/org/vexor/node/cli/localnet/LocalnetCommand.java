@@ -15,7 +15,7 @@ import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.packet.PortException;
-import org.vexor.serve.page.Watched;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.WarmUp;
 import picocli.CommandLine.Command;
@@ -138,14 +138,14 @@ public final class LocalnetCommand implements Callable<Integer> {
     onStop(localnet::stop);
 
     LocalnetSummary summary;
-    Watched page = LocalnetPage.of(localnet, cluster);
-    try (@Nullable IpEchoServer _ = echo(localnet);
+    MonitoringSources monitoring = LocalnetPage.of(localnet, cluster);
+    try (@Nullable IpEchoServer _ = startIpEcho(localnet);
         RpcPort rpc =
             RpcPort.open(
                 rpcPort == null ? RpcPort.findFreePair(DEFAULT_RPC_PORT) : rpcPort,
                 () -> new LocalnetRpc(localnet),
-                page);
-        var _ = httpOptions.serve(page, spec.commandLine().getErr())) {
+                monitoring);
+        var _ = httpOptions.serve(monitoring, spec.commandLine().getErr())) {
       output.start(options, localnet);
       rpc.address().ifPresent(output::rpc);
       warmUp();
@@ -170,7 +170,7 @@ public final class LocalnetCommand implements Callable<Integer> {
 
   /// Starts the IP echo server, from which joining nodes learn the shred version. If that fails,
   /// prints the error and returns null.
-  private @Nullable IpEchoServer echo(Localnet localnet) {
+  private @Nullable IpEchoServer startIpEcho(Localnet localnet) {
     try {
       return IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion());
     } catch (IOException e) {

@@ -9,10 +9,10 @@ import org.vexor.packet.report.RateSampler;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.metrics.TransactionMetrics;
 import org.vexor.serve.page.GossipJson;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.SlotsJson;
 import org.vexor.serve.page.TrafficJson;
 import org.vexor.serve.page.TransactionsJson;
-import org.vexor.serve.page.Watched;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
@@ -20,7 +20,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 final class LocalnetPage {
   private LocalnetPage() {}
 
-  static Watched of(Localnet localnet, ClusterRow cluster) throws UserException {
+  static MonitoringSources of(Localnet localnet, ClusterRow cluster) throws UserException {
     var components = new Components();
     components.add(cluster);
     TvuReceiver receiver = localnet.receiver();
@@ -41,7 +41,7 @@ final class LocalnetPage {
     localnet
         .transactions()
         .ifPresent(history -> feed.add("transactions", 2, () -> TransactionsJson.of(history)));
-    return new Watched(
+    return new MonitoringSources(
         feed,
         () ->
             localnet

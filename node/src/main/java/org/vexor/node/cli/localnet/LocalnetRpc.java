@@ -116,8 +116,9 @@ public final class LocalnetRpc implements RpcSource {
     if (localnet.ranks().isPresent()) {
       switch (method) {
         case RankMapRpc.METHOD, RankMapRpc.LEGACY_METHOD -> {
-          long now = slotOf(Commitment.FINALIZED);
-          return Optional.of(AlpenglowMethods.rankMap(localnet.ranks().get(), params.path(0), now));
+          long contextSlot = slotOf(Commitment.FINALIZED);
+          return Optional.of(
+              AlpenglowMethods.rankMap(localnet.ranks().get(), params.path(0), contextSlot));
         }
         case "getAgGenesisCert" -> {
           return Optional.of(AlpenglowMethods.genesisCertificate(localnet.cluster().genesis()));

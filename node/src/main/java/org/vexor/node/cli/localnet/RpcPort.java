@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.serve.page.Watched;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.RpcSource;
 
@@ -26,7 +26,8 @@ final class RpcPort implements AutoCloseable {
   ///
   /// @param port the TCP port, or 0 to start no server
   /// @param program the program whose dashboard is served on the same port
-  static RpcPort open(int port, Supplier<RpcSource> source, Watched program) throws UserException {
+  static RpcPort open(int port, Supplier<RpcSource> source, MonitoringSources program)
+      throws UserException {
     if (port == 0) {
       return new RpcPort(Optional.empty());
     }

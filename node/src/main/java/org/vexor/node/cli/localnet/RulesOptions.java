@@ -27,7 +27,7 @@ final class RulesOptions {
 
   /// The syntax `NODES[@FROM[-TO]]` of `--cut-off` and `--fork`, with times in seconds: `6,7`,
   /// `6,7@5` or `6,7@5-15`.
-  private static final Pattern CUT_OFF =
+  private static final Pattern PARTITION_PATTERN =
       Pattern.compile("(\\d+(?:,\\d+)*)(?:@(\\d+(?:\\.\\d+)?)(?:-(\\d+(?:\\.\\d+)?))?)?");
 
   @Option(
@@ -123,7 +123,7 @@ final class RulesOptions {
   }
 
   private static Fault.CutOff cutOff(String option, String text, int nodes) throws UserException {
-    Matcher parts = CUT_OFF.matcher(text);
+    Matcher parts = PARTITION_PATTERN.matcher(text);
     if (!parts.matches()) {
       throw new UserException(option + " " + text + " is not of the form 6,7@5-15");
     }

@@ -17,14 +17,14 @@ final class SlotLines extends TextOutput {
 
   /// Prints a slot that the cluster voted to skip.
   @Override
-  public void passedOver(long slot, int leader, String why) {
-    out().println(Text.passedOver(slot, leader, why));
+  public void passedOver(long slot, int leader, String reason) {
+    out().println(Text.passedOver(slot, leader, reason));
     out().flush();
   }
 
   @Override
-  public void standstill(long forNs, String why) {
-    out().println(Text.standstill(forNs, why));
+  public void standstill(long durationNs, String reason) {
+    out().println(Text.standstill(durationNs, reason));
     out().flush();
   }
 

@@ -71,13 +71,13 @@ final class Text {
     return "ws://" + address.getAddress().getHostAddress() + ":" + (address.getPort() + 1);
   }
 
-  static String discovered(int nodes, long tookNs) {
+  static String discovered(int nodes, long elapsedNs) {
     return String.format(
         Locale.ROOT,
         "  gossip: each of %d nodes knows the other %d after %.0f ms",
         nodes,
         nodes - 1,
-        tookNs / NS_PER_MS);
+        elapsedNs / NS_PER_MS);
   }
 
   /// The column headings for [#line].
@@ -125,15 +125,16 @@ final class Text {
   }
 
   /// Formats the line for a slot that the cluster voted to skip.
-  static String passedOver(long slot, int leader, String why) {
-    return String.format(Locale.ROOT, "%6d  %6d  skipped by votes: %s", slot, leader + 1, why);
+  static String passedOver(long slot, int leader, String reason) {
+    return String.format(Locale.ROOT, "%6d  %6d  skipped by votes: %s", slot, leader + 1, reason);
   }
 
   /// Formats the line for stalled finalization. A duration of 0 means that it has resumed.
-  static String standstill(long forNs, String why) {
-    return forNs == 0
+  static String standstill(long durationNs, String reason) {
+    return durationNs == 0
         ? "        finality resumed"
-        : String.format(Locale.ROOT, "        no block finalized for %.1f s: %s", forNs / 1e9, why);
+        : String.format(
+            Locale.ROOT, "        no block finalized for %.1f s: %s", durationNs / 1e9, reason);
   }
 
   /// Formats the line for a slot that ended before its leader could start it.
@@ -202,7 +203,7 @@ final class Text {
             shreds.sent(),
             shreds.received(),
             shreds.lostByInjection(),
-            plus(shreds.lostOnTheWay()),
+            formatAddends(shreds.lostOnTheWay()),
             unexplainedSuffix(shreds.unexplainedOnTheWay())));
     lines.add(
         String.format(
@@ -212,7 +213,7 @@ final class Text {
             shreds.kept(),
             shreds.duplicates(),
             shreds.surplus(),
-            plus(shreds.refused()),
+            formatAddends(shreds.refused()),
             unexplainedSuffix(shreds.unexplainedAtReceivers())));
     lines.add(String.format(Locale.ROOT, "  recovered   %d", summary.recovered()));
     lines.add(verdict(summary));
@@ -261,7 +262,7 @@ final class Text {
             .collect(Collectors.joining(", ")));
   }
 
-  private static String plus(Map<String, Long> counts) {
+  private static String formatAddends(Map<String, Long> counts) {
     return new TreeMap<>(counts)
         .entrySet().stream()
             .map(entry -> " + " + entry.getValue() + " " + entry.getKey())
@@ -280,20 +281,20 @@ final class Text {
     if (summary.isGood()) {
       return summary.slots() + " blocks complete, " + skipped + ", shred counters reconcile";
     }
-    List<String> faults = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     if (summary.slots() == 0) {
-      faults.add("no block was produced");
+      failures.add("no block was produced");
     }
     if (!summary.incomplete().isEmpty()) {
-      faults.add(
+      failures.add(
           "incomplete slots: "
               + summary.incomplete().stream()
                   .map(slot -> String.valueOf(slot.slot()))
                   .collect(Collectors.joining(", ")));
     }
     if (!summary.shreds().closes()) {
-      faults.add("shred counters do not reconcile");
+      failures.add("shred counters do not reconcile");
     }
-    return "FAILED: " + String.join("; ", faults) + "; " + skipped;
+    return "FAILED: " + String.join("; ", failures) + "; " + skipped;
   }
 }

@@ -41,8 +41,8 @@ abstract class TextOutput implements LocalnetOutput {
   }
 
   @Override
-  public void discovered(long tookNs) {
-    out.println(Text.discovered(nodes, tookNs));
+  public void discovered(long elapsedNs) {
+    out.println(Text.discovered(nodes, elapsedNs));
     out.println(Text.header(consensus));
     out.flush();
   }

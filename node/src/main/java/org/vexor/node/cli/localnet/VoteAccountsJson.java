@@ -22,23 +22,23 @@ final class VoteAccountsJson {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
     var current = result.putArray("current");
     var delinquent = result.putArray("delinquent");
-    String only = options.path("votePubkey").asText();
-    long newest = view.blocks().latest().slot();
+    String votePubkeyFilter = options.path("votePubkey").asText();
+    long newestSlot = view.blocks().latest().slot();
     for (Cluster.Member member : cluster.members()) {
       String key = member.voteAccount().toString();
-      if (!only.isEmpty() && !only.equals(key)) {
+      if (!votePubkeyFilter.isEmpty() && !votePubkeyFilter.equals(key)) {
         continue;
       }
-      long voted = view.votedBy(member.voteAccount());
+      long lastVotedSlot = view.votedBy(member.voteAccount());
       ObjectNode account =
-          (newest - voted > DELINQUENT_SLOTS ? delinquent : current)
+          (newestSlot - lastVotedSlot > DELINQUENT_SLOTS ? delinquent : current)
               .addObject()
               .put("votePubkey", key)
               .put("nodePubkey", member.identity().publicKey().toString())
               .put("activatedStake", member.lamports())
               .put("epochVoteAccount", true)
               .put("commission", 0)
-              .put("lastVote", voted)
+              .put("lastVote", lastVotedSlot)
               .put("rootSlot", view.rootOf(member.voteAccount()));
       account.putArray("epochCredits");
     }

@@ -45,8 +45,8 @@ import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.metrics.ProxyMetrics;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.TrafficJson;
-import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -88,12 +88,12 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
       ProxyConfig config = proxyOptions.config();
       Optional<AccessLogFile> log = accessLog(config, out);
       AccessLog records = log.isPresent() ? log.get() : AccessLog.NONE;
-      Optional<StakedNodes> staked = proxyOptions.staked();
-      Optional<BindService> ports = proxyOptions.ports();
+      Optional<StakedNodes> staked = proxyOptions.stakedNodes();
+      Optional<BindService> ports = proxyOptions.bindService();
       Optional<ProxyClient> upstream = proxyOptions.upstream();
       var dependencies =
           new ProxyService.Dependencies(
-              proxyOptions::config, files(config), records, staked, ports, upstream);
+              proxyOptions::config, watchedFiles(config), records, staked, ports, upstream);
       try (var service = new ProxyService(config, dependencies, line -> print(messages(), line))) {
         serve(service, config, out);
         log.filter(file -> file.dropped() > 0)
@@ -164,7 +164,7 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     try (var _ = statusOptions.serve(components, service::engineStatus, messages);
         var _ =
             httpOptions.serve(
-                watched(components, proxy),
+                monitoringSources(components, proxy),
                 messages,
                 components,
                 Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
@@ -184,7 +184,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     }
   }
 
-  private static Watched watched(Components components, MasqueProxy proxy) throws UserException {
+  private static MonitoringSources monitoringSources(Components components, MasqueProxy proxy)
+      throws UserException {
     // Readiness ignores the aggregator connection: an unreachable aggregator must not take the
     // proxy out of service.
     var essential = new Components();
@@ -193,18 +194,18 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
             components.status().stream()
                 .filter(row -> !row.component().equals(Uplink.COMPONENT))
                 .toList());
-    return new Watched(
+    return new MonitoringSources(
         HttpOptions.feed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
         new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
         () -> essential.worse(State.READY));
   }
 
-  private List<Path> files(ProxyConfig config) {
-    var files = new ArrayList<Path>();
-    config.auth().ifPresent(files::add);
-    proxyOptions.file().ifPresent(files::add);
-    return files;
+  private List<Path> watchedFiles(ProxyConfig config) {
+    var watchedFiles = new ArrayList<Path>();
+    config.auth().ifPresent(watchedFiles::add);
+    proxyOptions.file().ifPresent(watchedFiles::add);
+    return watchedFiles;
   }
 
   private static void print(PrintWriter to, String line) {
@@ -240,18 +241,18 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
       out.println("  CA            " + ca);
     }
     out.println("  certificate   " + certificate);
-    certificate.problem().ifPresent(why -> out.println("warning: " + why));
+    certificate.problem().ifPresent(problem -> out.println("warning: " + problem));
     out.println(
         "  clients       "
             + (proxy.settings().access().isOpen()
                 ? "no authentication (loopback only)"
                 : "authentication required"));
-    out.println("  allowed       global addresses" + exceptions(proxy));
+    out.println("  allowed       global addresses" + allowlistSuffix(proxy));
     proxy.ip().ifPresent(ip -> announce(ip.service(), config, out));
     out.flush();
   }
 
-  private static String exceptions(MasqueProxy proxy) {
+  private static String allowlistSuffix(MasqueProxy proxy) {
     var allow = proxy.settings().policy().allow();
     return allow.isEmpty() ? "" : " and " + allow;
   }
@@ -276,10 +277,10 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     // Skip loading the credentials if --stakes is a URL, since validation must not query an RPC
     // node.
     if (!String.valueOf(stakes).contains("://")) {
-      parsed.add(ProxySetup.settings(config, new CredentialLoader(proxyOptions.staked())));
+      parsed.add(ProxySetup.settings(config, new CredentialLoader(proxyOptions.stakedNodes())));
     }
     parsed.add(ProxySetup.validate(config));
-    var _ = proxyOptions.ports();
+    var _ = proxyOptions.bindService();
     TcpListeners.requireDistinct(spec, "--listen", "--http", "--metrics");
     return parsed;
   }

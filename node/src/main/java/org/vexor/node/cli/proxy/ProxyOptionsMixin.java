@@ -202,7 +202,7 @@ final class ProxyOptionsMixin {
   /// Returns the service that offers public UDP ports to clients, if `--bound-udp` is set.
   ///
   /// @throws ConfigException if an address is invalid
-  Optional<BindService> ports() throws ConfigException, UserException {
+  Optional<BindService> bindService() throws ConfigException, UserException {
     Optional<PortConfig.Range> range = NodePortOptions.range("--bound-udp-ports", bindPortRange);
     if (range.isPresent() && bindAddresses.isEmpty()) {
       throw new UserException("--bound-udp-ports requires --bound-udp");
@@ -228,7 +228,7 @@ final class ProxyOptionsMixin {
   /// The staked nodes to admit, if `--stakes` is set.
   ///
   /// @throws ConfigException if the stakes are unavailable
-  Optional<StakedNodes> staked() throws ConfigException {
+  Optional<StakedNodes> stakedNodes() throws ConfigException {
     return stakes == null
         ? Optional.empty()
         : Optional.of(StakedNodes.of(stakes, Math.multiplyExact(minStake, LAMPORTS_PER_SOL)));

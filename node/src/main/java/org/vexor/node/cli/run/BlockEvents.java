@@ -42,8 +42,9 @@ public final class BlockEvents implements NodeListener {
 
   @Override
   public void abandoned(BlockSummary partial, AbandonReason reason) {
-    String why = reason.name().toLowerCase(Locale.ROOT);
-    print(json ? event(partial, Optional.of(why)) : text(partial, "abandoned: " + why));
+    String reasonName = reason.name().toLowerCase(Locale.ROOT);
+    print(
+        json ? event(partial, Optional.of(reasonName)) : text(partial, "abandoned: " + reasonName));
   }
 
   private static String event(BlockSummary block, Optional<String> abandoned) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 /// The options that select the cluster that a node joins, and the node's identity.
 final class ClusterOptions {
 
-  private static final int UNKNOWN = -1;
+  private static final int UNKNOWN_SHRED_VERSION = -1;
 
   @Option(
       names = {"--shred-version", "--expected-shred-version"},
@@ -27,7 +27,7 @@ final class ClusterOptions {
       description =
           "Expected shred version, 0 to 65535; other shreds are dropped (default: the version"
               + " that the entrypoints report)")
-  private int shredVersion = UNKNOWN;
+  private int shredVersion = UNKNOWN_SHRED_VERSION;
 
   @Mixin private ClusterAccessOptions access = new ClusterAccessOptions();
 
@@ -44,7 +44,7 @@ final class ClusterOptions {
     stakes().ifPresent(node::stakes);
     node.identity(nodeOptions.keypair());
     nodeOptions.contactFile().ifPresent(node::contacts);
-    if (shredVersion != UNKNOWN) {
+    if (shredVersion != UNKNOWN_SHRED_VERSION) {
       node.shredVersion(shredVersion);
     }
   }

@@ -15,7 +15,7 @@ final class Confirmation {
   /// Prints the prompt, and runs `onConfirmed` on another thread when a line is entered.
   ///
   /// @param seconds the timeout to show in the prompt
-  static void ask(int seconds, InputStream input, PrintWriter messages, Runnable confirmed) {
+  static void prompt(int seconds, InputStream input, PrintWriter messages, Runnable onConfirmed) {
     messages.println(
         "press Enter within "
             + seconds
@@ -24,17 +24,17 @@ final class Confirmation {
     Thread.ofPlatform()
         .daemon()
         .name("vexor-confirmation")
-        .start(() -> await(input, messages, confirmed));
+        .start(() -> await(input, messages, onConfirmed));
   }
 
-  private static void await(InputStream input, PrintWriter messages, Runnable confirmed) {
+  private static void await(InputStream input, PrintWriter messages, Runnable onConfirmed) {
     try {
       int read;
       do {
         read = input.read();
       } while (read >= 0 && read != '\n');
       if (read == '\n') {
-        confirmed.run();
+        onConfirmed.run();
         messages.println("confirmed: keeping AF_XDP");
         messages.flush();
       }

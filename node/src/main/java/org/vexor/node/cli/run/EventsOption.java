@@ -28,7 +28,7 @@ final class EventsOption {
   /// Opens the output and subscribes it to the node.
   ///
   /// @param isTerse whether `--quiet` or `--log-format json` disables the text lines
-  StatusOptions.Served open(NodeConfig.Builder node, boolean isTerse) throws UserException {
+  StatusOptions.ServiceHandle open(NodeConfig.Builder node, boolean isTerse) throws UserException {
     boolean json = events != null;
     if (!json && (noSlotLines || isTerse)) {
       return () -> {};

@@ -34,9 +34,9 @@ final class FinalityOptions {
     if (rankMap == null) {
       return;
     }
-    Optional<String> fault = BlsLibrary.fault();
-    if (fault.isPresent()) {
-      throw new UserException("--rank-map: cannot load the BLS library: " + fault.get());
+    Optional<String> loadError = BlsLibrary.fault();
+    if (loadError.isPresent()) {
+      throw new UserException("--rank-map: cannot load the BLS library: " + loadError.get());
     }
     try {
       node.rankMap(RankMapJson.read(rankMap));

@@ -19,18 +19,18 @@ import org.vexor.serve.metrics.NodeMetrics;
 import org.vexor.serve.page.ChainJson;
 import org.vexor.serve.page.DiskJson;
 import org.vexor.serve.page.GossipJson;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.PageFeed;
 import org.vexor.serve.page.RoutesJson;
 import org.vexor.serve.page.SlotsJson;
 import org.vexor.serve.page.TrafficJson;
 import org.vexor.serve.page.TransactionsJson;
-import org.vexor.serve.page.Watched;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Publishes a node's state: dashboard, metrics, health checks and the status socket.
 final class MonitoringService implements Service {
-  private static final int SUMMARY_SECONDS = 60;
+  private static final int SUMMARY_INTERVAL_SECONDS = 60;
 
   private final ChainJson chain;
   private final Optional<Path> ledger;
@@ -39,9 +39,9 @@ final class MonitoringService implements Service {
   private final ProxyEnvironment proxy;
   private final Optional<RpcProxyService> rpc;
   private final PrintWriter messages;
-  private final Components proxyRows = new Components();
-  private final ArrayDeque<StatusOptions.Served> servers = new ArrayDeque<>();
-  private long seconds;
+  private final Components proxyComponents = new Components();
+  private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
+  private long elapsedSeconds;
 
   MonitoringService(
       HttpOptions http,
@@ -66,13 +66,13 @@ final class MonitoringService implements Service {
 
   @Override
   public void start(NodeContext node) throws ConfigException {
-    proxy.use().ifPresent(use -> use.addStatusRows(proxyRows));
+    proxy.awaitProxy().ifPresent(use -> use.addStatusRows(proxyComponents));
     var components = new Components();
     components.add(node::status);
     try {
-      Watched watched = watched(node, components);
+      MonitoringSources monitoringSources = monitoringSources(node, components);
       proxy.startup().close();
-      servers.push(http.serve(watched, messages, node.supervisor()));
+      servers.push(http.serve(monitoringSources, messages, node.supervisor()));
     } catch (UserException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
@@ -80,13 +80,13 @@ final class MonitoringService implements Service {
     node.supervisor()
         .everySecond(
             () -> {
-              if (++seconds % SUMMARY_SECONDS == 0) {
+              if (++elapsedSeconds % SUMMARY_INTERVAL_SECONDS == 0) {
                 node.log().named("finality").info(new ChainPosition(node).summary());
               }
             });
   }
 
-  private Watched watched(NodeContext node, Components components)
+  private MonitoringSources monitoringSources(NodeContext node, Components components)
       throws UserException, ConfigException {
     TvuReceiver receiver = node.receiver();
     FinalityFigures finality = node.finality().figures();
@@ -117,17 +117,19 @@ final class MonitoringService implements Service {
               metrics.add(history);
               feed.add("transactions", 2, () -> TransactionsJson.of(history));
             });
-    proxy.use().ifPresent(use -> feed.add("routes", 2, () -> RoutesJson.of(use.decisions())));
-    return new Watched(feed, metrics, node::notReadyReason);
+    proxy
+        .awaitProxy()
+        .ifPresent(use -> feed.add("routes", 2, () -> RoutesJson.of(use.decisions())));
+    return new MonitoringSources(feed, metrics, node::notReadyReason);
   }
 
   @Override
   public List<ComponentStatus> status() {
-    return proxyRows.status();
+    return proxyComponents.status();
   }
 
   @Override
   public void close() {
-    servers.forEach(StatusOptions.Served::close);
+    servers.forEach(StatusOptions.ServiceHandle::close);
   }
 }

@@ -13,16 +13,16 @@ import org.vexor.runtime.supervisor.NodeFailure;
 /// Stops a node on SIGINT or SIGTERM. While the node still waits for its cluster there is nothing
 /// to save, and a signal just ends the process.
 public final class NodeSignals implements AutoCloseable {
-  private final Duration timeout;
-  private final CompletableFuture<Void> requested = new CompletableFuture<>();
+  private final Duration extraShutdownTime;
+  private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
   private Optional<StopSignal> signal = Optional.empty();
 
   /// Creates the signal handling for one node.
   ///
   /// @param extraShutdownTime added to the default shutdown timeout, which runs from the signal
   ///   until [#close]
-  public NodeSignals(Duration timeout) {
-    this.timeout = timeout;
+  public NodeSignals(Duration extraShutdownTime) {
+    this.extraShutdownTime = extraShutdownTime;
   }
 
   /// Installs the handlers when the node is about to open its ports.
@@ -30,7 +30,8 @@ public final class NodeSignals implements AutoCloseable {
     return new Service() {
       @Override
       public void prepare(NodeContext node) {
-        signal = Optional.of(StopSignal.install(() -> requested.complete(null), timeout));
+        signal =
+            Optional.of(StopSignal.install(() -> stopRequested.complete(null), extraShutdownTime));
       }
     };
   }
@@ -40,7 +41,7 @@ public final class NodeSignals implements AutoCloseable {
   /// @throws NodeFailure if the node fails first
   public void await(VexorNode node) {
     try {
-      CompletableFuture.anyOf(requested, node.termination()).join();
+      CompletableFuture.anyOf(stopRequested, node.termination()).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof NodeFailure failure ? failure : e;
     }

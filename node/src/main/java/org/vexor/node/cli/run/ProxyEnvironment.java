@@ -16,7 +16,7 @@ import org.vexor.runtime.status.ConfigException;
 /// [StartupMonitor] what the node is waiting for during start-up.
 record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements NodeEnvironment {
   /// Waits until the proxy client has started and returns it. Returns empty if no proxy is enabled.
-  Optional<ProxyUse> use() throws ConfigException {
+  Optional<ProxyUse> awaitProxy() throws ConfigException {
     try {
       return proxy.await();
     } catch (UserException e) {
@@ -25,7 +25,7 @@ record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements Nod
   }
 
   Egress routes() throws ConfigException {
-    return use().map(ProxyUse::egress).orElse(Egress.DIRECT);
+    return awaitProxy().map(ProxyUse::egress).orElse(Egress.DIRECT);
   }
 
   @Override

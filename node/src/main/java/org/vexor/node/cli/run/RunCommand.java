@@ -43,7 +43,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
 
   /// The delay of the JIT warm-up when a MASQUE proxy is used, so that the warm-up does not compete
   /// with the proxy handshake for CPU.
-  private static final Duration WARM_UP_AFTER_PROXY = Duration.ofSeconds(1);
+  private static final Duration WARM_UP_DELAY_WITH_PROXY = Duration.ofSeconds(1);
 
   @Mixin private NodeOptions options = new NodeOptions();
   @Mixin private UserOption user = new UserOption();
@@ -61,7 +61,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
     PrintWriter messages = spec.commandLine().getErr();
     masque.requireNoBypass();
     NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));
-    masque.enabledConfig().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_AFTER_PROXY)));
+    masque.enabledConfig().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_DELAY_WITH_PROXY)));
     try (var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
         var signals = new NodeSignals(SHUTDOWN_TIMEOUT);
         var _ = events.open(config, LogOptions.isTerse(spec));
@@ -80,7 +80,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
       }
       proxy.awaitUsable(startup::waitingFor, ProcessLog.of(messages));
       try (VexorNode node = VexorNode.start(built)) {
-        confirm(node.context(), messages);
+        promptForXdpConfirmation(node.context(), messages);
         signals.await(node);
       }
     }
@@ -96,10 +96,10 @@ public final class RunCommand implements Callable<Integer>, Validated {
     return List.of(config);
   }
 
-  private void confirm(NodeContext node, PrintWriter messages) {
+  private void promptForXdpConfirmation(NodeContext node, PrintWriter messages) {
     int seconds = options.backend.confirmSeconds();
     if (seconds > 0 && node.engineStatus().backend().backend() == Backend.AF_XDP) {
-      Confirmation.ask(
+      Confirmation.prompt(
           seconds, System.in, messages, () -> PacketEngines.confirm(node.receiver().engine()));
     }
   }

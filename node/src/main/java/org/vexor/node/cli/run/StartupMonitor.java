@@ -15,8 +15,8 @@ import org.vexor.runtime.status.Components;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.PageFeed;
-import org.vexor.serve.page.Watched;
 
 /// Serves the status socket and the HTTP ports while a node starts, and reports what the node is
 /// waiting for. After start-up, [MonitoringService] serves the same addresses. Only [#status] is
@@ -24,7 +24,7 @@ import org.vexor.serve.page.Watched;
 final class StartupMonitor implements ComponentSource, AutoCloseable {
   private static final String STARTING = "starting";
 
-  private final ArrayDeque<StatusOptions.Served> servers = new ArrayDeque<>();
+  private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
   private volatile Optional<String> waitReason = Optional.empty();
 
   /// Opens the status socket and the HTTP ports.
@@ -35,14 +35,16 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
     components.add(this);
     servers.push(status.serve(components, Optional.empty(), messages));
     var _ = http.validate();
-    for (Map.Entry<String, String> given : http.given().entrySet()) {
+    for (Map.Entry<String, String> listenOption : http.given().entrySet()) {
       PageFeed feed = HttpOptions.feed("run", new Components());
       feed.addComponent(this);
       servers.push(feed::close);
       try {
-        servers.push(HttpPort.start(site(feed), HttpOptions.address(given.getValue()))::close);
+        servers.push(
+            HttpPort.start(site(feed), HttpOptions.address(listenOption.getValue()))::close);
       } catch (IOException e) {
-        throw new UserException(given.getKey() + " " + given.getValue() + ": " + e.getMessage(), e);
+        throw new UserException(
+            listenOption.getKey() + " " + listenOption.getValue() + ": " + e.getMessage(), e);
       }
     }
   }
@@ -51,7 +53,7 @@ final class StartupMonitor implements ComponentSource, AutoCloseable {
   /// for something. All other requests get status 503 with the reason, so that no client mistakes
   /// an empty dashboard or partial metrics for those of a running node.
   private HttpSite site(PageFeed feed) throws IOException {
-    return new Watched(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
+    return new MonitoringSources(feed, () -> "", () -> Optional.of(waitReason.orElse(STARTING)))
         .site()
         .guard(
             call -> {

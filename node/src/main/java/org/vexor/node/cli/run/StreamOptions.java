@@ -222,10 +222,10 @@ final class StreamOptions implements Validated {
     }
     var limits =
         new StreamLimits(
-            within("--stream-max-subscribers", maxSubscribers, Integer.MAX_VALUE),
-            within("--stream-max-filters", maxFilters, Integer.MAX_VALUE),
-            within("--stream-max-accounts", maxAccounts, Integer.MAX_VALUE));
-    int requestBytes = within("--grpc-max-request", maxRequestMib, MAX_REQUEST_MIB) << 20;
+            requireInRange("--stream-max-subscribers", maxSubscribers, Integer.MAX_VALUE),
+            requireInRange("--stream-max-filters", maxFilters, Integer.MAX_VALUE),
+            requireInRange("--stream-max-accounts", maxAccounts, Integer.MAX_VALUE));
+    int requestBytes = requireInRange("--grpc-max-request", maxRequestMib, MAX_REQUEST_MIB) << 20;
     Optional<GrpcConfig.Tls> tls =
         Optional.ofNullable(certificate)
             .map(file -> new GrpcConfig.Tls(file, key == null ? file : key));
@@ -233,8 +233,10 @@ final class StreamOptions implements Validated {
         new StreamService(
             new StreamConfig(
                 address("--grpc", grpc)
-                    .map(at -> new GrpcConfig(at, tls, requestBytes, meta, !noCompression)),
-                address("--sse", sse).map(at -> new SseConfig(at, origins)),
+                    .map(
+                        listenAddress ->
+                            new GrpcConfig(listenAddress, tls, requestBytes, meta, !noCompression)),
+                address("--sse", sse).map(listenAddress -> new SseConfig(listenAddress, origins)),
                 nats == null ? Optional.empty() : Optional.of(natsConfig(nats)),
                 Optional.ofNullable(tokens),
                 limits,
@@ -258,16 +260,16 @@ final class StreamOptions implements Validated {
     require(
         natsDomain == null || natsDomain.matches("[A-Za-z0-9_-]{1,64}"),
         "--nats-domain '" + natsDomain + "': use 1 to 64 letters, digits, '-' and '_'");
-    String invalid = "--nats: expected a URL such as nats://USER:PASSWORD@HOST:4222";
+    String invalidUrlMessage = "--nats: expected a URL such as nats://USER:PASSWORD@HOST:4222";
     List<URI> servers = new ArrayList<>();
     for (String url : urls.split(",", -1)) {
       try {
         servers.add(URI.create(url.contains("://") ? url : "nats://" + url));
       } catch (IllegalArgumentException _) {
         // Omit the cause, because its message may contain the password.
-        throw new UserException(invalid);
+        throw new UserException(invalidUrlMessage);
       }
-      require(servers.getLast().getHost() != null, invalid);
+      require(servers.getLast().getHost() != null, invalidUrlMessage);
     }
     return new NatsConfig(
         servers,
@@ -276,13 +278,14 @@ final class StreamOptions implements Validated {
         Optional.ofNullable(natsCertificate)
             .map(file -> new NatsConfig.Certificate(file, natsKey == null ? file : natsKey)),
         Optional.ofNullable(natsDomain),
-        within("--nats-replicas", natsReplicas, MAX_REPLICAS),
+        requireInRange("--nats-replicas", natsReplicas, MAX_REPLICAS),
         natsMaxMib == null
             ? Optional.empty()
-            : Optional.of((long) within("--nats-max-size", natsMaxMib, Integer.MAX_VALUE) << 20));
+            : Optional.of(
+                (long) requireInRange("--nats-max-size", natsMaxMib, Integer.MAX_VALUE) << 20));
   }
 
-  private static int within(String option, int value, int max) throws UserException {
+  private static int requireInRange(String option, int value, int max) throws UserException {
     require(
         value >= 1 && value <= max,
         "%s %d: must be between 1 and %d".formatted(option, value, max));

@@ -31,19 +31,19 @@ final class UserOption implements Validated {
     if (user == null) {
       return;
     }
-    String option = "--user " + user + ": ";
+    String errorPrefix = "--user " + user + ": ";
     try {
       UserSwitch target = target(user);
-      Surroundings here = Surroundings.here();
-      if (here.privileges().uid() == target.uid()) {
+      Surroundings host = Surroundings.here();
+      if (host.privileges().uid() == target.uid()) {
         return;
       }
-      if (here.privileges().uid() != 0) {
-        throw new UserException(option + "only root can change the user; start with sudo");
+      if (host.privileges().uid() != 0) {
+        throw new UserException(errorPrefix + "only root can change the user; start with sudo");
       }
-      target.restart(mayUseXdp ? here.capabilities().wanted() : Set.of());
+      target.restart(mayUseXdp ? host.capabilities().wanted() : Set.of());
     } catch (IOException | KernelException e) {
-      throw new UserException(option + e.getMessage(), e);
+      throw new UserException(errorPrefix + e.getMessage(), e);
     }
   }
 

@@ -36,16 +36,16 @@ import picocli.CommandLine.Option;
 
 /// The options of commands that send transactions to the leaders.
 public final class LandingOptions {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(5);
   private static final long POLL_INTERVAL_NS = 5_000_000;
   private static final long START_TIMEOUT_NS = 15_000_000_000L;
 
   /// After this delay, a message reports what the command is waiting for.
-  private static final long SLOW_NS = 700_000_000L;
+  private static final long WAIT_MESSAGE_DELAY_NS = 700_000_000L;
 
   /// How long to wait for connections to the leaders. It equals the handshake timeout of Agave's
   /// servers.
-  private static final long CONNECT_NS = 2_000_000_000L;
+  private static final long CONNECT_TIMEOUT_NS = 2_000_000_000L;
 
   @Option(
       names = {"--rpc", "-u", "--url"},
@@ -112,7 +112,7 @@ public final class LandingOptions {
   /// Simulates a transaction on the RPC node, unless `--skip-preflight` is set.
   void preflight(ClusterRpc rpc, byte[] transaction) throws UserException {
     if (!skipsPreflight) {
-      Trial.require(rpc, transaction);
+      Preflight.check(rpc, transaction);
     }
   }
 
@@ -133,7 +133,7 @@ public final class LandingOptions {
   }
 
   public RpcClient rpc() throws UserException {
-    return RpcUrls.client(urls(), TIMEOUT);
+    return RpcUrls.client(urls(), RPC_TIMEOUT);
   }
 
   LandingRules rules() throws UserException {
@@ -146,12 +146,12 @@ public final class LandingOptions {
   }
 
   private int leaders(int defaultCount) throws UserException {
-    int wanted = leaders == null ? defaultCount : leaders;
-    if (wanted < 1 || wanted > FanOut.MOST_LEADERS) {
+    int count = leaders == null ? defaultCount : leaders;
+    if (count < 1 || count > FanOut.MOST_LEADERS) {
       throw new UserException(
-          "--leaders " + wanted + " is out of range: must be 1 to " + FanOut.MOST_LEADERS);
+          "--leaders " + count + " is out of range: must be 1 to " + FanOut.MOST_LEADERS);
     }
-    return wanted;
+    return count;
   }
 
   /// Returns the local address to send from: loopback if the RPC node is on loopback, otherwise the
@@ -209,7 +209,7 @@ public final class LandingOptions {
     } catch (PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    boolean _ = await(broadcast::connect, CONNECT_NS);
+    boolean _ = await(broadcast::connect, CONNECT_TIMEOUT_NS);
     if (broadcast.targets().isEmpty()) {
       broadcast.close();
       throw new UserException(noTargetMessage(broadcast.voters(), broadcast.tpuNodes()));
@@ -258,7 +258,7 @@ public final class LandingOptions {
       landing.close();
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    if (!await(() -> !landing.plan().targets().isEmpty(), SLOW_NS)) {
+    if (!await(() -> !landing.plan().targets().isEmpty(), WAIT_MESSAGE_DELAY_NS)) {
       warnings.accept("waiting for the leader schedule from " + url());
     }
     if (!await(() -> !landing.plan().targets().isEmpty())) {
@@ -276,9 +276,9 @@ public final class LandingOptions {
     }
     // Wait for the connections, or the first transactions would miss their slots during the
     // handshakes. The wait is limited, because a leader may be unresponsive.
-    if (!await(landing::isConnected, SLOW_NS)) {
+    if (!await(landing::isConnected, WAIT_MESSAGE_DELAY_NS)) {
       warnings.accept("connecting to the next leaders");
-      boolean _ = await(landing::isConnected, CONNECT_NS - SLOW_NS);
+      boolean _ = await(landing::isConnected, CONNECT_TIMEOUT_NS - WAIT_MESSAGE_DELAY_NS);
     }
     return landing;
   }

@@ -75,30 +75,30 @@ public final class SendCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();
     cluster.applyDefaults(SolanaConfig.ofUser(), messages);
-    HistoryListener steps =
+    HistoryListener stepListener =
         json || views.size() > 1
             ? HistoryListener.NONE
-            : (of, step, detail) -> {
+            : (transactionSignature, step, detail) -> {
               out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
               out.flush();
             };
     if (!cluster.hasRpc()) {
-      return broadcast(views, steps, out, messages);
+      return broadcast(views, stepListener, out, messages);
     }
     if (leaders.areGiven()) {
       throw new UserException(
           "--leader and --leader-schedule cannot be combined with --rpc, which provides the leader schedule");
     }
     try (RpcClient client = cluster.rpc();
-        MasqueOptions.Outward outward = masque.open(messages)) {
+        MasqueOptions.Outbound outbound = masque.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =
           cluster.landing(
               rpc,
               cluster.link(messages),
-              outward.way(),
+              outbound.egress(),
               identity.keypair(),
-              steps,
+              stepListener,
               messages::println)) {
         return send(views, rpc, landing, out);
       }
@@ -109,12 +109,19 @@ public final class SendCommand implements Callable<Integer> {
 
   /// Sends without an RPC node, using only gossip.
   private int broadcast(
-      List<TransactionView> views, HistoryListener steps, PrintWriter out, PrintWriter messages)
+      List<TransactionView> views,
+      HistoryListener stepListener,
+      PrintWriter out,
+      PrintWriter messages)
       throws UserException {
-    try (MasqueOptions.Outward outward = masque.open(messages);
+    try (MasqueOptions.Outbound outbound = masque.open(messages);
         Broadcast broadcast =
             cluster.broadcast(
-                leaders.slotLeaders(), outward.way(), identity.keypair(), steps, messages)) {
+                leaders.slotLeaders(),
+                outbound.egress(),
+                identity.keypair(),
+                stepListener,
+                messages)) {
       List<Signature> signatures = signatures(views);
       for (int i = 0; i < views.size(); i++) {
         Submission _ = broadcast.submit(signatures.get(i), views.get(i).bytes());
@@ -153,20 +160,20 @@ public final class SendCommand implements Callable<Integer> {
   private int send(List<TransactionView> views, ClusterRpc rpc, Landing landing, PrintWriter out)
       throws UserException, RpcException {
     List<Signature> signatures = signatures(views);
-    Map<Signature, SignatureStatus> before = landedBefore(rpc, signatures);
+    Map<Signature, SignatureStatus> landedStatuses = landedBefore(rpc, signatures);
     LandingRules rules = cluster.rules();
     // The age of the blockhashes is unknown, so assume the longest lifetime.
-    long last = new TransferCommand.Blockhashes(rpc).current().lastValidSlot();
+    long lastValidSlot = new TransferCommand.BlockhashCache(rpc).current().lastValidSlot();
     for (int i = 0; i < views.size(); i++) {
       Signature signature = signatures.get(i);
-      SignatureStatus status = before.get(signature);
+      SignatureStatus status = landedStatuses.get(signature);
       if (status == null) {
         cluster.preflight(rpc, views.get(i).bytes());
       }
       if (status != null && rules.isSatisfiedBy(status.commitment())) {
         landing.landedBefore(signature, status);
       } else {
-        landing.submit(signature, views.get(i).bytes(), last);
+        landing.submit(signature, views.get(i).bytes(), lastValidSlot);
       }
     }
     while (landing.open() > 0) {
@@ -181,17 +188,17 @@ public final class SendCommand implements Callable<Integer> {
   /// history is searched if it has one.
   private static Map<Signature, SignatureStatus> landedBefore(
       ClusterRpc rpc, List<Signature> signatures) throws RpcException {
-    Map<Signature, SignatureStatus> before = new HashMap<>();
+    Map<Signature, SignatureStatus> landedStatuses = new HashMap<>();
     for (int from = 0; from < signatures.size(); from += MAX_STATUS_BATCH) {
       List<Signature> batch =
           signatures.subList(from, Math.min(signatures.size(), from + MAX_STATUS_BATCH));
       List<Optional<SignatureStatus>> statuses = statuses(rpc, batch);
       for (int i = 0; i < batch.size(); i++) {
         Signature signature = batch.get(i);
-        statuses.get(i).ifPresent(known -> before.put(signature, known));
+        statuses.get(i).ifPresent(landedStatus -> landedStatuses.put(signature, landedStatus));
       }
     }
-    return before;
+    return landedStatuses;
   }
 
   private static List<Optional<SignatureStatus>> statuses(ClusterRpc rpc, List<Signature> batch)

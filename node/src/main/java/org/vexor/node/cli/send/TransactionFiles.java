@@ -29,10 +29,10 @@ public final class TransactionFiles {
   }
 
   /// Reads exactly one transaction; see [#transactions].
-  public static TransactionView transaction(String given) throws UserException {
-    List<TransactionView> all = transactions(given, System.in);
+  public static TransactionView transaction(String source) throws UserException {
+    List<TransactionView> all = transactions(source, System.in);
     if (all.size() > 1) {
-      throw new UserException(given + " has " + all.size() + " transactions; expected one");
+      throw new UserException(source + " has " + all.size() + " transactions; expected one");
     }
     return all.getFirst();
   }
@@ -40,17 +40,17 @@ public final class TransactionFiles {
   /// Reads and sanitizes one or more transactions, in any encoding that [TransactionText] supports.
   ///
   /// @param source a file, `-` for standard input, or the encoded text itself
-  static List<TransactionView> transactions(String given, InputStream standardInput)
+  static List<TransactionView> transactions(String source, InputStream standardInput)
       throws UserException {
-    boolean isFile = given.length() < MAX_PATH_LENGTH && Files.exists(Path.of(given));
-    String name = given.equals("-") ? "standard input" : isFile ? given : "";
+    boolean isFile = source.length() < MAX_PATH_LENGTH && Files.exists(Path.of(source));
+    String name = source.equals("-") ? "standard input" : isFile ? source : "";
     try {
       if (name.isEmpty()) {
-        return TransactionText.read(given.getBytes(StandardCharsets.UTF_8));
+        return TransactionText.read(source.getBytes(StandardCharsets.UTF_8));
       }
       return TransactionText.read(
           isFile
-              ? UserFile.SETTINGS.bytes(Path.of(given))
+              ? UserFile.SETTINGS.bytes(Path.of(source))
               : UserFile.SETTINGS.bytes(standardInput));
     } catch (IOException e) {
       throw new UserException(name + " cannot be read: " + e.getMessage(), e);
@@ -58,14 +58,14 @@ public final class TransactionFiles {
       if (!name.isEmpty()) {
         throw new UserException(name + ": " + e.getMessage(), e);
       }
-      String start =
-          given.length() < MAX_QUOTED_LENGTH
-              ? given
-              : given.substring(0, MAX_QUOTED_LENGTH) + "...";
+      String excerpt =
+          source.length() < MAX_QUOTED_LENGTH
+              ? source
+              : source.substring(0, MAX_QUOTED_LENGTH) + "...";
       throw new UserException(
-          (given.contains(".") || given.startsWith("/")) && given.length() < MAX_PATH_LENGTH
-              ? start + ": no such file"
-              : start + ": " + e.getMessage(),
+          (source.contains(".") || source.startsWith("/")) && source.length() < MAX_PATH_LENGTH
+              ? excerpt + ": no such file"
+              : excerpt + ": " + e.getMessage(),
           e);
     }
   }

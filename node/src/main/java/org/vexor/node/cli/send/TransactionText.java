@@ -54,7 +54,7 @@ final class TransactionText {
   static List<TransactionView> read(byte[] content) {
     TransactionView view = new TransactionView();
     if (refusal(view, content) == TransactionRefusal.NONE) {
-      return List.of(signed(view));
+      return List.of(requireSigned(view));
     }
     String text;
     try {
@@ -81,14 +81,15 @@ final class TransactionText {
     }
   }
 
-  private static List<TransactionView> each(String noun, List<String> texts) {
+  private static List<TransactionView> each(String itemName, List<String> texts) {
     List<TransactionView> views = new ArrayList<>();
     for (String text : texts) {
       try {
         views.add(decode(text));
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(
-            "%s %d of %d: %s".formatted(noun, views.size() + 1, texts.size(), e.getMessage()), e);
+            "%s %d of %d: %s".formatted(itemName, views.size() + 1, texts.size(), e.getMessage()),
+            e);
       }
     }
     return views;
@@ -100,7 +101,7 @@ final class TransactionText {
     }
     TransactionView view = new TransactionView();
     String text = quoted.replaceAll("^\"|\"$", "");
-    List<String> faults = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
     for (Encoding each : ENCODINGS) {
       byte[] bytes;
       try {
@@ -110,15 +111,15 @@ final class TransactionText {
       }
       TransactionRefusal refusal = refusal(view, bytes);
       if (refusal == TransactionRefusal.NONE) {
-        return signed(view);
+        return requireSigned(view);
       }
-      faults.add("decoded as %s (%d bytes): %s".formatted(each.name(), bytes.length, refusal));
+      errors.add("decoded as %s (%d bytes): %s".formatted(each.name(), bytes.length, refusal));
     }
     throw new IllegalArgumentException(
         "not a valid transaction"
-            + (faults.isEmpty()
+            + (errors.isEmpty()
                 ? ": expected binary, base64, base58, hex or a JSON byte array"
-                : "; " + faults.getFirst()));
+                : "; " + errors.getFirst()));
   }
 
   private static TransactionRefusal refusal(TransactionView view, byte[] bytes) {
@@ -126,11 +127,11 @@ final class TransactionText {
     return refusal == TransactionRefusal.NONE ? view.sanitize() : refusal;
   }
 
-  private static TransactionView signed(TransactionView view) {
+  private static TransactionView requireSigned(TransactionView view) {
     for (int i = 0; i < view.signatureCount(); i++) {
-      int at = view.signatureOffset(i);
+      int offset = view.signatureOffset(i);
       boolean isEmpty = true;
-      for (int j = at; j < at + 64; j++) {
+      for (int j = offset; j < offset + 64; j++) {
         isEmpty &= view.bytes()[j] == 0;
       }
       if (isEmpty) {

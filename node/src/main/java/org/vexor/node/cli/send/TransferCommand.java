@@ -115,7 +115,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       throw new UserException("--to: " + e.getMessage(), e);
     }
     PrintWriter out = spec.commandLine().getOut();
-    HistoryListener steps =
+    HistoryListener stepListener =
         count == 1 && !json
             ? (signature, step, detail) -> {
               out.println(step.name().toLowerCase(Locale.ROOT) + "  " + detail);
@@ -123,11 +123,16 @@ public final class TransferCommand implements Callable<Integer>, Validated {
             }
             : HistoryListener.NONE;
     try (RpcClient client = cluster.rpc();
-        MasqueOptions.Outward outward = masque.open(messages)) {
+        MasqueOptions.Outbound outbound = masque.open(messages)) {
       ClusterRpc rpc = new ClusterRpc(client);
       try (Landing landing =
           cluster.landing(
-              rpc, cluster.link(messages), outward.way(), payer, steps, messages::println)) {
+              rpc,
+              cluster.link(messages),
+              outbound.egress(),
+              payer,
+              stepListener,
+              messages::println)) {
         List<Signature> signatures = send(landing, rpc, payer, receiver);
         return report(landing, signatures, out);
       }
@@ -154,7 +159,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
     TransactionSigner signer =
         TransactionSigner.of(
             count <= MAX_JDK_SIGNATURES ? Ed25519Signer.ofJdk(payer) : new Ed25519Signer(payer));
-    Blockhashes blockhashes = new Blockhashes(rpc);
+    BlockhashCache blockhashes = new BlockhashCache(rpc);
     SecureRandom random = new SecureRandom();
     List<Signature> signatures = new ArrayList<>();
     long startNs = System.nanoTime();
@@ -163,7 +168,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
       while (System.nanoTime() - dueNs < 0) {
         LockSupport.parkNanos(dueNs - System.nanoTime());
       }
-      Blockhashes.Current current = blockhashes.current();
+      BlockhashCache.Current current = blockhashes.current();
       Transaction transfer = transfer(signer, receiver, reference(random), current.blockhash());
       if (i == 0) {
         // Simulate only the first transfer; the others are equivalent.
@@ -209,7 +214,7 @@ public final class TransferCommand implements Callable<Integer>, Validated {
   }
 
   /// Caches the latest blockhash for five seconds.
-  static final class Blockhashes {
+  static final class BlockhashCache {
     private static final long REFRESH_NS = 5 * NS_PER_SECOND;
 
     /// The estimated number of slots per block. A blockhash expires by block height, so skipped
@@ -218,34 +223,34 @@ public final class TransferCommand implements Callable<Integer>, Validated {
 
     private final ClusterRpc rpc;
     private long fetchedNs;
-    private Optional<Current> known = Optional.empty();
+    private Optional<Current> cached = Optional.empty();
 
     /// A recent blockhash and its expiry.
     ///
     /// @param lastValidSlot the estimated slot after which the blockhash has expired
     record Current(Hash blockhash, long lastValidSlot) {}
 
-    Blockhashes(ClusterRpc rpc) {
+    BlockhashCache(ClusterRpc rpc) {
       this.rpc = rpc;
     }
 
     Current current() throws UserException {
-      if (known.isPresent() && System.nanoTime() - fetchedNs < REFRESH_NS) {
-        return known.get();
+      if (cached.isPresent() && System.nanoTime() - fetchedNs < REFRESH_NS) {
+        return cached.get();
       }
       try {
         LatestBlockhash latest = rpc.latestBlockhash();
         long blocks = Math.max(0, latest.lastValidBlockHeight() - rpc.blockHeight());
-        known =
+        cached =
             Optional.of(
                 new Current(latest.blockhash(), rpc.slot() + (long) (blocks * SLOTS_PER_BLOCK)));
         fetchedNs = System.nanoTime();
       } catch (RpcException e) {
-        if (known.isEmpty()) {
+        if (cached.isEmpty()) {
           throw new UserException(String.valueOf(e.getMessage()), e);
         }
       }
-      return known.orElseThrow();
+      return cached.orElseThrow();
     }
   }
 

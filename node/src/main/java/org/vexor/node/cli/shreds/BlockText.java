@@ -14,7 +14,7 @@ import org.vexor.turbine.block.SetSummary;
 
 /// Formats decoded blocks for the terminal.
 public final class BlockText {
-  private static final int ROOT_CHARACTERS = 8;
+  private static final int ROOT_PREFIX_LENGTH = 8;
 
   private BlockText() {}
 
@@ -31,8 +31,8 @@ public final class BlockText {
   }
 
   /// Prints one block as text.
-  public static void print(PrintWriter out, DecodedBlock reported) {
-    BlockSummary block = reported.block();
+  public static void print(PrintWriter out, DecodedBlock decoded) {
+    BlockSummary block = decoded.block();
     Content content = block.content();
     out.printf(
         "slot %d  %s  parent %s  shred version %d%n",
@@ -49,15 +49,15 @@ public final class BlockText {
         block.shreds(),
         block.recovered(),
         block.duplicates(),
-        DecodedBlock.list(reported.rejected()));
+        DecodedBlock.formatCounts(decoded.rejected()));
     for (SetSummary set : block.fecSets()) {
       out.printf(
           "  FEC set %-5d %d data, %d code  root %s  after %s%s%s%n",
           set.fecSetIndex(),
           set.data(),
           set.code(),
-          brief(Optional.of(set.merkleRoot())),
-          brief(set.chainedRoot()),
+          abbreviate(Optional.of(set.merkleRoot())),
+          abbreviate(set.chainedRoot()),
           set.resigned() ? "  resigned" : "",
           set.discarded() ? "  discarded: the recovered shreds have a different Merkle root" : "");
     }
@@ -111,7 +111,7 @@ public final class BlockText {
     return text.replaceAll("\\p{C}", "?");
   }
 
-  private static String brief(Optional<?> root) {
-    return root.map(value -> value.toString().substring(0, ROOT_CHARACTERS)).orElse("nothing");
+  private static String abbreviate(Optional<?> root) {
+    return root.map(value -> value.toString().substring(0, ROOT_PREFIX_LENGTH)).orElse("nothing");
   }
 }

@@ -69,12 +69,12 @@ public final class CaptureDecoder {
     return new Decoded(
         blocks.stream()
             .sorted(Comparator.comparingLong(BlockSummary::slot))
-            .map(this::report)
+            .map(this::toDecodedBlock)
             .toList(),
         datagrams,
         refused,
         outcomes.getOrDefault(ShredFate.LEGACY, 0),
-        withoutBlock());
+        countDropsWithoutBlock());
   }
 
   /// Adds the next datagram.
@@ -97,17 +97,19 @@ public final class CaptureDecoder {
 
   private boolean isSigned() {
     return leaderCheck
-        .map(check -> check.signed(Hash.of(root), Signature.of(shred.bytes(), shred.base())))
+        .map(
+            check ->
+                check.isSignedByLeader(Hash.of(root), Signature.of(shred.bytes(), shred.base())))
         .orElse(true);
   }
 
-  private DecodedBlock report(BlockSummary block) {
+  private DecodedBlock toDecodedBlock(BlockSummary block) {
     return new DecodedBlock(
         block, leaderCheck.map(LeaderCheck::leader), badSignatures.getOrDefault(block.slot(), 0));
   }
 
   /// Counts, by reason, the dropped shreds that are not included in any block's own counts.
-  private Map<String, Integer> withoutBlock() {
+  private Map<String, Integer> countDropsWithoutBlock() {
     var remaining = new TreeMap<String, Integer>();
     outcomes.forEach(
         (outcome, count) -> {

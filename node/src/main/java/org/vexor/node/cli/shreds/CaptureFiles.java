@@ -17,7 +17,7 @@ import org.vexor.turbine.capture.DatagramSink;
 /// Reads capture files for commands, with errors that name the file.
 public final class CaptureFiles {
   /// The estimated heap overhead of one byte array in a list.
-  private static final int OBJECT_BYTES = 24;
+  private static final int ARRAY_OVERHEAD_BYTES = 24;
 
   private CaptureFiles() {}
 
@@ -36,8 +36,8 @@ public final class CaptureFiles {
           };
       return switch (CaptureReader.read(file, counted)) {
         case Capture.Recognised capture -> capture;
-        case Capture.NotRecognised nothing ->
-            throw new UserException(file + ": not a shred capture: " + nothing.message());
+        case Capture.NotRecognised unrecognized ->
+            throw new UserException(file + ": not a shred capture: " + unrecognized.message());
       };
     } catch (NoSuchFileException e) {
       throw new UserException(file + ": no such file", e);
@@ -60,7 +60,7 @@ public final class CaptureFiles {
         read(
             file,
             datagram -> {
-              bytes[0] += datagram.length + OBJECT_BYTES;
+              bytes[0] += datagram.length + ARRAY_OVERHEAD_BYTES;
               if (bytes[0] <= maxBytes) {
                 datagrams.add(datagram);
               }
@@ -78,9 +78,9 @@ public final class CaptureFiles {
   public static void warnIfTruncated(Path file, Capture.Recognised read, PrintWriter warnings) {
     read.endsShort()
         .ifPresent(
-            how ->
+            detail ->
                 warnings.printf(
-                    "vexor: %s: truncated; using the complete records: %s%n", file, how));
+                    "vexor: %s: truncated; using the complete records: %s%n", file, detail));
     if (read.framesCut() > 0) {
       warnings.printf(
           "vexor: %s: skipped %d datagrams truncated by the snapshot length; capture with: tcpdump -s 0%n",

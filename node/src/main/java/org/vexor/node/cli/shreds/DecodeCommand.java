@@ -58,21 +58,21 @@ public final class DecodeCommand implements Callable<Integer> {
     Optional<Pubkey> key = leader.map(this::parseLeader);
     PrintWriter err = spec.commandLine().getErr();
     var blocks = new ArrayList<DecodedBlock>();
-    boolean anythingUnread = false;
+    boolean anyFileFailed = false;
     for (Path file : files) {
       try {
         Decoded decoded = decode(file, key, err);
-        report(file, decoded, err);
-        anythingUnread |= decoded.blocks().isEmpty();
+        reportRejected(file, decoded, err);
+        anyFileFailed |= decoded.blocks().isEmpty();
         blocks.addAll(decoded.blocks());
       } catch (UserException e) {
         err.println("vexor: " + e.getMessage());
-        anythingUnread = true;
+        anyFileFailed = true;
       }
     }
     BlockText.print(spec.commandLine().getOut(), blocks, json);
     err.flush();
-    return anythingUnread ? 2 : 0;
+    return anyFileFailed ? 2 : 0;
   }
 
   private Pubkey parseLeader(String text) {
@@ -101,7 +101,7 @@ public final class DecodeCommand implements Callable<Integer> {
         .withSignatures(new Ed25519Verifier());
   }
 
-  private static void report(Path file, Decoded decoded, PrintWriter err) {
+  private static void reportRejected(Path file, Decoded decoded, PrintWriter err) {
     String reasons =
         Stream.of(
                 decoded.refused().entrySet().stream()

@@ -30,7 +30,7 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
   /// The counts of dropped shreds, by reason.
   SortedMap<String, Integer> rejected() {
     var rejected = new TreeMap<String, Integer>();
-    block.rejected().forEach((fate, count) -> rejected.put(name(fate), count));
+    block.rejected().forEach((outcome, count) -> rejected.put(name(outcome), count));
     if (badSignatures > 0) {
       rejected.put(BAD_SIGNATURE, badSignatures);
     }
@@ -43,7 +43,7 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
   }
 
   /// Formats counts as `reason count, reason count`. Returns `none` if the map is empty.
-  static String list(Map<String, Integer> counts) {
+  static String formatCounts(Map<String, Integer> counts) {
     if (counts.isEmpty()) {
       return "none";
     }

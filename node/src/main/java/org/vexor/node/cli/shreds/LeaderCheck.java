@@ -15,11 +15,11 @@ public final class LeaderCheck {
     boolean verify(Pubkey key, Hash root, Signature signature);
   }
 
-  private record Signed(Hash root, Signature signature) {}
+  private record SignedRoot(Hash root, Signature signature) {}
 
   private final Pubkey leader;
   private final Verifier verifier;
-  private final Map<Signed, Boolean> known = new HashMap<>();
+  private final Map<SignedRoot, Boolean> cachedResults = new HashMap<>();
 
   public LeaderCheck(Pubkey leader, Verifier verifier) {
     this.leader = leader;
@@ -30,8 +30,8 @@ public final class LeaderCheck {
     return leader;
   }
 
-  boolean signed(Hash root, Signature signature) {
-    return known.computeIfAbsent(
-        new Signed(root, signature), pair -> verifier.verify(leader, root, signature));
+  boolean isSignedByLeader(Hash root, Signature signature) {
+    return cachedResults.computeIfAbsent(
+        new SignedRoot(root, signature), pair -> verifier.verify(leader, root, signature));
   }
 }

@@ -48,40 +48,41 @@ public final class PacedSender {
     int next = 0;
     while (next < datagrams.size() || port.queued() > 0) {
       long now = clockNs.getAsLong();
-      int due = due(now - start, perSecond, datagrams.size());
-      int before = next;
-      while (next < due && offer(datagrams.get(next), to)) {
+      int dueCount = dueCount(now - start, perSecond, datagrams.size());
+      int firstInBurst = next;
+      while (next < dueCount && offer(datagrams.get(next), to)) {
         next++;
       }
-      int moved = engine.doWork();
-      if (moved > 0 || next > before) {
+      int workCount = engine.doWork();
+      if (workCount > 0 || next > firstInBurst) {
         lastProgress = now;
-      } else if ((next < due || port.queued() > 0) && now - lastProgress > STALL_TIMEOUT_NS) {
+      } else if ((next < dueCount || port.queued() > 0) && now - lastProgress > STALL_TIMEOUT_NS) {
         return next;
       }
-      if (next == before) {
+      if (next == firstInBurst) {
         waitNs.accept(WAIT_NS);
       }
     }
     return next;
   }
 
-  private static int due(long elapsedNs, int perSecond, int all) {
+  private static int dueCount(long elapsedNs, int perSecond, int total) {
     if (perSecond == 0) {
-      return all;
+      return total;
     }
-    return (int) Math.min(all, 1 + elapsedNs / NS_PER_SECOND * perSecond);
+    return (int) Math.min(total, 1 + elapsedNs / NS_PER_SECOND * perSecond);
   }
 
   private boolean offer(byte[] datagram, Endpoint to) {
-    long at = port.reserve(datagram.length);
-    if (at == PacketPort.TOO_LARGE) {
+    long offset = port.reserve(datagram.length);
+    if (offset == PacketPort.TOO_LARGE) {
       return true;
     }
-    if (at < 0) {
+    if (offset < 0) {
       return false;
     }
-    MemorySegment.copy(MemorySegment.ofArray(datagram), 0, port.sendSegment(), at, datagram.length);
+    MemorySegment.copy(
+        MemorySegment.ofArray(datagram), 0, port.sendSegment(), offset, datagram.length);
     port.commit(datagram.length, to.high(), to.low(), to.port());
     return true;
   }

@@ -79,7 +79,7 @@ final class ReplayCommand implements Callable<Integer> {
     }
     Endpoint destination = destination();
     var datagrams = CaptureFiles.readAll(file, spec.commandLine().getErr());
-    ReplayPlan plan = ReplayPlan.draw(datagrams, loss, shuffle, seed);
+    ReplayPlan plan = ReplayPlan.create(datagrams, loss, shuffle, seed);
     long start = System.nanoTime();
     TrafficCounters counters = send(plan, destination);
     double seconds = (System.nanoTime() - start) / 1e9;

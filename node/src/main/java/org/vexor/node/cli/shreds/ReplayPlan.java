@@ -17,13 +17,13 @@ public record ReplayPlan(List<byte[]> datagrams, int lost) {
   /// Applies loss and reordering to a capture. Equal arguments give equal plans.
   ///
   /// @param loss the probability, from 0 to 1, that a datagram is removed
-  public static ReplayPlan draw(List<byte[]> all, double loss, boolean shuffle, long seed) {
+  public static ReplayPlan create(List<byte[]> capture, double loss, boolean shuffle, long seed) {
     if (!(loss >= 0 && loss <= 1)) {
       throw new IllegalArgumentException("loss " + loss + " is not between 0 and 1");
     }
     var random = new Random(seed);
-    var kept = new ArrayList<byte[]>(all.size());
-    for (byte[] datagram : all) {
+    var kept = new ArrayList<byte[]>(capture.size());
+    for (byte[] datagram : capture) {
       if (random.nextDouble() >= loss) {
         kept.add(datagram);
       }
@@ -31,6 +31,6 @@ public record ReplayPlan(List<byte[]> datagrams, int lost) {
     if (shuffle) {
       Collections.shuffle(kept, random);
     }
-    return new ReplayPlan(kept, all.size() - kept.size());
+    return new ReplayPlan(kept, capture.size() - kept.size());
   }
 }

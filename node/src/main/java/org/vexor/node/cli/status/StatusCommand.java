@@ -49,7 +49,7 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     PrintWriter out = spec.commandLine().getOut();
     try {
-      JsonNode status = StatusClient.ask(socket == null ? StatusClient.find() : socket);
+      JsonNode status = StatusClient.query(socket == null ? StatusClient.find() : socket);
       out.print(json ? status.toString() + System.lineSeparator() : StatusTable.of(status));
       out.flush();
       boolean isUnhealthy =

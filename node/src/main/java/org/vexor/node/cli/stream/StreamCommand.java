@@ -96,12 +96,12 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   public Integer call() throws UserException {
     SubscribeDeshredRequest request = request();
     try (GrpcClient client = connect()) {
-      Status end =
+      Status finalStatus =
           client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request, this::print).join();
       if (spec.commandLine().getOut().checkError()) {
         return 0;
       }
-      throw new UserException(url + ": " + GrpcClient.describe(end));
+      throw new UserException(url + ": " + GrpcClient.describe(finalStatus));
     }
   }
 
@@ -145,18 +145,18 @@ public final class StreamCommand implements Callable<Integer>, Validated {
   }
 
   private InetSocketAddress server() throws UserException {
-    String invalid =
+    String invalidUrlMessage =
         "'" + url + "' is not a valid URL: use http://HOST:PORT or https://HOST[:PORT]";
     try {
       URI uri = URI.create(url);
       boolean isTls = "https".equals(uri.getScheme());
       if (!isTls && !"http".equals(uri.getScheme())) {
-        throw new UserException(invalid);
+        throw new UserException(invalidUrlMessage);
       }
       return InetSocketAddress.createUnresolved(
           uri.getHost(), isTls && uri.getPort() < 0 ? HTTPS_PORT : uri.getPort());
     } catch (IllegalArgumentException e) {
-      throw new UserException(invalid, e);
+      throw new UserException(invalidUrlMessage, e);
     }
   }
 

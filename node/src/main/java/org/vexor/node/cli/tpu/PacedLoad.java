@@ -61,7 +61,7 @@ public final class PacedLoad {
     long startNs = System.nanoTime();
     for (int sent = 0; sent < count; sent++) {
       SendRequest next = signed.isEmpty() ? request() : signed.remove();
-      await(sender, startNs, sent);
+      awaitNextSend(sender, startNs, sent);
       var _ = sender.submit(next);
     }
     double seconds = (System.nanoTime() - startNs) / NS_PER_SECOND;
@@ -72,7 +72,7 @@ public final class PacedLoad {
     return Math.max(seconds, 1 / NS_PER_SECOND);
   }
 
-  private void await(TransactionSender sender, long startNs, int sent) {
+  private void awaitNextSend(TransactionSender sender, long startNs, int sent) {
     if (rate == 0) {
       while (sender.pending() >= MAX_PENDING) {
         LockSupport.parkNanos(PAUSE_NS);
@@ -80,10 +80,10 @@ public final class PacedLoad {
       return;
     }
     long dueNs = startNs + (long) (sent * (NS_PER_SECOND / rate));
-    long leftNs = dueNs - System.nanoTime();
-    while (leftNs > 0) {
-      LockSupport.parkNanos(leftNs);
-      leftNs = dueNs - System.nanoTime();
+    long remainingNs = dueNs - System.nanoTime();
+    while (remainingNs > 0) {
+      LockSupport.parkNanos(remainingNs);
+      remainingNs = dueNs - System.nanoTime();
     }
   }
 }

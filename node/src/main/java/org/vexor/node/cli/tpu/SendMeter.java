@@ -9,13 +9,13 @@ import org.vexor.tpu.send.TpuTarget;
 
 /// Records the queueing time and the acknowledgement time of transactions. Thread-safe.
 public final class SendMeter implements SendListener {
-  private static final int DIGITS = 3;
+  private static final int SIGNIFICANT_DIGITS = 3;
 
   /// The highest time that the histograms can record. It is longer than any send attempt.
   private static final long MAX_NS = TimeUnit.MINUTES.toNanos(5);
 
-  private final Histogram waited = new ConcurrentHistogram(MAX_NS, DIGITS);
-  private final Histogram acknowledged = new ConcurrentHistogram(MAX_NS, DIGITS);
+  private final Histogram waited = new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
+  private final Histogram acknowledged = new ConcurrentHistogram(MAX_NS, SIGNIFICANT_DIGITS);
 
   private static void record(Histogram histogram, long ns) {
     histogram.recordValue(Math.clamp(ns, 0, MAX_NS));
@@ -27,8 +27,8 @@ public final class SendMeter implements SendListener {
   }
 
   @Override
-  public void acknowledged(Signature signature, TpuTarget target, long tookNs) {
-    record(acknowledged, tookNs);
+  public void acknowledged(Signature signature, TpuTarget target, long elapsedNs) {
+    record(acknowledged, elapsedNs);
   }
 
   /// Returns the times from submission until QUIC accepted the transaction, in nanoseconds.

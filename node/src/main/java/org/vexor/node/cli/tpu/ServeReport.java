@@ -14,7 +14,7 @@ import org.vexor.tpu.server.TpuServer;
 public final class ServeReport {
   private final TpuServer server;
   private final Pubkey identity;
-  private long seconds;
+  private long elapsedSeconds;
   private long previousTotal;
 
   public ServeReport(TpuServer server, Pubkey identity) {
@@ -31,7 +31,7 @@ public final class ServeReport {
   }
 
   /// Returns the start-up line.
-  public String start() {
+  public String startLine() {
     return "transaction port on " + Endpoint.of(server.localAddress()) + ", identity " + identity;
   }
 
@@ -46,27 +46,28 @@ public final class ServeReport {
 
   /// Returns the report for the last second; call it once per second. In text mode, returns empty
   /// if no transaction arrived.
-  public Optional<Object> second(boolean json) {
-    seconds++;
+  public Optional<Object> intervalReport(boolean json) {
+    elapsedSeconds++;
     long total = count(ServerEvent.RECEIVED);
-    long now = total - previousTotal;
+    long receivedLastSecond = total - previousTotal;
     previousTotal = total;
     if (json) {
       return Optional.of(
           JsonNodeFactory.instance
               .objectNode()
-              .put("second", seconds)
-              .put("transactions", now)
+              .put("second", elapsedSeconds)
+              .put("transactions", receivedLastSecond)
               .put("total_transactions", total)
               .put("open_connections", server.connections()));
     }
-    return now == 0
+    return receivedLastSecond == 0
         ? Optional.empty()
-        : Optional.of(now + " transactions, " + server.connections() + " connections");
+        : Optional.of(
+            receivedLastSecond + " transactions, " + server.connections() + " connections");
   }
 
   /// Returns the final counters as one line.
-  public String end() {
+  public String summaryLine() {
     var line = new StringBuilder();
     for (ServerEvent event : ServerEvent.values()) {
       line.append(line.isEmpty() ? "" : ", ").append(label(event)).append(' ').append(count(event));
@@ -75,7 +76,7 @@ public final class ServeReport {
   }
 
   /// Returns the final counters as JSON.
-  public ObjectNode endJson() {
+  public ObjectNode summaryJson() {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("event", "final");
     json.put("transactions", count(ServerEvent.RECEIVED));
     json.put("bytes", server.counters().bytes());

@@ -108,7 +108,7 @@ final class TpuSendCommand implements Callable<Integer> {
   @Mixin private final MasqueOptions masque = new MasqueOptions();
 
   /// The latest connection error of each unconnected target, keyed by its address.
-  private final Map<String, String> unreached = new ConcurrentSkipListMap<>();
+  private final Map<String, String> connectErrors = new ConcurrentSkipListMap<>();
 
   TpuSendCommand() {}
 
@@ -125,7 +125,7 @@ final class TpuSendCommand implements Callable<Integer> {
         Endpoint.of(targets.getFirst().address()).anyLocal().toSocketAddress();
     Selection selection = backend.selection(Endpoint.of(local), EngineOptions.DEFAULT);
     var meter = new SendMeter();
-    Sent sent = send(load, targets, keypair, local, selection, meter);
+    SendResult sent = send(load, targets, keypair, local, selection, meter);
     var report =
         new LoadReport(
             sent.counters(), meter, load.transactionBytes(), targets.size(), sent.seconds());
@@ -136,7 +136,8 @@ final class TpuSendCommand implements Callable<Integer> {
     }
     spec.commandLine().getOut().flush();
     PrintWriter messages = spec.commandLine().getErr();
-    unreached.forEach((port, why) -> messages.println("no connection to " + port + ": " + why));
+    connectErrors.forEach(
+        (address, reason) -> messages.println("no connection to " + address + ": " + reason));
     messages.flush();
     return sent.counters().acknowledged() >= (long) count * targets.size() ? 0 : 1;
   }
@@ -144,22 +145,22 @@ final class TpuSendCommand implements Callable<Integer> {
   /// Records the connection failure of a target, or clears it. Called with the connection cache's
   /// lock held.
   private void onConnectionEvent(CacheEvent event, Target target, String detail) {
-    String port = Endpoint.of(target.remote()).toString();
+    String address = Endpoint.of(target.remote()).toString();
     if (event == CacheEvent.CONNECT_FAILED) {
-      unreached.put(
-          port,
+      connectErrors.put(
+          address,
           detail.contains("TIMEOUT")
               ? "no response; check the address and that UDP is allowed"
               : detail);
     } else if (event == CacheEvent.CONNECTED) {
-      unreached.remove(port);
+      connectErrors.remove(address);
     }
   }
 
-  private record Sent(SenderCounters counters, double seconds) {}
+  private record SendResult(SenderCounters counters, double seconds) {}
 
   /// Sends the load. The returned counters are final, because the sender is closed by then.
-  private Sent send(
+  private SendResult send(
       PacedLoad load,
       List<TpuTarget> targets,
       Keypair keypair,
@@ -167,12 +168,12 @@ final class TpuSendCommand implements Callable<Integer> {
       Selection selection,
       SendMeter meter)
       throws UserException {
-    try (MasqueOptions.Outward outward = masque.open(spec.commandLine().getErr());
+    try (MasqueOptions.Outbound outbound = masque.open(spec.commandLine().getErr());
         PortLoops loops =
             busyPoll
                 ? PortLoops.startBusyPolling("tpu-send", 1, () -> PacketEngines.open(selection))
                 : PortLoops.start("tpu-send", 1, () -> PacketEngines.open(selection));
-        LeaderRoutes routes = outward.way().leaders(loops, local, 1, keypair);
+        LeaderRoutes routes = outbound.egress().leaders(loops, local, 1, keypair);
         QuicSender sender =
             QuicSender.start(
                 routes.paths(),
@@ -183,7 +184,7 @@ final class TpuSendCommand implements Callable<Integer> {
                 new SplittableRandom(),
                 this::onConnectionEvent)) {
       sender.warm(targets);
-      return new Sent(sender.counters(), load.send(sender, waitSeconds));
+      return new SendResult(sender.counters(), load.send(sender, waitSeconds));
     } catch (PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

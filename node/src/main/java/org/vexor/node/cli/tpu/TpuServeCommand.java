@@ -44,7 +44,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   private static final long POLL_INTERVAL_NS = 20_000_000;
 
   /// The size limit of version 1 transactions (Agave, tpu_config.rs).
-  private static final int TRANSACTION_BYTES = 4_096;
+  private static final int MAX_TRANSACTION_BYTES = 4_096;
 
   private static final int MAX_CORES = 256;
 
@@ -172,7 +172,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     }
     ServerLimits limits =
         ServerLimits.DEFAULT
-            .withTransactionBytes(TRANSACTION_BYTES)
+            .withTransactionBytes(MAX_TRANSACTION_BYTES)
             .withNewConnections(perMinute, ServerLimits.DEFAULT.newPerSecond());
     return perPeer == 0 ? limits : limits.withConnectionsOfOne(perPeer, perPeer);
   }
@@ -181,20 +181,20 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     PrintWriter out = spec.commandLine().getOut();
     StopSignal stop = StopSignal.install(() -> {});
     var report = new ServeReport(server, keypair.publicKey());
-    out.println(json ? report.startJson() : report.start());
+    out.println(json ? report.startJson() : report.startLine());
     out.flush();
-    long beganNs = System.nanoTime();
-    long endNs = beganNs + TimeUnit.SECONDS.toNanos(seconds);
-    long nextNs = beganNs + TimeUnit.SECONDS.toNanos(1);
+    long startNs = System.nanoTime();
+    long endNs = startNs + TimeUnit.SECONDS.toNanos(seconds);
+    long nextReportNs = startNs + TimeUnit.SECONDS.toNanos(1);
     while (!stop.isRequested() && (seconds == 0 || System.nanoTime() < endNs)) {
       LockSupport.parkNanos(POLL_INTERVAL_NS);
-      if (System.nanoTime() >= nextNs) {
-        nextNs += TimeUnit.SECONDS.toNanos(1);
-        report.second(json).ifPresent(out::println);
+      if (System.nanoTime() >= nextReportNs) {
+        nextReportNs += TimeUnit.SECONDS.toNanos(1);
+        report.intervalReport(json).ifPresent(out::println);
         out.flush();
       }
     }
-    out.println(json ? report.endJson() : report.end());
+    out.println(json ? report.summaryJson() : report.summaryLine());
     out.flush();
     stop.finished();
   }

@@ -28,7 +28,7 @@ public final class TransferLoad {
   private static final int MAX_BYTES = 4_096;
 
   /// The address of version 2 of the SPL Memo program.
-  private static final Pubkey MEMO =
+  private static final Pubkey MEMO_PROGRAM =
       Pubkey.fromBase58("MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr");
 
   private final Payer payer;
@@ -38,6 +38,7 @@ public final class TransferLoad {
 
   /// The length of the memo; negative if the transactions have no memo.
   private final int memoBytes;
+
   private long generated;
 
   private record Payer(Ed25519Signer signer) implements TransactionSigner {
@@ -63,31 +64,31 @@ public final class TransferLoad {
     this.recipient = Keypair.generate().publicKey();
     this.blockhash = blockhash;
     this.versionOne = bytes > LEGACY_BYTES;
-    this.memoBytes = bytes == 0 ? -1 : memoFor(bytes);
+    this.memoBytes = bytes == 0 ? -1 : memoLengthFor(bytes);
   }
 
-  private int memoFor(int bytes) {
+  private int memoLengthFor(int bytes) {
     int smallest = transaction(1, -1).lengthBytes();
     if (bytes < smallest || bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
           "the transaction size must be " + smallest + " to " + MAX_BYTES + " bytes, not " + bytes);
     }
-    int memo = bytes - transaction(1, 0).lengthBytes();
+    int memoLength = bytes - transaction(1, 0).lengthBytes();
     // A longer memo may need a longer length prefix.
-    while (memo >= 0 && transaction(1, memo).lengthBytes() > bytes) {
-      memo--;
+    while (memoLength >= 0 && transaction(1, memoLength).lengthBytes() > bytes) {
+      memoLength--;
     }
-    return memo;
+    return memoLength;
   }
 
-  private Transaction transaction(long lamports, int memo) {
+  private Transaction transaction(long lamports, int memoLength) {
     var builder =
         new MessageBuilder(payer.pubkey())
             .add(SystemProgram.transfer(payer.pubkey(), recipient, lamports));
-    if (memo >= 0) {
-      byte[] text = new byte[memo];
+    if (memoLength >= 0) {
+      byte[] text = new byte[memoLength];
       Arrays.fill(text, "x".getBytes(StandardCharsets.US_ASCII)[0]);
-      builder.add(new Instruction(MEMO, List.of(), Octets.of(text)));
+      builder.add(new Instruction(MEMO_PROGRAM, List.of(), Octets.of(text)));
     }
     Message message =
         versionOne

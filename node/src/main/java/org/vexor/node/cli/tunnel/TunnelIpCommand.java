@@ -85,7 +85,7 @@ final class TunnelIpCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     UriTemplate template;
     IpScope scope;
-    List<Network> only;
+    List<Network> includedNetworks;
     try {
       template = UriTemplate.parseIp("https://proxy" + path);
       scope =
@@ -95,7 +95,7 @@ final class TunnelIpCommand implements Callable<Integer> {
                       new IllegalArgumentException(
                           "invalid --target %s or --ipproto %s: expected a host or CIDR, and 1 to 255"
                               .formatted(target, protocol)));
-      only = routes.stream().map(Network::parse).toList();
+      includedNetworks = routes.stream().map(Network::parse).toList();
       dns.forEach(InetAddress::ofLiteral);
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
@@ -103,7 +103,8 @@ final class TunnelIpCommand implements Callable<Integer> {
     if (mtu < 1_280) {
       throw new UserException("--mtu " + mtu + ": must be at least 1280, the minimum of IPv6");
     }
-    var options = new RouteOptions(only, dns.stream().map(InetAddress::ofLiteral).toList(), mtu);
+    var options =
+        new RouteOptions(includedNetworks, dns.stream().map(InetAddress::ofLiteral).toList(), mtu);
     return session.runMarked(
         (proxy, events) -> new IpMode(proxy, events, name, template, scope, options));
   }

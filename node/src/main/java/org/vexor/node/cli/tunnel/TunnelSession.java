@@ -28,8 +28,8 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.metrics.ProxyMetrics;
+import org.vexor.serve.page.MonitoringSources;
 import org.vexor.serve.page.TrafficJson;
-import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -75,12 +75,12 @@ final class TunnelSession {
     }
   }
 
-  private int run(TunnelMode.Factory mode, Function<ClientOptions, ProxyClient> start)
+  private int run(TunnelMode.Factory mode, Function<ClientOptions, ProxyClient> clientFactory)
       throws UserException {
     // The JVM must not exit before the tunnel has closed, which restores the host's network
     // settings.
     StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);
-    try (ProxyClient proxy = start.apply(accessOptions.access().options());
+    try (ProxyClient proxy = clientFactory.apply(accessOptions.access().options());
         var tunnel =
             new TunnelRunner(
                 proxy, new TunnelEvents(accessOptions.access().toString(), this::print), mode)) {
@@ -99,7 +99,7 @@ final class TunnelSession {
     try (var _ = statusOptions.serve(components, proxy::engine, messages);
         var _ =
             metricsOption.serve(
-                watched(components, tunnel::figures),
+                monitoringSources(components, tunnel::figures),
                 messages,
                 components,
                 Map.of(
@@ -110,9 +110,9 @@ final class TunnelSession {
     }
   }
 
-  private static Watched watched(Components components, Supplier<Map<String, Number>> metrics)
-      throws UserException {
-    return new Watched(
+  private static MonitoringSources monitoringSources(
+      Components components, Supplier<Map<String, Number>> metrics) throws UserException {
+    return new MonitoringSources(
         MetricsOption.feed("tunnel", components)
             .add("traffic", 2, () -> TrafficJson.of(metrics.get())),
         new ProxyMetrics("tunnel", metrics),

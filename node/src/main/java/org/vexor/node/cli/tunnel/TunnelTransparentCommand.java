@@ -54,18 +54,18 @@ final class TunnelTransparentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
-    List<Network> only;
-    List<Network> except;
+    List<Network> includedNetworks;
+    List<Network> excludedNetworks;
     FrontLimits limits;
     try {
-      only = routes.stream().map(Network::parse).toList();
-      except = exceptions.stream().map(Network::parse).toList();
+      includedNetworks = routes.stream().map(Network::parse).toList();
+      excludedNetworks = exceptions.stream().map(Network::parse).toList();
       limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    var selection = new RedirectRules(only, except);
+    var rules = new RedirectRules(includedNetworks, excludedNetworks);
     return session.runMarked(
-        (proxy, events) -> new TransparentMode(proxy, events, limits, selection, !noContainers));
+        (proxy, events) -> new TransparentMode(proxy, events, limits, rules, !noContainers));
   }
 }

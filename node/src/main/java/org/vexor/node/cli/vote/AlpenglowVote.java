@@ -36,7 +36,7 @@ final class AlpenglowVote {
   }
 
   /// Fails if the cluster runs Alpenglow, where a Tower vote would fail and still cost a fee.
-  static void refuseTower(RpcClient rpc) throws UserException, RpcException {
+  static void requireTowerCluster(RpcClient rpc) throws UserException, RpcException {
     OptionalLong genesis = AlpenglowGenesis.slot(rpc);
     if (genesis.isPresent()) {
       throw new UserException(
@@ -111,8 +111,8 @@ final class AlpenglowVote {
         }
         sent.closed()
             .forEach(
-                (why, count) ->
-                    out.println("  connection closed by " + count + " validators: " + why));
+                (reason, count) ->
+                    out.println("  connection closed by " + count + " validators: " + reason));
         if (sent.closed().containsKey(VotorClose.BANNED)) {
           out.println(
               "  a validator bans an identity for an invalid vote, or one that conflicts with a vote"

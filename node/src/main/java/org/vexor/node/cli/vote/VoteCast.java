@@ -139,7 +139,7 @@ public final class VoteCast {
     }
     if (dialler.reachable() == 0) {
       return new Outcome.Refused(
-          unreachable(peers, closes(dialler, peers.keySet()), timeout)
+          unreachableMessage(peers, closes(dialler, peers.keySet()), timeout)
               + "; the vote was not recorded");
     }
     Admission admission = history.admit(vote);
@@ -173,11 +173,11 @@ public final class VoteCast {
           && endNs - nowNs > STRAGGLER_WAIT_NS) {
         endNs = nowNs + STRAGGLER_WAIT_NS;
       }
-      Set<Pubkey> others = new HashSet<>(peers.keySet());
-      others.removeAll(reached);
-      if (nowNs - endNs >= 0 || isSettled(dialler, others, reached.size())) {
+      Set<Pubkey> unreached = new HashSet<>(peers.keySet());
+      unreached.removeAll(reached);
+      if (nowNs - endNs >= 0 || isSettled(dialler, unreached, reached.size())) {
         return new Outcome.Sent(
-            reached.size(), otherValidators(), peers.size(), percent, closes(dialler, others));
+            reached.size(), otherValidators(), peers.size(), percent, closes(dialler, unreached));
       }
       LockSupport.parkNanos(TICK_NS);
     }
@@ -199,7 +199,7 @@ public final class VoteCast {
     return closes;
   }
 
-  private String unreachable(
+  private String unreachableMessage(
       Map<Pubkey, InetSocketAddress> peers, Map<VotorClose, Integer> closes, Duration timeout) {
     if (peers.isEmpty()) {
       return "gossip found none of the %d other validators within %d s; check --entrypoint, or raise --timeout"
@@ -232,8 +232,8 @@ public final class VoteCast {
         : new InetSocketAddress("0.0.0.0", 0);
   }
 
-  private Map<Pubkey, InetSocketAddress> peers(Map<Pubkey, InetSocketAddress> known) {
-    Map<Pubkey, InetSocketAddress> peers = new HashMap<>(known);
+  private Map<Pubkey, InetSocketAddress> peers(Map<Pubkey, InetSocketAddress> gossipAddresses) {
+    Map<Pubkey, InetSocketAddress> peers = new HashMap<>(gossipAddresses);
     peers
         .keySet()
         .removeIf(node -> node.equals(identity.publicKey()) || ranks.rankOf(node).isEmpty());

@@ -161,9 +161,9 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
           "--no-vote-udp needs another transport: --vote-quic or --vote-gossip");
     }
     try (RpcClient client = cluster.rpc();
-        MasqueOptions.Outward outward = masque.open(messages);
+        MasqueOptions.Outbound outbound = masque.open(messages);
         VoteGuard guard = VoteGuard.open(guardDirectory, account)) {
-      AlpenglowVote.refuseTower(client);
+      AlpenglowVote.requireTowerCluster(client);
       if (guard.last().isEmpty()) {
         AlpenglowVote.warnOfNewHistory(guardDirectory, messages);
       }
@@ -171,9 +171,9 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
       Optional<ClusterLink> link = cluster.link(gossip ? payer : Keypair.generate(), messages);
       try (Landing landing =
               cluster.landing(
-                  rpc, link, outward.way(), payer, HistoryListener.NONE, messages::println);
-          @Nullable VoteQuic streams = quic ? landing.votes(messages::println) : null;
-          VotePorts ports = new VotePorts(outward.way(), cluster.local())) {
+                  rpc, link, outbound.egress(), payer, HistoryListener.NONE, messages::println);
+          @Nullable VoteQuic quicSender = quic ? landing.votes(messages::println) : null;
+          VotePorts ports = new VotePorts(outbound.egress(), cluster.local())) {
         VoteSender sender =
             new VoteSender(
                 new VoteSender.Voter(
@@ -182,7 +182,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
                 nowNs -> landing.plan(),
                 new VoteWays(
                     noUdp ? Optional.empty() : Optional.of(ports),
-                    Optional.ofNullable(streams),
+                    Optional.ofNullable(quicSender),
                     gossip ? link.map(ClusterLink::votes) : Optional.empty()));
         VoteOutcome outcome =
             sender.send(towerVote.vote(), rpc.latestBlockhash().blockhash(), System.nanoTime());
@@ -229,7 +229,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
           out.println(sent.gossiped() ? "  pushed to gossip" : "  could not be pushed to gossip");
         }
         out.flush();
-        boolean hasLanded = landed(sent, rpc, out);
+        boolean hasLanded = awaitLanding(sent, rpc, out);
         if (!hasLanded && rpc.voteAccountStake(account).orElse(0) == 0) {
           out.println(
               "  the vote account has no stake in this epoch, so leaders silently drop its votes");
@@ -240,7 +240,7 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     };
   }
 
-  private static boolean landed(VoteOutcome.Sent sent, ClusterRpc rpc, PrintWriter out)
+  private static boolean awaitLanding(VoteOutcome.Sent sent, ClusterRpc rpc, PrintWriter out)
       throws RpcException {
     long startNs = System.nanoTime();
     while (System.nanoTime() - startNs < LANDING_TIMEOUT_NS) {

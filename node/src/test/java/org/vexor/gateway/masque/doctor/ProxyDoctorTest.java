@@ -36,15 +36,15 @@ final class ProxyDoctorTest {
 
   @TempDir private Path directory;
 
-  private MasqueProxy proxy(String more) throws Exception {
-    return LocalProxy.start(directory, 0, more);
+  private MasqueProxy proxy(String extraConfig) throws Exception {
+    return LocalProxy.start(directory, 0, extraConfig);
   }
 
   private ClientOptions options(int port, HttpVersion... versions) throws Exception {
     var access =
         new ProxyAccess(
             "localhost:" + port,
-            Optional.of(LocalProxy.authority(directory)),
+            Optional.of(LocalProxy.caCertificate(directory)),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -113,9 +113,9 @@ final class ProxyDoctorTest {
     Path users = Files.writeString(directory.resolve("users"), "basic bob hunter2\n");
     try (MasqueProxy proxy = proxy("auth = \"" + users + "\"")) {
       int port = proxy.localAddress().getPort();
-      var eve = new Credentials.Basic("eve", "guess");
+      var wrongCredentials = new Credentials.Basic("eve", "guess");
       for (HttpVersion version : HttpVersion.values()) {
-        ProxyDiagnosis refused = examine(options(port, version).withCredentials(eve));
+        ProxyDiagnosis refused = examine(options(port, version).withCredentials(wrongCredentials));
         assertFalse(refused.isOptimal());
         assertEquals("tunnel", last(refused).topic(), refused::toString);
         assertTrue(last(refused).remedies().getFirst().text().contains("--auth"));

@@ -62,13 +62,13 @@ final class DoctorSituationsTest {
           doctor(
               List.of("prlimit", "--memlock=65536", "setpriv", "--bounding-set=-" + name),
               Main.class.getName());
-      boolean memory = name.equals("ipc_lock");
-      assertEquals(memory ? "ok" : "problem", state(diagnosis, "capabilities"));
-      assertEquals(memory ? "problem" : "ok", state(diagnosis, "memlock"));
+      boolean isMemlockCase = name.equals("ipc_lock");
+      assertEquals(isMemlockCase ? "ok" : "problem", state(diagnosis, "capabilities"));
+      assertEquals(isMemlockCase ? "problem" : "ok", state(diagnosis, "memlock"));
       assertEquals("AF_XDP", attempt(diagnosis).path("backend").asText());
       assertFalse(attempt(diagnosis).path("open").asBoolean(), diagnosis::toString);
       String outcome = attempt(diagnosis).path("outcome").asText();
-      assertTrue(outcome.contains(memory ? "CAP_IPC_LOCK" : "lacks CAP_NET_RAW"), outcome);
+      assertTrue(outcome.contains(isMemlockCase ? "CAP_IPC_LOCK" : "lacks CAP_NET_RAW"), outcome);
       assertFalse(attempt(diagnosis).path("remedy").asText().isEmpty());
     }
   }

@@ -62,9 +62,9 @@ final class RefusedCalls {
   ///
   /// @param elseSkip the number of instructions to skip when a comparison fails
   private static void put(MemorySegment filter, int index, int code, int elseSkip, int value) {
-    long at = (long) index * INSTRUCTION_BYTES;
-    filter.set(JAVA_SHORT, at, (short) code);
-    filter.set(JAVA_BYTE, at + 3, (byte) elseSkip);
-    filter.set(JAVA_INT, at + 4, value);
+    long offset = (long) index * INSTRUCTION_BYTES;
+    filter.set(JAVA_SHORT, offset, (short) code);
+    filter.set(JAVA_BYTE, offset + 3, (byte) elseSkip);
+    filter.set(JAVA_INT, offset + 4, value);
   }
 }

@@ -72,13 +72,13 @@ final class LedgerCommandTest {
             "mount -t tmpfs -o ro none \"$0\" && exec \"$@\"",
             directory.toString());
     try (VexorProcess node =
-        VexorProcess.startBehind(
+        VexorProcess.startWithWrapper(
             onReadOnlyDisk,
             "run",
             "--shred-version=5",
             "--tvu-bind=127.0.0.1:0",
             "--ledger=" + directory)) {
-      assertEquals(2, node.awaitEnd());
+      assertEquals(2, node.awaitExit());
       assertEquals(
           "vexor: --ledger "
               + directory

@@ -41,7 +41,7 @@ final class LocalnetRpcTest {
   private final ClusterRpc rpc = new ClusterRpc(client);
 
   @AfterAll
-  void end() {
+  void closeCluster() {
     client.close();
     cluster.close();
   }
@@ -61,11 +61,11 @@ final class LocalnetRpcTest {
 
   @Test
   void servesTheValidatorSetAndTheGenesisCertificate() throws RpcException {
-    JsonNode answer = client.call("getRankMap", 1);
-    assertTrue(answer.at("/context/slot").isIntegralNumber(), answer.toString());
-    RankMap ranks = RankMapJson.parse(answer.path("value"));
+    JsonNode response = client.call("getRankMap", 1);
+    assertTrue(response.at("/context/slot").isIntegralNumber(), response.toString());
+    RankMap ranks = RankMapJson.parse(response.path("value"));
     assertEquals(3, ranks.validators().size());
-    assertEquals(answer.path("value"), client.call("getVatActiveSetRankMap", 1).path("value"));
+    assertEquals(response.path("value"), client.call("getVatActiveSetRankMap", 1).path("value"));
     assertEquals(
         cluster.localnet().cluster().members().stream().mapToLong(Cluster.Member::lamports).sum(),
         ranks.totalStake());
@@ -82,17 +82,17 @@ final class LocalnetRpcTest {
     TransactionSigner payer = TransactionSigner.of(Keypair.generate());
     Pubkey payee = Keypair.generate().publicKey();
     assertTrue(client.call("getAccountInfo", payer.pubkey().toString()).path("value").isNull());
-    RpcException empty = assertThrows(RpcException.class, () -> send(payer, payee, SOL));
+    RpcException unfunded = assertThrows(RpcException.class, () -> send(payer, payee, SOL));
     assertTrue(
-        empty.toString().contains("Attempt to debit an account but found no record"),
-        empty.toString());
+        unfunded.toString().contains("Attempt to debit an account but found no record"),
+        unfunded.toString());
 
     JsonNode airdrop = client.call("requestAirdrop", payer.pubkey().toString(), 2 * SOL);
     cluster.awaitBlockWith(Signature.fromBase58(airdrop.asText()));
-    assertEquals(2 * SOL, processed(payer.pubkey()));
+    assertEquals(2 * SOL, processedBalance(payer.pubkey()));
     cluster.awaitBlockWith(send(payer, payee, SOL));
-    assertEquals(SOL, processed(payee));
-    assertEquals(SOL - 5_000, processed(payer.pubkey()));
+    assertEquals(SOL, processedBalance(payee));
+    assertEquals(SOL - 5_000, processedBalance(payer.pubkey()));
     RpcException insufficientFunds =
         assertThrows(RpcException.class, () -> send(payer, payee, SOL));
     assertTrue(
@@ -109,7 +109,7 @@ final class LocalnetRpcTest {
     assertEquals(SOL, account.path("lamports").asLong());
   }
 
-  private long processed(Pubkey key) throws RpcException {
+  private long processedBalance(Pubkey key) throws RpcException {
     return client
         .call("getBalance", key.toString(), Map.of("commitment", "processed"))
         .path("value")

@@ -21,10 +21,10 @@ import org.vexor.solana.Signature;
 public final class RunningLocalnet implements AutoCloseable {
   private static final long TIMEOUT_NS = 20_000_000_000L;
 
-  private static final LocalnetListener SILENT =
+  private static final LocalnetListener NO_OP_LISTENER =
       new LocalnetListener() {
         @Override
-        public void discovered(long tookNs) {}
+        public void discovered(long elapsedNs) {}
 
         @Override
         public void slot(SlotReport report) {}
@@ -34,7 +34,7 @@ public final class RunningLocalnet implements AutoCloseable {
       };
 
   private final Localnet localnet;
-  private final Thread running;
+  private final Thread thread;
   private final RpcServer server;
 
   /// Starts three nodes with the default rules, which keep no accounts.
@@ -55,9 +55,9 @@ public final class RunningLocalnet implements AutoCloseable {
             EngineFactory.best(),
             System::nanoTime,
             System::currentTimeMillis,
-            SILENT);
-    running = Thread.ofPlatform().daemon().unstarted(localnet::run);
-    running.start();
+            NO_OP_LISTENER);
+    thread = Thread.ofPlatform().daemon().unstarted(localnet::run);
+    thread.start();
     server = serve();
   }
 
@@ -112,7 +112,7 @@ public final class RunningLocalnet implements AutoCloseable {
     server.close();
     localnet.stop();
     try {
-      running.join(TIMEOUT_NS / 1_000_000);
+      thread.join(TIMEOUT_NS / 1_000_000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

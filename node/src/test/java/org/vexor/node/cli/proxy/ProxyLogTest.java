@@ -59,7 +59,7 @@ final class ProxyLogTest {
             "--status-socket=none",
             "--log=" + directory.resolve("log")));
     try (var process = VexorProcess.start(arguments.toArray(String[]::new))) {
-      assertEquals(0, process.awaitEnd(), process.err()::toString);
+      assertEquals(0, process.awaitExit(), process.err()::toString);
       return process.out();
     }
   }

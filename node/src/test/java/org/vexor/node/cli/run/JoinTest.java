@@ -45,12 +45,12 @@ final class JoinTest {
     Keypair leader = Keypair.generate();
     GossipService entrypoint = member(leader, List.of());
     try (var rpc = new StubRpc(leader.publicKey().toString());
-        var _ = member(Keypair.generate(), List.of(at(entrypoint)))) {
+        var _ = member(Keypair.generate(), List.of(gossipAddress(entrypoint)))) {
       List<String> arguments = new ArrayList<>(List.of("run", "--backend", "udp"));
       arguments.addAll(List.of("--tvu-bind", "127.0.0.1:0", "--contacts", contacts.toString()));
-      arguments.addAll(List.of("--entrypoint", at(entrypoint).toString()));
+      arguments.addAll(List.of("--entrypoint", gossipAddress(entrypoint).toString()));
       arguments.addAll(List.of("--rpc", rpc.url().toString(), "--status-socket", socket));
-      try (var _ = IpEchoServer.start(at(entrypoint), SHRED_VERSION);
+      try (var _ = IpEchoServer.start(gossipAddress(entrypoint), SHRED_VERSION);
           VexorProcess node = VexorProcess.start(arguments.toArray(String[]::new))) {
         node.awaitErr("gossip: 2 peers"::equals);
         node.await(() -> entrypoint.node().contacts().size() == 2);
@@ -91,7 +91,7 @@ final class JoinTest {
 
   @Test
   void invalidClusterOptionsGiveOneErrorLine() {
-    for (String[] wrong :
+    for (String[] invalidArguments :
         new String[][] {
           {"run"},
           {"run", "--entrypoint", "127.0.0.1"},
@@ -101,7 +101,7 @@ final class JoinTest {
           {"run", "--shred-version", "5", "--expected-genesis-hash", "1"},
           {"run", "--shred-version", "5", "--stakes", "/nowhere"}
         }) {
-      CliRun run = CliRun.of(wrong);
+      CliRun run = CliRun.of(invalidArguments);
       assertEquals(2, run.exitCode(), run.out());
       assertEquals(1, run.errLines().size(), run.err());
     }
@@ -121,7 +121,7 @@ final class JoinTest {
         Optional.empty());
   }
 
-  private static Endpoint at(GossipService member) {
+  private static Endpoint gossipAddress(GossipService member) {
     return member.node().port().localEndpoint();
   }
 }

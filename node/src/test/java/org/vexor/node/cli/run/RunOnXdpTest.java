@@ -66,9 +66,9 @@ final class RunOnXdpTest {
       replay(hosts, capture, "0");
       node.await(() -> offered() == capture.shreds());
       node.terminate();
-      long reached = first("datagrams (\\d+) = .*", node).orElseThrow();
-      long lost = first("lost before that: (\\d+) .*", node).orElse(0);
-      assertEquals(capture.shreds(), reached + lost, node.err().toString());
+      long received = firstLoggedNumber("datagrams (\\d+) = .*", node).orElseThrow();
+      long lost = firstLoggedNumber("lost before that: (\\d+) .*", node).orElse(0);
+      assertEquals(capture.shreds(), received + lost, node.err().toString());
     }
   }
 
@@ -83,7 +83,7 @@ final class RunOnXdpTest {
     }
   }
 
-  private static OptionalLong first(String pattern, VexorProcess node) {
+  private static OptionalLong firstLoggedNumber(String pattern, VexorProcess node) {
     return node.err().stream()
         .map(Pattern.compile(pattern)::matcher)
         .filter(Matcher::matches)
@@ -120,7 +120,7 @@ final class RunOnXdpTest {
     try (var hosts = VirtualHosts.create("vxrun", VirtualHosts.Options.standard().withQueues(2))) {
       hosts.right().ip("neigh", "add", "10.77.0.9", "lladdr", "02:00:00:00:00:09", "dev", "v0");
       try (var node =
-          VexorProcess.startBehind(
+          VexorProcess.startWithWrapper(
               List.of("ip", "netns", "exec", hosts.right().namespace()),
               "run",
               "--shred-version=" + GeneratedCapture.VERSION,
@@ -151,7 +151,7 @@ final class RunOnXdpTest {
     Files.createDirectory(
         socket().getParent(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    return VexorProcess.startBehind(
+    return VexorProcess.startWithWrapper(
         List.of("ip", "netns", "exec", hosts.right().namespace()),
         "run",
         "--shred-version",

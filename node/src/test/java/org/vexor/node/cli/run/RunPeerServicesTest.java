@@ -67,8 +67,8 @@ final class RunPeerServicesTest {
               shreds.add(shred.clone());
             }
           });
-      for (byte[] one : shreds) {
-        store.append(1, one, 0, one.length);
+      for (byte[] dataShred : shreds) {
+        store.append(1, dataShred, 0, dataShred.length);
       }
     }
     GossipService entrypoint = entrypoint(Map.of());

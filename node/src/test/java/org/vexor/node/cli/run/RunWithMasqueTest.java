@@ -27,7 +27,7 @@ import org.vexor.solana.crypto.KeypairFile;
 final class RunWithMasqueTest {
   @TempDir private Path directory;
 
-  private static VexorProcess run(String... more) throws IOException {
+  private static VexorProcess run(String... extraArguments) throws IOException {
     var arguments =
         new ArrayList<>(
             List.of(
@@ -40,7 +40,7 @@ final class RunWithMasqueTest {
                 "udp",
                 "--status-socket",
                 "none"));
-    arguments.addAll(List.of(more));
+    arguments.addAll(List.of(extraArguments));
     return VexorProcess.start(arguments.toArray(String[]::new));
   }
 
@@ -57,8 +57,8 @@ final class RunWithMasqueTest {
 
   private static long sockets(VexorProcess process) throws IOException {
     long count = 0;
-    Path open = Path.of("/proc", Long.toString(process.pid()), "fd");
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(open)) {
+    Path fdDirectory = Path.of("/proc", Long.toString(process.pid()), "fd");
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(fdDirectory)) {
       for (Path each : all) {
         count += Files.readSymbolicLink(each).toString().startsWith("socket:") ? 1 : 0;
       }
@@ -68,8 +68,8 @@ final class RunWithMasqueTest {
 
   @Test
   void connectsToTheProxyOnlyWhenEnabled() throws Exception {
-    try (VexorProcess without = run();
-        VexorProcess with =
+    try (VexorProcess nodeWithoutProxy = run();
+        VexorProcess nodeWithProxy =
             run(
                 "--enable-masque",
                 "--masque-proxy-host",
@@ -77,16 +77,20 @@ final class RunWithMasqueTest {
                 "--masque-proxy-port",
                 "9")) {
       String _ =
-          without.awaitErr(line -> line.startsWith("warning: leader signatures are NOT checked"));
-      String line = with.awaitErr(each -> each.startsWith("MASQUE proxy 127.0.0.1:9 unreachable"));
+          nodeWithoutProxy.awaitErr(
+              line -> line.startsWith("warning: leader signatures are NOT checked"));
+      String line =
+          nodeWithProxy.awaitErr(each -> each.startsWith("MASQUE proxy 127.0.0.1:9 unreachable"));
       assertTrue(line.endsWith("; continuing without the proxy"), line);
-      List<String> none = threads(without);
-      assertTrue(none.stream().noneMatch(name -> name.startsWith("masque")), none::toString);
-      assertEquals(1, sockets(without), "the TVU port alone");
-      assertTrue(threads(with).stream().anyMatch(name -> name.startsWith("masque")));
-      assertEquals(0, without.terminate());
-      assertEquals(0, with.terminate());
-      assertTrue(without.err().stream().noneMatch(each -> each.contains("MASQUE")));
+      List<String> threadsWithoutProxy = threads(nodeWithoutProxy);
+      assertTrue(
+          threadsWithoutProxy.stream().noneMatch(name -> name.startsWith("masque")),
+          threadsWithoutProxy::toString);
+      assertEquals(1, sockets(nodeWithoutProxy), "the TVU port alone");
+      assertTrue(threads(nodeWithProxy).stream().anyMatch(name -> name.startsWith("masque")));
+      assertEquals(0, nodeWithoutProxy.terminate());
+      assertEquals(0, nodeWithProxy.terminate());
+      assertTrue(nodeWithoutProxy.err().stream().noneMatch(each -> each.contains("MASQUE")));
     }
   }
 
@@ -129,7 +133,7 @@ final class RunWithMasqueTest {
             "--masque-proxy-host=127.0.0.1",
             "--masque-policy=require",
             option + "=[::ffff:127.0.0.1]:9")) {
-      assertEquals(2, node.awaitEnd());
+      assertEquals(2, node.awaitExit());
       assertTrue(node.err().getLast().startsWith("vexor: " + option), node.err()::toString);
     }
   }
@@ -148,7 +152,7 @@ final class RunWithMasqueTest {
                 "--status-socket=none",
                 "--enable-masque",
                 "--masque-proxy-host=https://127.0.0.1:" + proxy.localAddress().getPort(),
-                "--masque-ca=" + LocalProxy.authority(directory),
+                "--masque-ca=" + LocalProxy.caCertificate(directory),
                 "--masque-policy=require")) {
       for (String socket : List.of("  gossip ", "  tvu ")) {
         String line = node.awaitErr(each -> each.startsWith(socket));

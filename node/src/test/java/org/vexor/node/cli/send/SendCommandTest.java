@@ -67,13 +67,13 @@ final class SendCommandTest {
   /// Uses an empty home directory, so that the user's Solana CLI configuration does not apply.
   @Test
   void requiresACluster(@TempDir Path home) {
-    String before = System.setProperty("user.home", home.toString());
+    String originalHome = System.setProperty("user.home", home.toString());
     CliRun run;
     try {
       run =
           CliRun.of("send", Base64.getEncoder().encodeToString(transfer(Hash.ZERO).toByteArray()));
     } finally {
-      System.setProperty("user.home", before);
+      System.setProperty("user.home", originalHome);
     }
     assertEquals(2, run.exitCode());
     assertEquals(

@@ -24,7 +24,8 @@ final class SendThroughFirewallTest {
   @TempDir private Path directory;
 
   private static VexorProcess at(VirtualHosts.Host host, String... arguments) throws Exception {
-    return VexorProcess.startBehind(List.of("ip", "netns", "exec", host.namespace()), arguments);
+    return VexorProcess.startWithWrapper(
+        List.of("ip", "netns", "exec", host.namespace()), arguments);
   }
 
   private static void blockDirectPath(VirtualHosts hosts) {
@@ -74,7 +75,7 @@ final class SendThroughFirewallTest {
         assertTrue(fallback.contains("because the direct path failed"), fallback);
         hosts.right().run("nft", "delete", "table", "inet", "wall");
         sender.awaitErr(line -> line.endsWith(": direct, because the direct path has recovered"));
-        assertEquals(0, sender.awaitEnd(), () -> sender.out() + " " + sender.err());
+        assertEquals(0, sender.awaitExit(), () -> sender.out() + " " + sender.err());
         assertTrue(
             sender.out().contains("  delivered       " + COUNT), () -> sender.out().toString());
       }

@@ -77,29 +77,30 @@ final class TransactionFilesTest {
         bytes, TransactionFiles.transactions(file.toString(), NO_INPUT).getFirst().bytes());
   }
 
-  private static String refusal(String given) {
+  private static String errorMessage(String source) {
     return String.valueOf(
-        assertThrows(UserException.class, () -> TransactionFiles.transactions(given, NO_INPUT))
+        assertThrows(UserException.class, () -> TransactionFiles.transactions(source, NO_INPUT))
             .getMessage());
   }
 
   @Test
   void reportsInvalidInputWithItsFile() throws Exception {
     Path text = Files.writeString(directory.resolve("note.txt"), "pay the rent");
-    assertTrue(refusal(text.toString()).startsWith(text + ": not a valid transaction"));
-    assertTrue(refusal(directory.resolve("missing.txt").toString()).endsWith("no such file"));
+    assertTrue(errorMessage(text.toString()).startsWith(text + ": not a valid transaction"));
+    assertTrue(errorMessage(directory.resolve("missing.txt").toString()).endsWith("no such file"));
     byte[] unsigned = transfer();
     Arrays.fill(unsigned, 1, 65, (byte) 0);
-    assertTrue(refusal(Base64.getEncoder().encodeToString(unsigned)).contains("sign it first"));
+    assertTrue(
+        errorMessage(Base64.getEncoder().encodeToString(unsigned)).contains("sign it first"));
   }
 
   @Test
   void importsAKeyExportedFromAWallet() throws Exception {
-    byte[] both = new byte[64];
-    Arrays.fill(both, 0, 32, (byte) 7);
-    Keypair keypair = Keypair.fromSeed(Arrays.copyOf(both, 32));
-    System.arraycopy(keypair.publicKey().bytes(), 0, both, 32, 32);
-    String secret = Base58.encode(both);
+    byte[] keypairBytes = new byte[64];
+    Arrays.fill(keypairBytes, 0, 32, (byte) 7);
+    Keypair keypair = Keypair.fromSeed(Arrays.copyOf(keypairBytes, 32));
+    System.arraycopy(keypair.publicKey().bytes(), 0, keypairBytes, 32, 32);
+    String secret = Base58.encode(keypairBytes);
     Path exported = Files.writeString(directory.resolve("exported.txt"), secret + "\n");
     Path file = directory.resolve("id.json");
     CliRun run = CliRun.of("keygen", file.toString(), "--from", exported.toString());
@@ -114,9 +115,9 @@ final class TransactionFilesTest {
   void readsTheSolanaCliConfiguration() throws Exception {
     Files.createDirectories(directory.resolve("cli"));
     Files.writeString(directory.resolve("id.json"), "[]");
-    SolanaConfig none = new SolanaConfig(directory);
-    assertTrue(none.rpc().isEmpty());
-    assertTrue(none.key().isPresent());
+    SolanaConfig withoutConfigFile = new SolanaConfig(directory);
+    assertTrue(withoutConfigFile.rpc().isEmpty());
+    assertTrue(withoutConfigFile.key().isPresent());
     Files.writeString(
         directory.resolve("cli/config.yml"),
         """
@@ -147,7 +148,7 @@ final class TransactionFilesTest {
       assertEquals(encoded.getLast(), Base58.encode(views.getLast().bytes()));
     }
     Path damaged = Files.writeString(directory.resolve("damaged"), encoded.getFirst() + "\nAAAA\n");
-    assertTrue(refusal(damaged.toString()).contains("transaction 2 of 2: not a valid"));
+    assertTrue(errorMessage(damaged.toString()).contains("transaction 2 of 2: not a valid"));
   }
 
   @Test

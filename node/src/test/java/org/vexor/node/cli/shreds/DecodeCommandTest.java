@@ -43,23 +43,23 @@ final class DecodeCommandTest {
 
   /// Asserts that `actual` has every value of `expected` at the same path. It may have further
   /// fields.
-  private static void assertContains(JsonNode expected, JsonNode actual, String where) {
+  private static void assertContains(JsonNode expected, JsonNode actual, String jsonPath) {
     if (expected.isObject()) {
       expected
           .properties()
           .forEach(
               field -> {
-                String path = where + "." + field.getKey();
+                String path = jsonPath + "." + field.getKey();
                 assertTrue(actual.has(field.getKey()), path + " is absent");
                 assertContains(field.getValue(), actual.get(field.getKey()), path);
               });
     } else if (expected.isArray()) {
-      assertEquals(expected.size(), actual.size(), where);
+      assertEquals(expected.size(), actual.size(), jsonPath);
       for (int i = 0; i < expected.size(); i++) {
-        assertContains(expected.get(i), actual.get(i), where + "[" + i + "]");
+        assertContains(expected.get(i), actual.get(i), jsonPath + "[" + i + "]");
       }
     } else {
-      assertEquals(expected, actual, where);
+      assertEquals(expected, actual, jsonPath);
     }
   }
 
@@ -93,12 +93,12 @@ final class DecodeCommandTest {
   })
   void agreesWithAgaveOnAlpenglowBlocks(String capture, String expectation) throws IOException {
     JsonNode actual = decodeJson(Fixtures.solana(capture).toString());
-    int at = 0;
+    int blockIndex = 0;
     for (JsonNode expected : JSON.readTree(Fixtures.solanaBytes(expectation))) {
       if (expected.has("event")) {
         continue;
       }
-      JsonNode block = actual.get(at++);
+      JsonNode block = actual.get(blockIndex++);
       assertEquals(expected.get("parent"), block.get("parent_slot"));
       for (String name :
           List.of(
@@ -113,7 +113,7 @@ final class DecodeCommandTest {
         assertEquals(expected.get(name), block.get(name), name);
       }
     }
-    assertEquals(at, actual.size());
+    assertEquals(blockIndex, actual.size());
   }
 
   @Test

@@ -22,8 +22,8 @@ final class ReplayPlanTest {
     return datagrams.stream().map(d -> (d[0] & 0xff) | (d[1] & 0xff) << 8).toList();
   }
 
-  private static List<Integer> drawn(double loss, boolean shuffle, long seed) {
-    return numbers(ReplayPlan.draw(ALL, loss, shuffle, seed).datagrams());
+  private static List<Integer> plannedNumbers(double loss, boolean shuffle, long seed) {
+    return numbers(ReplayPlan.create(ALL, loss, shuffle, seed).datagrams());
   }
 
   @Property(tries = 50)
@@ -31,36 +31,36 @@ final class ReplayPlanTest {
       @ForAll @DoubleRange(min = 0, max = 1) double loss,
       @ForAll boolean shuffle,
       @ForAll long seed) {
-    List<Integer> kept = drawn(loss, shuffle, seed);
-    assertEquals(ALL.size(), kept.size() + ReplayPlan.draw(ALL, loss, shuffle, seed).lost());
+    List<Integer> kept = plannedNumbers(loss, shuffle, seed);
+    assertEquals(ALL.size(), kept.size() + ReplayPlan.create(ALL, loss, shuffle, seed).lost());
     assertEquals(kept.size(), new HashSet<>(kept).size(), "none twice");
-    assertEquals(kept, drawn(loss, shuffle, seed));
+    assertEquals(kept, plannedNumbers(loss, shuffle, seed));
   }
 
   @Test
   void withoutLossAndShuffleTheOrderIsKept() {
-    assertEquals(numbers(ALL), drawn(0, false, 7));
+    assertEquals(numbers(ALL), plannedNumbers(0, false, 7));
   }
 
   @Test
   void shufflingPermutesTheDatagrams() {
-    List<Integer> shuffled = drawn(0, true, 7);
+    List<Integer> shuffled = plannedNumbers(0, true, 7);
     assertNotEquals(numbers(ALL), shuffled);
     assertEquals(numbers(ALL), shuffled.stream().sorted().toList());
   }
 
   @Test
   void losesAboutTheGivenFraction() {
-    int lost = ReplayPlan.draw(ALL, 0.3, false, 7).lost();
+    int lost = ReplayPlan.create(ALL, 0.3, false, 7).lost();
     assertTrue(lost > 220 && lost < 380, "lost " + lost);
-    assertEquals(1000, ReplayPlan.draw(ALL, 1, false, 7).lost());
+    assertEquals(1000, ReplayPlan.create(ALL, 1, false, 7).lost());
   }
 
   @Test
   void rejectsALossOutOfRange() {
     for (double loss : new double[] {-0.1, 1.1, Double.NaN}) {
       assertThrows(
-          IllegalArgumentException.class, () -> ReplayPlan.draw(ALL, loss, false, 1), "" + loss);
+          IllegalArgumentException.class, () -> ReplayPlan.create(ALL, loss, false, 1), "" + loss);
     }
   }
 }

@@ -150,8 +150,9 @@ final class VoteCastTest {
   void refusesAWrongBlsKeyAndAnUnstakedIdentity() throws IOException {
     VoteHistory history = VoteHistory.inMemory();
     assertInstanceOf(VoteCast.Outcome.Refused.class, send(self, history, NOTARIZE));
-    var stranger = new VoteCast(Keypair.generate(), voter, history, SHRED_VERSION, ranks);
-    assertInstanceOf(VoteCast.Outcome.Refused.class, stranger.send(NOTARIZE, Map::of, TIMEOUT));
+    var unstakedSender = new VoteCast(Keypair.generate(), voter, history, SHRED_VERSION, ranks);
+    assertInstanceOf(
+        VoteCast.Outcome.Refused.class, unstakedSender.send(NOTARIZE, Map::of, TIMEOUT));
     assertEquals(List.of(), history.votes());
   }
 }

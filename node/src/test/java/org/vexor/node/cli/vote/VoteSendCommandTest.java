@@ -58,7 +58,7 @@ final class VoteSendCommandTest {
     rpc.stop(0);
   }
 
-  private CliRun send(String... what) {
+  private CliRun send(String... voteOptions) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -72,7 +72,7 @@ final class VoteSendCommandTest {
                 Pubkey.ZERO.toString(),
                 "--guard",
                 directory.resolve("guard").toString()));
-    arguments.addAll(List.of(what));
+    arguments.addAll(List.of(voteOptions));
     return CliRun.of(arguments.toArray(String[]::new));
   }
 

@@ -161,8 +161,8 @@ public final class XdpQueue {
   /// Returns the kernel's statistics, summed over all sessions. Thread-safe.
   public synchronized XdpStatistics statistics() {
     return session
-        .filter(now -> now.state() != QueueSession.State.CLOSED)
-        .map(now -> sum(closedSessionsTotal, now.statistics()))
+        .filter(current -> current.state() != QueueSession.State.CLOSED)
+        .map(current -> sum(closedSessionsTotal, current.statistics()))
         .orElse(closedSessionsTotal);
   }
 

@@ -39,7 +39,9 @@ final class DestinationsTest {
       assertTrue(canUseXdp(destinations, right, 1472));
       assertFalse(canUseXdp(destinations, right, 1473), "exceeds the MTU");
       assertTrue(canUseXdp(destinations, hosts.right().ipv6(), 1452));
-      assertFalse(canUseXdp(destinations, hosts.right().ipv6(), 1453), "exceeds the MTU with an IPv6 header");
+      assertFalse(
+          canUseXdp(destinations, hosts.right().ipv6(), 1453),
+          "exceeds the MTU with an IPv6 header");
       assertTrue(canUseXdp(destinations, "203.0.113.7", 1472), "routed via the gateway");
       assertTrue(canUseXdp(destinations, "192.0.2.7", 972));
       assertFalse(canUseXdp(destinations, "192.0.2.7", 973), "exceeds the route's MTU");
@@ -72,7 +74,8 @@ final class DestinationsTest {
       assertEquals(0, destinations.takeUsed(hops));
       Endpoint remote = endpoint("203.0.113.7");
       assertTrue(destinations.find(remote.high(), remote.low()).takes(10));
-      assertEquals(0, destinations.takeUsed(hops), "a lookup alone must not mark the next hop as used");
+      assertEquals(
+          0, destinations.takeUsed(hops), "a lookup alone must not mark the next hop as used");
       FrameHeader header = destinations.find(remote.high(), remote.low()).header();
       assertTrue(header.isIpv4());
       NetworkSnapshot newer = reader.read();
@@ -80,7 +83,9 @@ final class DestinationsTest {
       assertTrue(destinations.find(remote.high(), remote.low()).takes(10));
       assertEquals(1, destinations.takeUsed(hops));
       assertEquals(
-          Arrays.asList(right.high(), right.low()), Arrays.asList(hops[0], hops[1]), "the next hop must be the gateway");
+          Arrays.asList(right.high(), right.low()),
+          Arrays.asList(hops[0], hops[1]),
+          "the next hop must be the gateway");
       assertEquals(0, destinations.takeUsed(hops));
     }
   }

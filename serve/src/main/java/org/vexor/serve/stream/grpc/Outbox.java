@@ -207,7 +207,7 @@ public final class Outbox {
 
   /// Aborts the call if the client has read none of the queued messages for more than
   /// [#STALL_TIMEOUT_SECONDS]. Must be called once per second.
-  void everySecond() {
+  void checkStallTimeout() {
     if (!queue.isEmpty() && stalledSeconds.incrementAndGet() > STALL_TIMEOUT_SECONDS) {
       fellBehind(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
     }
@@ -224,7 +224,7 @@ public final class Outbox {
   }
 
   /// Discards all messages. Called when the transport has ended the call.
-  void closed() {
+  void onTransportClosed() {
     isClosed = true;
     unflushed.clear();
     discard();

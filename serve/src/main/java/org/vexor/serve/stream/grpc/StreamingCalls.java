@@ -207,7 +207,7 @@ public final class StreamingCalls implements AutoCloseable {
       Runnable remove = subscription.closed();
       streamThread.execute(
           () -> {
-            outbox.closed();
+            outbox.onTransportClosed();
             calls.remove(this);
             remove.run();
           });
@@ -215,7 +215,7 @@ public final class StreamingCalls implements AutoCloseable {
     }
 
     void everySecond() {
-      outbox.everySecond();
+      outbox.checkStallTimeout();
       permit.sample(subscription.lagSlots(), outbox.queuedBytes());
       if (permit.isRevoked()) {
         outbox.abort(

@@ -325,6 +325,8 @@ final class RpcProxyServiceTest {
             .path(LEADER.publicKey().toString())
             .size());
     assertEquals(
-        2, Collections.frequency(requests, "getLeaderSchedule"), "one request each for the current and the next epoch");
+        2,
+        Collections.frequency(requests, "getLeaderSchedule"),
+        "one request each for the current and the next epoch");
   }
 }

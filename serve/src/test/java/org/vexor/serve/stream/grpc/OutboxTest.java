@@ -116,7 +116,7 @@ final class OutboxTest {
     outbox.send(message(1));
     for (int second = 0; second <= 120; second++) {
       assertThrows(StatusRuntimeException.class, () -> outbox(access));
-      outbox.everySecond();
+      outbox.checkStallTimeout();
     }
     assertEquals(List.of(Status.Code.RESOURCE_EXHAUSTED), sent);
     assertEquals(0, budget.bytes());

@@ -129,7 +129,8 @@ final class KnownTablesTest {
       assertTrue(resolves(tables));
       deliver(tables, 5, 0, change(2, key(9)), change(4));
       tables.finished(5, Optional.empty());
-      assertTrue(resolves(tables), "the table stays cached after instructions that may have failed");
+      assertTrue(
+          resolves(tables), "the table stays cached after instructions that may have failed");
       Map<String, Number> metrics = tables.status().getFirst().figures();
       assertEquals(2L, metrics.get("resolved"));
       assertNotEquals(0L, metrics.get("unresolved"));

@@ -12,7 +12,7 @@ import org.vexor.serve.metrics.ProcessMetrics;
 /// @param feed the dashboard's event stream; the code that created it closes it
 /// @param metrics supplies the program's own metrics in the Prometheus text format
 /// @param notReadyReason supplies the reason why the program is not ready; empty if it is ready
-public record Watched(
+public record MonitoringSources(
     PageFeed feed, Supplier<String> metrics, Supplier<Optional<String>> notReadyReason) {
   /// The content of `/metrics`: program, component and process metrics.
   public String exposition() {

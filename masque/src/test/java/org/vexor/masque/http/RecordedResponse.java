@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /// Records the response to a forwarded HTTP request.
-public final class RecordedPage implements ResponseHandler, StreamListener {
+public final class RecordedResponse implements ResponseHandler, StreamListener {
   public final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
   public final CompletableFuture<String> body = new CompletableFuture<>();
   private final StringBuilder text = new StringBuilder();

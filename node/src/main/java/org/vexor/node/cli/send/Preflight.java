@@ -11,16 +11,16 @@ import org.vexor.solana.rpc.RpcException;
 
 /// Runs the preflight simulation, which reports errors such as an unfunded fee payer that would
 /// otherwise appear as a timeout.
-final class Trial {
+final class Preflight {
   /// Errors that do not prevent sending. A lagging node may not know a new blockhash yet.
   private static final Set<String> IGNORED_ERRORS = Set.of("BlockhashNotFound", "AlreadyProcessed");
 
-  private Trial() {}
+  private Preflight() {}
 
   /// Simulates a transaction. If the RPC call fails, the simulation is skipped.
   ///
   /// @throws UserException with the reason if the transaction would fail
-  static void require(ClusterRpc rpc, byte[] transaction) throws UserException {
+  static void check(ClusterRpc rpc, byte[] transaction) throws UserException {
     Optional<JsonNode> failure;
     try {
       failure = rpc.simulateTransaction(transaction);
