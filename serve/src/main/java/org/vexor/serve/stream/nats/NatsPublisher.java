@@ -90,7 +90,8 @@ final class NatsPublisher {
   private void onRollback(AckHistory.Loss loss) {
     rollbacks.incrementAndGet();
     contents.clear();
-    boolean canRefill = rewind.isPresent() && hasAdvancedCheckpoint;
+    // The finalized chain that can replace the messages may date from an earlier run.
+    boolean canRefill = rewind.isPresent() && (hasAdvancedCheckpoint || finalizedAtStart >= 0);
     LOG.log(
         Level.WARNING,
         "NATS: the server lost acknowledged messages of slots %d to %d; %s"
