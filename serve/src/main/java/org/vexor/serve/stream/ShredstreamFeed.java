@@ -41,7 +41,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   final class Call implements Subscription<ShredstreamProto.SubscribeEntriesRequest> {
     private final Outbox outbox;
 
-    /// The newest slot when the call subscribed. A gap that ends before it does not end the call.
+    /// The current slot when the call subscribed. A gap that ends before it does not end the call.
     private long joinedSlot;
 
     private Call(Outbox outbox) {
@@ -53,7 +53,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
     public Runnable request(ShredstreamProto.SubscribeEntriesRequest request) {
       return () -> {
         if (calls.add(this)) {
-          joinedSlot = history.live().newestSlot();
+          joinedSlot = history.live().currentSlot();
           feed.start(this);
         }
       };

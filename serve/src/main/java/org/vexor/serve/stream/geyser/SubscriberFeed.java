@@ -117,7 +117,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
 
   /// Starts live delivery.
   final void startLive(Subscriber subscriber) {
-    subscriber.joinedSlot = history.live().newestSlot();
+    subscriber.joinedSlot = history.live().currentSlot();
     feed.start(subscriber);
   }
 

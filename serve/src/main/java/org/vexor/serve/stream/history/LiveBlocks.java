@@ -43,6 +43,8 @@ public final class LiveBlocks implements EntryListener {
   private final NavigableSet<Long> invalid = new java.util.concurrent.ConcurrentSkipListSet<>();
   private long completeBytes;
   private long nextWarningSlot;
+  private long lastStartedSlot = -1;
+  private long currentSlot = -1;
   private volatile long newestSlot = -1;
   private volatile long finalizedSlot = -1;
 
@@ -68,6 +70,8 @@ public final class LiveBlocks implements EntryListener {
   public void started(long slot, long parentSlot) {
     var block = new StreamBlock(slot, parentSlot);
     open.put(slot, block);
+    currentSlot = lastStartedSlot < 0 ? slot : Math.min(slot, lastStartedSlot);
+    lastStartedSlot = slot;
     if (slot > newestSlot) {
       newestSlot = slot;
     }
@@ -262,6 +266,13 @@ public final class LiveBlocks implements EntryListener {
   /// The number of batches and block markers that could not be parsed. Thread-safe.
   public long unknownFormats() {
     return unknownFormats.get();
+  }
+
+  /// A lower bound for the cluster's slot; negative before the first block. It is the lower of the
+  /// two blocks that began to arrive last, so one block that a leader sends long before its slot
+  /// does not raise it, unlike [#newestSlot].
+  public long currentSlot() {
+    return currentSlot;
   }
 
   /// The highest slot received since start-up; negative before the first. Thread-safe.
