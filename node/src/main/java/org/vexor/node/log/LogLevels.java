@@ -12,7 +12,7 @@ import java.util.logging.Level;
 public record LogLevels(Level base, Map<String, Level> components) {
   /// Maps logger names of earlier releases to their current names.
   private static final Map<String, String> RENAMED =
-      Map.of("node.run", "node.process", "serve.front", "serve.rpc.proxy");
+      Map.of("node.run", "node.process", "serve.front", "serve.rpc.proxy", "serve.page", "serve.dashboard");
 
   /// Parses a comma-separated list.
   ///
@@ -36,10 +36,19 @@ public record LogLevels(Level base, Map<String, Level> components) {
         base = level;
       } else {
         String name = item.substring(0, equals).strip().replace('-', '_');
-        components.put(RENAMED.getOrDefault(name, name), level);
+        components.put(currentName(name), level);
       }
     }
     return new LogLevels(base, Map.copyOf(components));
+  }
+
+  private static String currentName(String name) {
+    for (Map.Entry<String, String> renamed : RENAMED.entrySet()) {
+      if ((name + ".").startsWith(renamed.getKey() + ".")) {
+        return renamed.getValue() + name.substring(renamed.getKey().length());
+      }
+    }
+    return name;
   }
 
   /// Returns the threshold of the longest configured prefix of `component`, or the base level if

@@ -11,7 +11,7 @@ import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.json.StatusJson;
-import org.vexor.serve.page.PartsJson;
+import org.vexor.serve.dashboard.PartsJson;
 
 /// The response of the status socket: the process, a row for each component, and the packet engine.
 public final class StatusDocument implements Supplier<String> {

@@ -46,7 +46,7 @@ import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
-import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.source.ShredstreamProbe;
 import org.vexor.solana.crypto.KeypairFile;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.cli.run.RunCommand;
 import org.vexor.node.process.SystemTrust;
 import org.vexor.runtime.status.NodeLog;
+import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 
 final class ProcessLogTest {
@@ -73,6 +74,9 @@ final class ProcessLogTest {
     assertEquals(Level.FINE, levels.threshold(component(RunCommand.class)));
     assertEquals(Level.INFO, levels.threshold(component(SystemTrust.class)));
     assertEquals(Level.WARNING, levels.threshold(component(RpcProxyService.class)));
+    for (String name : List.of("serve.page", "serve.page.PageFeed")) {
+      assertEquals(Level.FINE, LogLevels.parse(name + "=debug").threshold(component(PageFeed.class)));
+    }
   }
 
   private static String component(Class<?> type) {

@@ -14,8 +14,8 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.supervisor.Supervisor;
-import org.vexor.serve.page.MonitoringSources;
-import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.dashboard.PageFeed;
 
 final class HealthMonitorTest {
   private long nowNs;

@@ -17,9 +17,9 @@ import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.http.SocketListener;
 import org.vexor.serve.metrics.MetricsSite;
-import org.vexor.serve.page.MonitoringSources;
-import org.vexor.serve.page.PageFeed;
-import org.vexor.serve.page.PageSite;
+import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.dashboard.PageFeed;
+import org.vexor.serve.dashboard.PageSite;
 
 /// Receives the reports of nodes, and serves the fleet's dashboard and metrics. Thread-safe.
 public final class Aggregator {

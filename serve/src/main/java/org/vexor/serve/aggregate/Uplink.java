@@ -21,7 +21,7 @@ import org.vexor.base.net.Target;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
-import org.vexor.serve.page.MonitoringSources;
+import org.vexor.serve.dashboard.MonitoringSources;
 
 /// Reports a program's dashboard data to an aggregator over one outbound WebSocket, and reconnects
 /// when the connection is lost. It never blocks the program. While no one views this node's page at

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.http.HttpPort;
-import org.vexor.serve.page.MonitoringSources;
-import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.dashboard.PageFeed;
 
 final class AggregatorTest {
   private static final String REPORT_TOKEN = "fedcba9876543210";

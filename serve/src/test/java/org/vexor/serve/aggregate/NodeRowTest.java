@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
-import org.vexor.serve.page.PartsJson;
+import org.vexor.serve.dashboard.PartsJson;
 
 final class NodeRowTest {
   @Test

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.supervisor.Supervisor;
-import org.vexor.serve.page.MonitoringSources;
+import org.vexor.serve.dashboard.MonitoringSources;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -15,8 +15,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.serve.http.HttpPort;
-import org.vexor.serve.page.MonitoringSources;
-import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.dashboard.PageFeed;
 import picocli.CommandLine.Option;
 
 /// The `--metrics` option, which opens an HTTP port for the dashboard, metrics and health checks.

@@ -15,7 +15,7 @@ import org.vexor.node.log.ProcessLog;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.aggregate.Uplink;
-import org.vexor.serve.page.MonitoringSources;
+import org.vexor.serve.dashboard.MonitoringSources;
 import picocli.CommandLine.Option;
 
 /// The options for reporting to an aggregator.

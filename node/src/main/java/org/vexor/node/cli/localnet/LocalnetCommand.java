@@ -15,7 +15,7 @@ import org.vexor.node.cli.common.HttpOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.process.SystemSignal;
 import org.vexor.packet.PortException;
-import org.vexor.serve.page.MonitoringSources;
+import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.WarmUp;
 import picocli.CommandLine.Command;

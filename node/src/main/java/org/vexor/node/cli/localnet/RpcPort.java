@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.node.cli.common.BuildVersion;
 import org.vexor.node.cli.common.UserException;
-import org.vexor.serve.page.MonitoringSources;
+import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.RpcSource;
 

@@ -15,8 +15,8 @@ import org.vexor.runtime.status.Components;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
-import org.vexor.serve.page.MonitoringSources;
-import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.dashboard.PageFeed;
 
 /// Serves the status socket and the HTTP ports while a node starts, and reports what the node is
 /// waiting for. After start-up, [MonitoringService] serves the same addresses. Only [#status] is

@@ -1,4 +1,4 @@
-package org.vexor.serve.page;
+package org.vexor.serve.dashboard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package org.vexor.serve.page;
+package org.vexor.serve.dashboard;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

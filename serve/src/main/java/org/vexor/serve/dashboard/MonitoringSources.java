@@ -1,4 +1,4 @@
-package org.vexor.serve.page;
+package org.vexor.serve.dashboard;
 
 import java.io.IOException;
 import java.util.Optional;

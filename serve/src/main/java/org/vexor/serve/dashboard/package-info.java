@@ -3,6 +3,6 @@
 ///
 /// A topic is sent only when it has changed. The page loads no external resources.
 @NullMarked
-package org.vexor.serve.page;
+package org.vexor.serve.dashboard;
 
 import org.jspecify.annotations.NullMarked;
