@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import org.vexor.gossip.node.KnownContact;
-import org.vexor.serve.spy.ContactRow;
-import org.vexor.serve.spy.ContactRow.Order;
+import org.vexor.serve.json.ContactRow;
+import org.vexor.serve.json.ContactRow.Order;
 
 /// Builds the JSON of the dashboard topic `gossip`: the peers by descending stake. Each peer is an
 /// array of identity, version, client, stake in SOL and gossip address.

@@ -1,7 +1,7 @@
 /// Support for the `send`, `transfer` and `vote send` commands, on top of the TPU library.
 ///
-/// [ClusterLink] joins gossip and optionally receives blocks, [Broadcast] sends without an RPC
-/// node, and [LandingReport] prints the outcomes.
+/// [ClusterLink] joins gossip and optionally receives blocks, and [Broadcast] sends without an RPC
+/// node.
 @NullMarked
 package org.vexor.serve.landing;
 

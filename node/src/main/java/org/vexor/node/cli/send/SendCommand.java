@@ -14,7 +14,6 @@ import org.vexor.node.cli.common.LeaderOptions;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.serve.landing.Broadcast;
-import org.vexor.serve.landing.LandingReport;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;

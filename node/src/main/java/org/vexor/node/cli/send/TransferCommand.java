@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.node.cli.common.MasqueOptions;
 import org.vexor.node.cli.common.UserException;
 import org.vexor.node.cli.common.Validated;
-import org.vexor.serve.landing.LandingReport;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;

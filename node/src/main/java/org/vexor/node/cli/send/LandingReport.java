@@ -1,4 +1,4 @@
-package org.vexor.serve.landing;
+package org.vexor.node.cli.send;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,7 +20,7 @@ import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
 
 /// Prints the outcomes of sent transactions, as text or JSON.
-public final class LandingReport {
+final class LandingReport {
   private static final double NS_PER_MS = 1e6;
 
   private final TransactionHistory history;
@@ -32,13 +32,13 @@ public final class LandingReport {
   /// success.
   ///
   /// @param signatures the transactions, in the order in which they are reported
-  public LandingReport(TransactionHistory history, List<Signature> signatures) {
+  LandingReport(TransactionHistory history, List<Signature> signatures) {
     this(history, signatures, _ -> false, _ -> true);
   }
 
   /// Creates a report that requires an execution result at the commitment level that `rules`
   /// specify.
-  public LandingReport(Landing landing, List<Signature> signatures, LandingRules rules) {
+  LandingReport(Landing landing, List<Signature> signatures, LandingRules rules) {
     this(landing.history(), signatures, landing::wasBefore, rules::isSatisfiedBy);
   }
 
@@ -54,7 +54,7 @@ public final class LandingReport {
   }
 
   /// Whether every transaction has landed without an execution error.
-  public boolean isSuccess() {
+  boolean isSuccess() {
     return signatures.stream()
         .allMatch(
             signature ->
@@ -67,7 +67,7 @@ public final class LandingReport {
   }
 
   /// Prints one JSON line per transaction.
-  public void json(PrintWriter out) {
+  void json(PrintWriter out) {
     Set<Signature> reported = new HashSet<>();
     for (Signature signature : signatures) {
       boolean isRepeated = !reported.add(signature) || isDuplicate.test(signature);
@@ -121,7 +121,7 @@ public final class LandingReport {
   }
 
   /// Prints a summary: counts by stage, the slots, and statistics by leader.
-  public void text(PrintWriter out) {
+  void text(PrintWriter out) {
     Map<Stage, Integer> stages = new EnumMap<>(Stage.class);
     long firstSlot = Long.MAX_VALUE;
     long lastSlot = 0;

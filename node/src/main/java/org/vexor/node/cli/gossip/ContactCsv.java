@@ -1,5 +1,6 @@
-package org.vexor.serve.spy;
+package org.vexor.node.cli.gossip;
 
+import org.vexor.serve.json.ContactRow;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -8,11 +9,11 @@ import org.vexor.gossip.crds.SocketKey;
 
 /// Prints contacts as CSV, with a column for each gossip socket. No field contains a comma or a
 /// quote.
-public final class ContactCsv {
+final class ContactCsv {
   private ContactCsv() {}
 
   /// Prints a header and one line per row.
-  public static void print(List<ContactRow> rows, PrintWriter out) {
+  static void print(List<ContactRow> rows, PrintWriter out) {
     String sockets =
         Stream.of(SocketKey.values()).map(SocketKey::text).collect(Collectors.joining(","));
     out.println("identity,shred_version,version,client,stake_lamports,age_ms," + sockets);

@@ -1,17 +1,18 @@
-package org.vexor.serve.spy;
+package org.vexor.node.cli.gossip;
 
+import org.vexor.serve.json.ContactRow;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /// Converts contacts to JSON.
-public final class ContactJson {
+final class ContactJson {
   private ContactJson() {}
 
   /// Converts the rows to `{"shred_version": …, "nodes": [{identity, shred_version, version,
   /// client, stake_lamports, age_ms, sockets}]}`.
-  public static ObjectNode of(int shredVersion, List<ContactRow> rows) {
+  static ObjectNode of(int shredVersion, List<ContactRow> rows) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("shred_version", shredVersion);
     ArrayNode nodes = json.putArray("nodes");

@@ -1,5 +1,6 @@
-package org.vexor.serve.spy;
+package org.vexor.node.cli.gossip;
 
+import org.vexor.serve.json.ContactRow;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -8,14 +9,14 @@ import java.util.stream.Collectors;
 import org.vexor.gossip.crds.SocketKey;
 
 /// Prints contacts as a text table.
-public final class ContactTable {
+final class ContactTable {
   private static final String FORMAT = "%-44s  %-16s %-13s %-21s %-21s %-21s %6s%n";
   private static final long MS_PER_SECOND = 1000;
 
   private ContactTable() {}
 
   /// Prints at most `limit` rows, and a summary of all of them.
-  public static void print(List<ContactRow> rows, int limit, PrintWriter out) {
+  static void print(List<ContactRow> rows, int limit, PrintWriter out) {
     out.printf(FORMAT, "identity", "version", "client", "gossip", "tvu", "tpu_quic", "age s");
     for (ContactRow row : rows.subList(0, Math.min(limit, rows.size()))) {
       out.printf(
@@ -23,9 +24,9 @@ public final class ContactTable {
           row.identity(),
           row.version(),
           row.client(),
-          row.socket(SocketKey.GOSSIP),
-          row.socket(SocketKey.TVU),
-          row.socket(SocketKey.TPU_QUIC),
+          address(row, SocketKey.GOSSIP),
+          address(row, SocketKey.TVU),
+          address(row, SocketKey.TPU_QUIC),
           row.ageMs() / MS_PER_SECOND);
     }
     if (rows.size() > limit) {
@@ -34,6 +35,10 @@ public final class ContactTable {
     out.println();
     out.println(rows.size() + " nodes" + (rows.isEmpty() ? "" : ": " + counts(rows)));
     out.flush();
+  }
+
+  private static String address(ContactRow row, SocketKey key) {
+    return row.sockets().getOrDefault(key.text(), "-");
   }
 
   private static String counts(List<ContactRow> rows) {

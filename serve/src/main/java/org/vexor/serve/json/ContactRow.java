@@ -1,4 +1,4 @@
-package org.vexor.serve.spy;
+package org.vexor.serve.json;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -75,10 +75,5 @@ public record ContactRow(
 
   private String text() {
     return identity + ' ' + version + ' ' + client + ' ' + sockets;
-  }
-
-  /// The address for `key`, or a dash.
-  String socket(SocketKey key) {
-    return sockets.getOrDefault(key.text(), "-");
   }
 }

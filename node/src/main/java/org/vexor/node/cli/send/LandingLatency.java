@@ -1,4 +1,4 @@
-package org.vexor.serve.landing;
+package org.vexor.node.cli.send;
 
 import java.util.List;
 import java.util.Map;

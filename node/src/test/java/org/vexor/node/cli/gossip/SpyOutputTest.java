@@ -1,5 +1,6 @@
-package org.vexor.serve.spy;
+package org.vexor.node.cli.gossip;
 
+import org.vexor.serve.json.ContactRow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +16,7 @@ import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-final class ContactRowTest {
+final class SpyOutputTest {
   private static final List<KnownContact> CONTACTS =
       List.of(
           contact(1, new ClientVersion(4, 2, 2, 0, 0, 3), 5), contact(2, ClientVersion.VEXOR, 9));
