@@ -1,5 +1,6 @@
 package org.vexor.node.cli.run;
 
+import org.vexor.serve.dashboard.MonitoringService;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class RunCommand implements Callable<Integer>, Validated {
       config
           .environment(environment)
           .service(signals.service())
-          .service(new MonitoringService(http, status, environment, rpc, options, messages));
+          .service(new MonitoringService(options.cluster.name(), options.ledger.directory(), rpc, new NodePublisher(http, status, environment, messages)));
       NodeConfig built = config.build();
       if (built.joins() || built.hasRpc() || proxy.usage().isAvailable()) {
         startup.open(http, status, messages);

@@ -19,7 +19,7 @@ import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
 
 /// Serves the status socket and the HTTP ports while a node starts, and reports what the node is
-/// waiting for. After start-up, [MonitoringService] serves the same addresses. Only [#status] is
+/// waiting for. After start-up, [NodePublisher] serves the same addresses. Only [#status] is
 /// thread-safe.
 final class StartupMonitor implements ComponentSource, AutoCloseable {
   private static final String STARTING = "starting";

@@ -1,13 +1,11 @@
-package org.vexor.node.cli.run;
+package org.vexor.serve.dashboard;
 
+import org.vexor.runtime.status.ComponentSource;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import org.vexor.node.cli.common.HttpOptions;
-import org.vexor.node.cli.common.StatusOptions;
-import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.finality.FinalityFigures;
@@ -16,47 +14,45 @@ import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.metrics.ChainPosition;
 import org.vexor.serve.metrics.NodeMetrics;
-import org.vexor.serve.dashboard.ChainJson;
-import org.vexor.serve.dashboard.DiskJson;
-import org.vexor.serve.dashboard.GossipJson;
-import org.vexor.serve.dashboard.MonitoringSources;
-import org.vexor.serve.dashboard.PageFeed;
-import org.vexor.serve.dashboard.RoutesJson;
-import org.vexor.serve.dashboard.SlotsJson;
-import org.vexor.serve.dashboard.TrafficJson;
-import org.vexor.serve.dashboard.TransactionsJson;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// Publishes a node's state: dashboard, metrics, health checks and the status socket.
-final class MonitoringService implements Service {
+/// Collects a node's state for the dashboard, the metrics and the health checks, and hands it to a
+/// [Publisher].
+public final class MonitoringService implements Service {
   private static final int SUMMARY_INTERVAL_SECONDS = 60;
 
   private final ChainJson chain;
   private final Optional<Path> ledger;
-  private final HttpOptions http;
-  private final StatusOptions status;
-  private final ProxyEnvironment proxy;
   private final Optional<RpcProxyService> rpc;
-  private final PrintWriter messages;
-  private final Components proxyComponents = new Components();
-  private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
+  private final Publisher publisher;
   private long elapsedSeconds;
 
-  MonitoringService(
-      HttpOptions http,
-      StatusOptions status,
-      ProxyEnvironment proxy,
-      Optional<RpcProxyService> rpc,
-      NodeOptions options,
-      PrintWriter messages) {
-    chain = new ChainJson(options.cluster.name());
-    ledger = options.ledger.directory();
-    this.http = http;
-    this.status = status;
-    this.proxy = proxy;
+  /// The program that serves a node's state. Its status rows become part of the node's status.
+  public interface Publisher extends ComponentSource {
+    /// Creates the dashboard feed, which the publisher then owns.
+    PageFeed createFeed(Components components) throws ConfigException;
+
+    /// Starts serving `sources`.
+    ///
+    /// @throws ConfigException if a port cannot be bound
+    void publish(NodeContext node, Components components, MonitoringSources sources)
+        throws ConfigException;
+
+    /// Stops serving. Also called after a failed start.
+    void close();
+  }
+
+  /// Creates the service.
+  ///
+  /// @param cluster the cluster name that the dashboard shows
+  /// @param ledger the ledger directory, whose disk usage the dashboard shows
+  public MonitoringService(
+      String cluster, Optional<Path> ledger, Optional<RpcProxyService> rpc, Publisher publisher) {
+    chain = new ChainJson(cluster);
+    this.ledger = ledger;
     this.rpc = rpc;
-    this.messages = messages;
+    this.publisher = publisher;
   }
 
   @Override
@@ -66,17 +62,9 @@ final class MonitoringService implements Service {
 
   @Override
   public void start(NodeContext node) throws ConfigException {
-    proxy.awaitProxy().ifPresent(use -> use.addStatusRows(proxyComponents));
     var components = new Components();
     components.add(node::status);
-    try {
-      MonitoringSources monitoringSources = monitoringSources(node, components);
-      proxy.startup().close();
-      servers.push(http.serve(monitoringSources, messages, node.supervisor()));
-    } catch (UserException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()), e);
-    }
-    servers.push(status.serve(components, node::engineStatus, messages));
+    publisher.publish(node, components, monitoringSources(node, components));
     node.supervisor()
         .everySecond(
             () -> {
@@ -87,13 +75,13 @@ final class MonitoringService implements Service {
   }
 
   private MonitoringSources monitoringSources(NodeContext node, Components components)
-      throws UserException, ConfigException {
+      throws ConfigException {
     TvuReceiver receiver = node.receiver();
     FinalityFigures finality = node.finality().figures();
     var metrics = new NodeMetrics(node::engineStatus, receiver);
     metrics.add(finality);
     metrics.add(new ChainPosition(node));
-    PageFeed feed = HttpOptions.feed("run", components);
+    PageFeed feed = publisher.createFeed(components);
     feed.add(
         "slots",
         1,
@@ -117,19 +105,16 @@ final class MonitoringService implements Service {
               metrics.add(history);
               feed.add("transactions", 2, () -> TransactionsJson.of(history));
             });
-    proxy
-        .awaitProxy()
-        .ifPresent(use -> feed.add("routes", 2, () -> RoutesJson.of(use.decisions())));
     return new MonitoringSources(feed, metrics, node::notReadyReason);
   }
 
   @Override
   public List<ComponentStatus> status() {
-    return proxyComponents.status();
+    return publisher.status();
   }
 
   @Override
   public void close() {
-    servers.forEach(StatusOptions.ServiceHandle::close);
+    publisher.close();
   }
 }

@@ -1,0 +1,72 @@
+package org.vexor.node.cli.run;
+
+import java.io.PrintWriter;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.vexor.node.cli.common.HttpOptions;
+import org.vexor.node.cli.common.StatusOptions;
+import org.vexor.node.cli.common.UserException;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.dashboard.MonitoringService;
+import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.dashboard.PageFeed;
+import org.vexor.serve.dashboard.RoutesJson;
+
+/// Serves a running node's state on the configured HTTP ports and the status socket, which it takes
+/// over from the [StartupMonitor]. Adds the state of the MASQUE proxy, if the node uses one.
+final class NodePublisher implements MonitoringService.Publisher {
+  private final HttpOptions http;
+  private final StatusOptions status;
+  private final ProxyEnvironment proxy;
+  private final PrintWriter messages;
+  private final Components proxyComponents = new Components();
+  private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
+
+  NodePublisher(HttpOptions http, StatusOptions status, ProxyEnvironment proxy, PrintWriter messages) {
+    this.http = http;
+    this.status = status;
+    this.proxy = proxy;
+    this.messages = messages;
+  }
+
+  @Override
+  public PageFeed createFeed(Components components) throws ConfigException {
+    try {
+      return HttpOptions.feed("run", components);
+    } catch (UserException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void publish(NodeContext node, Components components, MonitoringSources sources)
+      throws ConfigException {
+    proxy
+        .awaitProxy()
+        .ifPresent(
+            use -> {
+              use.addStatusRows(proxyComponents);
+              sources.feed().add("routes", 2, () -> RoutesJson.of(use.decisions()));
+            });
+    proxy.startup().close();
+    try {
+      servers.push(http.serve(sources, messages, node.supervisor()));
+    } catch (UserException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+    servers.push(status.serve(components, node::engineStatus, messages));
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    return proxyComponents.status();
+  }
+
+  @Override
+  public void close() {
+    servers.forEach(StatusOptions.ServiceHandle::close);
+  }
+}
