@@ -12,7 +12,13 @@ import java.util.logging.Level;
 public record LogLevels(Level base, Map<String, Level> components) {
   /// Maps logger names of earlier releases to their current names.
   private static final Map<String, String> RENAMED =
-      Map.of("node.run", "node.process", "serve.front", "serve.rpc.proxy", "serve.page", "serve.dashboard");
+      Map.of(
+          "node.run",
+          "node.process",
+          "serve.front",
+          "serve.rpc.proxy",
+          "serve.page",
+          "serve.dashboard");
 
   /// Parses a comma-separated list.
   ///

@@ -13,9 +13,9 @@ import org.vexor.linux.process.NotifySocket;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Supervisor;
-import org.vexor.serve.metrics.ComponentMetrics;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PartsJson;
+import org.vexor.serve.metrics.ComponentMetrics;
 
 /// Logs persistent changes of component state, and notifies systemd's watchdog as long as no thread
 /// is stalled. The watchdog is notified even if the node is not ready, since a restart would not

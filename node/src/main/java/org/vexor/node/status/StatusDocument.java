@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
-import org.vexor.serve.json.StatusJson;
 import org.vexor.serve.dashboard.PartsJson;
+import org.vexor.serve.json.StatusJson;
 
 /// The response of the status socket: the process, a row for each component, and the packet engine.
 public final class StatusDocument implements Supplier<String> {

@@ -43,10 +43,10 @@ import org.vexor.quic.tls.TlsOptions;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.aggregate.Aggregator;
 import org.vexor.serve.aggregate.NodeRegistry;
+import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
-import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.source.ShredstreamProbe;
 import org.vexor.solana.crypto.KeypairFile;
 

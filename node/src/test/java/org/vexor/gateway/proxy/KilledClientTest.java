@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
 import org.vexor.quic.CloseReason;
+import org.vexor.testkit.ProxyFiles;
 
 @EnabledOnOs(OS.LINUX)
 final class KilledClientTest {
@@ -81,7 +82,7 @@ final class KilledClientTest {
                 "--proxy",
                 "127.0.0.1:" + proxy.localAddress().getPort(),
                 "--ca",
-                LocalProxy.caCertificate(directory).toString(),
+                ProxyFiles.caCertificate(directory).toString(),
                 "--http",
                 "3",
                 "--target",

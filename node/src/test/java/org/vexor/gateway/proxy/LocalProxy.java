@@ -7,6 +7,7 @@ import org.vexor.gateway.config.TomlTable;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.testkit.ProxyFiles;
 
 /// Starts in-process proxies from a generated configuration file.
 public final class LocalProxy {
@@ -14,7 +15,7 @@ public final class LocalProxy {
 
   /// Starts a proxy on 127.0.0.1 that allows loopback targets.
   ///
-  /// @param directory receives the configuration and certificates; see [#caCertificate]
+  /// @param directory receives the configuration and certificates; see [ProxyFiles#caCertificate]
   /// @param port 0 for an ephemeral port
   /// @param extraConfig additional configuration lines
   public static MasqueProxy start(Path directory, int port, String extraConfig) throws Exception {
@@ -32,27 +33,12 @@ public final class LocalProxy {
 
   private static MasqueProxy start(Path directory, String listen, String allow, String extraConfig)
       throws Exception {
-    Path file = directory.resolve("vexor.toml");
-    Files.writeString(
-        file,
-        """
-        [proxy]
-        listen = "%s"
-        self_signed = "%s"
-        allow = %s
-        %s
-        """
-            .formatted(listen, directory.resolve("own"), allow, extraConfig));
+    Path file = ProxyFiles.write(directory, listen, allow, extraConfig);
     ProxyConfig config = ProxyConfig.of(TomlTable.read(file).table("proxy"));
     return MasqueProxy.start(
         ProxySetup.options(config),
         ProxySetup.settings(config),
         new SystemResolver(Duration.ofSeconds(5), 8),
         AccessLog.NONE);
-  }
-
-  /// Returns the path of the proxy's CA certificate.
-  public static Path caCertificate(Path directory) {
-    return directory.resolve("own/ca.pem");
   }
 }

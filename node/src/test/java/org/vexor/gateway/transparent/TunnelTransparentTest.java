@@ -26,6 +26,7 @@ import org.vexor.gateway.proxy.LocalProxy;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
+import org.vexor.testkit.ProxyFiles;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
@@ -131,7 +132,7 @@ final class TunnelTransparentTest {
             "--proxy",
             hosts.left().ipv4() + ":" + proxyPort,
             "--ca",
-            LocalProxy.caCertificate(directory).toString(),
+            ProxyFiles.caCertificate(directory).toString(),
             "--auth",
             "tester:secret",
             "--status-socket",

@@ -75,7 +75,8 @@ final class ProcessLogTest {
     assertEquals(Level.INFO, levels.threshold(component(SystemTrust.class)));
     assertEquals(Level.WARNING, levels.threshold(component(RpcProxyService.class)));
     for (String name : List.of("serve.page", "serve.page.PageFeed")) {
-      assertEquals(Level.FINE, LogLevels.parse(name + "=debug").threshold(component(PageFeed.class)));
+      assertEquals(
+          Level.FINE, LogLevels.parse(name + "=debug").threshold(component(PageFeed.class)));
     }
   }
 

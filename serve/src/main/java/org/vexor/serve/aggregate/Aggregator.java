@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.dashboard.PageFeed;
+import org.vexor.serve.dashboard.PageSite;
 import org.vexor.serve.http.EventSource;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.http.SocketListener;
 import org.vexor.serve.metrics.MetricsSite;
-import org.vexor.serve.dashboard.MonitoringSources;
-import org.vexor.serve.dashboard.PageFeed;
-import org.vexor.serve.dashboard.PageSite;
 
 /// Receives the reports of nodes, and serves the fleet's dashboard and metrics. Thread-safe.
 public final class Aggregator {

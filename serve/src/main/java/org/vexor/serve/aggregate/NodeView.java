@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.dashboard.Broadcast;
+import org.vexor.serve.http.SocketClient;
 
 /// The aggregator's state for one node: its connection, its latest reports, and the dashboard
 /// clients that view it. Thread-safe.

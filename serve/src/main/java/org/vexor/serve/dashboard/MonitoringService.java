@@ -1,14 +1,12 @@
 package org.vexor.serve.dashboard;
 
-import org.vexor.runtime.status.ComponentSource;
-import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.finality.FinalityFigures;
+import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.runtime.status.Components;
-import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
+import org.vexor.serve.http.HttpPort;
 
 final class AggregatorTest {
   private static final String REPORT_TOKEN = "fedcba9876543210";

@@ -14,9 +14,9 @@ import org.vexor.node.process.HealthMonitor;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.supervisor.Supervisor;
-import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.PageFeed;
+import org.vexor.serve.http.HttpPort;
 import picocli.CommandLine.Option;
 
 /// The `--metrics` option, which opens an HTTP port for the dashboard, metrics and health checks.

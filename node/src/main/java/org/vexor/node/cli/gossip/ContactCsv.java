@@ -1,11 +1,11 @@
 package org.vexor.node.cli.gossip;
 
-import org.vexor.serve.json.ContactRow;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.serve.json.ContactRow;
 
 /// Prints contacts as CSV, with a column for each gossip socket. No field contains a comma or a
 /// quote.

@@ -1,10 +1,10 @@
 package org.vexor.node.cli.gossip;
 
-import org.vexor.serve.json.ContactRow;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import org.vexor.serve.json.ContactRow;
 
 /// Converts contacts to JSON.
 final class ContactJson {

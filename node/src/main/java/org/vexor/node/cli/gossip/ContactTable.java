@@ -1,12 +1,12 @@
 package org.vexor.node.cli.gossip;
 
-import org.vexor.serve.json.ContactRow;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.serve.json.ContactRow;
 
 /// Prints contacts as a text table.
 final class ContactTable {

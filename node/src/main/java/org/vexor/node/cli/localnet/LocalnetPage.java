@@ -7,12 +7,12 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.RateSampler;
 import org.vexor.runtime.status.Components;
-import org.vexor.serve.metrics.TransactionMetrics;
 import org.vexor.serve.dashboard.GossipJson;
 import org.vexor.serve.dashboard.MonitoringSources;
 import org.vexor.serve.dashboard.SlotsJson;
 import org.vexor.serve.dashboard.TrafficJson;
 import org.vexor.serve.dashboard.TransactionsJson;
+import org.vexor.serve.metrics.TransactionMetrics;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 

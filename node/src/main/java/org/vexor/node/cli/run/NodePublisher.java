@@ -25,7 +25,8 @@ final class NodePublisher implements MonitoringService.Publisher {
   private final Components proxyComponents = new Components();
   private final ArrayDeque<StatusOptions.ServiceHandle> servers = new ArrayDeque<>();
 
-  NodePublisher(HttpOptions http, StatusOptions status, ProxyEnvironment proxy, PrintWriter messages) {
+  NodePublisher(
+      HttpOptions http, StatusOptions status, ProxyEnvironment proxy, PrintWriter messages) {
     this.http = http;
     this.status = status;
     this.proxy = proxy;

@@ -1,6 +1,5 @@
 package org.vexor.node.cli.run;
 
-import org.vexor.serve.dashboard.MonitoringService;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +20,7 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.dashboard.MonitoringService;
 import org.vexor.serve.rpc.proxy.RpcProxyService;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,7 +74,12 @@ public final class RunCommand implements Callable<Integer>, Validated {
       config
           .environment(environment)
           .service(signals.service())
-          .service(new MonitoringService(options.cluster.name(), options.ledger.directory(), rpc, new NodePublisher(http, status, environment, messages)));
+          .service(
+              new MonitoringService(
+                  options.cluster.name(),
+                  options.ledger.directory(),
+                  rpc,
+                  new NodePublisher(http, status, environment, messages)));
       NodeConfig built = config.build();
       if (built.joins() || built.hasRpc() || proxy.usage().isAvailable()) {
         startup.open(http, status, messages);

@@ -12,11 +12,11 @@ import org.vexor.node.cli.common.UserException;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
+import org.vexor.serve.dashboard.MonitoringSources;
+import org.vexor.serve.dashboard.PageFeed;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
-import org.vexor.serve.dashboard.MonitoringSources;
-import org.vexor.serve.dashboard.PageFeed;
 
 /// Serves the status socket and the HTTP ports while a node starts, and reports what the node is
 /// waiting for. After start-up, [NodePublisher] serves the same addresses. Only [#status] is

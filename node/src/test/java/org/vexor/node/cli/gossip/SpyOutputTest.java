@@ -1,6 +1,5 @@
 package org.vexor.node.cli.gossip;
 
-import org.vexor.serve.json.ContactRow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +13,7 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
+import org.vexor.serve.json.ContactRow;
 import org.vexor.solana.Pubkey;
 
 final class SpyOutputTest {

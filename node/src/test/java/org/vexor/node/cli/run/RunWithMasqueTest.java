@@ -22,6 +22,7 @@ import org.vexor.node.VexorProcess;
 import org.vexor.node.cli.CliRun;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.testkit.ProxyFiles;
 
 @EnabledOnOs(OS.LINUX)
 final class RunWithMasqueTest {
@@ -152,7 +153,7 @@ final class RunWithMasqueTest {
                 "--status-socket=none",
                 "--enable-masque",
                 "--masque-proxy-host=https://127.0.0.1:" + proxy.localAddress().getPort(),
-                "--masque-ca=" + LocalProxy.caCertificate(directory),
+                "--masque-ca=" + ProxyFiles.caCertificate(directory),
                 "--masque-policy=require")) {
       for (String socket : List.of("  gossip ", "  tvu ")) {
         String line = node.awaitErr(each -> each.startsWith(socket));

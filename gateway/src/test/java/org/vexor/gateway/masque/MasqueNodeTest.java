@@ -19,15 +19,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.gateway.masque.ProxyVerdict.Kind;
-import org.vexor.gateway.proxy.LocalProxy;
+import org.vexor.gateway.proxy.LoopbackTestProxy;
 import org.vexor.masque.proxy.MasqueProxy;
-import org.vexor.node.UdpEcho;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.ProxyFiles;
 
 final class MasqueNodeTest {
   private static final long TIMEOUT_NS = 20_000_000_000L;
@@ -42,7 +42,7 @@ final class MasqueNodeTest {
   }
 
   private MasqueProxy proxy(int port, String extraConfig) throws Exception {
-    return LocalProxy.start(directory, port, extraConfig);
+    return LoopbackTestProxy.start(directory, port, extraConfig);
   }
 
   private MasqueNode node(int port, Optional<String> auth, boolean withEcho) throws Exception {
@@ -56,7 +56,7 @@ final class MasqueNodeTest {
         true,
         Optional.of("127.0.0.1"),
         port,
-        Optional.of(LocalProxy.caCertificate(directory)),
+        Optional.of(ProxyFiles.caCertificate(directory)),
         Optional.empty(),
         auth,
         versions,

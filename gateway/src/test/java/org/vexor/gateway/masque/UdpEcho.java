@@ -1,4 +1,4 @@
-package org.vexor.node;
+package org.vexor.gateway.masque;
 
 import java.io.IOException;
 import java.net.DatagramPacket;

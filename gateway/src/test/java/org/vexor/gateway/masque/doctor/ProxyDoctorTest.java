@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.gateway.masque.ProxyAccess;
-import org.vexor.gateway.proxy.LocalProxy;
+import org.vexor.gateway.masque.UdpEcho;
+import org.vexor.gateway.proxy.LoopbackTestProxy;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.ClientTimes;
 import org.vexor.masque.client.Credentials;
@@ -26,9 +27,9 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
-import org.vexor.node.UdpEcho;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.State;
+import org.vexor.testkit.ProxyFiles;
 
 final class ProxyDoctorTest {
   private static final List<String> HTTP3_STEPS =
@@ -37,14 +38,14 @@ final class ProxyDoctorTest {
   @TempDir private Path directory;
 
   private MasqueProxy proxy(String extraConfig) throws Exception {
-    return LocalProxy.start(directory, 0, extraConfig);
+    return LoopbackTestProxy.start(directory, 0, extraConfig);
   }
 
   private ClientOptions options(int port, HttpVersion... versions) throws Exception {
     var access =
         new ProxyAccess(
             "localhost:" + port,
-            Optional.of(LocalProxy.caCertificate(directory)),
+            Optional.of(ProxyFiles.caCertificate(directory)),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
