@@ -19,6 +19,9 @@ import org.vexor.turbine.block.PohResult;
 public final class FormatWatch implements BlockListener, ComponentSource {
   private static final String ADVICE =
       "if this recurs, the cluster uses a newer format: upgrade Vexor";
+  private static final String EQUIVOCATION_ADVICE =
+      "its leader probably signed two blocks (equivocation); no action is needed unless this"
+          + " affects most leaders";
 
   /// The interval between warnings, and how long the row stays degraded.
   private static final int WARNING_INTERVAL_SECONDS = 60;
@@ -38,15 +41,23 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     Fault(String description) {
       this.description = description;
     }
+
+    String advice() {
+      return this == BROKEN_ROOT_CHAINS ? EQUIVOCATION_ADVICE : ADVICE;
+    }
   }
 
-  private record Finding(long slot, Fault fault) {}
+  private record Finding(long slot, Fault fault) {
+    String describe() {
+      return "the block of slot " + slot + " has " + fault.description;
+    }
+  }
 
   private final LongSupplier unknownShreds;
   private final NodeLog log;
   private final AtomicLongArray blocks = new AtomicLongArray(Fault.values().length);
   private volatile Optional<Finding> latest = Optional.empty();
-  private volatile String problem = "";
+  private volatile Optional<Finding> problem = Optional.empty();
   private Optional<Finding> reported = Optional.empty();
   private long reportedShreds;
   private int secondsUntilNextWarning;
@@ -59,6 +70,11 @@ public final class FormatWatch implements BlockListener, ComponentSource {
 
   @Override
   public void finished(BlockSummary block) {
+    if (!block.chained()) {
+      // A mix of two blocks also fails PoH verification or parsing, whatever their format.
+      count(block, Fault.BROKEN_ROOT_CHAINS, true);
+      return;
+    }
     boolean hasUnknownMarker = false;
     boolean hasUnreadableBatch = false;
     for (BlockComponent component : block.content().components()) {
@@ -69,7 +85,6 @@ public final class FormatWatch implements BlockListener, ComponentSource {
       }
       hasUnknownMarker |= component instanceof BlockComponent.Unknown;
     }
-    count(block, Fault.BROKEN_ROOT_CHAINS, !block.chained());
     count(block, Fault.INVALID_POH, block.content().poh() == PohResult.INVALID);
     count(block, Fault.UNKNOWN_MARKERS, hasUnknownMarker);
     count(block, Fault.UNREADABLE_BATCHES, hasUnreadableBatch);
@@ -92,21 +107,18 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     }
     Optional<Finding> finding = latest;
     long shreds = unknownShreds.getAsLong();
-    problem =
-        finding
-            .filter(_ -> !finding.equals(reported))
-            .map(each -> "the block of slot " + each.slot() + " has " + each.fault().description)
-            .orElse("");
+    problem = finding.filter(_ -> !finding.equals(reported));
     reported = finding;
-    String warning = problem;
+    String warning = problem.map(each -> each.describe() + "; " + each.fault().advice()).orElse("");
     if (warning.isEmpty() && shreds - reportedShreds >= MIN_UNKNOWN_SHREDS) {
       // These packets are unauthenticated, so they do not degrade the node's status.
       warning =
-          "dropped %,d packets with an unknown shred variant".formatted(shreds - reportedShreds);
+          "dropped %,d packets with an unknown shred variant; %s"
+              .formatted(shreds - reportedShreds, ADVICE);
     }
     reportedShreds = shreds;
     if (!warning.isEmpty()) {
-      log.warn(warning + "; " + ADVICE);
+      log.warn(warning);
       secondsUntilNextWarning = WARNING_INTERVAL_SECONDS;
     }
   }
@@ -121,14 +133,14 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     for (Fault fault : Fault.values()) {
       metrics.put(fault.name().toLowerCase(Locale.ROOT), blocks.get(fault.ordinal()));
     }
-    String why = problem;
+    Optional<Finding> current = problem;
     return List.of(
         new ComponentStatus(
             "formats",
-            why.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            why.isEmpty() ? "no invalid or unknown block in the last minute" : why,
+            current.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+            current.map(Finding::describe).orElse("no invalid or unknown block in the last minute"),
             "",
-            why.isEmpty() ? "" : ADVICE,
+            current.map(each -> each.fault().advice()).orElse(""),
             metrics));
   }
 }

@@ -1,6 +1,7 @@
 package org.vexor.runtime.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -81,6 +82,15 @@ final class FormatWatchTest {
     advanceSeconds(61);
     assertTrue(warnings.getLast().contains("slot 9"));
     assertEquals(State.READY, watch.status().getFirst().state());
+  }
+
+  @Test
+  void aMixOfTwoBlocksIsReportedAsEquivocation() {
+    finish(8, false, TRUNCATED_BATCH);
+    advanceSeconds(1);
+    assertTrue(warnings.getFirst().matches(".*slot 8 .*not chained.*equivocation.*"));
+    assertFalse(warnings.getFirst().contains("upgrade"));
+    assertEquals(0L, watch.status().getFirst().figures().get("unreadable_batches"));
   }
 
   @Test

@@ -227,7 +227,7 @@ public final class MetricCatalog {
               List.of(
                   gauge("subscribers", "Open subscriptions"),
                   counter("gaps", "Gaps in the streamed chain"),
-                  counter("unknown_formats", "Batches of an unknown format"),
+                  counter("unknown_formats", "Blocks and block markers of an unknown format"),
                   gauge("lag_slots", "Slots by which the slowest subscriber lags"),
                   gauge("queued_bytes", "Bytes queued for subscribers"),
                   gauge("queue_memory_bytes", "Memory of all queues"),

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.vexor.runtime.Subscriptions;
 import org.vexor.runtime.status.ComponentSource;
@@ -40,11 +41,15 @@ import org.vexor.turbine.store.StoreContent;
 /// Thread-safe, except where noted.
 final class Outputs implements ComponentSource {
   /// The parts of the node that the outputs read from.
+  ///
+  /// @param clusterSlot the cluster's current slot, which a block far in the future does not raise;
+  ///   called only after the first shred
   record Inputs(
       Optional<StoreContent> ledger,
       Optional<ClusterRpc> rpc,
       KnownTables tables,
-      FinalitySource finality) {}
+      FinalitySource finality,
+      LongSupplier clusterSlot) {}
 
   /// The executors on which the outputs work.
   ///
@@ -82,7 +87,13 @@ final class Outputs implements ComponentSource {
     access = new AccessControl(config.tokens(), config.limits());
     Optional<StoredBlocks> stored =
         inputs.ledger().map(ledger -> new StoredBlocks(ledger, threads.replay(), threads.refill()));
-    history = new History(stored, inputs.tables(), config.buffers().logBytes(), threads.stream());
+    history =
+        new History(
+            stored,
+            inputs.tables(),
+            inputs.clusterSlot(),
+            config.buffers().logBytes(),
+            threads.stream());
     calls =
         new StreamingCalls(
             threads.stream(),
@@ -124,7 +135,7 @@ final class Outputs implements ComponentSource {
     return new BlockListener() {
       @Override
       public void finished(BlockSummary block) {
-        if (block.content().poh() == PohResult.INVALID || !block.chained()) {
+        if (block.content().poh() == PohResult.INVALID) {
           history.live().invalid(block.slot());
         }
         entries.finished(block);

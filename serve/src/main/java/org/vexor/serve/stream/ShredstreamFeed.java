@@ -22,12 +22,10 @@ import org.vexor.serve.stream.history.StreamEvent;
 /// soon as it is complete, even before earlier batches of its block. The protocol has no message
 /// for a retracted batch, the end of a slot or a gap, so a gap ends the call.
 final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
-  private final History history;
   private final Feed<Call> feed;
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
 
   ShredstreamFeed(History history) {
-    this.history = history;
     feed = history.feed(this);
   }
 
@@ -41,9 +39,6 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
   final class Call implements Subscription<ShredstreamProto.SubscribeEntriesRequest> {
     private final Outbox outbox;
 
-    /// The current slot when the call subscribed. A gap that ends before it does not end the call.
-    private long joinedSlot;
-
     private Call(Outbox outbox) {
       this.outbox = outbox;
       outbox.onRoom(feed::wake);
@@ -53,7 +48,6 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
     public Runnable request(ShredstreamProto.SubscribeEntriesRequest request) {
       return () -> {
         if (calls.add(this)) {
-          joinedSlot = history.live().currentSlot();
           feed.start(this);
         }
       };
@@ -95,7 +89,7 @@ final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
       recipients.forEach(call -> call.outbox.send(message));
     } else if (event instanceof StreamEvent.Gap(var gap, boolean _)) {
       for (Call call : recipients) {
-        if (gap.lastSlot() >= call.joinedSlot) {
+        if (feed.isAffected(call, gap)) {
           call.outbox.end(Disconnect.GAP, Status.UNAVAILABLE.withDescription(gap.describe()));
         }
       }

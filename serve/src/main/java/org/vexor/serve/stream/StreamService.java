@@ -78,7 +78,8 @@ public final class StreamService implements Service {
             lookupTableBytes,
             node.environment()::nanoTime),
         new FinalitySource(
-            node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)));
+            node.config().verifiesFinality(), slot -> missingValidatorSet(node, slot)),
+        () -> node.receiver().newestSlot());
   }
 
   /// Why the validator set that verifies a slot's finality certificates is unavailable; empty if it

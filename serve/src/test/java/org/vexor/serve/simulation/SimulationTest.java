@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `-Dvexor.seeds=FIRST-LAST,…` selects other seeds than the default ones.
 final class SimulationTest {
   static LongStream seeds() {
-    return Stream.of(System.getProperty("vexor.seeds", "1-16,639-639,817-817").split(",", -1))
+    return Stream.of(System.getProperty("vexor.seeds", "1-16,208,639,817").split(",", -1))
         .map(range -> range.split("-", -1))
         .flatMapToLong(
             range ->

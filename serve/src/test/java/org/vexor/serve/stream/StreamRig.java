@@ -67,6 +67,7 @@ final class StreamRig implements AutoCloseable {
   final BlockAssembler assembler;
   final GrpcClient client;
   volatile Optional<String> finalityFailure = Optional.empty();
+  volatile long clusterSlot = Long.MAX_VALUE;
   boolean ignoresCongestion;
   private final ShredSink sink;
   private final HttpClient http = HttpClient.newHttpClient();
@@ -141,7 +142,8 @@ final class StreamRig implements AutoCloseable {
                 Optional.of(ledger.content()).filter(_ -> usesLedger),
                 rpc,
                 tables,
-                new FinalitySource(true, _ -> finalityFailure)),
+                new FinalitySource(true, _ -> finalityFailure),
+                () -> clusterSlot),
             TestBlock.SHRED_VERSION,
             failures::add);
     sink = streams.outputs.sink().and(ledger.sink());

@@ -183,8 +183,14 @@ public final class EntryStream implements ShredSink, BlockListener {
     return recordOffset;
   }
 
+  /// Ends the block's slot. If its FEC sets are not chained, the slot is abandoned: they come from
+  /// different blocks of an equivocating leader, and [StoredEntries] cannot read them back as one.
   @Override
   public void finished(BlockSummary block) {
+    if (!block.chained()) {
+      abandoned(block, AbandonReason.CONTRADICTORY);
+      return;
+    }
     writeControlOrMarkLost(
         FINISHED, block.slot(), block.batches().getLast().lastIndex(), block.blockId());
   }

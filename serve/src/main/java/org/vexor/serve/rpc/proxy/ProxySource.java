@@ -93,12 +93,16 @@ final class ProxySource implements RpcSource, AutoCloseable {
   }
 
   private void onBlock(long slot, long parentSlot, List<Signature> signatures) {
-    if (slot > newestBlock.slot() || !hasRecentBlock()) {
+    // A leader can send a block long before its slot, which must not become the current slot.
+    boolean isPremature = slot > node.receiver().newestSlot();
+    if (!isPremature && (slot > newestBlock.slot() || !hasRecentBlock())) {
       newestBlock = new ReceivedBlock(slot, nowNs());
     }
     subscribers.ifPresent(
         attached -> {
-          attached.onSlot(new SlotNotification(slot, parentSlot, root(slot)));
+          if (!isPremature) {
+            attached.onSlot(new SlotNotification(slot, parentSlot, root(slot)));
+          }
           attached.onReceived(slot, signatures);
         });
   }

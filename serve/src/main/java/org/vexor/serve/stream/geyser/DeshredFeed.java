@@ -46,7 +46,7 @@ final class DeshredFeed extends SubscriberFeed {
       return () -> {
         install.run();
         if (subscribers.add(this)) {
-          startLive(this);
+          feed.start(this);
         }
         pong(request);
       };

@@ -133,7 +133,7 @@ final class GeyserFeed extends SubscriberFeed {
       if (isGapless) {
         feed.start(this, fromSlot, finalizedOnly);
       } else {
-        startLive(this);
+        feed.start(this);
       }
     }
 

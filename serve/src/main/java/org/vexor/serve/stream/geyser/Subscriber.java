@@ -59,9 +59,6 @@ class Subscriber {
   /// The number of filters that name accounts.
   long accountFilterCount;
 
-  /// The current slot when live delivery began. Earlier gaps do not end the call.
-  long joinedSlot;
-
   /// Whether the call promises a stream without gaps.
   boolean isGapless;
 

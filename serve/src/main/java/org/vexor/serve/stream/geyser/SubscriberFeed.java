@@ -84,7 +84,7 @@ abstract class SubscriberFeed implements Output<Subscriber> {
           Status.OUT_OF_RANGE.withDescription(
               gap.describe() + "; continue with from_slot " + (gap.lastSlot() + 1)));
     } else if (subscriber.isGapless
-        || (!subscriber.filters.reportsGaps() && gap.lastSlot() >= subscriber.joinedSlot)) {
+        || (!subscriber.filters.reportsGaps() && feed.isAffected(subscriber, gap))) {
       subscriber.outbox.end(Disconnect.GAP, Status.UNAVAILABLE.withDescription(gap.describe()));
     }
   }
@@ -113,12 +113,6 @@ abstract class SubscriberFeed implements Output<Subscriber> {
   @Override
   public final void failed(Subscriber subscriber, String reason) {
     subscriber.fail(reason);
-  }
-
-  /// Starts live delivery.
-  final void startLive(Subscriber subscriber) {
-    subscriber.joinedSlot = history.live().currentSlot();
-    feed.start(subscriber);
   }
 
   /// Removes the filters of an ended call from the index, and returns the task that removes the

@@ -45,7 +45,9 @@ public final class Feed<S> {
 
   /// Starts a consumer at the next live event.
   public void start(S consumer) {
-    add(consumer).sequence = log.end();
+    Position<S> position = add(consumer);
+    position.sequence = log.end();
+    position.joinedSlot = history.live().newestSlot();
   }
 
   /// Starts a consumer that replays blocks from the ledger. The node must have a ledger.
@@ -83,6 +85,12 @@ public final class Feed<S> {
     StreamEvent next = position == null ? null : position.peek(log);
     long live = next == null ? 0 : Math.max(0, history.newestSlot() - next.slot());
     return replays.flatMap(replayer -> replayer.lagSlots(consumer)).orElse(live);
+  }
+
+  /// Whether the gap leaves a hole in the consumer's stream, rather than ending before its start.
+  public boolean isAffected(S consumer, ChainEntry.Gap gap) {
+    Position<S> position = positions.get(consumer);
+    return position == null || gap.lastSlot() >= position.joinedSlot;
   }
 
   /// Whether a consumer of finalized blocks has received every block that is finalized so far.

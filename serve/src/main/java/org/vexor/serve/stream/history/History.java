@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.vexor.serve.stream.table.KnownTables;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -23,16 +24,21 @@ public final class History {
   /// Creates an empty history.
   ///
   /// @param stored the ledger's blocks; empty without a ledger
+  /// @param clusterSlot the upper bound for [#newestSlot]; must be thread-safe
   /// @param memoryBytes the limit for the entry batches that are kept in memory for consumers that
   ///   are behind
   /// @param streamThread runs a task on the stream thread, after that thread's other tasks
   public History(
-      Optional<StoredBlocks> stored, KnownTables tables, long memoryBytes, Executor streamThread) {
+      Optional<StoredBlocks> stored,
+      KnownTables tables,
+      LongSupplier clusterSlot,
+      long memoryBytes,
+      Executor streamThread) {
     this.stored = stored;
     this.tables = tables;
     this.streamThread = streamThread;
     log = new EventLog(memoryBytes);
-    live = new LiveBlocks(this::append, memoryBytes / 2);
+    live = new LiveBlocks(this::append, clusterSlot, memoryBytes / 2);
   }
 
   /// Adds an output, and returns the feed that delivers events to it. Live events reach the outputs
@@ -106,11 +112,12 @@ public final class History {
     return streamThread;
   }
 
-  /// The highest known slot; 0 before the first. Thread-safe.
+  /// The value of [LiveBlocks#newestSlot]. Before the first block it is the finalized slot or,
+  /// without one, the ledger's last slot or 0. Thread-safe.
   public long newestSlot() {
-    return live.newestSlot() >= 0
-        ? live.newestSlot()
-        : Math.max(0, stored.map(StoredBlocks::lastSlotAtStart).orElse(0L));
+    long received = live.newestSlot();
+    long slot = received >= 0 ? received : finalizedSlot();
+    return slot >= 0 ? slot : Math.max(0, stored.map(StoredBlocks::lastSlotAtStart).orElse(0L));
   }
 
   /// The last slot of the finalized chain; negative if it is unknown. Thread-safe.

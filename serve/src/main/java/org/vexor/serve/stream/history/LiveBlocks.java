@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
@@ -35,6 +36,7 @@ public final class LiveBlocks implements EntryListener {
   private static final int WARNING_SLOTS = 10_000;
 
   private final Consumer<StreamEvent> log;
+  private final LongSupplier clusterSlot;
   private final long maxBytes;
   private final AtomicLong unknownFormats = new AtomicLong();
   private final NavigableMap<Long, StreamBlock> open = new TreeMap<>();
@@ -43,17 +45,17 @@ public final class LiveBlocks implements EntryListener {
   private final NavigableSet<Long> invalid = new java.util.concurrent.ConcurrentSkipListSet<>();
   private long completeBytes;
   private long nextWarningSlot;
-  private long lastStartedSlot = -1;
-  private long currentSlot = -1;
-  private volatile long newestSlot = -1;
+  private volatile long highestSlot = -1;
   private volatile long finalizedSlot = -1;
 
   /// Creates an instance without blocks.
   ///
   /// @param log receives each event
+  /// @param clusterSlot the upper bound for [#newestSlot]
   /// @param maxBytes the memory limit for complete blocks; it should be large enough to hold a
   ///   block until it is finalized
-  LiveBlocks(Consumer<StreamEvent> log, long maxBytes) {
+  LiveBlocks(Consumer<StreamEvent> log, LongSupplier clusterSlot, long maxBytes) {
+    this.clusterSlot = clusterSlot;
     this.maxBytes = maxBytes;
     this.log = log;
   }
@@ -70,10 +72,8 @@ public final class LiveBlocks implements EntryListener {
   public void started(long slot, long parentSlot) {
     var block = new StreamBlock(slot, parentSlot);
     open.put(slot, block);
-    currentSlot = lastStartedSlot < 0 ? slot : Math.min(slot, lastStartedSlot);
-    lastStartedSlot = slot;
-    if (slot > newestSlot) {
-      newestSlot = slot;
+    if (slot > highestSlot) {
+      highestSlot = slot;
     }
     log.accept(new StreamEvent.Started(slot, bankId(slot), parentSlot));
   }
@@ -103,7 +103,6 @@ public final class LiveBlocks implements EntryListener {
                 slot, clearedBankId, bankId(slot), block.parent(), firstIndex, update));
         emittedCount = 0;
       }
-      case BlockComponent.Refused _ -> unknownFormats.incrementAndGet();
       case BlockComponent.Unknown unknown -> unknownMarker(slot, unknown);
       default -> {}
     }
@@ -112,8 +111,8 @@ public final class LiveBlocks implements EntryListener {
 
   private void unknownMarker(long slot, BlockComponent.Unknown marker) {
     unknownFormats.incrementAndGet();
-    if (slot >= nextWarningSlot) {
-      nextWarningSlot = slot + WARNING_SLOTS;
+    if (newestSlot() >= nextWarningSlot) {
+      nextWarningSlot = newestSlot() + WARNING_SLOTS;
       LOG.log(
           Level.WARNING,
           "streams: slot %d has a block marker (kind %d) of an unknown format; upgrade Vexor"
@@ -208,6 +207,7 @@ public final class LiveBlocks implements EntryListener {
 
   private void dead(long slot, String reason, Optional<Hash> replacement) {
     remove(slot);
+    invalid.remove(slot);
     log.accept(new StreamEvent.Dead(slot, bankId(slot), reason, replacement));
   }
 
@@ -232,6 +232,10 @@ public final class LiveBlocks implements EntryListener {
             && gap.reason() != ChainEntry.Reason.UNREADABLE;
     if (isFinalizedChainGap) {
       finalizedSlot = gap.lastSlot();
+    }
+    // Counted here and not at the Refused batch, which may also be a mix of two valid blocks.
+    if (gap.reason() == ChainEntry.Reason.UNREADABLE) {
+      unknownFormats.incrementAndGet();
     }
     log.accept(new StreamEvent.Gap(gap, isFinalizedChainGap));
   }
@@ -263,21 +267,17 @@ public final class LiveBlocks implements EntryListener {
     return find(slot).filter(block -> block.hasId(blockId)).map(this::events).orElse(List.of());
   }
 
-  /// The number of batches and block markers that could not be parsed. Thread-safe.
+  /// The number of unreadable blocks and unknown block markers. Thread-safe.
   public long unknownFormats() {
     return unknownFormats.get();
   }
 
-  /// A lower bound for the cluster's slot; negative before the first block. It is the lower of the
-  /// two blocks that began to arrive last, so one block that a leader sends long before its slot
-  /// does not raise it, unlike [#newestSlot].
-  public long currentSlot() {
-    return currentSlot;
-  }
-
-  /// The highest slot received since start-up; negative before the first. Thread-safe.
+  /// The highest slot received since start-up, capped at the cluster's current slot because a
+  /// leader can send its blocks long before their slots. Negative before the first block.
+  /// Thread-safe.
   public long newestSlot() {
-    return newestSlot;
+    long highest = highestSlot;
+    return highest < 0 ? highest : Math.min(highest, clusterSlot.getAsLong());
   }
 
   /// The last slot of the finalized chain as reported since start-up; negative before the first

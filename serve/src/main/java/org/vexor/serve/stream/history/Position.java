@@ -26,6 +26,10 @@ final class Position<S> {
   /// Live events of slots below this one are skipped, because those slots were already replayed.
   long firstLiveSlot;
 
+  /// Gaps that end before this slot do not affect the consumer. It is the newest slot when live
+  /// delivery began, or the lowest slot of a block that has arrived since.
+  long joinedSlot;
+
   /// The ledger read of the block that holds the consumer's next batch, if that batch was evicted
   /// from memory.
   StoredBlocks.@Nullable Load load;
@@ -103,9 +107,14 @@ final class Position<S> {
     if (backlog.poll() == null) {
       sequence++;
     }
-    if (event instanceof StreamEvent.Dead dead) {
-      skippedSlots.remove(dead.slot());
-      incompleteBanks.remove(dead.bankId());
+    switch (event) {
+      case StreamEvent.Started _, StreamEvent.Batch _, StreamEvent.Evicted _ ->
+          joinedSlot = Math.min(joinedSlot, event.slot());
+      case StreamEvent.Dead dead -> {
+        skippedSlots.remove(dead.slot());
+        incompleteBanks.remove(dead.bankId());
+      }
+      default -> {}
     }
   }
 

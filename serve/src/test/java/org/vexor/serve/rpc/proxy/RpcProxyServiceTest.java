@@ -247,6 +247,19 @@ final class RpcProxyServiceTest {
         signature, Map.of("slot", slot, "confirmationStatus", "processed", "err", "Failed"));
     assertEquals("Failed", client.next().at("/params/result/value/err").asText());
 
+    // A block far in the future does not become the current slot.
+    client.request(
+        call(
+            4,
+            "signatureSubscribe",
+            signature(-3).toString(),
+            Map.of("commitment", "processed", "enableReceivedNotification", true)));
+    sendBlock(slot + 3_000, signature(-3));
+    assertEquals("receivedSignature", client.next().at("/params/result/value").asText());
+    assertTrue(
+        post(call(5, "getSlot", Map.of("commitment", "processed"))).path("result").asLong()
+            <= slot());
+
     // The node receives no further block, so later slots come from upstream.
     client.request(call(2, "slotSubscribe"));
     assertTrue(client.next().at("/params/result/slot").asLong() > slot);

@@ -1,0 +1,107 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.vexor.proto.SlotStatus.SLOT_DEAD;
+import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
+import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
+import static org.vexor.serve.stream.StreamRig.all;
+import static org.vexor.serve.stream.StreamRig.status;
+import static org.vexor.serve.stream.StreamRig.trace;
+
+import io.grpc.Status;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.proto.GetSlotRequest;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.proto.ShredstreamProxyGrpc;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Tests the streams with a leader that equivocates, or sends blocks long before their slots.
+final class FaultyLeaderTest {
+  private static final int SHREDS_OF_TWO_FEC_SETS = 64;
+
+  @TempDir private Path directory;
+
+  /// With 300 transactions, the first batch spans FEC sets of both blocks and cannot be parsed.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300})
+  void aMixOfTwoBlocksIsRetractedWithoutAGap(int transactions) throws Exception {
+    var block = TestBlock.of(10, 9, List.of(), TestBlock.transfers(1, 2));
+    List<byte[]> competing = TestBlock.large(10, 1, transactions).shreds();
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(all());
+      rig.receive(competing.subList(0, SHREDS_OF_TWO_FEC_SETS));
+      rig.receive(block.shreds().subList(SHREDS_OF_TWO_FEC_SETS, block.shreds().size()));
+      assertEquals(1, rig.assembler.finishedBlocks());
+      SubscribeUpdate outcome =
+          call.until(status(10, SLOT_DEAD).or(SubscribeUpdate::hasBlockMeta)).getLast();
+      assertEquals(SLOT_DEAD, outcome.getSlot().getStatus());
+
+      rig.assembler.reopen(block.chainEntry().block());
+      rig.advance(block);
+      assertEquals("D10 10/0 10/1", trace(call.until(status(10, SLOT_PROCESSED))));
+      assertEquals("F10", trace(call.until(status(10, SLOT_FINALIZED))));
+      assertEquals(0, rig.metric("gaps"));
+      assertEquals(0, rig.metric("unknown_formats"));
+    }
+  }
+
+  @Test
+  void prematureBlocksDoNotRaiseTheNewestSlot() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      receivePrematureBlocks(rig, 10);
+      assertEquals(10, processedSlot(rig));
+      rig.clusterSlot = 11;
+      assertEquals(11, processedSlot(rig));
+      rig.finalized(TestBlock.of(10, 9).chainEntry());
+    }
+    try (var restarted = new StreamRig(directory)) {
+      assertEquals(10, processedSlot(restarted));
+    }
+  }
+
+  /// A premature block can move the node's estimate of the cluster's slot ahead, here to 40.
+  @ParameterizedTest
+  @ValueSource(longs = {10, 40})
+  void aGapEndsTheCallsThatJoinedAfterPrematureBlocks(long clusterSlot) throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      receivePrematureBlocks(rig, clusterSlot);
+      var geyser = rig.subscribe(all().clearSlots());
+      var entries =
+          rig.call(
+              rig.client,
+              ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
+              ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance());
+      rig.finalized(new ChainEntry.Gap(8, 9, ChainEntry.Reason.UNAVAILABLE));
+      rig.finalized(TestBlock.of(10, 9).chainEntry());
+      rig.advance(TestBlock.of(11, 10));
+      var gap = new ChainEntry.Gap(12, 13, ChainEntry.Reason.UNAVAILABLE);
+      rig.finalized(gap);
+      geyser.assertEnds(Status.Code.UNAVAILABLE, gap.describe());
+      entries.assertEnds(Status.Code.UNAVAILABLE, gap.describe());
+    }
+  }
+
+  /// Receives slot 10, and then a leader's four blocks far in the future.
+  private static void receivePrematureBlocks(StreamRig rig, long clusterSlot) throws Exception {
+    rig.clusterSlot = clusterSlot;
+    var call = rig.subscribe(all());
+    rig.receive(TestBlock.of(10, 9).shreds());
+    for (long slot = 5_000; slot < 5_004; slot++) {
+      rig.receive(TestBlock.of(slot, slot - 1).shreds());
+    }
+    call.until(status(5_003, SLOT_PROCESSED));
+  }
+
+  private static long processedSlot(StreamRig rig) {
+    return GeyserGrpc.newBlockingStub(rig.client.channel())
+        .getSlot(GetSlotRequest.getDefaultInstance())
+        .getSlot();
+  }
+}
