@@ -18,14 +18,11 @@ import org.vexor.solana.certificate.BlockRef;
 /// the leader is down, too late or lacks the parent, its slots are left to be skipped.
 ///
 /// A later window replaces one in progress, since the cluster has then skipped the rest of it.
-final class WindowLeaders implements Leaders, LeaderWindow.Listener {
-  /// Transactions sent in this many final slots may arrive too late.
-  private static final int LAST_SLOTS = 2;
+final class WindowLeaders extends Leaders implements LeaderWindow.Listener {
 
   private static final int RETAINED_SLOTS = 256;
 
   private final LeaderWindow.Context windowContext;
-  private final ShredRoutes routes;
   private final Cluster cluster;
   private final LocalnetOptions options;
   private final FaultSchedule faults;
@@ -37,12 +34,6 @@ final class WindowLeaders implements Leaders, LeaderWindow.Listener {
   private final Map<BlockRef, Tip> tips = new ConcurrentHashMap<>();
   private Optional<LeaderWindow> window = Optional.empty();
   private long newestWindow;
-  private boolean isStarted;
-  private long startNs;
-  private volatile long currentSlot = 1;
-  private volatile boolean starting;
-  private volatile boolean stopping;
-  private volatile boolean finished;
 
   /// A node's parent-ready event.
   record Ready(int node, long slot, BlockRef parent) {}
@@ -57,7 +48,7 @@ final class WindowLeaders implements Leaders, LeaderWindow.Listener {
       Queue<Ready> ready,
       Tip genesis,
       Pace pace) {
-    this.routes = routes;
+    super(routes, context.options().slots(), context.clockNs());
 
     this.ready = ready;
     cluster = context.cluster();
@@ -80,26 +71,9 @@ final class WindowLeaders implements Leaders, LeaderWindow.Listener {
   }
 
   @Override
-  public int doWork() {
-    int work = routes.doWork();
-    if (finished || !routes.isDone()) {
-      return work;
-    }
-    long nowNs = clockNs.getAsLong();
-    if (!isStarted && starting) {
-      isStarted = true;
-      startNs = nowNs;
-    }
-    if (!isStarted) {
-      finished = stopping;
-      return work;
-    }
-    faults.tick(nowNs - startNs, window.map(LeaderWindow::leader).orElse(-1));
-    return work + lead(nowNs);
-  }
-
-  private int lead(long nowNs) {
-    boolean isEnd = stopping || nowNs - startNs >= options.slots() * options.slotNs();
+  int lead(long nowNs) {
+    faults.tick(nowNs - startNs(), window.map(LeaderWindow::leader).orElse(-1));
+    boolean isEnd = isStopping() || nowNs - startNs() >= options.slots() * options.slotNs();
     if (window.isPresent()) {
       LeaderWindow current = window.get();
       if (isEnd) {
@@ -109,21 +83,21 @@ final class WindowLeaders implements Leaders, LeaderWindow.Listener {
         window = Optional.empty();
       }
     }
-    if (window.isEmpty() && (isEnd || currentSlot > options.slots())) {
-      finished = true;
+    if (window.isEmpty() && (isEnd || currentSlot() > options.slots())) {
+      finish();
       return 1;
     }
     Optional<LeaderWindow> next = nextWindow(nowNs);
     if (next.isPresent()) {
       window = next;
       // Forks start and end with a window, so update the faults before it sends anything.
-      faults.tick(nowNs - startNs, next.get().leader());
+      faults.tick(nowNs - startNs(), next.get().leader());
     }
     if (window.isEmpty()) {
       return 0;
     }
     int work = window.get().doWork(nowNs);
-    currentSlot = Math.max(currentSlot, window.get().slot());
+    advanceTo(window.get().slot());
     return work;
   }
 
@@ -170,36 +144,6 @@ final class WindowLeaders implements Leaders, LeaderWindow.Listener {
             block.block(),
             parent.block().slot(),
             recipients));
-  }
-
-  @Override
-  public void start() {
-    starting = true;
-  }
-
-  @Override
-  public void stop() {
-    stopping = true;
-  }
-
-  @Override
-  public boolean isEnding() {
-    return stopping || currentSlot > options.slots() - LAST_SLOTS;
-  }
-
-  @Override
-  public boolean isFinished() {
-    return finished;
-  }
-
-  @Override
-  public void onClose() {
-    routes.close();
-  }
-
-  @Override
-  public String roleName() {
-    return "leader";
   }
 
   /// Returns the genesis block, which every node has.
