@@ -8,14 +8,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.masque.bind.PeerHeader;
-import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.TunnelListener;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
-import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
-import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -194,12 +191,7 @@ public final class BoundEngine implements PacketEngine {
 
   @Override
   public BackendReport report() {
-    ClientStatus status = client.status();
-    return new BackendReport(
-        Backend.TUNNEL,
-        "bound UDP at " + client.options().template().authority() + ", " + status,
-        status.since(),
-        List.of(Attempt.inUse(Backend.TUNNEL)));
+    return TunnelEngine.report(client, "bound UDP at ");
   }
 
   @Override

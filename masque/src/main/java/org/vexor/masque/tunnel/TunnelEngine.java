@@ -179,10 +179,15 @@ public final class TunnelEngine implements PacketEngine {
 
   @Override
   public BackendReport report() {
+    return report(client, "CONNECT-UDP via ");
+  }
+
+  /// Describes an engine on `client`. The mode is `prefix`, the proxy and the connection state.
+  static BackendReport report(MasqueClient client, String prefix) {
     ClientStatus status = client.status();
     return new BackendReport(
         Backend.TUNNEL,
-        "CONNECT-UDP via " + client.options().template().authority() + ", " + status,
+        prefix + client.options().template().authority() + ", " + status,
         status.since(),
         List.of(Attempt.inUse(Backend.TUNNEL)));
   }
