@@ -4,7 +4,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
@@ -26,13 +25,13 @@ import org.vexor.quic.tls.TcpTlsContext;
 /// An HTTP/1.1 server that serves an [HttpSite] on one or more addresses. It has one event loop,
 /// and runs each request on a virtual thread.
 public final class HttpPort implements AutoCloseable {
-  private static final int ACCEPT_BACKLOG = 512;
 
   private final EventLoopGroup eventLoop =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("vexor-http", true), NioIoHandler.newFactory());
   private final ChannelGroup connections = new DefaultChannelGroup(eventLoop.next());
   private final List<Channel> listeners = new ArrayList<>();
+  private int excessConnections;
   private final HttpSite site;
   private final HttpLimits limits;
   private final BufferBudget budget;
@@ -83,7 +82,6 @@ public final class HttpPort implements AutoCloseable {
     return new ServerBootstrap()
         .group(eventLoop)
         .channel(NioServerSocketChannel.class)
-        .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
         .childHandler(
             new ChannelInitializer<>() {
               @Override
@@ -96,17 +94,19 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private void accept(Channel connection) {
-    int excess = connections.size() + 1 - limits.connections();
-    if (excess > 0) {
+    boolean isExcess = connections.size() - excessConnections >= limits.connections();
+    if (isExcess) {
       site.refusals().add(Refusals.Limit.CONNECTIONS);
     }
-    if (excess > ExcessConnection.MAX_EXCESS_CONNECTIONS) {
+    if (isExcess && excessConnections >= ExcessConnection.MAX_EXCESS_CONNECTIONS) {
       var _ = connection.close();
       return;
     }
     boolean _ = connections.add(connection);
     tls.ifPresent(context -> connection.pipeline().addLast(context.accept(connection.alloc())));
-    if (excess > 0) {
+    if (isExcess) {
+      excessConnections++;
+      var _ = connection.closeFuture().addListener(_ -> excessConnections--);
       connection.pipeline().addLast(HttpLimits.codec(), new ExcessConnection(limits.connections()));
       return;
     }
