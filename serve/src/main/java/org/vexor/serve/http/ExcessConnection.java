@@ -9,14 +9,11 @@ import java.util.concurrent.TimeUnit;
 
 /// Handles a connection that exceeds the server's connection limit: responds to its first request
 /// with status 503. The connection is closed after one second at the latest.
-public final class ExcessConnection extends ChannelInboundHandlerAdapter {
-  /// Beyond this many excess connections, a server closes new ones without a response.
-  public static final int MAX_EXCESS_CONNECTIONS = 64;
-
+final class ExcessConnection extends ChannelInboundHandlerAdapter {
   private final int limit;
 
   /// @param limit the server's connection limit, which the response states
-  public ExcessConnection(int limit) {
+  ExcessConnection(int limit) {
     this.limit = limit;
   }
 

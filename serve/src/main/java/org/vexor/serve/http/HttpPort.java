@@ -1,15 +1,10 @@
 package org.vexor.serve.http;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -29,20 +24,18 @@ public final class HttpPort implements AutoCloseable {
   private final EventLoopGroup eventLoop =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("vexor-http", true), NioIoHandler.newFactory());
-  private final ChannelGroup connections = new DefaultChannelGroup(eventLoop.next());
   private final List<Channel> listeners = new ArrayList<>();
-  private int excessConnections;
   private final HttpSite site;
   private final HttpLimits limits;
   private final BufferBudget budget;
 
-  private final Optional<TcpTlsContext> tls;
+  private final HttpAcceptor acceptor;
 
   private HttpPort(HttpSite site, Optional<TcpTlsContext> tls, HttpLimits limits) {
     this.limits = limits;
     budget = new BufferBudget(limits, site.refusals());
-    this.tls = tls;
     this.site = site;
+    acceptor = new HttpAcceptor(eventLoop, tls, limits.connections(), () -> site.refusals().add(Refusals.Limit.CONNECTIONS), this::accept);
   }
 
   /// Starts the server.
@@ -64,7 +57,7 @@ public final class HttpPort implements AutoCloseable {
       throws IOException {
     var port = new HttpPort(site, tls, limits);
     for (InetSocketAddress bind : binds) {
-      ChannelFuture bound = port.bind(bind);
+      ChannelFuture bound = port.acceptor.bind(bind);
       if (!bound.isSuccess()) {
         port.close();
         throw new IOException(
@@ -78,38 +71,7 @@ public final class HttpPort implements AutoCloseable {
     return port;
   }
 
-  private ChannelFuture bind(InetSocketAddress address) {
-    return new ServerBootstrap()
-        .group(eventLoop)
-        .channel(NioServerSocketChannel.class)
-        .childHandler(
-            new ChannelInitializer<>() {
-              @Override
-              protected void initChannel(Channel connection) {
-                accept(connection);
-              }
-            })
-        .bind(address)
-        .awaitUninterruptibly();
-  }
-
   private void accept(Channel connection) {
-    boolean isExcess = connections.size() - excessConnections >= limits.connections();
-    if (isExcess) {
-      site.refusals().add(Refusals.Limit.CONNECTIONS);
-    }
-    if (isExcess && excessConnections >= ExcessConnection.MAX_EXCESS_CONNECTIONS) {
-      var _ = connection.close();
-      return;
-    }
-    boolean _ = connections.add(connection);
-    tls.ifPresent(context -> connection.pipeline().addLast(context.accept(connection.alloc())));
-    if (isExcess) {
-      excessConnections++;
-      var _ = connection.closeFuture().addListener(_ -> excessConnections--);
-      connection.pipeline().addLast(HttpLimits.codec(), new ExcessConnection(limits.connections()));
-      return;
-    }
     BufferBudget.Account account = budget.open(connection);
     connection
         .pipeline()
@@ -138,7 +100,7 @@ public final class HttpPort implements AutoCloseable {
   @Override
   public void close() {
     listeners.forEach(listener -> listener.close().awaitUninterruptibly());
-    var _ = connections.close().awaitUninterruptibly();
+    acceptor.closeConnections();
     var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
   }
 }

@@ -1,11 +1,11 @@
 package org.vexor.serve.stream.sse;
 
-import io.netty.bootstrap.ServerBootstrap;
+import org.vexor.serve.http.HttpAcceptor;
+import java.util.function.Consumer;
+import java.util.Optional;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.cors.CorsConfig;
 import io.netty.handler.codec.http.cors.CorsConfigBuilder;
@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.packet.Endpoint;
-import org.vexor.serve.http.ExcessConnection;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.UndecodableRequests;
 
@@ -26,7 +25,6 @@ import org.vexor.serve.http.UndecodableRequests;
 public final class SseServer {
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicLong refused = new AtomicLong();
-  private int excessConnections;
   private final InetSocketAddress address;
 
   /// Binds the port.
@@ -41,34 +39,22 @@ public final class SseServer {
             .allowedRequestMethods(HttpMethod.GET)
             .allowedRequestHeaders("x-token", "authorization", "last-event-id")
             .build();
-    var initializer =
-        new ChannelInitializer<>() {
-          @Override
-          protected void initChannel(Channel channel) {
-            var connection = feed.connection(channel);
-            if (connections.size() >= maxConnections) {
-              refused.incrementAndGet();
-              refuse(channel, maxConnections);
-              return;
-            }
-            connections.add(connection);
-            var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
-            channel
-                .pipeline()
-                .addLast(
-                    HttpLimits.codec(),
-                    new UndecodableRequests(_ -> refused.incrementAndGet()),
-                    new CorsHandler(cors),
-                    connection);
-          }
+    Consumer<Channel> onAccepted =
+        channel -> {
+          SseConnection connection = feed.connection(channel);
+          connections.add(connection);
+          var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
+          channel
+              .pipeline()
+              .addLast(
+                  HttpLimits.codec(),
+                  new UndecodableRequests(_ -> refused.incrementAndGet()),
+                  new CorsHandler(cors),
+                  connection);
         };
     ChannelFuture bound =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(NioServerSocketChannel.class)
-            .childHandler(initializer)
-            .bind(config.address())
-            .awaitUninterruptibly();
+        new HttpAcceptor(loop, Optional.empty(), maxConnections, refused::incrementAndGet, onAccepted)
+            .bind(config.address());
     if (!bound.isSuccess()) {
       throw new IOException(
           "cannot bind %s (--sse): %s"
@@ -79,16 +65,6 @@ public final class SseServer {
     var _ =
         loop.scheduleWithFixedDelay(
             () -> connections.forEach(SseConnection::everySecond), 1, 1, TimeUnit.SECONDS);
-  }
-
-  private void refuse(Channel channel, int maxConnections) {
-    if (excessConnections >= ExcessConnection.MAX_EXCESS_CONNECTIONS) {
-      var _ = channel.close();
-      return;
-    }
-    excessConnections++;
-    var _ = channel.closeFuture().addListener(_ -> excessConnections--);
-    channel.pipeline().addLast(HttpLimits.codec(), new ExcessConnection(maxConnections));
   }
 
   /// The bound address.

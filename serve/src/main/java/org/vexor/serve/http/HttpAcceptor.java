@@ -1,0 +1,91 @@
+package org.vexor.serve.http;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.vexor.quic.tls.TcpTlsContext;
+
+/// Binds the ports of an HTTP server and enforces its connection limit. Connections beyond the
+/// limit get status 503. Do not call its methods on the event loop.
+public final class HttpAcceptor {
+  /// Beyond this many excess connections, new ones are closed without a response.
+  private static final int MAX_EXCESS_CONNECTIONS = 64;
+
+  private final EventLoopGroup loop;
+  private final Optional<TcpTlsContext> tls;
+  private final int maxConnections;
+  private final Runnable onRefused;
+  private final Consumer<Channel> onAccepted;
+  private final ChannelGroup accepted;
+  private final ChannelGroup excess;
+
+  /// Creates an acceptor with no bound port.
+  ///
+  /// @param loop an event loop group with a single thread, which also runs the callbacks
+  /// @param onRefused called for each connection beyond the limit
+  /// @param onAccepted adds the HTTP handlers to a connection's pipeline, after the TLS handler
+  public HttpAcceptor(
+      EventLoopGroup loop,
+      Optional<TcpTlsContext> tls,
+      int maxConnections,
+      Runnable onRefused,
+      Consumer<Channel> onAccepted) {
+    this.loop = loop;
+    this.tls = tls;
+    this.maxConnections = maxConnections;
+    this.onRefused = onRefused;
+    this.onAccepted = onAccepted;
+    accepted = new DefaultChannelGroup(loop.next());
+    excess = new DefaultChannelGroup(loop.next());
+  }
+
+  /// Binds an address, and returns the completed result. All addresses share the connection limit.
+  public ChannelFuture bind(InetSocketAddress address) {
+    return new ServerBootstrap()
+        .group(loop)
+        .channel(NioServerSocketChannel.class)
+        .childHandler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel connection) {
+                accept(connection);
+              }
+            })
+        .bind(address)
+        .awaitUninterruptibly();
+  }
+
+  private void accept(Channel connection) {
+    if (accepted.size() < maxConnections) {
+      register(accepted, connection);
+      onAccepted.accept(connection);
+      return;
+    }
+    onRefused.run();
+    if (excess.size() < MAX_EXCESS_CONNECTIONS) {
+      register(excess, connection);
+      connection.pipeline().addLast(HttpLimits.codec(), new ExcessConnection(maxConnections));
+    } else {
+      var _ = connection.close();
+    }
+  }
+
+  private void register(ChannelGroup group, Channel connection) {
+    boolean _ = group.add(connection);
+    tls.ifPresent(context -> connection.pipeline().addLast(context.accept(connection.alloc())));
+  }
+
+  /// Closes all connections, and waits until they are closed.
+  void closeConnections() {
+    var _ = accepted.close().awaitUninterruptibly();
+    var _ = excess.close().awaitUninterruptibly();
+  }
+}
