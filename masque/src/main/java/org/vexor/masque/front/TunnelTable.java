@@ -1,5 +1,6 @@
 package org.vexor.masque.front;
 
+import java.util.function.Consumer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -19,7 +20,7 @@ import org.vexor.masque.client.UdpTunnel;
 /// Idle tunnels are closed. When the table is full, the least recently used tunnel is evicted.
 /// Eviction is needed because DNS resolvers use a new source port, and thus a new tunnel, for every
 /// query (RFC 5452 §9.2). If no tunnel can be evicted yet, the datagrams of new flows wait in a
-/// bounded queue.
+/// queue that is bounded in datagrams and in bytes. The datagrams of a flow are never reordered.
 ///
 /// @param <K> the key that identifies a flow, such as the sender's address
 final class TunnelTable<K> {
@@ -42,8 +43,11 @@ final class TunnelTable<K> {
   /// after either process has started. On a fast path, a queued datagram waits at most this long.
   private static final long SLOW_OPENING_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// The capacity of the queue, as a multiple of the table's.
+  /// The capacity of the queue in datagrams, as a multiple of the table's.
   private static final int QUEUED_PER_TUNNEL = 4;
+
+  /// The capacity of the queue in payload bytes.
+  static final int MAX_QUEUED_BYTES = 8 << 20;
 
   private static final long RETRY_MS = 5;
 
@@ -54,18 +58,23 @@ final class TunnelTable<K> {
   /// The tunnels, from least to most recently used.
   private final SequencedMap<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// The datagrams that wait for room in the table. A retry is scheduled while there are any.
-  private final Queue<Queued<K>> queue = new ArrayDeque<>();
+  /// The flows that wait for a tunnel, oldest first; none of them is in `entries`. A retry is
+  /// scheduled while there are any.
+  private final SequencedMap<K, Waiting> queue = new LinkedHashMap<>();
 
   private final Future<?> idleSweepTask;
 
   /// The end of the period in which the path to the proxy counts as slow.
-  private long slowUntilNs = System.nanoTime();
+  private long slowUntilNs;
 
   /// A recent tunnel whose opening is watched, to detect a slow path before the table is full.
   private @Nullable Entry sampled;
 
-  private record Queued<K>(K flow, Supplier<UdpTunnel> open, ByteBuf payload, long sinceNs) {}
+  private int queuedDatagrams;
+  private int queuedBytes;
+
+  /// The datagrams of a flow that has been waiting for a tunnel since `sinceNs`.
+  private record Waiting(Supplier<UdpTunnel> open, Queue<ByteBuf> payloads, long sinceNs) {}
 
   private final class Entry {
     private final UdpTunnel tunnel;
@@ -129,6 +138,7 @@ final class TunnelTable<K> {
     this.loop = loop;
     this.limits = limits;
     this.counters = counters;
+    slowUntilNs = loop.ticker().nanoTime();
     long periodNs = Math.max(1, limits.idle().toNanos() / SWEEPS_PER_IDLE_TIMEOUT);
     idleSweepTask =
         loop.scheduleWithFixedDelay(this::closeIdle, periodNs, periodNs, TimeUnit.NANOSECONDS);
@@ -138,57 +148,81 @@ final class TunnelTable<K> {
   ///
   /// @param payload released by this call or by the tunnel
   void send(K flow, Supplier<UdpTunnel> open, ByteBuf payload) {
-    long nowNs = System.nanoTime();
-    boolean mayOvertake = queue.isEmpty() || entries.containsKey(flow);
-    if (mayOvertake && trySend(flow, open, payload, nowNs)) {
-      return;
+    long nowNs = loop.ticker().nanoTime();
+    Entry entry = entries.get(flow);
+    if (entry == null && queue.isEmpty()) {
+      entry = tryOpen(flow, open, nowNs);
     }
-    if (queue.size() >= (long) QUEUED_PER_TUNNEL * limits.tunnels()) {
+    if (entry == null) {
+      enqueue(flow, open, payload, nowNs);
+    } else {
+      send(entry, payload, nowNs);
+    }
+  }
+
+  private void send(Entry entry, ByteBuf payload, long nowNs) {
+    entry.lastUsedNs = nowNs;
+    entry.sent++;
+    (entry.tunnel.send(payload) ? counters.payloadsOut : counters.droppedOut).increment();
+  }
+
+  /// Opens a flow's tunnel. Returns null if the table is full and no tunnel can be evicted.
+  private @Nullable Entry tryOpen(K flow, Supplier<UdpTunnel> open, long nowNs) {
+    if (entries.size() >= limits.tunnels() && !evict(nowNs)) {
+      return null;
+    }
+    var entry = new Entry(open.get(), nowNs);
+    entries.put(flow, entry);
+    counters.tunnelsOpened.increment();
+    if (sampled == null || !sampled.pollOpening(nowNs)) {
+      sampled = entry;
+    }
+    return entry;
+  }
+
+  private void enqueue(K flow, Supplier<UdpTunnel> open, ByteBuf payload, long nowNs) {
+    if (queuedDatagrams >= (long) QUEUED_PER_TUNNEL * limits.tunnels()
+        || payload.readableBytes() > MAX_QUEUED_BYTES - queuedBytes) {
       refuse(payload);
       return;
     }
     if (queue.isEmpty()) {
       scheduleRetry();
     }
-    queue.add(new Queued<>(flow, open, payload, nowNs));
-  }
-
-  /// Returns false, and leaves the payload to the caller, if there is no room for a new tunnel.
-  private boolean trySend(K flow, Supplier<UdpTunnel> open, ByteBuf payload, long nowNs) {
-    Entry entry = entries.get(flow);
-    if (entry == null) {
-      if (entries.size() >= limits.tunnels() && !evict(nowNs)) {
-        return false;
-      }
-      entry = new Entry(open.get(), nowNs);
-      entries.put(flow, entry);
-      counters.tunnelsOpened.increment();
-      if (sampled == null || !sampled.pollOpening(nowNs)) {
-        sampled = entry;
-      }
-    }
-    entry.lastUsedNs = nowNs;
-    entry.sent++;
-    (entry.tunnel.send(payload) ? counters.payloadsOut : counters.droppedOut).increment();
-    return true;
+    queuedDatagrams++;
+    queuedBytes += payload.readableBytes();
+    queue.computeIfAbsent(flow, _ -> new Waiting(open, new ArrayDeque<>(1), nowNs)).payloads().add(payload);
   }
 
   private void scheduleRetry() {
     var _ = loop.schedule(this::sendQueued, RETRY_MS, TimeUnit.MILLISECONDS);
   }
 
-  /// Sends queued datagrams while there is room, and drops those that have waited too long.
+  /// Opens tunnels for waiting flows while the table has capacity, and drops the datagrams of flows
+  /// that have timed out. A flow's datagrams are sent together, so that no later one overtakes them.
   private void sendQueued() {
-    long nowNs = System.nanoTime();
-    for (Queued<K> next = queue.peek(); next != null; next = queue.peek()) {
-      if (!trySend(next.flow(), next.open(), next.payload(), nowNs)) {
-        if (nowNs - next.sinceNs() < (isPathSlow(nowNs) ? RESPONSE_TIMEOUT_NS : SLOW_OPENING_NS)) {
-          scheduleRetry();
-          return;
-        }
-        refuse(next.payload());
+    long nowNs = loop.ticker().nanoTime();
+    while (!queue.isEmpty()) {
+      Map.Entry<K, Waiting> oldest = queue.firstEntry();
+      Entry entry = tryOpen(oldest.getKey(), oldest.getValue().open(), nowNs);
+      long timeoutNs = isPathSlow(nowNs) ? RESPONSE_TIMEOUT_NS : SLOW_OPENING_NS;
+      if (entry != null) {
+        dequeueOldest(payload -> send(entry, payload, nowNs));
+      } else if (nowNs - oldest.getValue().sinceNs() >= timeoutNs) {
+        dequeueOldest(this::refuse);
+      } else {
+        scheduleRetry();
+        return;
       }
-      queue.remove();
+    }
+  }
+
+  /// Removes the flow that has waited longest, and passes its payloads to `consumer` in order.
+  private void dequeueOldest(Consumer<ByteBuf> consumer) {
+    for (ByteBuf payload : queue.pollFirstEntry().getValue().payloads()) {
+      queuedDatagrams--;
+      queuedBytes -= payload.readableBytes();
+      consumer.accept(payload);
     }
   }
 
@@ -225,7 +259,7 @@ final class TunnelTable<K> {
   }
 
   private void closeIdle() {
-    long nowNs = System.nanoTime();
+    long nowNs = loop.ticker().nanoTime();
     entries
         .values()
         .removeIf(
@@ -249,7 +283,8 @@ final class TunnelTable<K> {
     idleSweepTask.cancel(false);
     entries.values().forEach(this::close);
     entries.clear();
-    queue.forEach(queued -> refuse(queued.payload()));
-    queue.clear();
+    while (!queue.isEmpty()) {
+      dequeueOldest(this::refuse);
+    }
   }
 }
