@@ -40,12 +40,20 @@ public final class AgentThread implements AutoCloseable {
   /// @param broadcast sends a datagram to all peers; must not modify the array
   public static AgentThread start(
       VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {
-    var thread =
-        new AgentThread(
-            new VotorAgent(setup, broadcast, listener, System.nanoTime()),
-            setup.voter().isPresent() ? VOTER_SLEEP_MS : NON_VOTER_SLEEP_MS);
-    thread.thread.start();
+    AgentThread thread = unstarted(setup, broadcast, listener);
+    thread.startThread();
     return thread;
+  }
+
+  /// Creates the agent. Submitted tasks stay queued until [#startThread] is called.
+  static AgentThread unstarted(VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {
+    return new AgentThread(
+        new VotorAgent(setup, broadcast, listener, System.nanoTime()),
+        setup.voter().isPresent() ? VOTER_SLEEP_MS : NON_VOTER_SLEEP_MS);
+  }
+
+  void startThread() {
+    thread.start();
   }
 
   /// Queues a task for the agent's thread. If the queue is full, the task is dropped and counted.

@@ -41,14 +41,16 @@ public final class VotorNode implements AutoCloseable {
     dialler =
         VotorDialler.bind(
             loops, new InetSocketAddress(bind.getAddress(), 0), identity, this::sendCatchUp);
-    agent = AgentThread.start(setup, dialler::broadcast, listener);
+    agent = AgentThread.unstarted(setup, dialler::broadcast, listener);
     try {
       server = VotorServer.start(loops, bind, identity, this::isStaked, this::onDatagram);
     } catch (RuntimeException e) {
-      agent.close();
       dialler.close();
       throw e;
     }
+    // Datagrams can arrive before `server` is assigned, and their tasks read it. Starting the
+    // thread last makes the assignment visible to them.
+    agent.startThread();
   }
 
   /// Binds the port and starts the node.

@@ -1,5 +1,8 @@
 package org.vexor.votor;
 
+import org.vexor.packet.PacketEngine;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.lang.reflect.Proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -86,12 +89,51 @@ final class VotorNodeTest {
       assertThrows(
           IllegalStateException.class,
           () -> VotorNode.start(loops, address, identity, setup, new VotorListener() {}));
-      assertEquals(
-          List.of(),
-          Thread.getAllStackTraces().keySet().stream()
-              .filter(thread -> !threadsBefore.contains(thread) && thread.getName().equals("votor"))
-              .toList());
+      assertEquals(List.of(), newAgentThreads(threadsBefore));
     }
+  }
+
+  /// The agent bans peers through the server, so it must not process a datagram before the server
+  /// exists.
+  @Test
+  void theAgentThreadStartsAfterThePortIsBound() {
+    Keypair identity = Keypair.generate();
+    var setup =
+        VotorSetup.listener(
+            identity.publicKey(),
+            TestValidators.SHRED_VERSION,
+            _ -> Optional.empty(),
+            VotorSetup.NOTHING_KNOWN);
+    Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
+    List<Integer> agentsAtBind = new CopyOnWriteArrayList<>();
+    Runnable onBind = () -> agentsAtBind.add(newAgentThreads(threadsBefore).size());
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (PortLoops loops = PortLoops.start("votor-test", 1, () -> engine(onBind));
+        var _ = VotorNode.start(loops, address, identity, setup, new VotorListener() {})) {
+      assertEquals(List.of(0, 0), agentsAtBind, "at the client's and the server's bind");
+      assertEquals(1, newAgentThreads(threadsBefore).size());
+    }
+  }
+
+  /// Returns a local engine that calls `onBind` before it opens a port.
+  private static PacketEngine engine(Runnable onBind) {
+    PacketEngine engine = PacketEngines.local(EngineOptions.DEFAULT);
+    return (PacketEngine)
+        Proxy.newProxyInstance(
+            PacketEngine.class.getClassLoader(),
+            new Class<?>[] {PacketEngine.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("open")) {
+                onBind.run();
+              }
+              return method.invoke(engine, arguments);
+            });
+  }
+
+  private static List<Thread> newAgentThreads(Set<Thread> threadsBefore) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> !threadsBefore.contains(thread) && thread.getName().equals("votor"))
+        .toList();
   }
 
   private static VotorNode node(
