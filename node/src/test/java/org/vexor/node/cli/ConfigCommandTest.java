@@ -133,6 +133,8 @@ final class ConfigCommandTest {
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nname="a b"         | proxy name 'a b'
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\npacket_bytes=70000 | 70000
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nip_pool=["10.0.0.1/32"] | --ip-pool
+          [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nhttp=9010 | --listen and --http both use TCP port 9010
+          [proxy]\\nlisten="127.0.0.1:9010"\\nself_signed="p"\\nmetrics="0.0.0.0:9010" | --listen and --metrics both use
           [tpu.serve]\\nbind = "a"\\nlisten = "b" | is set twice, as listen and bind
           [proxy.limits]\\nidle_seconds = 5 | idle_seconds
           [masque]\\npolicy = "never"      | masque policy 'never' is not one of

@@ -1,5 +1,6 @@
 package org.vexor.node.cli.common;
 
+import java.util.Map;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,16 @@ public final class TcpListeners {
   ///
   /// @param options the names of options whose values have the form `[ADDR:]PORT`
   public static void requireDistinct(CommandSpec command, String... options) throws UserException {
+    requireDistinct(command, Map.of(), options);
+  }
+
+  /// Fails if two of the options, or an option and a resolved address, would bind the same port.
+  ///
+  /// @param resolved addresses by option name, for options whose value is not in the parse result
+  public static void requireDistinct(
+      CommandSpec command, Map<String, InetSocketAddress> resolved, String... options) throws UserException {
     List<Listener> listeners = new ArrayList<>();
+    resolved.forEach((option, address) -> listeners.add(new Listener(option, address)));
     for (String option : options) {
       if (command.findOption(option).getValue() instanceof String text) {
         InetSocketAddress address = MetricsOption.address(option, text);

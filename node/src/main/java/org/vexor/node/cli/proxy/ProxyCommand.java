@@ -281,7 +281,8 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     }
     parsed.add(ProxySetup.validate(config));
     var _ = proxyOptions.bindService();
-    TcpListeners.requireDistinct(spec, "--listen", "--http", "--metrics");
+    // The listen address of the configuration file is not passed as an option.
+    TcpListeners.requireDistinct(spec, Map.of("--listen", ProxySetup.listen(config).toSocketAddress()), "--http", "--metrics");
     return parsed;
   }
 }
