@@ -26,10 +26,6 @@ final class LeaderAgent extends Leaders {
   private boolean hasSent;
   private long lastBatchNs;
 
-
-
-
-
   LeaderAgent(
       ShredRoutes routes,
       BlockProducer producer,
@@ -97,5 +93,4 @@ final class LeaderAgent extends Leaders {
   private long slotStartNs(long ofSlot) {
     return startNs() + (ofSlot - 1) * options.slotNs();
   }
-
 }

@@ -46,7 +46,8 @@ public final class AgentThread implements AutoCloseable {
   }
 
   /// Creates the agent. Submitted tasks stay queued until [#startThread] is called.
-  static AgentThread unstarted(VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {
+  static AgentThread unstarted(
+      VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {
     return new AgentThread(
         new VotorAgent(setup, broadcast, listener, System.nanoTime()),
         setup.voter().isPresent() ? VOTER_SLEEP_MS : NON_VOTER_SLEEP_MS);

@@ -1,12 +1,10 @@
 package org.vexor.votor;
 
-import org.vexor.packet.PacketEngine;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.lang.reflect.Proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.Proxy;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,10 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.Pubkey;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.vexor.testkit.Allocations;
 
 final class NetworkSnapshotTest {
   private static final long MAPPED = 0xFFFF_0000_0000L;
@@ -231,14 +231,9 @@ final class NetworkSnapshotTest {
             RULES,
             entry(254, v4(0, 0, 0, 0), 0, 0, via(2, v4(10, 0, 0, 1))),
             entry(254, v4(10, 0, 0, 0), 24, 0, via(2, 0)));
-    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long sum = lookups(net, 1_000);
-    long before = threads.getCurrentThreadAllocatedBytes();
-    sum += lookups(net, 10_000);
-    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-    assertTrue(sum != 0);
-    // the bean itself may allocate a little; one object per lookup would be over 160 kB
-    assertTrue(allocated < 4_096, allocated + " bytes");
+    Runnable work = () -> assertTrue(lookups(net, 10_000) != 0);
+    // One object per lookup would be over 160 kB.
+    Allocations.assertAtMost(() -> 4_096, () -> Allocations.of(work));
   }
 
   private static long lookups(NetworkSnapshot net, int count) {

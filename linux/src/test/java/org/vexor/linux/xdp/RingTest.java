@@ -6,15 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.vexor.testkit.Allocations;
 
 /// Tests the rings on ordinary memory, with the test acting as the kernel.
 final class RingTest {
@@ -139,13 +138,8 @@ final class RingTest {
     MemorySegment in = memory(NEAR_WRAP);
     TransmitRing transmit = new TransmitRing(out, OFFSETS, SIZE);
     ReceiveRing receive = new ReceiveRing(in, OFFSETS, SIZE);
-    cycle(transmit, receive, out, in, 100_000);
-    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long before = threads.getCurrentThreadAllocatedBytes();
-    long sum = cycle(transmit, receive, out, in, 100_000);
-    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-    assertTrue(sum >= 0);
-    assertTrue(allocated < 4096, () -> allocated + " bytes for 400,000 packets");
+    Runnable work = () -> assertTrue(cycle(transmit, receive, out, in, 100_000) >= 0);
+    Allocations.assertAtMost(() -> 4_096, () -> Allocations.of(work));
   }
 
   private static long cycle(

@@ -1,6 +1,5 @@
 package org.vexor.masque.front;
 
-import java.util.function.Consumer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.client.TunnelState;
@@ -191,7 +191,10 @@ final class TunnelTable<K> {
     }
     queuedDatagrams++;
     queuedBytes += payload.readableBytes();
-    queue.computeIfAbsent(flow, _ -> new Waiting(open, new ArrayDeque<>(1), nowNs)).payloads().add(payload);
+    queue
+        .computeIfAbsent(flow, _ -> new Waiting(open, new ArrayDeque<>(1), nowNs))
+        .payloads()
+        .add(payload);
   }
 
   private void scheduleRetry() {
@@ -199,7 +202,8 @@ final class TunnelTable<K> {
   }
 
   /// Opens tunnels for waiting flows while the table has capacity, and drops the datagrams of flows
-  /// that have timed out. A flow's datagrams are sent together, so that no later one overtakes them.
+  /// that have timed out. A flow's datagrams are sent together, so that no later one overtakes
+  /// them.
   private void sendQueued() {
     long nowNs = loop.ticker().nanoTime();
     while (!queue.isEmpty()) {

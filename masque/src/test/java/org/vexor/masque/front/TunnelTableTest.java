@@ -81,7 +81,8 @@ final class TunnelTableTest {
   private TunnelTable<String> fullTable(int tunnels) {
     channel.freezeTime();
     var table =
-        new TunnelTable<String>(channel.eventLoop(), FrontLimits.DEFAULT.withTunnels(tunnels), counters);
+        new TunnelTable<String>(
+            channel.eventLoop(), FrontLimits.DEFAULT.withTunnels(tunnels), counters);
     for (int i = 0; i < tunnels; i++) {
       send(table, "first" + i, 1);
     }

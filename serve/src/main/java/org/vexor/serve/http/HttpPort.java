@@ -35,7 +35,13 @@ public final class HttpPort implements AutoCloseable {
     this.limits = limits;
     budget = new BufferBudget(limits, site.refusals());
     this.site = site;
-    acceptor = new HttpAcceptor(eventLoop, tls, limits.connections(), () -> site.refusals().add(Refusals.Limit.CONNECTIONS), this::accept);
+    acceptor =
+        new HttpAcceptor(
+            eventLoop,
+            tls,
+            limits.connections(),
+            () -> site.refusals().add(Refusals.Limit.CONNECTIONS),
+            this::accept);
   }
 
   /// Starts the server.

@@ -1,9 +1,9 @@
 package org.vexor.node.cli.common;
 
-import java.util.Map;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Finds options of one command that would bind the same TCP port.
@@ -30,7 +30,8 @@ public final class TcpListeners {
   ///
   /// @param resolved addresses by option name, for options whose value is not in the parse result
   public static void requireDistinct(
-      CommandSpec command, Map<String, InetSocketAddress> resolved, String... options) throws UserException {
+      CommandSpec command, Map<String, InetSocketAddress> resolved, String... options)
+      throws UserException {
     List<Listener> listeners = new ArrayList<>();
     resolved.forEach((option, address) -> listeners.add(new Listener(option, address)));
     for (String option : options) {

@@ -282,7 +282,11 @@ public final class ProxyCommand implements Callable<Integer>, Validated {
     parsed.add(ProxySetup.validate(config));
     var _ = proxyOptions.bindService();
     // The listen address of the configuration file is not passed as an option.
-    TcpListeners.requireDistinct(spec, Map.of("--listen", ProxySetup.listen(config).toSocketAddress()), "--http", "--metrics");
+    TcpListeners.requireDistinct(
+        spec,
+        Map.of("--listen", ProxySetup.listen(config).toSocketAddress()),
+        "--http",
+        "--metrics");
     return parsed;
   }
 }

@@ -1,8 +1,5 @@
 package org.vexor.serve.stream.sse;
 
-import org.vexor.serve.http.HttpAcceptor;
-import java.util.function.Consumer;
-import java.util.Optional;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoopGroup;
@@ -12,11 +9,14 @@ import io.netty.handler.codec.http.cors.CorsConfigBuilder;
 import io.netty.handler.codec.http.cors.CorsHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.vexor.packet.Endpoint;
+import org.vexor.serve.http.HttpAcceptor;
 import org.vexor.serve.http.HttpLimits;
 import org.vexor.serve.http.UndecodableRequests;
 
@@ -53,7 +53,8 @@ public final class SseServer {
                   connection);
         };
     ChannelFuture bound =
-        new HttpAcceptor(loop, Optional.empty(), maxConnections, refused::incrementAndGet, onAccepted)
+        new HttpAcceptor(
+                loop, Optional.empty(), maxConnections, refused::incrementAndGet, onAccepted)
             .bind(config.address());
     if (!bound.isSuccess()) {
       throw new IOException(
