@@ -40,8 +40,9 @@ import org.vexor.quic.tls.TlsOptions;
 /// It starts two daemon threads: `masque-packets` for HTTP/3, and `masque-tcp` for HTTP/2 and
 /// HTTP/1.1. Thread-safe. Callbacks run on these threads and must not block or call [#close].
 public final class ProxyClient implements AutoCloseable {
-  /// The packet engine's sizes. Each packet buffer (frame) holds any QUIC packet on Ethernet, and
-  /// there are enough buffers for a burst of a few milliseconds.
+  /// The packet engine's buffer sizes: payloads of up to 2,048 bytes, which fits any QUIC packet on
+  /// Ethernet; 4,096 receive buffers; and a send queue of 1,024 datagrams. These absorb a burst of
+  /// a few milliseconds.
   private static final EngineOptions ENGINE_OPTIONS = new EngineOptions(2_048, 4_096, 1_024);
 
   private static final long SHUTDOWN_TIMEOUT_MS = 50;
@@ -81,7 +82,8 @@ public final class ProxyClient implements AutoCloseable {
         : unfragmented.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
   }
 
-  /// Starts connecting, with the JDK's trust store and no credentials.
+  /// Creates a client that uses the JDK's trust store and no credentials, and starts connecting in
+  /// the background.
   ///
   /// @param proxy the proxy's URL or URI template (RFC 9298 §2)
   /// @throws IllegalArgumentException if `proxy` is invalid
@@ -97,21 +99,24 @@ public final class ProxyClient implements AutoCloseable {
     return new ProxyClient(options, Optional.empty(), ProxyResolver.SYSTEM);
   }
 
-  /// Starts a client for a host that routes its traffic into the tunnel: all connections to the
-  /// proxy carry a firewall mark.
+  /// Starts a client for a host that routes its traffic into the tunnel. All connections to the
+  /// proxy carry a firewall mark (`SO_MARK`), so that routing rules can keep them out of the
+  /// tunnel.
   ///
-  /// @param sockets closed by the caller, after the client
-  /// @param resolver must work while the tunnel is down
+  /// @param sockets provides the mark and the marked TCP sockets; the caller must close it after
+  ///   closing the client
+  /// @param resolver resolves the proxy's host name; it must work while the tunnel is down
   public static ProxyClient start(
       ClientOptions options, MarkedSockets sockets, ProxyResolver resolver) {
     return new ProxyClient(options, Optional.of(sockets), resolver);
   }
 
-  /// Opens a UDP tunnel. Payloads are queued until the proxy accepts it. Poll the tunnel for its
-  /// state, or open it through [#client] to get state callbacks.
+  /// Opens a UDP tunnel. A limited number of outgoing payloads are queued until the proxy accepts
+  /// the tunnel. Poll the tunnel for its state, or open it through [#client] to get state
+  /// callbacks.
   ///
   /// @param target `HOST:PORT`; the proxy resolves host names
-  /// @param received receives each payload, which is valid only during the call
+  /// @param onPayload called with each received payload, which is valid only during the call
   public UdpTunnel udp(String target, Consumer<ByteBuf> received) {
     return client.open(UdpTarget.of(target), (_, payload) -> received.accept(payload));
   }
@@ -127,12 +132,13 @@ public final class ProxyClient implements AutoCloseable {
     return packetLoops.transport();
   }
 
-  /// The packet engine and its thread, which can also poll devices such as TUN.
+  /// Returns the packet engine and its thread, `masque-packets`. That thread can also poll devices
+  /// such as TUN.
   public EngineThread packetThread() {
     return new EngineThread(engine, packetLoops.executor());
   }
 
-  /// The event loop for TCP connections.
+  /// Returns the event loop group of the `masque-tcp` thread, for TCP connections.
   public EventLoopGroup tcpLoops() {
     return tcp;
   }

@@ -72,8 +72,8 @@ final class FlupkePeerTest {
   private static final int PAYLOAD_BYTES = 1_200;
   private static final int TIMEOUT_SECONDS = 20;
 
-  /// The bytes before the payload of a capsule: one for the type DATAGRAM (RFC 9297 §3.5), two for
-  /// the length, and one for context ID 0 (RFC 9298).
+  /// The length of a capsule before its payload: one byte for the type DATAGRAM (RFC 9297 §3.5),
+  /// two for the length, and one for context ID 0 (RFC 9298).
   private static final int CAPSULE_HEADER_BYTES = 4;
 
   private static final int TWO_BYTE_VARINT_PREFIX = 0x4000;
@@ -84,6 +84,7 @@ final class FlupkePeerTest {
 
   private static final int BUFFER_BYTES = 1 << 16;
 
+  /// A test CA, and the server certificate that it has issued.
   private final LocalAuthority authority =
       LocalAuthority.create(
           List.of("localhost"), List.of(LOOPBACK), Instant.now(), new SecureRandom());
@@ -147,6 +148,7 @@ final class FlupkePeerTest {
     out.close();
   }
 
+  /// Wraps a UDP payload in a DATAGRAM capsule.
   private static byte[] capsule(byte[] payload) {
     ByteBuf bytes = Unpooled.buffer(CAPSULE_HEADER_BYTES + payload.length);
     bytes.writeByte(0).writeShort(TWO_BYTE_VARINT_PREFIX | (1 + payload.length)).writeByte(0);
@@ -196,26 +198,27 @@ final class FlupkePeerTest {
     assertFalse(open.datagrams());
 
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(PAYLOAD_BYTES))));
-    MasqueLab.await("the echo", () -> !recorder.payloads.isEmpty());
+    MasqueLab.await("the echoed payload", () -> !recorder.payloads.isEmpty());
     assertArrayEquals(RecordedTunnel.bytes(PAYLOAD_BYTES), recorder.payloads.remove());
     assertEquals(1, tunnel.counters().capsulesSent());
   }
 
-  /// Starts an HTTP/3 server that echoes the bytes of each CONNECT-UDP stream, and so each capsule.
+  /// Starts an HTTP/3 server that echoes the bytes of each CONNECT-UDP stream, and thereby every
+  /// capsule. Returns the server's port.
   private int startFlupkeServer() throws Exception {
     var socket = lab.register(new DatagramSocket(0, LOOPBACK), DatagramSocket::close);
     char[] password = {'x'};
     KeyStore keys = KeyStore.getInstance("PKCS12");
     keys.load(null, password);
     keys.setKeyEntry(
-        "own",
+        "server",
         authority.server().privateKey(),
         password,
         authority.server().certificates().toArray(Certificate[]::new));
     ServerConnector server =
         ServerConnector.builder()
             .withSocket(socket)
-            .withKeyStore(keys, "own", password, "secp256r1")
+            .withKeyStore(keys, "server", password, "secp256r1")
             .withConfiguration(
                 ServerConnectionConfig.builder()
                     .maxOpenPeerInitiatedBidirectionalStreams(MAX_STREAMS)

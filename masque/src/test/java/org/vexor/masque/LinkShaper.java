@@ -15,9 +15,9 @@ final class LinkShaper {
     bitsPerSecond = newBitsPerSecond;
   }
 
-  /// Accounts for the transmission of `bytes` bytes, after all earlier ones.
+  /// Reserves the link for the transmission of `bytes` bytes, after all earlier transmissions.
   ///
-  /// @return the nanoseconds from now until they have been transmitted
+  /// @return the nanoseconds from now until this transmission is complete
   synchronized long transmit(int bytes) {
     long nowNs = System.nanoTime();
     if (bitsPerSecond == 0) {

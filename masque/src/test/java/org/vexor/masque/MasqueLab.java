@@ -28,8 +28,8 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// A test fixture that provides event loops, TLS settings and QUIC endpoints on loopback, and
-/// closes all registered resources after the test.
+/// A test fixture ("lab") that provides event loops, TLS settings and QUIC endpoints on loopback.
+/// Closing it closes all registered resources, in reverse order.
 public final class MasqueLab implements AutoCloseable {
   public static final TlsIdentity SERVER_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
 
@@ -89,7 +89,9 @@ public final class MasqueLab implements AutoCloseable {
     return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  /// Spins until `condition` holds, and fails with `description` after the timeout.
+  /// Spins until `condition` holds, and fails after [#TIMEOUT_SECONDS].
+  ///
+  /// @param description the awaited event, which completes the message "timed out waiting for"
   public static void await(String description, BooleanSupplier condition) {
     await(() -> description, condition);
   }

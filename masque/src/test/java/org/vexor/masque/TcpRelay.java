@@ -102,12 +102,16 @@ public final class TcpRelay implements AutoCloseable {
         .channel();
   }
 
+  /// Forwards one direction of a connection to `destination`, with the added latency.
   private static final class DelayingHandler extends ChannelInboundHandlerAdapter {
     private final Channel destination;
     private final long delayNs;
     private final LinkShaper shaper;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    /// The `System.nanoTime` at which the last bandwidth-limited data is due for delivery.
     private long lastDeliveryNs;
+
     private boolean inputShutdown;
 
     private DelayingHandler(Channel destination, Duration delay, LinkShaper shaper) {
@@ -116,8 +120,9 @@ public final class TcpRelay implements AutoCloseable {
       this.delayNs = delay.toNanos();
     }
 
-    /// Runs a task after the latency and the transmission of earlier data. Each timer runs the
-    /// oldest queued task rather than its own, which preserves the order.
+    /// Runs a task after the added latency, but not before the data read so far is due for
+    /// delivery. Each timer runs the oldest queued task rather than its own, which preserves the
+    /// order.
     private void schedule(Runnable task) {
       tasks.add(task);
       long dueInNs = Math.max(delayNs, lastDeliveryNs - System.nanoTime());

@@ -65,7 +65,8 @@ public final class UdpRelay implements AutoCloseable {
     outage = dropAll;
   }
 
-  /// Emulates NAT rebinding: clients get new source ports, and the old ones are closed.
+  /// Emulates NAT rebinding: the relay closes its sockets towards the server, so that the server
+  /// sees each client on a new source port.
   public void rebind() {
     rebindPending = true;
   }
@@ -106,7 +107,7 @@ public final class UdpRelay implements AutoCloseable {
           int _ = waitMs > 0 ? selector.select(waitMs) : selector.selectNow();
         }
         for (SelectionKey key : selector.selectedKeys()) {
-          // A rebinding earlier in this iteration may have closed the channel.
+          // A NAT rebinding while an earlier key was handled may have closed this channel.
           if (key.isValid()) {
             receive((DatagramChannel) key.channel(), (SocketAddress) key.attachment(), buffer);
           }
@@ -121,9 +122,11 @@ public final class UdpRelay implements AutoCloseable {
     }
   }
 
-  /// Reads all pending datagrams from a channel and queues them for delivery.
+  /// Reads all pending datagrams from a channel, and queues those that are not dropped for
+  /// delivery.
   ///
-  /// @param client the client that the channel belongs to, or null for the listening channel
+  /// @param client the client whose upstream channel is read, or null if the listening channel is
+  ///   read
   private void receive(DatagramChannel from, SocketAddress client, ByteBuffer buffer)
       throws IOException {
     for (SocketAddress source = from.receive(buffer.clear());

@@ -8,8 +8,8 @@ import org.vexor.masque.capsule.Varint;
 import org.vexor.packet.Endpoint;
 
 /// A capsule of bound UDP (draft-ietf-masque-connect-udp-listen). These capsules open and close
-/// contexts. A context tells the receiver how to find the remote peer of each datagram that carries
-/// its ID.
+/// contexts. Each HTTP Datagram carries a context ID, and the context with that ID determines the
+/// datagram's remote peer.
 public sealed interface BindCapsule {
   /// COMPRESSION_ASSIGN: registers a context.
   ///
@@ -43,7 +43,7 @@ public sealed interface BindCapsule {
 
   /// Parses a capsule's value, and returns empty if it is malformed.
   ///
-  /// @param type a capsule type for which [#isOne] is true
+  /// @param type 0x11 for [Assign], 0x12 for [Ack] or 0x13 for [Close]
   static Optional<BindCapsule> read(long type, ByteBuf value) {
     long context = Varint.read(value);
     if (context == Varint.INCOMPLETE) {
@@ -54,6 +54,7 @@ public sealed interface BindCapsule {
           ? Optional.empty()
           : Optional.of(type == 0x12 ? new Ack(context) : new Close(context));
     }
+    // An IP version of 0, without an address, registers the uncompressed context.
     if (value.readableBytes() == 1 && value.getByte(value.readerIndex()) == 0) {
       return Optional.of(new Assign(context, Optional.empty()));
     }

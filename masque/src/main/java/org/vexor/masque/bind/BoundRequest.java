@@ -25,7 +25,11 @@ public final class BoundRequest {
   /// The wildcard for the target's host and port.
   public static final String ANY = "*";
 
+  /// The name of the field that requests and grants bound UDP. Its value is a Structured Field
+  /// boolean, like that of `Capsule-Protocol`, so [CapsuleProtocol] is reused to write and parse
+  /// it.
   private static final String BIND = "connect-udp-bind";
+
   private static final String PUBLIC_ADDRESS = "proxy-public-address";
 
   /// The ID of the uncompressed context, which is the only context that the client uses. Context
@@ -34,9 +38,9 @@ public final class BoundRequest {
 
   private BoundRequest() {}
 
-  /// Creates the request.
+  /// Creates the CONNECT-UDP request that asks the proxy to bind a public port.
   ///
-  /// @param extra additional fields, such as credentials
+  /// @param extraFields additional header fields, such as credentials
   public static RequestHead head(UriTemplate template, FieldLines extra) {
     String path =
         template.expand(Map.of(UriTemplate.TARGET_HOST, ANY, UriTemplate.TARGET_PORT, ANY));
@@ -50,9 +54,10 @@ public final class BoundRequest {
     return head.isConnectUdp() && CapsuleProtocol.isSet(head.fields().values(BIND));
   }
 
-  /// Creates the successful response.
+  /// Creates the proxy's success response.
   ///
-  /// @param addresses the client's public addresses, at most one per IP version
+  /// @param addresses the public addresses that the proxy has bound for the client, at most one per
+  ///   IP version
   public static ResponseHead granted(List<Endpoint> addresses) {
     List<String> texts =
         addresses.stream()
@@ -64,7 +69,8 @@ public final class BoundRequest {
             .with(PUBLIC_ADDRESS, String.join(", ", texts)));
   }
 
-  /// The public addresses in a response; empty unless it grants bound UDP.
+  /// Returns the public addresses that a response lists, or an empty list if the response does not
+  /// grant bound UDP.
   public static List<Endpoint> publicAddresses(ResponseHead head) {
     var addresses = new ArrayList<Endpoint>();
     if (head.isSuccess() && CapsuleProtocol.isSet(head.fields().values(BIND))) {
@@ -76,6 +82,7 @@ public final class BoundRequest {
     return List.copyOf(addresses);
   }
 
+  /// Parses a string item of the form `IP:PORT`, and returns empty for any other item.
   private static Optional<Endpoint> address(FieldItem item) {
     if (item.value() instanceof BareItem.StringItem(String text)) {
       try {
@@ -106,6 +113,8 @@ public final class BoundRequest {
   /// @return false if the capsule is malformed or violates the protocol
   public static boolean received(UdpFlow flow, long type, ByteBuf value) {
     Optional<BindCapsule> capsule = BindCapsule.read(type, value);
+    // A malformed capsule is treated as an acknowledgement of context 0, which yields false.
+    // Context ID 0 is reserved, so closing it is a protocol violation too.
     return switch (capsule.orElse(new BindCapsule.Ack(0))) {
       case BindCapsule.Ack ack -> ack.context() == UNCOMPRESSED_CONTEXT_ID;
       case BindCapsule.Close close -> {

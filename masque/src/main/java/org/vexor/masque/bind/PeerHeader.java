@@ -15,6 +15,7 @@ public final class PeerHeader {
   static final int IPV4 = 4;
   static final int IPV6 = 6;
 
+  /// The header lengths: the IP version (1 byte), the address (4 or 16) and the port (2).
   private static final int IPV4_BYTES = 1 + 4 + 2;
   private static final int IPV6_BYTES = 1 + 16 + 2;
 
@@ -25,7 +26,7 @@ public final class PeerHeader {
   private long low;
   private int port;
 
-  /// The length of the header for this address.
+  /// Returns the length in bytes of the header for the given address.
   public static int bytes(long high, long low) {
     return Endpoint.isIpv4(high, low) ? IPV4_BYTES : IPV6_BYTES;
   }

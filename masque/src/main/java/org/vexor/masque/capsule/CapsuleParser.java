@@ -4,10 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
-/// An incremental parser for the capsules (RFC 9297 §3.2) of a byte stream. Not thread-safe.
+/// An incremental parser for the capsules (RFC 9297 §3.2) of a byte stream. A capsule consists of a
+/// type, a length and a value. Not thread-safe.
 ///
-/// A value that is contiguous in the input is passed on as a slice; only a fragmented value is
-/// copied.
+/// A value that arrives within one input buffer is passed to the receiver as a slice. Only a value
+/// that is fragmented across buffers is copied.
 public final class CapsuleParser implements AutoCloseable {
   private static final int HEADER_MAX_BYTES = 2 * Varint.MAX_BYTES;
 
@@ -19,6 +20,8 @@ public final class CapsuleParser implements AutoCloseable {
   private State state = State.HEADER;
   private long type;
   private long remainingBytes;
+
+  /// The buffer in which a fragmented value is being reassembled, or null.
   private @Nullable ByteBuf value;
 
   private enum State {
@@ -38,10 +41,10 @@ public final class CapsuleParser implements AutoCloseable {
     this.maxValueBytes = maxValueBytes;
   }
 
-  /// Consumes all readable bytes of `in`.
+  /// Parses and consumes all readable bytes of `in`, which the caller must release.
   ///
-  /// @param in released by the caller
-  /// @return false once the stream is malformed, which is permanent
+  /// @return false if the receiver has reported a malformed capsule, in this call or an earlier
+  ///   one, or if the parser is closed
   public boolean parse(ByteBuf in) {
     // A capsule with an empty value is complete even if no more bytes are readable.
     while (state != State.MALFORMED && (in.isReadable() || isValueComplete())) {
@@ -82,6 +85,7 @@ public final class CapsuleParser implements AutoCloseable {
     for (int i = 0; i < length; i++) {
       bits = bits << Byte.SIZE | (header[offset + i] & 0xff);
     }
+    // Clear the two most significant bits, which encode the integer's length.
     return bits & (1L << (length * Byte.SIZE - 2)) - 1;
   }
 
@@ -94,6 +98,7 @@ public final class CapsuleParser implements AutoCloseable {
       state = State.VALUE;
     } else {
       state = State.SKIP;
+      // If the receiver wanted this capsule, it is skipped because it is too long.
       receiver.skipped(newType, lengthBytes, isAccepted);
     }
   }
@@ -139,14 +144,15 @@ public final class CapsuleParser implements AutoCloseable {
     }
   }
 
-  /// Signals the end of the stream.
+  /// Checks whether the stream may end at the current position.
   ///
-  /// @return false if it ends inside a capsule
+  /// @return false if the input so far ends inside a capsule, or the parser has failed or is closed
   public boolean finish() {
     return state == State.HEADER && headerBytes == 0;
   }
 
-  /// The capacity of the buffer that holds an incomplete value, in bytes.
+  /// Returns the capacity in bytes of the buffer that holds an incomplete value, or 0 if there is
+  /// no such buffer.
   public int heldBytes() {
     return value == null ? 0 : value.capacity();
   }

@@ -10,7 +10,8 @@ public final class CapsuleType {
 
   private CapsuleType() {}
 
-  /// The nth reserved (GREASE) type, which receivers must ignore (RFC 9297 §5.4).
+  /// Returns the nth reserved (GREASE) capsule type, `0x29 * n + 0x17`, which receivers must ignore
+  /// (RFC 9297 §5.4).
   public static long reserved(long n) {
     return RESERVED_STEP * n + RESERVED_FIRST;
   }

@@ -35,7 +35,8 @@ public final class Varint {
     return value <= FOUR_BYTES_MAX ? 4 : MAX_BYTES;
   }
 
-  /// Writes the shortest encoding.
+  /// Writes the shortest encoding of `value`. The two most significant bits of the first byte give
+  /// the encoding's length.
   ///
   /// @throws IllegalArgumentException if `value` is negative or above [#MAX]
   public static void write(ByteBuf out, long value) {
@@ -61,7 +62,8 @@ public final class Varint {
     return value;
   }
 
-  /// The integer at `index`, or [#INCOMPLETE] if it extends past the readable bytes.
+  /// Returns the integer at `index` without consuming it, or [#INCOMPLETE] if it extends past the
+  /// readable bytes.
   public static long peek(ByteBuf in, int index) {
     if (index >= in.writerIndex()) {
       return INCOMPLETE;

@@ -19,8 +19,8 @@ import org.vexor.quic.tls.TlsOptions;
 /// @param times timeouts and retry intervals
 /// @param links the maximum number of connections to the proxy; a further connection is opened only
 ///   when the existing ones have reached their stream limit
-/// @param queue the maximum number of queued payloads per open tunnel
-/// @param initialQueue the maximum number of queued payloads before a tunnel is open
+/// @param queue the maximum number of payloads that a tunnel queues for sending while it is open
+/// @param initialQueue the maximum number of payloads that a tunnel queues while it is not open
 public record ClientOptions(
     UriTemplate template,
     TlsOptions tls,
@@ -56,7 +56,7 @@ public record ClientOptions(
     }
   }
 
-  /// The defaults, with all HTTP versions enabled.
+  /// Returns the default options for a proxy, with all HTTP versions enabled and no credentials.
   public static ClientOptions of(UriTemplate template, TlsOptions tls) {
     return new ClientOptions(
         template,
@@ -105,7 +105,10 @@ public record ClientOptions(
         template, tls, credentials, versions, quic, http3, value, links, queue, initialQueue);
   }
 
-  /// Returns a copy with new values for `queue` and `initialQueue`, in that order.
+  /// Returns a copy with new queue limits.
+  ///
+  /// @param value the new value of [#queue]
+  /// @param newInitialQueue the new value of [#initialQueue]
   public ClientOptions withQueues(int value, int newInitialQueue) {
     return new ClientOptions(
         template, tls, credentials, versions, quic, http3, times, links, value, newInitialQueue);

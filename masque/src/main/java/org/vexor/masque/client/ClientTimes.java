@@ -9,8 +9,10 @@ import java.util.List;
 ///   on a lossy satellite link these take seconds
 /// @param headStart how long HTTP/3 is tried alone before a TCP connection is tried as well,
 ///   counted from when the UDP socket and TLS keys are ready
-/// @param firstPause the initial retry backoff, which doubles with each failure
-/// @param longestPause the maximum backoff between connection attempts
+/// @param firstPause the initial backoff after a failed connection attempt or a lost tunnel; the
+///   backoff doubles with each further failure
+/// @param longestPause the maximum of that backoff; also the initial backoff for a tunnel that the
+///   proxy refuses
 /// @param longestRefusalPause the maximum backoff for a tunnel that the proxy refuses
 /// @param returnInterval the interval between attempts to return to HTTP/3 after a fallback to TCP
 /// @param probeInterval the interval between liveness probes
@@ -26,8 +28,8 @@ public record ClientTimes(
     Duration returnInterval,
     Duration probeInterval,
     Duration deadAfter) {
-  /// The defaults, which detect an unresponsive proxy in about 2 s, and retry at least once per
-  /// second.
+  /// The defaults, which detect an unresponsive proxy in about 2 s, and back off for at most 1 s
+  /// between connection attempts.
   public static final ClientTimes DEFAULT =
       new ClientTimes(
           Duration.ofSeconds(10),

@@ -14,7 +14,7 @@ public sealed interface Credentials {
     }
   }
 
-  /// User and password (RFC 7617).
+  /// A user name and password for HTTP Basic authentication (RFC 7617).
   record Basic(String user, String password) implements Credentials {
     public Basic {
       if (user.indexOf(':') >= 0) {
@@ -35,7 +35,7 @@ public sealed interface Credentials {
     }
   }
 
-  /// A token (RFC 6750).
+  /// A bearer token (RFC 6750).
   record Bearer(String token) implements Credentials {
     public Bearer {
       if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c <= '~')) {

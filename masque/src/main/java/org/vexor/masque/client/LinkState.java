@@ -9,11 +9,12 @@ import org.vexor.masque.link.ProxyLink;
 /// The state that [ProxyConnections] holds for one connection to the proxy. Confined to the
 /// client's control event loop.
 final class LinkState {
-  /// How long a connection may be unresponsive before it is closed. These are the usual timeouts of
-  /// QUIC (RFC 9000 §10.1) and TCP (RFC 1122 §4.2.3.5), long enough to survive a short network
-  /// outage.
+  /// How long an HTTP/3 connection may be unresponsive before it is closed. This is a usual QUIC
+  /// idle timeout (RFC 9000 §10.1), and long enough to survive a short network outage.
   private static final Duration QUIC_TIMEOUT = Duration.ofSeconds(30);
 
+  /// How long an HTTP/2 or HTTP/1.1 connection may be unresponsive before it is closed. This is the
+  /// minimum time for which TCP should keep retransmitting (RFC 1122 §4.2.3.5).
   private static final Duration TCP_TIMEOUT = Duration.ofSeconds(100);
 
   /// How long a replacement connection must exist before requests migrate to it. After a short
@@ -21,7 +22,11 @@ final class LinkState {
   private static final long MIGRATION_DELAY_NS = Duration.ofSeconds(3).toNanos();
 
   final ProxyLink link;
+
   int tunnelCount;
+
+  /// Whether a request has recently failed because the proxy allows no more streams on this
+  /// connection.
   boolean isAtStreamLimit;
 
   /// Whether the proxy has stopped responding on this connection, which is therefore being
@@ -39,14 +44,15 @@ final class LinkState {
     this.lastProbeNs = nowNs;
   }
 
-  /// Registers an accepted request that can migrate to another connection.
+  /// Registers a request that the proxy has responded to, and that can migrate to another
+  /// connection. Also removes the registered requests whose streams have closed.
   void addMovable(MovableRequest request) {
     movableRequests.removeIf(each -> !each.isOpen());
     movableRequests.add(request);
   }
 
-  /// Makes the movable requests abandon this connection, provided that `other` is older than
-  /// [#MIGRATION_DELAY_NS].
+  /// Makes the movable requests abandon this connection, so that they are sent again. Does nothing
+  /// until `replacement` is older than [#MIGRATION_DELAY_NS].
   void migrateTo(LinkState other, long nowNs, String reason) {
     if (nowNs - other.createdNs > MIGRATION_DELAY_NS) {
       movableRequests.stream().filter(MovableRequest::isOpen).forEach(each -> each.move(reason));
@@ -54,8 +60,8 @@ final class LinkState {
     }
   }
 
-  /// Sends a liveness probe, and counts the previous probe as missed if nothing was received since.
-  /// Counting probes instead of elapsed time prevents a false timeout after this process was
+  /// Sends a liveness probe, and counts the previous probe as missed if nothing was received after
+  /// it. Counting probes instead of elapsed time prevents a false timeout after this process was
   /// suspended.
   void probe(long nowNs) {
     long idleNs = link.probe(nowNs);

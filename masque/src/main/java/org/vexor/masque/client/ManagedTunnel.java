@@ -40,12 +40,23 @@ final class ManagedTunnel implements UdpTunnel {
   private volatile @Nullable UdpFlow active;
   private volatile int maxPayloadBytes;
   private volatile TunnelState state = new TunnelState.Opening();
+
+  /// The state that [#suspect] replaced, and that [#recover] restores.
   private Optional<TunnelState> stateBeforeSuspect = Optional.empty();
+
   private volatile List<Endpoint> publicAddresses = List.of();
   private volatile boolean closed;
+
+  /// The number of capsules that had been sent when the tunnel last opened.
   private volatile long capsulesSentAtOpen;
+
+  /// The number of payloads that had been received when the tunnel last opened.
   private volatile long receivedAtOpen;
 
+  /// Creates a tunnel in the state [TunnelState.Opening].
+  ///
+  /// @param queue the maximum number of queued payloads while a flow is active
+  /// @param initialQueue the maximum number of queued payloads while no flow is active
   ManagedTunnel(
       UdpTarget target,
       TunnelListener listener,
@@ -79,7 +90,7 @@ final class ManagedTunnel implements UdpTunnel {
     } else if (flow != null) {
       scheduleDrain(flow.stream().eventLoop());
     } else {
-      // A flow may have become active between the check and the offer.
+      // A flow may have become active since `flow` was read above.
       scheduleDrainIfActive();
     }
     return true;
@@ -110,7 +121,8 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
-  /// Drains the queue if this is the active flow's event loop, or else reschedules itself there.
+  /// Sends up to [#DRAIN_LIMIT] queued payloads on the active flow. If it is called on a thread
+  /// other than that flow's event loop, it schedules itself on that event loop instead.
   private void drain() {
     drainScheduled.set(false);
     UdpFlow flow = active;
@@ -148,7 +160,8 @@ final class ManagedTunnel implements UdpTunnel {
     return listener;
   }
 
-  /// Activates an open flow. Call it on the flow's event loop, while no flow is active.
+  /// Makes `flow` the active flow, reports the state `open`, and sends the queued payloads. Call it
+  /// on the flow's event loop, while no flow is active.
   void activate(UdpFlow flow, TunnelState.Open open) {
     openCount.incrementAndGet();
     capsulesSentAtOpen = flowCounters.capsulesSent();
@@ -159,9 +172,9 @@ final class ManagedTunnel implements UdpTunnel {
     drain();
   }
 
-  /// Deactivates a flow. Call it on the flow's event loop.
+  /// Stops using `flow` if it is the active flow. Call it on the flow's event loop.
   ///
-  /// @return whether it was the active one
+  /// @return whether `flow` was the active flow
   @SuppressWarnings("ReferenceEquality") // compares identity
   boolean deactivate(UdpFlow flow) {
     if (active != flow) {
@@ -222,8 +235,8 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
-  /// Reports the tunnel as lost because the proxy is unresponsive; the flow stays active. Call it
-  /// on the control event loop.
+  /// Reports an open tunnel as lost because the proxy is unresponsive; the flow stays active. Call
+  /// it on the client's control event loop.
   void suspect(String reason) {
     if (state instanceof TunnelState.Open open) {
       stateBeforeSuspect = Optional.of(open);
@@ -231,7 +244,8 @@ final class ManagedTunnel implements UdpTunnel {
     }
   }
 
-  /// Reverts [#suspect] after the proxy has responded again. Call it on the control event loop.
+  /// Reverts [#suspect] after the proxy has responded again. Call it on the client's control event
+  /// loop.
   void recover() {
     if (active != null && state instanceof TunnelState.Lost) {
       stateBeforeSuspect.ifPresent(this::state);

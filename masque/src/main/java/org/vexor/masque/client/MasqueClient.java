@@ -90,7 +90,8 @@ public final class MasqueClient implements AutoCloseable {
     return start(options, udp, tcp, ProxyResolver.SYSTEM);
   }
 
-  /// Starts connecting, with a custom resolver for the proxy's name.
+  /// Creates a client that resolves the proxy's host name with `resolver`, and starts connecting.
+  /// The other parameters are those of [#start(ClientOptions, Optional, Optional)].
   public static MasqueClient start(
       ClientOptions options,
       Optional<DatagramTransport> udp,
@@ -101,7 +102,8 @@ public final class MasqueClient implements AutoCloseable {
     return client;
   }
 
-  /// Opens a UDP tunnel, which is reopened whenever it is lost.
+  /// Opens a UDP tunnel to `target`. The tunnel is reopened whenever it is lost, until it is
+  /// closed.
   public UdpTunnel open(UdpTarget target, TunnelListener listener) {
     var tunnel =
         new ManagedTunnel(target, listener, connections, options.queue(), options.initialQueue());
@@ -155,7 +157,8 @@ public final class MasqueClient implements AutoCloseable {
     return callOnControlLoop(() -> List.copyOf(connections.tunnels().all()));
   }
 
-  /// The number of connections to the proxy.
+  /// Returns the number of active connections to the proxy. Connections that are being replaced are
+  /// not counted.
   public int links() {
     return callOnControlLoop(connections::linkCount);
   }

@@ -3,7 +3,7 @@ package org.vexor.masque.client;
 import org.vexor.masque.http.ResponseHandler;
 
 /// The response handler of a request that can be sent again on another connection when its current
-/// connection becomes unresponsive. Thread-safe.
+/// connection becomes unresponsive. Implementations must be thread-safe.
 public interface MovableRequest extends ResponseHandler {
   /// Returns whether the request's stream is still open.
   boolean isOpen();

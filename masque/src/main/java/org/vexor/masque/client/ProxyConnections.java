@@ -18,12 +18,13 @@ import org.vexor.masque.link.LinkRace;
 import org.vexor.masque.link.ProxyLink;
 import org.vexor.quic.cache.Backoff;
 
-/// Maintains the client's connections to the proxy: connects, probes for liveness, fails over, and
-/// returns to the preferred HTTP version. Confined to the client's control event loop unless noted.
+/// Maintains the client's connections (links) to the proxy: connects, probes for liveness, fails
+/// over, and returns to the preferred HTTP version. Confined to the client's control event loop
+/// unless noted.
 ///
 /// An active connection accepts new tunnels. A retired connection accepts none, and is closed once
-/// it is unused. A connection is retired when one with a better HTTP version exists, or when it is
-/// suspect, which means that the proxy has stopped responding on it.
+/// it is unused. A connection is retired when one with a more preferred HTTP version exists, or
+/// when it is suspect, which means that the proxy has stopped responding on it.
 final class ProxyConnections {
   private static final Duration REDIAL_INTERVAL = Duration.ofMillis(400);
 
@@ -270,6 +271,7 @@ final class ProxyConnections {
     onConnected(link);
   }
 
+  /// Probes each connection, updates its state from the result, and retries queued requests.
   private void probe() {
     long nowNs = System.nanoTime();
     Duration interval = options.times().probeInterval();
@@ -285,7 +287,7 @@ final class ProxyConnections {
       } else if (linkState.isSuspect && !activeLinks.isEmpty()) {
         linkState.migrateTo(activeLinks.getFirst(), nowNs, unresponsiveReason());
       }
-      // Try the connection again, because no event reports a raised stream limit.
+      // No event reports a raised stream limit, so clear the flag and let requests try again.
       linkState.isAtStreamLimit = false;
     }
     closeUnused();
@@ -306,6 +308,7 @@ final class ProxyConnections {
     }
   }
 
+  /// Tries to connect over the preferred HTTP version, if a fallback version is in use.
   private void tryPreferredVersion() {
     boolean worse =
         !activeLinks.isEmpty()
@@ -342,6 +345,7 @@ final class ProxyConnections {
         && !activeLinks.isEmpty()
         && activeLinks.size() < options.links()
         && !isDialing) {
+      // Use the first dialer if the preferred HTTP version is in use, and else the fallback.
       boolean best = activeLinks.getFirst().link.version() == options.versions().getFirst();
       dial(best ? dialers.getFirst() : dialers.getLast());
     }
@@ -352,12 +356,12 @@ final class ProxyConnections {
     return activeLinks.contains(linkState);
   }
 
-  /// Sends a request other than that of a [ManagedTunnel]. Thread-safe.
+  /// Sends a request that does not belong to a [ManagedTunnel], such as CONNECT. Thread-safe.
   void request(RequestHead head, ResponseHandler handler) {
     controlLoop.execute(() -> requests.send(head, handler));
   }
 
-  /// Called when the user closes a tunnel. Thread-safe.
+  /// Unregisters a tunnel that has been closed. Thread-safe.
   void closed(ManagedTunnel tunnel) {
     controlLoop.execute(() -> tunnels.remove(tunnel));
   }

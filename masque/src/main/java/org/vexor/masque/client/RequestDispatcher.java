@@ -12,17 +12,19 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
 
-/// Sends the client's requests other than those of [ManagedTunnel]s. It retries requests that the
-/// proxy did not process, and queues requests for a limited time while no stream is available.
-/// Confined to the client's control event loop.
+/// Sends the client's requests that do not belong to a [ManagedTunnel], such as CONNECT and
+/// CONNECT-IP. A request is retried if it hits a stream limit or its connection fails before the
+/// response arrives. While no stream is available, it is queued for a limited time. Confined to the
+/// client's control event loop.
 final class RequestDispatcher {
-  /// How long a request is queued while all connections are at their stream limit.
+  /// How long a request may wait for a stream while all connections are at their stream limit.
   private static final long STREAM_WAIT_NS = Duration.ofSeconds(10).toNanos();
 
-  /// How long a request is queued while there is no connection. This allows only for a quick
+  /// How long a request may wait while there is no connection. This is just long enough for a quick
   /// reconnect.
   private static final long CONNECTION_WAIT_NS = Duration.ofSeconds(2).toNanos();
 
+  /// The number of failed attempts after which a connection failure is no longer retried.
   private static final int MAX_ATTEMPTS = 4;
 
   private final ProxyConnections connections;
@@ -45,6 +47,7 @@ final class RequestDispatcher {
     all.forEach(PendingRequest::send);
   }
 
+  /// A request that has no response yet. It intercepts failures in order to retry the request.
   private final class PendingRequest implements ResponseHandler {
     private final RequestHead head;
     private final ResponseHandler handler;

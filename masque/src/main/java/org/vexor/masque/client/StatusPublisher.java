@@ -11,8 +11,8 @@ import org.vexor.masque.client.ClientStatus.Phase;
 import org.vexor.masque.http.HttpVersion;
 
 /// Holds the [ClientStatus] and notifies listeners of changes. It logs each change of phase or HTTP
-/// version, except closing. Updates must run on the client's control event loop; reads are
-/// thread-safe.
+/// version, except the change to [Phase#CLOSED]. Updates must run on the client's control event
+/// loop; reads are thread-safe.
 final class StatusPublisher {
   private static final System.Logger LOG = System.getLogger(StatusPublisher.class.getName());
 
@@ -23,7 +23,10 @@ final class StatusPublisher {
   private final String proxy;
   private final HttpVersion preferredVersion;
   private final List<Consumer<ClientStatus>> listeners = new CopyOnWriteArrayList<>();
+
+  /// The cause of each dialer's most recent failure, by dialer name.
   private final Map<String, String> dialFailures = new LinkedHashMap<>();
+
   private volatile ClientStatus status =
       new ClientStatus(Phase.CONNECTING, Optional.empty(), "", Instant.now());
 
@@ -61,7 +64,8 @@ final class StatusPublisher {
     }
   }
 
-  /// Sets whether the proxy appears to ignore DATAGRAM capsules.
+  /// Sets whether the proxy appears to ignore DATAGRAM capsules. While it does, a connection that
+  /// would be ready is reported as degraded.
   void setCapsulesIgnored(boolean now) {
     boolean isReported = status.reason().equals(CAPSULES_IGNORED);
     if (now && status.phase() == Phase.READY) {

@@ -67,8 +67,8 @@ final class TunnelAttempt implements ResponseHandler, UdpFlowHandler {
     return flow;
   }
 
-  /// Deactivates the previous flow on its event loop, and then activates the new flow on the new
-  /// flow's event loop.
+  /// Migrates the tunnel: deactivates and closes `previousFlow` on its event loop, and then
+  /// activates `flow` on the event loop of `flow`.
   private void replace(UdpFlow previous, UdpFlow flow, ResponseHead head) {
     EventLoop loop = flow.stream().eventLoop();
     previous.stream()

@@ -4,7 +4,7 @@ import java.util.Map;
 import org.vexor.masque.http.FlowDrop;
 
 /// A snapshot of a tunnel's payload counters. While no payload is being processed, `offered` equals
-/// `sent` plus `queued` plus the outbound drops.
+/// `sent` plus `queued` plus the number of dropped outbound payloads.
 ///
 /// @param offered payloads passed to [UdpTunnel#send]
 /// @param sent payloads passed to the connection
@@ -13,8 +13,8 @@ import org.vexor.masque.http.FlowDrop;
 /// @param received payloads delivered to the listener
 /// @param queued payloads waiting in the tunnel's queue
 /// @param queueFull payloads dropped because the tunnel's queue was full
-/// @param notOpen payloads dropped because the tunnel was closed, or was not yet open and its
-///   initial queue was full
+/// @param notOpen payloads dropped because the tunnel was closed, or because it was waiting to open
+///   and had already queued [ClientOptions#initialQueue] payloads
 /// @param flow payloads dropped by the request stream that carries the tunnel, by reason
 /// @param opened the number of times that the tunnel has opened
 public record TunnelCounters(

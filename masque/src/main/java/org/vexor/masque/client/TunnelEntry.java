@@ -12,8 +12,8 @@ final class TunnelEntry {
   /// Whether the tunnel's request is waiting for the proxy's response.
   boolean opening;
 
-  /// The number of consecutive times that the tunnel was refused or lost, which determines the
-  /// retry backoff.
+  /// The number of times that the tunnel was retried after a refusal or a failure, which determines
+  /// the retry backoff. [TunnelOpener] resets it after the tunnel has stayed open for a while.
   int failures;
 
   /// The `System.nanoTime` at which the tunnel last opened.
@@ -30,11 +30,12 @@ final class TunnelEntry {
     next.tunnelCount++;
   }
 
+  /// Removes the tunnel from its connection, if it has one.
   void detach() {
     link.ifPresent(
         current -> {
           current.tunnelCount--;
-          // The tunnel's stream is released, so the connection can take another.
+          // Detaching frees the tunnel's stream, so the connection can accept another request.
           current.isAtStreamLimit = false;
         });
     link = Optional.empty();

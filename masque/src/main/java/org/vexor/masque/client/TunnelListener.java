@@ -6,7 +6,8 @@ import io.netty.buffer.ByteBuf;
 /// tunnel's current connection, except that [#state] may also be called on the client's control
 /// event loop or by the thread that closes the tunnel. They must not block.
 public interface TunnelListener {
-  /// Called with a UDP payload. It may be empty, and is valid only during the call.
+  /// Called with a received UDP payload. The buffer may be empty, and is valid only during the
+  /// call.
   void payload(UdpTunnel tunnel, ByteBuf payload);
 
   /// Called after each batch of payloads, so that the listener can flush its output.

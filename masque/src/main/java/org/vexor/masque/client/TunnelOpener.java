@@ -21,8 +21,8 @@ import org.vexor.quic.cache.Backoff;
 /// Opens the client's UDP tunnels, reopens them with backoff, and migrates them between
 /// connections. Confined to the client's control event loop.
 final class TunnelOpener {
-  /// The proxy is assumed to ignore capsules if a tunnel has sent at least this many, and has
-  /// received nothing within [#CAPSULE_RESPONSE_TIMEOUT_NS] of opening.
+  /// The proxy is assumed to ignore DATAGRAM capsules if a tunnel has sent at least this many, and
+  /// has received nothing within [#CAPSULE_RESPONSE_TIMEOUT_NS] of opening.
   private static final int MIN_UNANSWERED_CAPSULES = 3;
 
   private static final long CAPSULE_RESPONSE_TIMEOUT_NS = 5_000_000_000L;
@@ -32,6 +32,8 @@ final class TunnelOpener {
   private final Backoff lossBackoff;
   private final Backoff refusalBackoff;
   private final Map<ManagedTunnel, TunnelEntry> entries = new LinkedHashMap<>();
+
+  /// The tunnels that are waiting for a connection with a free stream.
   private final Set<TunnelEntry> waiting = new LinkedHashSet<>();
 
   TunnelOpener(ProxyConnections connections, ClientOptions options) {
@@ -53,7 +55,8 @@ final class TunnelOpener {
     return entries.containsKey(entry.tunnel);
   }
 
-  /// Opens a tunnel on an available connection, or queues it.
+  /// Opens a tunnel on an available connection, or queues the tunnel if there is none. Does nothing
+  /// if the tunnel was removed or is already being opened.
   private void open(TunnelEntry entry) {
     if (!isRegistered(entry) || entry.opening) {
       return;
@@ -122,7 +125,8 @@ final class TunnelOpener {
     entriesOn(linkState).forEach(entry -> entry.tunnel.suspect(reason));
   }
 
-  /// Reports the tunnels of a connection that responds again as open.
+  /// Reports the tunnels of a connection as open again, after the proxy has resumed responding on
+  /// it.
   void recover(LinkState linkState) {
     entriesOn(linkState).forEach(entry -> entry.tunnel.recover());
   }
@@ -141,7 +145,7 @@ final class TunnelOpener {
     }
   }
 
-  /// Passes an attempt's result to the control loop.
+  /// Handles the result of a [TunnelAttempt] on the control event loop.
   private final class AttemptOutcome implements TunnelAttempt.Outcome {
     private final TunnelEntry entry;
     private final LinkState linkState;
@@ -162,7 +166,7 @@ final class TunnelOpener {
             entry.opening = false;
             entry.openedNs = System.nanoTime();
             connections.closeUnused();
-            // A better connection may have been established meanwhile.
+            // If the connection was retired while the request was pending, migrate the tunnel.
             if (!connections.isActive(linkState)) {
               open(entry);
             }
@@ -213,10 +217,11 @@ final class TunnelOpener {
           });
     }
 
-    /// Reports the tunnel as lost and opens it again.
+    /// Opens the tunnel again, and reports it as lost unless an earlier flow still carries it.
     ///
-    /// @param isConnectionFailure whether the whole connection failed. In that case the tunnel does
-    ///   not back off, because reconnecting has its own backoff.
+    /// @param isConnectionFailure whether the whole connection failed. If so, and the connection is
+    ///   no longer active, the tunnel is reopened without backoff, because reconnecting has its own
+    ///   backoff.
     private void reopen(String reason, boolean isConnectionFailure) {
       if (!isRegistered(entry)) {
         return;
@@ -259,6 +264,7 @@ final class TunnelOpener {
     return entries.size();
   }
 
+  /// Returns a snapshot of the tunnels that are not closed.
   List<ManagedTunnel> all() {
     return List.copyOf(entries.keySet());
   }

@@ -9,11 +9,13 @@ public sealed interface TunnelState {
   /// Waiting for a connection, or for the proxy's response.
   record Opening() implements TunnelState {}
 
-  /// The tunnel carries payloads.
+  /// The tunnel is open and carries payloads.
   ///
   /// @param version the HTTP version
-  /// @param datagrams true for QUIC DATAGRAM frames, false for capsules
-  /// @param proxyStatus the response's `Proxy-Status`, such as the next hop
+  /// @param datagrams true if payloads are sent in QUIC DATAGRAM frames, false if they are sent in
+  ///   capsules
+  /// @param proxyStatus the entries of the response's `Proxy-Status` field, which can name the next
+  ///   hop
   record Open(HttpVersion version, boolean datagrams, List<ProxyStatus> proxyStatus)
       implements TunnelState {
     public Open {
@@ -24,10 +26,10 @@ public sealed interface TunnelState {
   /// The tunnel was lost, and is being reopened.
   record Lost(String reason) implements TunnelState {}
 
-  /// The proxy refused the tunnel, which is retried with backoff.
+  /// The proxy refused the tunnel. The request is retried with backoff.
   ///
-  /// @param status the response status
-  /// @param proxyStatus the response's `Proxy-Status`
+  /// @param status the HTTP status code of the response
+  /// @param proxyStatus the entries of the response's `Proxy-Status` field
   record Refused(int status, List<ProxyStatus> proxyStatus) implements TunnelState {
     public Refused {
       proxyStatus = List.copyOf(proxyStatus);

@@ -5,7 +5,8 @@ import java.util.List;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// A UDP tunnel to one target, which reconnects until it is closed. Thread-safe.
+/// A UDP tunnel through a MASQUE proxy, to one target or to a public port that is bound on the
+/// proxy. It is reopened whenever it is lost, until it is closed. Thread-safe.
 public interface UdpTunnel extends AutoCloseable {
   UdpTarget target();
 
@@ -16,7 +17,7 @@ public interface UdpTunnel extends AutoCloseable {
   /// @return false if the payload was dropped; drops appear in [#counters]
   boolean send(ByteBuf payload);
 
-  /// Whether [#send] would queue a payload now.
+  /// Returns whether [#send] would accept a payload now, rather than drop it.
   boolean isWritable();
 
   /// The current maximum payload size, which follows the path MTU; 0 while the tunnel is not open.

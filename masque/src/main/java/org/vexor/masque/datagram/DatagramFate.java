@@ -4,7 +4,8 @@ package org.vexor.masque.datagram;
 public enum DatagramFate {
   /// Delivered to its request.
   DELIVERED,
-  /// Buffered for a request that has not arrived yet; counted again under its final outcome.
+  /// Buffered for a request that has not arrived yet. The datagram is counted a second time when it
+  /// is delivered or dropped.
   HELD,
   /// Dropped, because its request has ended.
   FINISHED,
@@ -12,7 +13,7 @@ public enum DatagramFate {
   NOT_ALLOWED,
   /// Dropped, because the buffer for datagrams that arrive before their request is full.
   EARLY_FULL,
-  /// Dropped, because its request did not arrive in time.
+  /// Dropped from the buffer, because its request did not arrive in time or the connection closed.
   EARLY_EXPIRED,
   /// The quarter stream ID is missing or invalid, which is a connection error.
   MALFORMED

@@ -18,7 +18,7 @@ public final class DatagramHeader {
 
   private DatagramHeader() {}
 
-  /// The quarter stream ID of a request stream.
+  /// Returns the quarter stream ID of a request stream, which is its stream ID divided by four.
   public static long quarterId(long streamId) {
     return streamId >> 2;
   }

@@ -16,15 +16,20 @@ import java.util.function.LongSupplier;
 /// connection's event loop, except for [#total].
 public final class DatagramRegistry implements AutoCloseable {
   /// The number of finished requests whose IDs are remembered, so that their late datagrams are
-  /// dropped at once. A datagram for an older request is buffered until it expires. The IDs are
-  /// stored individually because streams can arrive out of order, so a low ID does not prove that a
-  /// request has finished.
+  /// dropped at once. A datagram for a request that is no longer remembered is buffered until it
+  /// expires. The IDs are stored individually because streams can arrive out of order, so a low ID
+  /// does not prove that a request has finished.
   private static final int MAX_FINISHED = 256;
 
   private final EarlyLimits limits;
   private final LongSupplier clockNs;
+
+  /// The receivers of the open requests, by quarter stream ID.
   private final LongObjectMap<DatagramReceiver> open = new LongObjectHashMap<>();
+
+  /// A ring buffer with the quarter stream IDs of the most recently finished requests.
   private final long[] finishedIds = new long[MAX_FINISHED];
+
   private int finishedCount;
   private int nextFinishedIndex;
   private final Deque<EarlyDatagram> earlyDatagrams = new ArrayDeque<>();
@@ -32,6 +37,7 @@ public final class DatagramRegistry implements AutoCloseable {
   private final List<DatagramReceiver> batchReceivers = new ArrayList<>();
   private final AtomicLongArray counts = new AtomicLongArray(DatagramFate.values().length);
 
+  /// A datagram that arrived before its request.
   private record EarlyDatagram(long quarterId, ByteBuf payload, long expiresNs) {}
 
   /// The receiver of a request that does not accept datagrams.
@@ -199,7 +205,7 @@ public final class DatagramRegistry implements AutoCloseable {
     return counts.getAcquire(fate.ordinal());
   }
 
-  /// Drops the buffered datagrams.
+  /// Drops the buffered datagrams, and unregisters all requests.
   @Override
   public void close() {
     while (!earlyDatagrams.isEmpty()) {

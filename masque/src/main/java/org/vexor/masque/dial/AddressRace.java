@@ -34,10 +34,12 @@ public final class AddressRace<A, T> {
     this.closeSurplus = closeSurplus;
   }
 
-  /// Starts a race. The stage completes with the first success, or the last failure.
+  /// Starts connecting. The returned stage completes with the result of the first successful
+  /// attempt, or with the last failure if all attempts fail.
   ///
-  /// @param addresses at least one, in order of preference
-  /// @param closeSurplus closes the results of later successes
+  /// @param addresses at least one address, in order of preference
+  /// @param attempt starts a connection attempt to one address
+  /// @param closeSurplus closes the result of each attempt that succeeds after the first
   public static <A, T> CompletionStage<T> run(
       List<A> addresses, Function<A, CompletionStage<T>> attempt, Consumer<T> closeSurplus) {
     var race = new AddressRace<>(addresses, attempt, closeSurplus);
@@ -85,7 +87,8 @@ public final class AddressRace<A, T> {
         .execute(() -> nextAfter(sequence));
   }
 
-  /// Starts the next attempt, unless another has already started since attempt number `sequence`.
+  /// Starts the next attempt, unless another has already started since attempt number
+  /// `attemptNumber`.
   private void nextAfter(int sequence) {
     boolean due;
     synchronized (this) {

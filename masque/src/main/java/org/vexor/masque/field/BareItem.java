@@ -2,7 +2,8 @@ package org.vexor.masque.field;
 
 import java.math.BigDecimal;
 
-/// A value of a Structured Field (RFC 9651 §3.3).
+/// A bare item of a Structured Field, which is a value without parameters (RFC 9651 §3.3).
+/// `toString` returns the serialized form.
 public sealed interface BareItem {
   /// An integer of up to 15 digits.
   record IntegerItem(long value) implements BareItem {
@@ -37,7 +38,7 @@ public sealed interface BareItem {
     }
   }
 
-  /// A token.
+  /// A token, which is a short word without quotes.
   record TokenItem(String value) implements BareItem {
     @Override
     public String toString() {

@@ -7,13 +7,15 @@ public final class CapsuleProtocol {
   /// The field name, in lower case.
   public static final String NAME = "capsule-protocol";
 
-  /// The value that enables the protocol.
+  /// The field value that enables the Capsule Protocol: the Structured Field boolean true.
   public static final String VALUE = "?1";
 
   private CapsuleProtocol() {}
 
-  /// Whether these field lines enable the protocol. A repeated or non-boolean field counts as
-  /// absent, and parameters are ignored.
+  /// Returns whether the field's value is the boolean true. A repeated or non-boolean field counts
+  /// as absent, and parameters are ignored.
+  ///
+  /// @param lines the value of each occurrence of the field in a message
   public static boolean isSet(List<? extends CharSequence> lines) {
     return lines.size() == 1
         && StructuredFields.item(lines.getFirst().toString())

@@ -4,7 +4,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// A Structured Field item with its ordered parameters.
+/// A Structured Field item (RFC 9651 §3.3): a value and its ordered parameters. `toString` returns
+/// the serialized form.
 public record FieldItem(BareItem value, Map<String, BareItem> parameters) {
   public FieldItem {
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));

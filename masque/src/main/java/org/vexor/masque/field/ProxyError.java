@@ -30,7 +30,7 @@ public enum ProxyError {
     this.status = status;
   }
 
-  /// The token in the `Proxy-Status` field.
+  /// Returns the token that names this error in the `error` parameter of the `Proxy-Status` field.
   public String token() {
     return token;
   }
@@ -40,7 +40,7 @@ public enum ProxyError {
     return status;
   }
 
-  /// The error with this token; empty if it is unknown.
+  /// Returns the error with the given token, or empty if the token is unknown.
   public static Optional<ProxyError> of(String token) {
     return Arrays.stream(values()).filter(error -> error.token.equals(token)).findFirst();
   }

@@ -29,7 +29,7 @@ public record ProxyStatus(
   private static final String RCODE = "rcode";
   private static final String DETAILS = "details";
 
-  /// A member without an error.
+  /// Creates an entry that names the next hop and reports no error.
   public static ProxyStatus success(String proxy, String nextHop) {
     return new ProxyStatus(
         proxy,
@@ -40,7 +40,9 @@ public record ProxyStatus(
         Optional.empty());
   }
 
-  /// A member that reports an error.
+  /// Creates an entry that reports an error.
+  ///
+  /// @param details a human-readable explanation, or an empty string for none
   public static ProxyStatus failure(String proxy, ProxyError error, String details) {
     return new ProxyStatus(
         proxy,
@@ -51,13 +53,13 @@ public record ProxyStatus(
         details.isEmpty() ? Optional.empty() : Optional.of(details));
   }
 
-  /// A copy with a DNS response code.
+  /// Returns a copy with the given DNS response code.
   public ProxyStatus withRcode(String newRcode) {
     return new ProxyStatus(proxy, error, nextHop, receivedStatus, Optional.of(newRcode), details);
   }
 
-  /// Parses the field's lines. The proxy nearest to the target comes first; a malformed field gives
-  /// an empty list.
+  /// Parses the values of a response's `Proxy-Status` field lines. The entry of the proxy nearest
+  /// to the target comes first. Returns an empty list if the field is malformed.
   public static List<ProxyStatus> parse(List<? extends CharSequence> lines) {
     return StructuredFields.list(String.join(",", lines))
         .map(items -> items.stream().flatMap(item -> of(item).stream()).toList())
@@ -81,6 +83,7 @@ public record ProxyStatus(
     return Optional.ofNullable(item.parameters().get(key)).flatMap(ProxyStatus::text);
   }
 
+  /// Returns the `received-status` parameter, if it is a three-digit integer.
   private static Optional<Integer> status(FieldItem item) {
     return item.parameters().get(RECEIVED_STATUS) instanceof BareItem.IntegerItem number
             && number.value() >= 100
@@ -89,6 +92,7 @@ public record ProxyStatus(
         : Optional.empty();
   }
 
+  /// Returns the text of a string or token, or empty for any other type of item.
   private static Optional<String> text(BareItem item) {
     return switch (item) {
       case BareItem.StringItem string -> Optional.of(string.value());
@@ -101,7 +105,7 @@ public record ProxyStatus(
     };
   }
 
-  /// Serializes this member.
+  /// Serializes this entry as a field value.
   public String format() {
     Map<String, BareItem> parameters = new LinkedHashMap<>();
     error.ifPresent(token -> parameters.put(ERROR, new BareItem.TokenItem(token)));
@@ -113,7 +117,8 @@ public record ProxyStatus(
     return new FieldItem(string(proxy), parameters).toString();
   }
 
-  /// Replaces characters that a Structured Field string cannot hold with `?`.
+  /// Converts `text` to a Structured Field string, replacing each character outside printable ASCII
+  /// with `?`.
   private static BareItem string(String text) {
     var printable = new StringBuilder();
     text.chars().forEach(c -> printable.append(c < ' ' || c > '~' ? '?' : (char) c));

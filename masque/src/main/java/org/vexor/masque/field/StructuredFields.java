@@ -31,7 +31,7 @@ public final class StructuredFields {
     }
   }
 
-  /// Parses an item; empty if it is malformed.
+  /// Parses a field value as an item, and returns empty if it is malformed.
   public static Optional<FieldItem> item(String text) {
     try {
       var parser = new StructuredFields(text);
@@ -44,7 +44,8 @@ public final class StructuredFields {
     }
   }
 
-  /// Parses a list whose field lines are joined by commas; empty if it is malformed.
+  /// Parses a field value as a list, and returns empty if it is malformed. If the field has several
+  /// lines, the caller must first join them with commas.
   public static Optional<List<FieldItem>> list(String text) {
     try {
       var parser = new StructuredFields(text);
@@ -131,6 +132,7 @@ public final class StructuredFields {
     return new BareItem.DecimalItem(new BigDecimal(text.substring(begin, position)));
   }
 
+  /// Advances past consecutive digits, and returns their number.
   private int digits() {
     int begin = position;
     while (!isAtEnd() && isDigit(text.charAt(position))) {

@@ -12,10 +12,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.relay.TcpRelay;
 
-/// The base class of the handlers for the handshake of a local SOCKS or HTTP client. A handler
-/// stays in the pipeline until the MASQUE proxy accepts the tunnel or the connection closes.
-/// Confined to the connection's event loop.
+/// The base class of the handlers that perform the SOCKS or HTTP CONNECT handshake with a local
+/// client. A handler stays in the pipeline until the MASQUE proxy accepts the TCP tunnel or the
+/// connection closes. Confined to the connection's event loop.
 abstract class FrontConnection extends ChannelInboundHandlerAdapter {
+  /// The pipeline names of the handshake's decoder and encoder.
   static final String DECODER = "decoder";
   static final String ENCODER = "encoder";
 
@@ -27,14 +28,14 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
   private @Nullable Future<?> requestTimeout;
 
   /// Bytes that followed the request in the same read. They are held until the proxy responds, and
-  /// no more are read meanwhile.
+  /// reading is paused meanwhile.
   private final Deque<ByteBuf> earlyData = new ArrayDeque<>();
 
   FrontConnection(SocksServices services) {
     this.services = services;
   }
 
-  /// Handles a decoded message.
+  /// Handles a protocol message from the decoder.
   abstract void message(ChannelHandlerContext context, Object message);
 
   @Override
@@ -81,9 +82,8 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     context.channel().config().setAutoRead(false);
   }
 
-  /// Starts relaying, and removes this handler.
-  ///
-  /// @param success the success response for the client
+  /// Sends `successResponse` to the local client, starts `relay`, passes it the bytes in
+  /// [#earlyData], and removes this handler and the codecs from the pipeline.
   final void begin(ChannelHandlerContext context, TcpRelay relay, Object success) {
     if (!context.channel().isActive()) {
       relay.begin();

@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.LongAdder;
 public final class FrontCounters {
   final LongAdder tunnelsOpened = new LongAdder();
   final LongAdder tunnelsClosed = new LongAdder();
+
+  /// Datagrams that were dropped because the tunnel limit prevented a new tunnel.
   final LongAdder tunnelsRefused = new LongAdder();
+
   final LongAdder tunnelsEvicted = new LongAdder();
 
   /// Tunnels that were evicted while their sender was still waiting for its first response.
@@ -22,7 +25,11 @@ public final class FrontCounters {
   final LongAdder droppedIn = new LongAdder();
   final LongAdder tooLarge = new LongAdder();
   final LongAdder malformed = new LongAdder();
+
+  /// Datagrams and connections that were rejected because they did not come from the client of a
+  /// SOCKS association, or were not intercepted by a transparent proxy.
   final LongAdder unexpectedSenders = new LongAdder();
+
   final LongAdder connectionsOpened = new LongAdder();
   final LongAdder connectionsClosed = new LongAdder();
   final LongAdder connectionsRefused = new LongAdder();
@@ -53,7 +60,8 @@ public final class FrontCounters {
   }
 
   /// Returns the metrics by name. Names that end in `_now` are gauges, and the others are counters.
-  /// Some error counters are omitted while they are zero.
+  /// Some error counters are omitted while they are zero, and the TCP connection metrics are
+  /// omitted until the first connection arrives.
   public Map<String, Number> figures() {
     var figures = new LinkedHashMap<String, Number>();
     figures.put("tunnels_opened", tunnelsOpened.sum());

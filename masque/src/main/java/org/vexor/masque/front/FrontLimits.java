@@ -4,8 +4,9 @@ import java.time.Duration;
 
 /// The resource limits of a local listener.
 ///
-/// @param tunnels maximum number of UDP tunnels; for SOCKS, per association
-/// @param connections maximum number of TCP connections
+/// @param tunnels the maximum number of UDP tunnels; for SOCKS, the limit applies to each UDP
+///   association
+/// @param connections the maximum number of TCP connections
 /// @param idle the idle timeout of a UDP tunnel
 public record FrontLimits(int tunnels, int connections, Duration idle) {
   /// The defaults: enough tunnels for the active peers of a Solana gossip node, and an idle timeout

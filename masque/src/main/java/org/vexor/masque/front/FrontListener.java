@@ -3,7 +3,8 @@ package org.vexor.masque.front;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Observes the tunnels of a local listener. Called on the client's event loops; must not block.
+/// Observes the tunnels of a local listener, such as [SocksFront]. Methods are called on event
+/// loops, and must not block.
 @FunctionalInterface
 public interface FrontListener {
   /// Ignores all events.
@@ -12,8 +13,10 @@ public interface FrontListener {
   /// Called when a tunnel to `target` changes its state.
   void state(UdpTarget target, TunnelState state);
 
-  /// Called for each local datagram that is dropped because it exceeds the tunnel's maximum size.
+  /// Called for each datagram from a local application that is dropped because it exceeds the
+  /// tunnel's maximum payload size.
   ///
-  /// @param largestBytes the current maximum
+  /// @param bytes the datagram's payload size
+  /// @param largestBytes the current maximum payload size
   default void tooLarge(UdpTarget target, int bytes, int largestBytes) {}
 }

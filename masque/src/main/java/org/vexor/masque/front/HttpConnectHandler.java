@@ -88,6 +88,7 @@ final class HttpConnectHandler extends FrontConnection {
                 + "Content-Length: 0\r\nConnection: close\r\n\r\n"));
   }
 
+  /// Encodes the text of an HTTP response head.
   private static ByteBuf text(String text) {
     return Unpooled.copiedBuffer(text, StandardCharsets.ISO_8859_1);
   }

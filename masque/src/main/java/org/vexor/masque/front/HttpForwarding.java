@@ -25,11 +25,14 @@ import org.vexor.masque.page.PageUrl;
 import org.vexor.masque.relay.StreamRelay;
 
 /// Forwards one absolute-form HTTP request (RFC 9112 §3.2.2), which a local client sent to the port
-/// of a [SocksFront], to the origin server through a CONNECT tunnel. The connection is closed
-/// afterwards. Parsing and framing are done by [Http1Connection] and [PageStream], as in the MASQUE
-/// proxy. Confined to the channel's event loop.
+/// of a [SocksFront], to the origin server through a CONNECT tunnel. The client's connection is
+/// closed afterwards. Confined to the channel's event loop.
+///
+/// As in the MASQUE proxy, [Http1Connection] parses the client's request, and [PageStream]
+/// serializes it for the origin server and parses the response.
 final class HttpForwarding implements RequestHandler {
-  /// How long an origin server may keep its connection open after a complete exchange.
+  /// How long the tunnel to the origin server may stay open after the client's stream has closed.
+  /// The tunnel is then aborted, in case the origin server ignores `Connection: close`.
   private static final long LINGER_SECONDS = 2;
 
   private final Channel channel;

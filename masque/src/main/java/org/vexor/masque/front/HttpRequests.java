@@ -9,12 +9,13 @@ import java.util.Optional;
 /// Helpers that are shared by [HttpConnectHandler] and [HttpForwarding], which serve the HTTP
 /// requests of local clients.
 final class HttpRequests {
+  /// The value of the `Proxy-Authenticate` field in a 407 response.
   static final String CHALLENGE = "Basic realm=\"vexor\"";
 
   private HttpRequests() {}
 
-  /// Returns whether a `Proxy-Authorization` value has the required credentials, which is always
-  /// true if none are required. Each failure is counted.
+  /// Returns whether the value of a `Proxy-Authorization` field contains the required credentials,
+  /// or true if none are required. Counts each authentication failure.
   static boolean authenticate(SocksServices services, String authorization) {
     boolean isAuthenticated =
         services.login().isEmpty()
@@ -40,7 +41,8 @@ final class HttpRequests {
     }
   }
 
-  /// Whether the text has the form `HOST:PORT`.
+  /// Returns whether `text` has the form `HOST:PORT`. Only the allowed characters are checked; the
+  /// proxy validates the host and port.
   static boolean isTarget(String text) {
     int colon = text.lastIndexOf(':');
     return colon > 0
@@ -48,7 +50,7 @@ final class HttpRequests {
         && text.chars().allMatch(c -> c == '[' || c == ']' || SocksConnection.isHostCharacter(c));
   }
 
-  /// The HTTP status for a tunnel that could not be opened.
+  /// Maps the SOCKS reply code of a tunnel that could not be opened to an HTTP status.
   static HttpResponseStatus status(Socks5CommandStatus failure) {
     if (failure.equals(Socks5CommandStatus.FORBIDDEN)) {
       return HttpResponseStatus.FORBIDDEN;

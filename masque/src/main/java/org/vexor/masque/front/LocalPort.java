@@ -12,9 +12,10 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import org.vexor.quic.DatagramTransport;
 
-/// Helpers for the UDP port to which local applications send.
+/// Helpers for the local UDP port on which applications send datagrams and receive replies.
 final class LocalPort {
-  /// Limits the replies that are queued for sending to a few hundred full-size datagrams.
+  /// The channel becomes unwritable when 512 KiB of replies are queued, which is a few hundred
+  /// full-size datagrams. It becomes writable again below 128 KiB.
   static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
   private LocalPort() {}
@@ -34,13 +35,14 @@ final class LocalPort {
     return bootstrap.bind(address);
   }
 
-  @SuppressWarnings("unchecked") // withOption checked the value's type
+  @SuppressWarnings("unchecked") // the transport checked the type of each option value
   private static <T> void set(Bootstrap bootstrap, ChannelOption<T> option, Object value) {
     bootstrap.option(option, (T) value);
   }
 
-  /// Copies a received payload so that it can be queued. The original either is valid only during
-  /// the callback, or occupies one of the packet engine's limited receive buffers.
+  /// Copies a received payload so that it can be queued. The original cannot be retained, because
+  /// it either is valid only during the callback, or occupies one of the packet engine's few
+  /// receive buffers.
   static ByteBuf copy(Channel channel, ByteBuf payload) {
     int length = payload.readableBytes();
     return channel
@@ -49,9 +51,8 @@ final class LocalPort {
         .writeBytes(payload, payload.readerIndex(), length);
   }
 
-  /// Queues a reply without flushing, or drops it if the channel is not writable. Thread-safe.
-  ///
-  /// @param payload released by this method or the channel
+  /// Queues a reply without flushing, or drops it if the channel is not writable. Takes ownership
+  /// of `payload`. Thread-safe.
   static void send(Channel channel, ByteBuf payload, InetSocketAddress to, FrontCounters counters) {
     if (channel.isWritable()) {
       counters.payloadsIn.increment();

@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /// Finds the original destination of an intercepted TCP connection.
 final class OriginalTarget {
-  /// SO_ORIGINAL_DST and IP6T_SO_ORIGINAL_DST (linux/netfilter_ipv4.h,
-  /// linux/netfilter_ipv6/ip6_tables.h).
+  /// The number of the socket option SO_ORIGINAL_DST (linux/netfilter_ipv4.h). Its IPv6
+  /// counterpart, IP6T_SO_ORIGINAL_DST (linux/netfilter_ipv6/ip6_tables.h), has the same number.
   private static final int SO_ORIGINAL_DST = 80;
 
   private static final int SOL_IP = 0;

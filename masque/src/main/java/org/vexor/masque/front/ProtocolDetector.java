@@ -21,7 +21,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
     byte first = bytes.getByte(bytes.readerIndex());
     ChannelPipeline pipeline = context.pipeline();
-    // An HTTP method starts with a capital letter. Otherwise the SOCKS handlers stay in place.
+    // An HTTP request starts with a capital letter. For any other first byte, the SOCKS handlers
+    // that are already in the pipeline handle the connection.
     if (first >= 'A' && first <= 'Z') {
       if (bytes.readableBytes() < CONNECT.length()) {
         return;

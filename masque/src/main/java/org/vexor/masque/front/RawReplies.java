@@ -26,7 +26,8 @@ final class RawReplies implements AutoCloseable {
     this.listener = listener;
   }
 
-  /// Opens the raw socket. Logs a warning and returns empty if raw sockets are not permitted.
+  /// Opens the raw socket. Logs a warning and returns empty if that fails, as it does without
+  /// CAP_NET_RAW.
   static Optional<RawReplies> open(
       AddressFamily family, FrontCounters counters, FrontListener listener) {
     try {
@@ -43,8 +44,10 @@ final class RawReplies implements AutoCloseable {
 
   /// Returns a listener that delivers one tunnel's replies.
   ///
-  /// @param from the source address of the replies, which is the application's original destination
-  /// @param to the application's address
+  /// @param target the tunnel's target, for reporting events
+  /// @param source the source address of the replies, which is the application's original
+  ///   destination
+  /// @param destination the application's address
   TunnelListener listener(UdpTarget target, Endpoint from, Endpoint to) {
     return new TunnelListener() {
       @Override

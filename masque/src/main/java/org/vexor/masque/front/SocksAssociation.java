@@ -27,6 +27,7 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
   private final InetAddress clientAddress;
   private @Nullable TunnelTable<Flow> tunnels;
 
+  /// The key of a tunnel: the client's UDP address and the target.
   private record Flow(InetSocketAddress sender, UdpTarget target) {}
 
   private SocksAssociation(SocksServices services, InetAddress clientAddress) {
@@ -34,9 +35,9 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
     this.clientAddress = clientAddress;
   }
 
-  /// Binds the association's UDP port.
+  /// Binds the association's UDP port, which is closed when `controlChannel` closes.
   ///
-  /// @param control the client's TCP connection
+  /// @param controlChannel the client's TCP connection
   /// @param callback called on the UDP port's event loop with the bound address, or with empty if
   ///   binding failed
   static void open(
@@ -103,12 +104,14 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
         LocalPort.copy(port, payload));
   }
 
-  /// Counts a reply as dropped. An exception here reports an ICMP error for a reply.
+  /// Counts a reply as dropped. On this channel, an exception means that sending a reply caused an
+  /// ICMP error.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     services.counters().droppedIn.increment();
   }
 
+  /// Sends a tunnel's replies to the client, each prefixed with the SOCKS UDP header.
   private final class Replies implements TunnelListener {
     private final Channel port;
     private final Flow flow;

@@ -19,8 +19,9 @@ import org.vexor.masque.http.Unheard;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Handles the proxy's response to a CONNECT made for a local SOCKS or HTTP client. Runs on the
-/// stream's event loop.
+/// Handles the MASQUE proxy's response to a CONNECT request that was sent on behalf of a local
+/// SOCKS or HTTP client. Failures are reported as SOCKS reply codes for both kinds of client. Runs
+/// on the stream's event loop.
 final class SocksConnect implements ResponseHandler {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
@@ -73,7 +74,8 @@ final class SocksConnect implements ResponseHandler {
     this.onRefused = onRefused;
   }
 
-  /// Runs `task` on `loop`, immediately if the caller is already on that loop.
+  /// Runs `task` on `loop`, immediately if the caller is already on that loop. The task is
+  /// discarded if the loop has shut down.
   static void runOn(EventLoop loop, Runnable task) {
     if (loop.inEventLoop()) {
       task.run();

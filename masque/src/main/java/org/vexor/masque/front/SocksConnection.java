@@ -23,7 +23,8 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.masque.relay.TcpRelay;
 
-/// The SOCKS5 handshake of one connection (RFC 1928, RFC 1929). Confined to its event loop.
+/// Performs the server side of the SOCKS5 handshake (RFC 1928, RFC 1929) on one connection, and
+/// executes the client's command. Confined to the connection's event loop.
 final class SocksConnection extends FrontConnection {
   private SocksConnection(SocksServices services) {
     super(services);
@@ -110,6 +111,7 @@ final class SocksConnection extends FrontConnection {
     }
   }
 
+  /// Creates a command response whose bound address is unspecified.
   private static DefaultSocks5CommandResponse response(Socks5CommandStatus status) {
     return new DefaultSocks5CommandResponse(status, Socks5AddressType.IPv4, "0.0.0.0", 0);
   }
@@ -130,7 +132,7 @@ final class SocksConnection extends FrontConnection {
                     : Socks5AddressType.IPv6,
                 udpAddress.getAddress().getHostAddress(),
                 udpAddress.getPort()));
-    // Resume reading, to detect when the client closes the connection and ends the association.
+    // Resume reading to detect when the client closes the connection, which ends the association.
     context.channel().config().setAutoRead(true);
   }
 

@@ -7,10 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.vexor.masque.uri.UdpTarget;
 
-/// The SOCKS UDP request header (RFC 1928 §7): two reserved bytes, fragment number, address type,
-/// address and port.
+/// Encodes and decodes the SOCKS UDP request header (RFC 1928 §7): two reserved bytes, the fragment
+/// number, the address type, the address and the port.
 final class SocksDatagram {
+  /// The length of the fields that precede the address.
   private static final int FIXED_BYTES = 4;
+
   private static final int IPV4 = 1;
   private static final int DOMAIN_NAME = 3;
   private static final int IPV6 = 4;
@@ -21,8 +23,8 @@ final class SocksDatagram {
   private SocksDatagram() {}
 
   /// Consumes the header and returns its target, leaving the payload readable. Returns empty if the
-  /// header is malformed or marks a fragment. Fragment reassembly is optional in RFC 1928, and is
-  /// not implemented.
+  /// header is malformed, has port 0, or marks a fragment. Fragment reassembly is optional in RFC
+  /// 1928, and is not implemented.
   static Optional<UdpTarget> read(ByteBuf datagram) {
     if (datagram.readableBytes() < FIXED_BYTES + 1) {
       return Optional.empty();
@@ -70,7 +72,7 @@ final class SocksDatagram {
     }
   }
 
-  /// Encodes the header for a reply from this target.
+  /// Encodes the header for a reply that came from `source`.
   static byte[] header(UdpTarget from) {
     byte[] address =
         from.address()

@@ -3,8 +3,8 @@ package org.vexor.masque.front;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/// The user name and password that SOCKS clients must present (RFC 1929). `toString` omits the
-/// password.
+/// The user name and password that the clients of a [SocksFront] must present, with SOCKS
+/// authentication (RFC 1929) or HTTP Basic authentication. `toString` omits the password.
 public record SocksLogin(String user, String password) {
   /// Returns whether the given user name and password are correct. Both are compared in constant
   /// time.

@@ -20,8 +20,9 @@ import org.vexor.masque.http.Unheard;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Holds an intercepted TCP connection until the proxy responds to its CONNECT, and resets it if
-/// the proxy refuses. Confined to the connection's event loop.
+/// Holds an intercepted TCP connection while a CONNECT request for its destination is pending. It
+/// relays the connection if the proxy accepts the request, and resets the connection otherwise.
+/// Confined to the connection's event loop.
 final class TransparentConnection extends ChannelInboundHandlerAdapter {
   private final Channel connection;
   private final UdpTarget target;
@@ -47,7 +48,7 @@ final class TransparentConnection extends ChannelInboundHandlerAdapter {
     this.listener = listener;
   }
 
-  /// The handler for the proxy's response.
+  /// Returns the handler for the proxy's response to the CONNECT request.
   ResponseHandler responseHandler() {
     return new ProxyResponse();
   }

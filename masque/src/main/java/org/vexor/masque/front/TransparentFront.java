@@ -79,7 +79,7 @@ public final class TransparentFront implements AutoCloseable {
     try {
       front.listen(IPV6_LOOPBACK);
     } catch (KernelException | IllegalStateException _) {
-      // A host without IPv6 has no IPv6 traffic to capture.
+      // IPv6 is optional: a host without it has no IPv6 traffic to intercept.
     }
     return front;
   }
@@ -113,14 +113,16 @@ public final class TransparentFront implements AutoCloseable {
     tcpListeners.add(bound.channel());
   }
 
-  /// The addresses to which the kernel must divert TCP, one per IP version.
+  /// Returns the listening addresses to which the kernel must redirect TCP connections, one per IP
+  /// version.
   public List<Endpoint> tcp() {
     return tcpListeners.stream()
         .map(each -> Endpoint.of((InetSocketAddress) each.localAddress()))
         .toList();
   }
 
-  /// The addresses to which the kernel must divert UDP, one per IP version.
+  /// Returns the listening addresses to which the kernel must redirect UDP datagrams, one per IP
+  /// version.
   public List<Endpoint> udp() {
     return udpListeners.stream().map(TransparentUdp::address).toList();
   }

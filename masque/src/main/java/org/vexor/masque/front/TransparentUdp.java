@@ -53,6 +53,7 @@ final class TransparentUdp implements AutoCloseable {
   private final Optional<RawReplies> rawReplies;
   private volatile boolean closed;
 
+  /// The key of a tunnel: the sender's address and the original destination.
   private record Flow(InetSocketAddress sender, InetSocketAddress target) {}
 
   /// Binds an ephemeral port and starts receiving.
@@ -98,12 +99,13 @@ final class TransparentUdp implements AutoCloseable {
       int _ = ready.add(wakeup.file(), PollSet.POLLIN);
       while (!closed) {
         if (ready.await(-1) > 0 && !closed) {
-          // Wait for each batch, so that under overload the kernel queues and drops datagrams.
+          // Wait until the event loop has read the batch. Under overload, datagrams then queue up
+          // and are dropped in the kernel, rather than in this process.
           var _ = loop.submit(this::receive).awaitUninterruptibly();
         }
       }
     } catch (RejectedExecutionException _) {
-      // The event loop has shut down, which closed the tunnels.
+      // The event loop has shut down, so stop polling.
     }
   }
 

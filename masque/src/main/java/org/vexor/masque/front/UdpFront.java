@@ -95,8 +95,8 @@ public final class UdpFront implements AutoCloseable {
       received(packet);
     }
 
-    /// Counts a reply as dropped and keeps the port open. An exception here reports an ICMP error
-    /// for a reply, which concerns only one sender.
+    /// Counts a reply as dropped. On this channel, an exception means that sending a reply caused
+    /// an ICMP error. That concerns only one sender, so the port stays open.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       counters.droppedIn.increment();

@@ -5,7 +5,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/// Percent-encoding (RFC 3986 §2.1) of everything except unreserved characters.
+/// Percent-encodes and decodes text (RFC 3986 §2.1). Encoding escapes all characters except the
+/// unreserved ones.
 final class PercentCoding {
   private static final char[] HEX_DIGITS = "0123456789ABCDEF".toCharArray();
   private static final int ESCAPE_LENGTH = 3;
@@ -42,8 +43,9 @@ final class PercentCoding {
     return encoded.toString();
   }
 
-  /// Decodes percent escapes once. Returns empty if an escape, a character or the resulting UTF-8
-  /// is invalid.
+  /// Decodes percent escapes in a single pass, so `%2541` yields `%41`. Returns empty if an escape
+  /// is malformed, a character is not allowed without encoding, or the decoded bytes are not valid
+  /// UTF-8.
   static Optional<String> decode(String encoded) {
     ByteBuffer bytes = ByteBuffer.allocate(encoded.length());
     for (int i = 0; i < encoded.length(); i++) {

@@ -8,6 +8,7 @@ sealed interface TemplatePart {
   /// Returned by [#match] if the path does not match.
   int NO_MATCH = -1;
 
+  /// Returns the names of this part's variables, which is an empty list for a literal.
   List<String> variables();
 
   /// Appends this part to `path`, substituting the percent-encoded `values` for its variables.
@@ -107,6 +108,7 @@ sealed interface TemplatePart {
     }
   }
 
+  /// Returns the index after the percent-encoded value that starts at index `from`.
   private static int endOfValue(String path, int from) {
     int end = from;
     while (end < path.length()

@@ -57,9 +57,9 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
         : new Parsed.Invalid("target host is neither an IP address nor a host name");
   }
 
-  /// Parses `HOST:PORT` or `[V6]:PORT`.
+  /// Parses `HOST:PORT`, in which an IPv6 address must be enclosed in brackets.
   ///
-  /// @throws IllegalArgumentException if it is malformed
+  /// @throws IllegalArgumentException if `hostAndPort` is malformed
   public static UdpTarget of(String hostAndPort) {
     int colon = hostAndPort.lastIndexOf(':');
     if (colon < 1) {
@@ -79,12 +79,13 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
     };
   }
 
-  /// A target with a literal address.
+  /// Creates a target for an IP address. An IPv6 zone is discarded.
   public static UdpTarget of(InetAddress address, int port) {
     InetAddress withoutZone = address(address.getAddress());
     return new UdpTarget(withoutZone.getHostAddress(), Optional.of(withoutZone), port);
   }
 
+  /// Parses a port from 1 to 65535 without leading zeros, and returns -1 if it is invalid.
   private static int portNumber(String port) {
     if (port.isEmpty() || port.length() > MAX_PORT_DIGITS || port.charAt(0) == '0') {
       return -1;
@@ -115,9 +116,9 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
         : new Parsed.Valid(new UdpTarget(host, Optional.of(address(bytes)), port));
   }
 
-  /// Returns whether the host's last label is numeric. The system resolver may interpret such a
-  /// host as an IPv4 address, as it does `127.1` and `0x7f000001`, so it must not be accepted as a
-  /// name.
+  /// Returns whether the host's last label consists of digits or starts with `0x`. The system
+  /// resolver may interpret such a host as an IPv4 address, as it does `127.1` and `0x7f000001`, so
+  /// it must not be accepted as a host name.
   private static boolean endsInNumber(String host) {
     String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
     String last = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
@@ -139,6 +140,7 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
         : new Parsed.Invalid("target host is not a dotted-decimal IPv4 address");
   }
 
+  /// Parses a number from 0 to 255 without leading zeros, and returns -1 if it is invalid.
   private static int octet(String text) {
     boolean hasLeadingZero = text.length() > 1 && text.charAt(0) == '0';
     if (text.isEmpty() || text.length() > MAX_OCTET_DIGITS || hasLeadingZero) {

@@ -31,8 +31,8 @@ public final class UriTemplate {
   private static final String SCHEME = "https";
   private static final String HTTPS_PREFIX = SCHEME + "://";
 
-  /// Matches the authority. It accepts underscores, which RFC 3986 §3.2.2 allows and which occur in
-  /// the host names of containers.
+  /// The pattern of an authority, `HOST` or `HOST:PORT`. It accepts underscores, which RFC 3986
+  /// §3.2.2 allows and which occur in the host names of containers.
   private static final Pattern AUTHORITY =
       Pattern.compile(
           "(?:\\[(?<address>[0-9A-Fa-f:.]+)]|(?<name>[\\w.~-]+))(?::(?<port>\\d{0,5}))?");
@@ -64,7 +64,8 @@ public final class UriTemplate {
     this.parts = parts;
   }
 
-  /// Parses a full template, or `https://HOST:PORT` for the default path.
+  /// Parses a CONNECT-UDP template, or a URL of the form `https://HOST:PORT`, to which
+  /// [#DEFAULT_UDP_PATH] is appended.
   ///
   /// @throws IllegalArgumentException if `url` is neither
   public static UriTemplate ofProxy(String url) {
@@ -101,6 +102,7 @@ public final class UriTemplate {
     if (!isHttps(text)) {
       throw invalid(text, "it does not begin with " + HTTPS_PREFIX);
     }
+    // The index at which the path starts.
     int path = text.indexOf('/', HTTPS_PREFIX.length());
     if (path < 0) {
       throw invalid(text, "it has no path");
@@ -168,7 +170,7 @@ public final class UriTemplate {
     return authority;
   }
 
-  /// The `:path` of a request for this target.
+  /// Returns the `:path` of a CONNECT-UDP request for `target`.
   public String path(UdpTarget target) {
     return expand(Map.of(TARGET_HOST, target.host(), TARGET_PORT, Integer.toString(target.port())));
   }
@@ -182,7 +184,9 @@ public final class UriTemplate {
     return path.toString();
   }
 
-  /// Matches a path and returns the percent-decoded variables, or empty if it does not match.
+  /// Matches a request path against this template, and returns the percent-decoded values by
+  /// variable name. Returns empty if the path does not match, cannot be decoded, or lacks a
+  /// required variable.
   public Optional<Map<String, String>> match(String path) {
     var encoded = new LinkedHashMap<String, String>();
     if (!match(path, encoded)) {

@@ -42,6 +42,7 @@ final class BindCapsuleTest {
     assertEquals(Optional.of(expected), roundTrip(expected));
   }
 
+  /// The types are decimal here: 17 is COMPRESSION_ASSIGN and 18 is COMPRESSION_ACK.
   @ParameterizedTest
   @CsvSource({"17, ''", "17, 02", "17, 020000", "17, 0204c0000201d4", "17, 0205", "18, 0200"})
   void rejectsTruncatedAndOversizedValues(long type, String value) {

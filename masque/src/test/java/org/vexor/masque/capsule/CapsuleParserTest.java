@@ -16,11 +16,15 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
+/// Tests [CapsuleParser] with a receiver that accepts only DATAGRAM capsules (type 0).
 final class CapsuleParserTest {
   private static final long ACCEPTED_TYPE = CapsuleType.DATAGRAM;
   private static final int MAX_VALUE_BYTES = 4_096;
 
+  /// The receiver's calls: `TYPE:HEX_VALUE` for a delivered capsule, and `TYPE skipped LENGTH` for
+  /// a skipped one. The type is decimal.
   private final List<String> events = new ArrayList<>();
+
   private boolean wellFormed = true;
   private final CapsuleParser parser = parser(MAX_VALUE_BYTES);
 
@@ -72,7 +76,7 @@ final class CapsuleParserTest {
         assertTrue(newParser.parse(stream.slice(cut, stream.readableBytes() - cut)));
         assertTrue(newParser.finish());
       }
-      assertEquals(List.of("0:010203", "64 skipped 100", "0:", "0:04"), events, "cut at " + cut);
+      assertEquals(List.of("0:010203", "64 skipped 100", "0:", "0:04"), events, "split at " + cut);
     }
   }
 

@@ -51,11 +51,12 @@ final class BlockedUdpTest {
     hosts.proxySide().run("nft", "delete table inet lab");
   }
 
-  /// Waits until the client is in `phase` over `version`, and returns the milliseconds that took.
+  /// Waits until the client is in `phase` over `version`, and returns the elapsed time in
+  /// milliseconds.
   private static long awaitPhaseMillis(MasqueClient client, Phase phase, HttpVersion version) {
     long startNs = System.nanoTime();
     MasqueLab.await(
-        () -> phase + " over " + version + ", it is " + client.status(),
+        () -> phase + " over " + version + "; current status: " + client.status(),
         () ->
             client.status().phase() == phase
                 && client.status().version().filter(version::equals).isPresent());
@@ -85,7 +86,7 @@ final class BlockedUdpTest {
         unblock();
         long _ = awaitPhaseMillis(client, Phase.READY, HttpVersion.HTTP_3);
         MasqueLab.await(
-            "the tunnel's move",
+            "the tunnel to migrate to HTTP/3",
             () ->
                 tunnel.state() instanceof TunnelState.Open open
                     && open.version() == HttpVersion.HTTP_3);

@@ -30,6 +30,8 @@ abstract class ClientLab {
   static final UdpTarget TARGET = UdpTarget.of("192.0.2.1:53");
 
   final MasqueLab lab = new MasqueLab();
+
+  /// The proxy's request handler, which echoes each payload instead of contacting the target.
   final EchoServer echo = new EchoServer();
 
   @AfterEach
@@ -37,11 +39,15 @@ abstract class ClientLab {
     lab.close();
   }
 
+  /// Creates a proxy that does not listen yet.
+  ///
+  /// @param port the port to use, or 0 for an ephemeral one
   EchoProxy proxy(RequestHandler handler, int port) {
     return lab.register(new EchoProxy(lab, handler, port), EchoProxy::close);
   }
 
-  /// A short handshake timeout and short delays for the choice between HTTP versions.
+  /// Client timeouts for tests: a 3 s handshake timeout, 100 ms before TCP is tried alongside
+  /// HTTP/3, and 200 ms between attempts to return to HTTP/3.
   static final ClientTimes TIMES =
       ClientTimes.DEFAULT.withRace(
           Duration.ofSeconds(3), Duration.ofMillis(100), Duration.ofMillis(200));
@@ -75,21 +81,21 @@ abstract class ClientLab {
 
   static void awaitOpen(UdpTunnel tunnel) {
     MasqueLab.await(
-        () -> tunnel + " to open, it is " + tunnel.state(),
+        () -> tunnel + " to open; current state: " + tunnel.state(),
         () -> tunnel.state() instanceof TunnelState.Open);
   }
 
   static void assertEcho(UdpTunnel tunnel, TunnelRecorder recorder, int length) {
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(length))));
     MasqueLab.await(
-        () -> "the echo by " + tunnel + ": " + tunnel.state() + " " + tunnel.counters(),
+        () -> "an echo through " + tunnel + ": " + tunnel.state() + " " + tunnel.counters(),
         () -> !recorder.received.isEmpty());
     assertArrayEquals(RecordedTunnel.bytes(length), recorder.received.remove());
   }
 
   static void awaitPhase(MasqueClient client, Phase expectedPhase) {
     MasqueLab.await(
-        () -> expectedPhase + ", it is " + client.status(),
+        () -> "phase " + expectedPhase + "; current status: " + client.status(),
         () -> client.status().phase() == expectedPhase);
   }
 

@@ -34,6 +34,7 @@ final class ClientTrustTest extends ClientLab {
     var accessAllowed = new CompletableFuture<Boolean>();
     RequestHandler handler =
         (stream, head) -> {
+          // "dTpw" is the Base64 encoding of "u:p".
           boolean authenticated =
               head.fields().single("proxy-authorization").equals(Optional.of("Basic dTpw"))
                   && head.fields().single("authorization").equals(Optional.of("Basic dTpw"));
@@ -51,7 +52,7 @@ final class ClientTrustTest extends ClientLab {
         client(proxy, options -> options.withCredentials(new Credentials.Basic("u", "p")));
     var recorder = new TunnelRecorder();
     UdpTunnel tunnel = client.open(TARGET, recorder);
-    MasqueLab.await("the refusal", () -> tunnel.state() instanceof TunnelState.Refused);
+    MasqueLab.await("the tunnel to be refused", () -> tunnel.state() instanceof TunnelState.Refused);
     var refused = assertInstanceOf(TunnelState.Refused.class, tunnel.state());
     assertEquals("the proxy answered 407, http_request_denied (no such user)", refused.reason());
     assertEquals(Phase.READY, client.status().phase());
@@ -107,7 +108,7 @@ final class ClientTrustTest extends ClientLab {
     if (version == HttpVersion.HTTP_1_1) {
       // With TLS 1.3 over TCP, the client learns that it was rejected only on its first read, so
       // the tunnel fails rather than the connection attempt.
-      MasqueLab.await("the loss", () -> tunnel.state() instanceof TunnelState.Lost);
+      MasqueLab.await("the tunnel to be lost", () -> tunnel.state() instanceof TunnelState.Lost);
     } else {
       awaitPhase(anonymous, Phase.UNREACHABLE);
     }

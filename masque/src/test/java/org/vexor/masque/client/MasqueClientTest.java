@@ -32,6 +32,7 @@ import org.vexor.masque.http2.Http2Options;
 import org.vexor.masque.http3.Http3Options;
 import org.vexor.masque.uri.UriTemplate;
 
+/// Tests [MasqueClient] against an in-process proxy that echoes payloads.
 final class MasqueClientTest extends ClientLab {
   @ParameterizedTest
   @EnumSource
@@ -106,15 +107,16 @@ final class MasqueClientTest extends ClientLab {
     MasqueClient client = client(proxy, options -> options);
     var recorder = new TunnelRecorder();
     UdpTunnel tunnel = client.open(TARGET, recorder);
-    // Wait for path MTU discovery to reach 1,452 bytes. QUIC takes 34 of them, and the quarter
-    // stream ID and the context ID one each.
+    // Wait for path MTU discovery to reach 1,452 bytes in both directions. QUIC takes 34 of them,
+    // and the quarter stream ID and the context ID one each. The proxy's maximum datagram size
+    // includes the context ID, so it is one byte larger than the maximum payload.
     MasqueLab.await("path MTU discovery", () -> tunnel.maxPayloadBytes() == 1_452 - 36);
     MasqueLab.await(
-        "the server's", () -> echo.flows.getFirst().stream().maxDatagramBytes() == 1_452 - 35);
+        "path MTU discovery at the proxy", () -> echo.flows.getFirst().stream().maxDatagramBytes() == 1_452 - 35);
     assertEcho(tunnel, recorder, 1_452 - 36);
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[1_452 - 35])));
     MasqueLab.await(
-        "the drop", () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
+        "the oversized payload to be dropped", () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
     assertEquals(0, tunnel.counters().capsulesSent());
     assertEquals(0, echo.flows.getFirst().counters().total(FlowDrop.SEND_TOO_LARGE));
   }
@@ -139,7 +141,7 @@ final class MasqueClientTest extends ClientLab {
     awaitPhase(client, Phase.READY);
     awaitOpenOver(tunnel, HttpVersion.HTTP_3);
     assertEcho(tunnel, recorder, 200);
-    MasqueLab.await("the old link to close", () -> client.links() == 1);
+    MasqueLab.await("only one active connection to remain", () -> client.links() == 1);
     assertFalse(recorder.states.stream().anyMatch(TunnelState.Lost.class::isInstance));
   }
 
@@ -165,7 +167,7 @@ final class MasqueClientTest extends ClientLab {
 
   private static void awaitOpenOver(UdpTunnel tunnel, HttpVersion version) {
     MasqueLab.await(
-        () -> tunnel + " over " + version + ", it is " + tunnel.state(),
+        () -> tunnel + " to open over " + version + "; current state: " + tunnel.state(),
         () -> tunnel.state() instanceof TunnelState.Open open && open.version() == version);
   }
 
@@ -203,7 +205,7 @@ final class MasqueClientTest extends ClientLab {
     tunnels.forEach(MasqueClientTest::awaitOpen);
     proxy.close();
     MasqueLab.await(
-        () -> "all to be lost",
+        () -> "all tunnels to be lost",
         () -> tunnels.stream().noneMatch(each -> each.state() instanceof TunnelState.Open));
     start(proxy(echo, port), version);
     long restartedNs = System.nanoTime();
@@ -249,7 +251,7 @@ final class MasqueClientTest extends ClientLab {
     assertEquals(4, tunnel.counters().queued());
     assertEquals(2, tunnel.counters().notOpen());
     proxy(echo, port).http3(Http3Options.SERVER, 100);
-    MasqueLab.await("the queued payloads", () -> recorder.received.size() == 4);
+    MasqueLab.await("the echoes of the queued payloads", () -> recorder.received.size() == 4);
     assertArrayEquals(new byte[] {0}, recorder.received.peek());
     tunnel.close();
     tunnel.close();

@@ -92,13 +92,13 @@ final class MasqueGoProxyTest {
     }
   }
 
-  /// Retries until the echo arrives: datagrams can be lost, and the echo server may still be
-  /// starting.
+  /// Sends a payload of `length` bytes every 300 ms until its echo arrives, and checks the echo.
+  /// Resending is needed because datagrams can be lost, and the echo server may still be starting.
   private static void assertEcho(UdpTunnel tunnel, Recorder recorder, int length) {
     byte[] payload = RecordedTunnel.bytes(length);
     long[] sentNs = {0};
     MasqueLab.await(
-        () -> length + " bytes by " + tunnel + ": " + tunnel.state() + " " + tunnel.counters(),
+        () -> length + " echoed bytes on " + tunnel + ": " + tunnel.state() + " " + tunnel.counters(),
         () -> {
           long nowNs = System.nanoTime();
           if (nowNs - sentNs[0] > Duration.ofMillis(300).toNanos()) {
@@ -127,14 +127,14 @@ final class MasqueGoProxyTest {
     int maxPayload = tunnel.maxPayloadBytes();
     assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[maxPayload + 1])));
     MasqueLab.await(
-        "the drop", () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
+        "the oversized payload to be dropped", () -> tunnel.counters().flow().containsKey(FlowDrop.SEND_TOO_LARGE));
     assertEquals(0, tunnel.counters().capsulesSent());
   }
 
   @Test
   void aNameThatDoesNotResolveIsARefusal() {
     UdpTunnel tunnel = client().open(UdpTarget.of("no-such-host.invalid:53"), new Recorder());
-    MasqueLab.await("the refusal", () -> tunnel.state() instanceof TunnelState.Refused);
+    MasqueLab.await("the tunnel to be refused", () -> tunnel.state() instanceof TunnelState.Refused);
     assertEquals(502, ((TunnelState.Refused) tunnel.state()).status());
   }
 
@@ -153,13 +153,13 @@ final class MasqueGoProxyTest {
     }
     proxy.kill();
     MasqueLab.await(
-        () -> "the loss, " + client.status(),
+        () -> "all tunnels to be lost; client status: " + client.status(),
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Lost));
     assertEquals(ClientStatus.Phase.UNREACHABLE, client.status().phase());
     PeerProgram _ = start("-cert", file("cert.pem"), "-key", file("key.pem"));
     long restartedNs = System.nanoTime();
     MasqueLab.await(
-        () -> "all to be open again, " + client.status(),
+        () -> "all tunnels to reopen; client status: " + client.status(),
         () -> tunnels.stream().allMatch(each -> each.state() instanceof TunnelState.Open));
     Duration elapsed = Duration.ofNanos(System.nanoTime() - restartedNs);
     assertTrue(elapsed.compareTo(Duration.ofSeconds(3)) < 0, () -> "elapsed time: " + elapsed);

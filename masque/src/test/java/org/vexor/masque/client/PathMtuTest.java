@@ -38,7 +38,8 @@ final class PathMtuTest {
       var recorder = new ClientLab.TunnelRecorder();
       UdpTunnel tunnel = client.open(TwoHosts.target(echo), recorder);
       ClientLab.awaitOpen(tunnel);
-      // Keep resending, because payloads are dropped until path MTU discovery has raised the limit.
+      // Keep resending, because payloads are dropped until path MTU discovery has raised the
+      // tunnel's maximum payload size.
       var sentNs = new AtomicLong(System.nanoTime() - RETRY_INTERVAL_NS);
       MasqueLab.await(
           () -> "an echo of " + payload + " bytes: " + tunnel.counters(),

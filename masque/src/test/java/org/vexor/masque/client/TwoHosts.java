@@ -69,6 +69,7 @@ final class TwoHosts implements AutoCloseable {
     return new TwoHosts(VirtualHosts.create(prefix, options));
   }
 
+  /// Returns the namespace of the proxy and its targets.
   VirtualHosts.Host proxySide() {
     return hosts.left();
   }
@@ -88,16 +89,17 @@ final class TwoHosts implements AutoCloseable {
       return task.get(30, TimeUnit.SECONDS);
     } catch (Exception e) {
       throw new AssertionError(
-          "on " + host.namespace(), e instanceof ExecutionException ? e.getCause() : e);
+          "task failed in namespace " + host.namespace(), e instanceof ExecutionException ? e.getCause() : e);
     }
   }
 
-  /// Starts a proxy that listens on `address` and allows tunnels to that address.
+  /// Starts a proxy that listens on `address` and allows UDP tunnels to that address. It uses
+  /// ordinary UDP sockets.
   MasqueProxy proxy(String address) {
     return proxy(address, Wanted.UDP);
   }
 
-  /// Starts such a proxy on the given I/O backend.
+  /// Starts a proxy as [#proxy(String)] does, but on the given I/O backend.
   MasqueProxy proxy(String address, Wanted backend) {
     var listen = new InetSocketAddress(address, 0);
     return callIn(
@@ -152,7 +154,10 @@ final class TwoHosts implements AutoCloseable {
     return UdpTarget.of(echo.getLocalAddress(), echo.getLocalPort());
   }
 
-  /// Starts a client in the clients' namespace, for the proxy at the given IP address and port.
+  /// Starts a client in the clients' namespace.
+  ///
+  /// @param proxy the proxy's IP address
+  /// @param port the proxy's port
   MasqueClient client(String proxy, int port, UnaryOperator<ClientOptions> customizer) {
     VirtualHosts.Host host = hosts.right();
     ClientOptions options =

@@ -16,6 +16,8 @@ final class AddressRaceTest {
   private final Map<String, CompletableFuture<String>> attempts = new ConcurrentHashMap<>();
   private final List<String> lateConnections = new ArrayList<>();
 
+  /// Returns the connection attempt for an address, which the test completes. A string stands in
+  /// for the resulting connection.
   private CompletableFuture<String> attempt(String address) {
     return attempts.computeIfAbsent(address, _ -> new CompletableFuture<>());
   }
@@ -27,10 +29,10 @@ final class AddressRaceTest {
 
   @Test
   void anUnresponsiveAddressDoesNotBlockTheNext() throws Exception {
-    attempt("answers").complete("b");
-    CompletableFuture<String> result = race("silent", "answers", "unused");
+    attempt("responsive").complete("b");
+    CompletableFuture<String> result = race("unresponsive", "responsive", "untried");
     assertEquals("b", MasqueLab.await(result));
-    attempt("silent").complete("a");
+    attempt("unresponsive").complete("a");
     assertEquals(List.of("a"), lateConnections, "a late connection must be closed");
     assertEquals(2, attempts.size());
   }
@@ -44,6 +46,7 @@ final class AddressRaceTest {
     assertEquals("no way", result.exceptionNow().getMessage());
   }
 
+  /// The first character of each address is its IP version.
   @Test
   void interleavesAddressFamilies() {
     assertEquals(

@@ -121,7 +121,7 @@ final class FrontLab implements AutoCloseable {
     } catch (SocketException _) {
       // The socket was closed.
     } catch (IOException e) {
-      throw new AssertionError("the echo failed", e);
+      throw new AssertionError("the UDP echo server failed", e);
     }
   }
 

@@ -74,7 +74,7 @@ final class OutageTest {
 
   private static void awaitPhase(FrontLab lab, Phase expectedPhase) {
     MasqueLab.await(
-        () -> expectedPhase + ", it is " + lab.client.status(),
+        () -> "phase " + expectedPhase + "; current status: " + lab.client.status(),
         () -> lab.client.status().phase() == expectedPhase);
   }
 
@@ -91,7 +91,7 @@ final class OutageTest {
                 @Override
                 public void payload(UdpTunnel from, io.netty.buffer.ByteBuf payload) {}
               });
-      MasqueLab.await("the tunnel", () -> tunnel.state() instanceof TunnelState.Open);
+      MasqueLab.await("the UDP tunnel to be open", () -> tunnel.state() instanceof TunnelState.Open);
       try (Socket application = TransferTest.connect(front, target);
           Socket accepted = target.accept()) {
         for (int outage = 0; outage < 2; outage++) {
@@ -104,7 +104,7 @@ final class OutageTest {
           assertEquals(outage, accepted.getInputStream().read());
           accepted.getOutputStream().write(outage);
           assertEquals(outage, application.getInputStream().read());
-          MasqueLab.await("the tunnel", () -> tunnel.state() instanceof TunnelState.Open);
+          MasqueLab.await("the UDP tunnel to be open", () -> tunnel.state() instanceof TunnelState.Open);
         }
       }
     }
@@ -166,7 +166,8 @@ final class OutageTest {
     }
   }
 
-  /// The client must detect that its larger packets are lost (black hole detection, RFC 8899 §4.3).
+  /// After the path MTU shrinks, transfers succeed only once the loss of the larger packets is
+  /// detected (black hole detection, RFC 8899 §4.3).
   @Test
   void recoversWhenThePathMtuShrinks() throws Exception {
     try (FrontLab lab = lab(HttpVersion.HTTP_3);
@@ -177,7 +178,7 @@ final class OutageTest {
           TransferTest.transfer(front, target, TransferTest.Transfer.DOWN));
       Objects.requireNonNull(udpRelay).limitSize(1_300);
       MasqueLab.await(
-          "a whole transfer",
+          "a download to complete",
           () ->
               TransferTest.transfer(front, target, TransferTest.Transfer.DOWN)
                   .equals(TransferTest.expected(TransferTest.Transfer.DOWN)));

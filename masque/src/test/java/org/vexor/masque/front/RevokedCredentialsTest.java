@@ -56,7 +56,7 @@ final class RevokedCredentialsTest {
       SocksFront front = TransferTest.front(lab);
       UdpTunnel tunnel =
           lab.client.open(UdpTarget.of("127.0.0.1:" + lab.echo.getLocalPort()), (_, payload) -> {});
-      MasqueLab.await("a tunnel", () -> tunnel.state() instanceof TunnelState.Open);
+      MasqueLab.await("the UDP tunnel to open", () -> tunnel.state() instanceof TunnelState.Open);
       assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[9])));
       try (Socket application = TransferTest.connect(front, target);
           Socket accepted = target.accept()) {
@@ -75,12 +75,12 @@ final class RevokedCredentialsTest {
             "the connection must be reset, not closed gracefully");
       }
       MasqueLab.await(
-          "the reason",
+          "a 407 refusal that reports the revoked credentials",
           () ->
               tunnel.state() instanceof TunnelState.Refused refused
                   && refused.reason().contains("407")
                   && refused.reason().contains("revoked"));
-      MasqueLab.await("no tunnel", () -> lab.proxy.gate().ledger().tunnels() == 0);
+      MasqueLab.await("the proxy to close all tunnels", () -> lab.proxy.gate().ledger().tunnels() == 0);
     }
   }
 }

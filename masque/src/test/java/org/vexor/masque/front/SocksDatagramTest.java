@@ -47,6 +47,7 @@ final class SocksDatagramTest {
     }
   }
 
+  /// The header has the address type "domain name", the IPv6 literal `E::E` and port 53.
   @Test
   void anAddressLiteralSentAsANameIsNormalized() {
     anyParsedTargetRoundTrips(HexFormat.of().parseHex("0000000304453a3a450035"));

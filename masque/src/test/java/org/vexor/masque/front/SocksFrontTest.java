@@ -34,7 +34,7 @@ final class SocksFrontTest {
   private static final byte[] PASSWORD_GREETING = HexFormat.of().parseHex("05020002");
 
   private static SocksFront front(FrontLab lab, Optional<SocksLogin> login) {
-    MasqueLab.await("a connection", () -> lab.client.status().version().isPresent());
+    MasqueLab.await("the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.lab.register(
         SocksFront.start(
             lab.lab.loops(),
@@ -227,7 +227,7 @@ final class SocksFrontTest {
       UdpTarget target = UdpTarget.of("localhost:" + echo(lab).getLocalPort());
       Socket client = connect(lab, front);
       // Send the greeting, the request and the first data without waiting for replies. The body is
-      // larger than every flow control window.
+      // large, to exercise flow control.
       byte[] body = RecordedTunnel.bytes(3_000_000);
       send(client, NO_AUTH_GREETING, request(1, target), Arrays.copyOf(body, 1_000));
       Thread writer =
@@ -241,11 +241,12 @@ final class SocksFrontTest {
                       throw new AssertionError("the body could not be sent", e);
                     }
                   });
+      // The method selection (no authentication), then a success reply with address 0.0.0.0:0.
       assertEquals("0500" + "05000001000000000000", read(client, 12));
       assertArrayEquals(body, client.getInputStream().readAllBytes());
       writer.join();
       MasqueLab.await(
-          "the end",
+          "the SOCKS connection to close",
           () -> front.counters().figures().getOrDefault("connections_now", 1).longValue() == 0);
     }
   }
@@ -267,7 +268,7 @@ final class SocksFrontTest {
       assertArrayEquals(
           emptyDatagram, FrontLab.exchange(lab.newSocket(), firstRelay, emptyDatagram));
       control.close();
-      MasqueLab.await("tunnel closure", () -> front.counters().tunnels() == 0);
+      MasqueLab.await("all tunnels to close", () -> front.counters().tunnels() == 0);
 
       Socket second = connect(lab, front);
       byte[] wildcardAssociateRequest = HexFormat.of().parseHex("05030001000000000000");
@@ -290,11 +291,11 @@ final class SocksFrontTest {
         application.send(new DatagramPacket(bytes, bytes.length, relay));
       }
       MasqueLab.await(
-          "the count",
+          "three datagrams to be counted as malformed",
           () -> front.counters().figures().getOrDefault("dropped_malformed", 0).longValue() == 3);
       assertEquals(2, front.counters().tunnels());
       second.close();
-      MasqueLab.await("tunnel closure", () -> front.counters().tunnels() == 0);
+      MasqueLab.await("all tunnels to close", () -> front.counters().tunnels() == 0);
     }
   }
 
@@ -309,6 +310,7 @@ final class SocksFrontTest {
       assertEquals(-1, anonymous.getInputStream().read());
       for (String password : new String[] {"wrong", "right"}) {
         Socket client = connect(lab, front);
+        // RFC 1929: version 1, then the user name and the password, each after its length.
         byte[] login = ("\1\3bob\5" + password).getBytes(StandardCharsets.ISO_8859_1);
         send(client, PASSWORD_GREETING, login, request(1, target));
         assertEquals("0502", read(client, 2));
@@ -331,7 +333,9 @@ final class SocksFrontTest {
       try (var temporary = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         closedPort = temporary.getLocalPort();
       }
-      // The command, the target, and the expected version and reply code.
+      // Each case holds the SOCKS command (1 CONNECT, 2 BIND), the target, and the expected version
+      // and reply code: 02 not allowed, 05 connection refused, 04 host unreachable, 07 command not
+      // supported.
       Object[][] cases = {
         {1, "10.0.0.1:80", "0502"},
         {1, "127.0.0.1:" + closedPort, "0505"},

@@ -35,11 +35,13 @@ import org.vexor.masque.uri.UdpTarget;
 /// By default, a short version runs. `-Dvexor.masque.transfers=25` runs 25 rounds of larger
 /// transfers, and adds paths with a 300 ms round trip or a bandwidth of 1 Mbit/s.
 final class TransferTest {
+  /// The number of rounds requested by the system property; 0 selects the short version.
   private static final int ROUNDS = Integer.getInteger("vexor.masque.transfers", 0);
+
   private static final int BYTES = ROUNDS == 0 ? 300_000 : 1_000_000;
 
-  /// The timeout is long because, with 2% loss and a 300 ms round trip, congestion control limits a
-  /// path to about 40 kB/s, which all its transfers share.
+  /// The timeout of a socket read and of an upload. It is long because, with 2% loss and a 300 ms
+  /// round trip, congestion control limits a path to about 40 kB/s, which all its transfers share.
   private static final int TIMEOUT_MS = ROUNDS == 0 ? 60_000 : 200_000 * ROUNDS;
 
   /// The direction of a transfer, and which side closes first.
@@ -48,9 +50,9 @@ final class TransferTest {
     UP,
     /// The target sends and closes first.
     DOWN,
-    /// The target closes its direction, then the client sends.
+    /// The target shuts down its output, and then the client sends.
     UP_AFTER_TARGET_FIN,
-    /// The client closes its direction, then the target sends.
+    /// The client shuts down its output, and then the target sends.
     DOWN_AFTER_CLIENT_FIN
   }
 
@@ -101,7 +103,7 @@ final class TransferTest {
 
   /// Starts a local SOCKS5 listener that forwards through the lab's client.
   static SocksFront front(FrontLab lab) {
-    MasqueLab.await("a connection", () -> lab.client.status().version().isPresent());
+    MasqueLab.await("the client to connect to the proxy", () -> lab.client.status().version().isPresent());
     return lab.lab.register(
         SocksFront.start(
             lab.lab.loops(),
@@ -119,8 +121,10 @@ final class TransferTest {
     var socket = new Socket(front.address().getAddress(), front.address().getPort());
     socket.setSoTimeout(TIMEOUT_MS);
     byte[] request = SocksDatagram.header(UdpTarget.of("127.0.0.1:" + target.getLocalPort()));
+    // A CONNECT request is laid out like the UDP header, but starts with version 5 and command 1.
     request[0] = 5;
     request[1] = 1;
+    // The greeting: version 5, and one method, "no authentication".
     socket.getOutputStream().write(new byte[] {5, 1, 0});
     socket.getOutputStream().write(request);
     byte[] reply = new byte[12];
@@ -240,7 +244,7 @@ final class TransferTest {
           assertEquals(1, other.getInputStream().read());
           resetting.setSoLinger(true, 0);
           resetting.close();
-          assertEquals("broken", describeEnd(other), clientResets ? "the target" : "the program");
+          assertEquals("broken", describeEnd(other), clientResets ? "the target must see the reset" : "the client must see the reset");
         }
       }
     }

@@ -35,7 +35,8 @@ import org.vexor.masque.uri.UriTemplate;
 
 /// Tests proxy chaining: a proxy that forwards its tunnels through an upstream proxy.
 final class UpstreamTest {
-  /// Creates a lab whose client reaches the lab's proxy through a second proxy in front of it.
+  /// Creates a fixture with two chained proxies. The fixture's client connects to an additional
+  /// proxy, which uses the fixture's own proxy as its upstream proxy.
   ///
   /// @param upstreamVersion the HTTP version between the two proxies
   private static FrontLab lab(HttpVersion upstreamVersion) throws IOException {
@@ -52,7 +53,7 @@ final class UpstreamTest {
                       Optional.of(lab.transport),
                       Optional.of(TcpTransport.nio(lab.loops()))),
                   MasqueClient::close);
-          MasqueLab.await("the next proxy", () -> upstreamClient.status().version().isPresent());
+          MasqueLab.await("a connection to the upstream proxy", () -> upstreamClient.status().version().isPresent());
           return FrontLab.proxy(lab, Optional.of(new Upstream(upstreamClient)))
               .localAddress()
               .getPort();
@@ -91,7 +92,7 @@ final class UpstreamTest {
       }
       assertEquals(203, MasqueLab.await(page.head).status());
       assertEquals("page", MasqueLab.await(page.body));
-      MasqueLab.await("tunnel closure", () -> lab.proxy.gate().ledger().tunnels() == 0);
+      MasqueLab.await("all tunnels to close", () -> lab.proxy.gate().ledger().tunnels() == 0);
     }
   }
 
@@ -106,7 +107,7 @@ final class UpstreamTest {
               (UdpTunnel _, ByteBuf payload) ->
                   received.add(payload.toString(StandardCharsets.UTF_8)));
       MasqueLab.await(
-          "an echo",
+          "the echoed payload",
           () -> {
             if (tunnel.isWritable()) {
               boolean _ =
@@ -116,7 +117,7 @@ final class UpstreamTest {
           });
       // Only the upstream proxy resolves names, so this refusal is relayed from there.
       UdpTunnel refused = lab.client.open(UdpTarget.of("nowhere.invalid:9"), (_, _) -> {});
-      MasqueLab.await("a refusal", () -> refused.state() instanceof TunnelState.Refused);
+      MasqueLab.await("the tunnel to be refused", () -> refused.state() instanceof TunnelState.Refused);
       TunnelState.Refused state = assertInstanceOf(TunnelState.Refused.class, refused.state());
       assertEquals(502, state.status());
     }

@@ -12,6 +12,7 @@ final class AddressAllocator {
   private final List<BindAddress> addresses;
   private final Map<String, Lease> leases = new HashMap<>();
 
+  /// A client's assigned address, and the number of ports that the client has on it.
   private static final class Lease {
     private final BindAddress address;
     private int portCount;
@@ -44,8 +45,8 @@ final class AddressAllocator {
     return leases.values().stream().filter(lease -> lease.address.equals(address)).count();
   }
 
-  /// Records that a port of `client` has closed. The client's address is unassigned with its last
-  /// port.
+  /// Records that a port of `client` has closed. When the client's last port closes, its address
+  /// assignment is removed.
   synchronized void release(String client) {
     Lease lease = Objects.requireNonNull(leases.get(client));
     lease.portCount--;

@@ -10,15 +10,18 @@ import java.net.UnknownHostException;
 /// @param announced the public address that is advertised to clients; it differs from `local`
 ///   behind a one-to-one NAT
 public record BindAddress(InetAddress local, InetAddress announced) {
-  /// Parses `ADDRESS`, or `LOCAL=PUBLIC` behind a NAT.
+  /// Parses `ADDRESS`, or `LOCAL=PUBLIC` for a host behind a NAT.
   ///
-  /// @throws IllegalArgumentException if `text` has another form
+  /// @throws IllegalArgumentException if `text` has another form or contains a wildcard address
   public static BindAddress parse(String text) {
     int equals = text.indexOf('=');
     InetAddress local = address(text, equals < 0 ? text : text.substring(0, equals));
     return new BindAddress(local, equals < 0 ? local : address(text, text.substring(equals + 1)));
   }
 
+  /// Parses `text` as an IP address other than the wildcard address.
+  ///
+  /// @param argument the complete argument that contains `text`, for the error message
   private static InetAddress address(String argument, String text) {
     byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
     try {

@@ -33,8 +33,8 @@ import org.vexor.packet.PortException;
 /// The proxy's service for bound UDP requests, with which a client obtains a public UDP port. It
 /// allocates the ports and tracks those that are open. Thread-safe.
 public final class BindDesk implements TunnelService {
-  /// The number of ports that are tried for one request. Binding can fail because other processes
-  /// hold ports of the configured range.
+  /// The maximum number of ports that are tried for one request. Binding can fail because other
+  /// processes hold ports of the configured range.
   private static final int MAX_BIND_ATTEMPTS = 32;
 
   private final Gatekeeper gatekeeper;
@@ -44,8 +44,8 @@ public final class BindDesk implements TunnelService {
   private final AtomicInteger nextPortOffset = new AtomicInteger();
 
   /// Maps the public address of each open bound port to its local address; `publicByLocal` is the
-  /// inverse. Datagrams to these ports bypass access control, so that clients can always reach each
-  /// other.
+  /// inverse. Datagrams that clients send to these ports bypass destination access control, so that
+  /// clients can always reach each other.
   private final Map<Endpoint, Endpoint> localByPublic = new ConcurrentHashMap<>();
 
   private final Map<Endpoint, Endpoint> publicByLocal = new ConcurrentHashMap<>();
@@ -66,7 +66,8 @@ public final class BindDesk implements TunnelService {
         && target(head.path()).filter(values -> values.contains(BoundRequest.ANY)).isPresent();
   }
 
-  /// Returns the target host and port in `path`, or empty if the path matches no URI template.
+  /// Returns the target host and port in `path`, in that order, or empty if the path matches no URI
+  /// template.
   private Optional<List<String>> target(String path) {
     return gatekeeper.settings().templates().stream()
         .flatMap(template -> template.match(path).stream())
@@ -80,7 +81,7 @@ public final class BindDesk implements TunnelService {
         values.getOrDefault(UriTemplate.TARGET_PORT, ""));
   }
 
-  /// Handles a request without the proxy's metrics and access log.
+  /// Handles a request, without recording it in the proxy's metrics and access log.
   ///
   /// @deprecated pass this service to `FrontDesk.requests`
   @Deprecated
@@ -107,7 +108,8 @@ public final class BindDesk implements TunnelService {
     return tunnel.listener();
   }
 
-  /// Opens a free port of the configured range; the stage completes on `loop`.
+  /// Opens a free port of the configured range on address `local`, or an ephemeral port if no range
+  /// is configured. The stage completes on `loop`.
   CompletionStage<PublicPort> openPort(
       EventLoop loop, InetAddress local, PublicPort.Listener listener) {
     return service.minPort() == 0
@@ -117,6 +119,8 @@ public final class BindDesk implements TunnelService {
 
   /// Opens the next free port of the range. Ports are allocated round-robin, so that a closed port
   /// is not given to a new client while the previous client's peers still send to it.
+  ///
+  /// @param attempt the number of this bind attempt, starting at 1
   private CompletionStage<PublicPort> openInRange(
       EventLoop loop, InetAddress local, PublicPort.Listener listener, int attempt) {
     int size = service.maxPort() - service.minPort();

@@ -6,9 +6,9 @@ import java.util.List;
 ///
 /// @param addresses the addresses to bind. Clients are spread over them, because Solana's turbine
 ///   protocol admits only one node per IP address.
-/// @param minPort the first port to allocate; set both `minPort` and `maxPort` to 0 to use
-///   ephemeral ports
-/// @param maxPort the end of the range, exclusive
+/// @param minPort the start of the port range, inclusive; set both `minPort` and `maxPort` to 0 to
+///   use ephemeral ports
+/// @param maxPort the end of the port range, exclusive
 public record BindService(List<BindAddress> addresses, int minPort, int maxPort) {
   public BindService {
     addresses = List.copyOf(addresses);

@@ -42,7 +42,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// not writable.
   private static final int MAX_BLOCKED_RESPONSES = 1_024;
 
-  /// The number of access control decisions that are cached.
+  /// The maximum number of cached access control decisions.
   private static final int CACHED_VERDICTS = 4_096;
 
   private static final long NO_CONTEXT = -1;
@@ -80,7 +80,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     return flow;
   }
 
-  /// Binds the port and then responds to the request.
+  /// Binds the public port, and then accepts the request, or refuses it if binding failed.
   void begin() {
     if (isClosed) {
       return;
@@ -138,6 +138,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
           case BindCapsule.Ack _ -> false;
           case BindCapsule.Close close -> {
             closeContext(close.context());
+            // Context ID 0 is reserved, so closing it is a protocol error.
             yield close.context() != 0;
           }
         };
@@ -148,6 +149,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// @return false if the capsule violates the protocol or the stream was aborted
   private boolean assign(BindCapsule.Assign request) {
     long context = request.context();
+    // A client allocates even context IDs, and 0 is reserved (RFC 9298 §4).
     boolean isClientAllocated = context != 0 && (context & 1) == 0;
     boolean isIdInUse = context == uncompressedContext || peersByContext.containsKey(context);
     boolean isDuplicate =
@@ -189,8 +191,9 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
   }
 
-  /// Returns the address to which datagrams for `peer` are sent, or null if the peer has port 0, is
-  /// denied by access control, or has another IP version than the bound port.
+  /// Returns the address to which datagrams for `peer` are sent: the local address if `peer` is a
+  /// bound port of this proxy, and otherwise `peer` itself. Returns null if the peer has port 0, is
+  /// denied by access control, or has a different IP version than this session's port.
   private @Nullable Endpoint route(Endpoint peer) {
     if (peer.port() == 0 || peer.isIpv4() != (address.local() instanceof Inet4Address)) {
       return null;
@@ -209,6 +212,9 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     flow.abort(StreamError.MESSAGE, "a datagram with context ID 0 on a tunnel without a target");
   }
 
+  /// Sends a client's datagram to the peer that its context identifies, or counts it as dropped.
+  ///
+  /// @return false if the context is unknown or the datagram's [PeerHeader] is malformed
   @Override
   public boolean payload(long context, ByteBuf payload) {
     Endpoint peer = context == uncompressedContext ? null : peersByContext.get(context);
@@ -235,7 +241,10 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     port.ifPresent(PublicPort::flush);
   }
 
-  /// Relays a peer's datagram to the client, or drops it if no context covers the peer.
+  /// Relays a peer's datagram to the client. The datagram is dropped if no context covers the peer
+  /// or the rate limit is exceeded.
+  ///
+  /// @param packet a [PeerHeader] with the sender's address, followed by the payload
   @Override
   public void received(ByteBuf packet) {
     int start = packet.readerIndex();
