@@ -28,23 +28,23 @@ public final class FieldLines {
     return name.toLowerCase(Locale.ROOT);
   }
 
-  /// A copy with a line appended.
+  /// Returns a copy with one more field line at the end. The name is converted to lower case.
   public FieldLines with(String name, String value) {
     var more = new ArrayList<>(lines);
     more.add(Map.entry(lowerCase(name), value));
     return new FieldLines(List.copyOf(more));
   }
 
-  /// A copy without the lines of this name.
+  /// Returns a copy without the field lines that have this name.
   ///
-  /// @param name in lower case
+  /// @param name the field name, in lower case
   public FieldLines without(String name) {
     return new FieldLines(lines.stream().filter(line -> !line.getKey().equals(name)).toList());
   }
 
-  /// The values of all lines with this name.
+  /// Returns the values of all field lines that have this name.
   ///
-  /// @param name in lower case
+  /// @param name the field name, in lower case
   public List<String> values(String name) {
     return lines.stream()
         .filter(line -> line.getKey().equals(name))
@@ -52,12 +52,15 @@ public final class FieldLines {
         .toList();
   }
 
-  /// The value, if there is exactly one line with this name.
+  /// Returns the field's value if exactly one line has this name, and empty otherwise.
+  ///
+  /// @param name the field name, in lower case
   public Optional<String> single(String name) {
     List<String> values = values(name);
     return values.size() == 1 ? Optional.of(values.getFirst()) : Optional.empty();
   }
 
+  /// Returns whether any line has this name, which must be in lower case.
   public boolean contains(String name) {
     return lines.stream().anyMatch(line -> line.getKey().equals(name));
   }

@@ -5,11 +5,12 @@ import java.lang.invoke.VarHandle;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// Counts the UDP payloads that a tunnel sent, received and dropped. Written by one event loop;
-/// reads are thread-safe and monotonic.
+/// Counts the UDP payloads that a tunnel sent, received and dropped. Only one event loop may update
+/// the counters, but any thread may read them. The counts never decrease.
 public final class FlowCounters {
   private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final FlowDrop[] DROPS = FlowDrop.values();
+  // Indexes into `counts`. The drop counts come last, in the order of the FlowDrop constants.
   private static final int SENT = 0;
   private static final int SENT_BYTES = 1;
   private static final int RECEIVED = 2;
@@ -28,6 +29,7 @@ public final class FlowCounters {
     this.parents = parents.clone();
   }
 
+  /// Counts a payload that was queued for sending.
   void sent(int bytes, boolean capsule) {
     add(SENT, 1);
     add(SENT_BYTES, bytes);
@@ -36,12 +38,13 @@ public final class FlowCounters {
     }
   }
 
+  /// Counts a payload that was delivered to the handler.
   void received(int bytes) {
     add(RECEIVED, 1);
     add(RECEIVED_BYTES, bytes);
   }
 
-  /// Counts a dropped payload. Call it on the event loop.
+  /// Counts a dropped payload. Call it on the event loop that updates these counters.
   public void dropped(FlowDrop reason) {
     add(FIRST_DROP + reason.ordinal(), 1);
   }
@@ -60,7 +63,7 @@ public final class FlowCounters {
     return get(CAPSULES_SENT);
   }
 
-  /// Payloads delivered to the handler.
+  /// Returns the number of received payloads that were delivered to the tunnel's [UdpFlowHandler].
   public long received() {
     return get(RECEIVED);
   }
@@ -69,7 +72,7 @@ public final class FlowCounters {
     return get(RECEIVED_BYTES);
   }
 
-  /// Payloads dropped for this reason.
+  /// Returns the number of payloads that were dropped for this reason.
   public long total(FlowDrop reason) {
     return get(FIRST_DROP + reason.ordinal());
   }

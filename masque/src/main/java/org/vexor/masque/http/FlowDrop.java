@@ -11,6 +11,6 @@ public enum FlowDrop {
   SEND_CLOSED,
   /// The received datagram has a context ID that is not registered (RFC 9298 §4).
   RECEIVE_UNKNOWN_CONTEXT,
-  /// The received datagram has no context ID.
+  /// The received datagram is too short to contain a context ID.
   RECEIVE_MALFORMED
 }

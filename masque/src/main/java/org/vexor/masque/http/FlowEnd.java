@@ -1,10 +1,10 @@
 package org.vexor.masque.http;
 
-/// How a tunnel ended.
+/// Describes how a tunnel ended.
 ///
 /// @param kind the cause
 /// @param code the peer's HTTP error code if it reset the stream; otherwise 0
-/// @param text details; may be empty
+/// @param text a human-readable explanation, which may be empty
 public record FlowEnd(Kind kind, long code, String text) {
   /// The cause of a tunnel's end.
   public enum Kind {
@@ -12,7 +12,7 @@ public record FlowEnd(Kind kind, long code, String text) {
     FINISHED,
     /// The peer reset the stream.
     ABORTED,
-    /// This side reset the stream because of malformed input.
+    /// This side reset the stream because the peer sent malformed data.
     MALFORMED,
     /// This side closed or aborted the tunnel.
     LOCAL,

@@ -45,7 +45,8 @@ public final class HeaderSections {
     return headers;
   }
 
-  /// Reads a request; a missing pseudo-header becomes an empty string.
+  /// Converts Netty's headers to a request head. A missing `:method`, `:scheme`, `:authority` or
+  /// `:path` becomes an empty string.
   public static RequestHead request(Headers<CharSequence, CharSequence, ?> headers) {
     return new RequestHead(
         text(headers.get(METHOD)),
@@ -56,7 +57,7 @@ public final class HeaderSections {
         fields(headers));
   }
 
-  /// Reads a response; empty if `:status` is missing or invalid.
+  /// Converts Netty's headers to a response head. Returns empty if `:status` is missing or invalid.
   public static Optional<ResponseHead> response(Headers<CharSequence, CharSequence, ?> headers) {
     String status = text(headers.get(STATUS));
     return status.matches("[1-9][0-9][0-9]")

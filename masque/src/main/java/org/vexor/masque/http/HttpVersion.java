@@ -14,7 +14,7 @@ public enum HttpVersion {
     this.alpn = alpn;
   }
 
-  /// The display name.
+  /// Returns the name to show to users, such as `HTTP/3`.
   public String label() {
     return label;
   }

@@ -8,7 +8,7 @@ package org.vexor.masque.http;
 public record RequestFailure(Kind kind, long code, String text) {
   /// The category of a failure.
   public enum Kind {
-    /// The peer's stream limit is reached.
+    /// No stream could be opened, because the peer's limit on concurrent streams is reached.
     NO_STREAM,
     /// The stream was reset, ended early or timed out.
     STREAM,

@@ -3,8 +3,9 @@ package org.vexor.masque.http;
 /// Handles incoming requests, on each stream's event loop.
 @FunctionalInterface
 public interface RequestHandler {
-  /// Called with a new request, which must be answered with [ServerStream#respond], now or later.
+  /// Called with a new request. The handler must send a response with [ServerStream#respond],
+  /// either during this call or later.
   ///
-  /// @return the listener for the stream
+  /// @return the listener for the stream's further events
   StreamListener request(ServerStream stream, RequestHead head);
 }

@@ -21,25 +21,25 @@ public record RequestHead(
     String authority,
     String path,
     FieldLines fields) {
-  /// `:protocol` of UDP tunnels (RFC 9298 §3).
+  /// The `:protocol` value of UDP tunnels (RFC 9298 §3).
   public static final String CONNECT_UDP = "connect-udp";
 
-  /// `:protocol` of IP tunnels (RFC 9484 §4).
+  /// The `:protocol` value of IP tunnels (RFC 9484 §4).
   public static final String CONNECT_IP = "connect-ip";
 
   /// The CONNECT method.
   public static final String CONNECT = "CONNECT";
 
-  /// A CONNECT-UDP request.
+  /// Creates a CONNECT-UDP request.
   ///
-  /// @param extra further fields, such as credentials
+  /// @param extra additional header fields, such as credentials
   public static RequestHead connectUdp(String authority, String path, FieldLines extra) {
     return extendedConnect(CONNECT_UDP, authority, path, extra);
   }
 
-  /// A CONNECT-IP request.
+  /// Creates a CONNECT-IP request.
   ///
-  /// @param extra further fields, such as credentials
+  /// @param extra additional header fields, such as credentials
   public static RequestHead connectIp(String authority, String path, FieldLines extra) {
     return extendedConnect(CONNECT_IP, authority, path, extra);
   }
@@ -55,9 +55,10 @@ public record RequestHead(
         extra.with(CapsuleProtocol.NAME, CapsuleProtocol.VALUE));
   }
 
-  /// A plain CONNECT request (RFC 9110 §9.3.6).
+  /// Creates a plain CONNECT request, which opens a TCP tunnel (RFC 9110 §9.3.6).
   ///
-  /// @param target `HOST:PORT`
+  /// @param target the destination, as `HOST:PORT`
+  /// @param extra additional header fields, such as credentials
   public static RequestHead connectTcp(String target, FieldLines extra) {
     return new RequestHead(CONNECT, Optional.empty(), "", target, "", extra);
   }
@@ -70,7 +71,7 @@ public record RequestHead(
     return method.equals(CONNECT) && protocol.filter(CONNECT_IP::equalsIgnoreCase).isPresent();
   }
 
-  /// Whether a protocol is CONNECT-UDP or CONNECT-IP, ignoring case (RFC 9110 §7.8).
+  /// Returns whether `name` is `connect-udp` or `connect-ip`, ignoring case (RFC 9110 §7.8).
   public static boolean isTunnelProtocol(String name) {
     return name.equalsIgnoreCase(CONNECT_UDP) || name.equalsIgnoreCase(CONNECT_IP);
   }
@@ -81,7 +82,8 @@ public record RequestHead(
     return !method.equals(CONNECT) && scheme.equalsIgnoreCase("http");
   }
 
-  /// Whether this is a plain CONNECT.
+  /// Returns whether this is a plain CONNECT request, which has no `:protocol` and opens a TCP
+  /// tunnel.
   public boolean isConnectTcp() {
     return method.equals(CONNECT) && protocol.isEmpty();
   }

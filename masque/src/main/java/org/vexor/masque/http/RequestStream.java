@@ -14,29 +14,30 @@ public interface RequestStream {
 
   ByteBufAllocator allocator();
 
-  /// Queues body bytes.
+  /// Queues body bytes for sending.
   ///
-  /// @param bytes released by the stream
+  /// @param bytes the data; the stream takes ownership of the buffer and releases it
   void write(ByteBuf bytes);
 
   /// Sends the queued bytes.
   void flush();
 
-  /// Whether the write buffer is below its limit.
+  /// Returns whether the sending direction is open and the write buffer is below its limit.
   boolean isWritable();
 
   /// Sets the write buffer limit in bytes, above which [#isWritable] returns false. A larger buffer
-  /// absorbs bursts of payloads that would otherwise be dropped.
+  /// absorbs bursts of payloads that would otherwise be dropped. The default implementation does
+  /// nothing.
   default void setRoom(int bytes) {}
 
   /// Pauses or resumes reading. While reading is paused, flow control eventually stops the peer
   /// from sending.
   void setReading(boolean reading);
 
-  /// Flushes, and closes the sending direction.
+  /// Flushes the queued bytes, and closes the sending direction.
   void finish();
 
-  /// Resets the stream in both directions. Does nothing if it is closed.
+  /// Resets the stream in both directions. Does nothing if the stream is already closed.
   void abort(StreamError error);
 
   /// Closes the receiving direction without discarding outbound data that is still queued. Call it
@@ -53,14 +54,16 @@ public interface RequestStream {
     return false;
   }
 
-  /// The current maximum size of an HTTP Datagram, including its context ID; 0 without datagrams.
+  /// Returns the current maximum size of an HTTP Datagram, including its context ID, or 0 if
+  /// [#hasDatagrams] is false.
   default int maxDatagramBytes() {
     return 0;
   }
 
   /// Returns whether [#sendDatagram] would accept a datagram of this size although it exceeds
-  /// [#maxDatagramBytes]. During path MTU discovery, such a datagram is buffered briefly, and is
-  /// sent if the path turns out to carry it. Always false if called outside the event loop.
+  /// [#maxDatagramBytes]. While path MTU discovery is in progress, such a datagram is buffered
+  /// briefly, and is sent if the discovered MTU is large enough. Always returns false if called
+  /// outside the event loop.
   default boolean holdsDatagram(int bytes) {
     return false;
   }
@@ -69,7 +72,8 @@ public interface RequestStream {
   /// are delivered during this call.
   default void acceptDatagrams(DatagramReceiver receiver) {}
 
-  /// Makes any datagram for this request abort the stream.
+  /// Declares that this request does not use datagrams. If one arrives for it, the stream is
+  /// aborted.
   default void refuseDatagrams() {}
 
   /// Sends an HTTP Datagram, without a delivery guarantee. [#hasDatagrams] must be true. No flush

@@ -7,7 +7,8 @@ import java.util.concurrent.TimeUnit;
 /// Tracks a request that awaits its response, and ensures that the request's [ResponseHandler] is
 /// called exactly once, at the latest after a timeout. Confined to the stream's event loop.
 public final class ResponseExpectation {
-  /// The response timeout, which is longer than a proxy needs to resolve a name and connect.
+  /// The response timeout. It leaves a proxy enough time to resolve a name and connect to the
+  /// target.
   private static final long TIMEOUT_SECONDS = 30;
 
   private final ResponseHandler handler;
@@ -18,7 +19,7 @@ public final class ResponseExpectation {
     this.handler = handler;
   }
 
-  /// Starts the timeout; call it when the request has been sent.
+  /// Starts the response timeout. Call it when the request has been sent.
   public void begin(RequestStream stream) {
     timeout =
         Optional.of(
@@ -40,10 +41,11 @@ public final class ResponseExpectation {
     timeout.ifPresent(timer -> timer.cancel(false));
   }
 
-  /// Handles a received header section. Interim (1xx) responses are ignored.
+  /// Passes a received response to the handler. Interim (1xx) responses are ignored.
   ///
-  /// @param head the parsed response; empty if the header section is not a valid response
-  /// @return the stream's listener if this was the final response, otherwise empty
+  /// @param head the parsed response; empty if the header section is not a valid response, which
+  ///   fails the request
+  /// @return the stream's listener if the handler was given the final response, otherwise empty
   public Optional<StreamListener> received(RequestStream stream, Optional<ResponseHead> head) {
     if (isDone || head.filter(ResponseHead::isInterim).isPresent()) {
       return Optional.empty();

@@ -17,10 +17,11 @@ public record ResponseHead(int status, FieldLines fields) {
   /// Statuses that the Capsule Protocol forbids (RFC 9297 §3.2).
   private static final Set<Integer> FORBIDDEN_WITH_CAPSULES = Set.of(204, 205, 206);
 
+  /// Header fields that the Capsule Protocol forbids (RFC 9297 §3.2).
   private static final Set<String> CONTENT_FIELDS =
       Set.of("content-length", "content-type", "transfer-encoding");
 
-  /// A 200 response that enables the Capsule Protocol.
+  /// Creates the 200 response that accepts a tunnel request and enables the Capsule Protocol.
   public static ResponseHead tunnel(FieldLines extra) {
     return new ResponseHead(OK, extra.with(CapsuleProtocol.NAME, CapsuleProtocol.VALUE));
   }

@@ -3,7 +3,7 @@ package org.vexor.masque.http;
 /// The reasons for resetting a stream, with their error codes (RFC 9114 §8.1, RFC 9113 §7).
 /// HTTP/1.1 closes the connection instead.
 public enum StreamError {
-  /// No error; the peer should stop sending.
+  /// There is no error, but the peer should stop sending.
   NONE(0x100, 0x0),
   /// An internal error.
   INTERNAL(0x102, 0x2),
@@ -13,9 +13,10 @@ public enum StreamError {
   REJECTED(0x10b, 0x7),
   /// The request is no longer needed.
   CANCELLED(0x10c, 0x8),
-  /// A malformed message, such as a truncated capsule (RFC 9297 §3.3).
+  /// The peer sent a malformed message, such as a truncated capsule (RFC 9297 §3.3).
   MESSAGE(0x10e, 0x1),
-  /// The connection to the target failed.
+  /// The tunnel of a CONNECT request failed, for example because the connection to its target was
+  /// reset.
   CONNECT(0x10f, 0xa),
   /// A datagram arrived for a request that does not accept datagrams (RFC 9297 §2).
   DATAGRAM(0x33, 0x1);

@@ -4,7 +4,8 @@ import io.netty.buffer.ByteBuf;
 
 /// Receives the events of a request stream, on its event loop.
 public interface StreamListener {
-  /// Called with body bytes, which are valid only during the call unless retained.
+  /// Called with body bytes. The buffer is valid only during the call, unless the listener retains
+  /// it.
   void data(ByteBuf bytes);
 
   /// Called after each batch of data, so that the listener can flush its output.
@@ -18,8 +19,8 @@ public interface StreamListener {
   /// @param code the error code, as defined by the stream's HTTP version
   void aborted(long code);
 
-  /// Called when the peer has stopped reading (STOP_SENDING); it may still send. This is detected
-  /// only when a later write fails. The default implementation treats it as a reset.
+  /// Called when the peer has stopped reading (QUIC STOP_SENDING), although it may still send data.
+  /// This is detected only when a later write fails. The default implementation calls [#aborted].
   default void stopped() {
     aborted(StreamError.CANCELLED.http3());
   }
@@ -30,6 +31,6 @@ public interface StreamListener {
   /// Called when [RequestStream#maxDatagramBytes] has changed.
   default void maxDatagramChanged() {}
 
-  /// Called when the stream is closed. This is always the last call, and it is never omitted.
+  /// Called when the stream has closed, for whatever reason. No other calls follow.
   void closed();
 }

@@ -13,7 +13,7 @@ import org.vexor.masque.datagram.DatagramReceiver;
 /// client and the proxy. It sends QUIC DATAGRAM frames if they were negotiated and DATAGRAM
 /// capsules otherwise, and receives both. Confined to the stream's event loop.
 public final class UdpFlow implements StreamListener, DatagramReceiver {
-  /// The maximum UDP payload: 65,535 less the 8-byte header.
+  /// The maximum size of a UDP payload: 65,535 bytes minus the 8-byte UDP header.
   public static final int MAX_UDP_PAYLOAD_BYTES = 65_527;
 
   /// The size of the write buffer for capsules. It is large enough for the burst of packets
@@ -25,11 +25,17 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   private final FlowCounters counters;
   private final CapsuleParser capsuleParser;
 
-  /// The context ID of [#send(ByteBuf)] and [UdpFlowHandler#payload(ByteBuf)].
+  /// The context ID that [#send(ByteBuf)] uses, and whose payloads are passed to
+  /// [UdpFlowHandler#payload(ByteBuf)].
   private long defaultContextId = DatagramHeader.UDP_PAYLOAD;
 
+  /// Whether a payload was dropped for lack of queue space, so that the handler must be notified
+  /// when the stream becomes writable.
   private boolean awaitsWritable;
+
+  /// Whether payloads were delivered since the last call of [UdpFlowHandler#payloadsRead].
   private boolean readCompletePending;
+
   private boolean isClosed;
 
   /// The result of sending a payload.
@@ -68,14 +74,14 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     defaultContextId = id;
   }
 
-  /// Sends a payload in the default context.
+  /// Sends a payload with the default context ID.
   ///
   /// @param payload the payload, whose readable bytes are consumed; the caller must release it
   public Sent send(ByteBuf payload) {
     return send(defaultContextId, payload);
   }
 
-  /// Sends a payload in context `id`.
+  /// Sends a payload with the given context ID.
   ///
   /// @param payload the payload, whose readable bytes are consumed; the caller must release it
   public Sent send(long id, ByteBuf payload) {
@@ -117,12 +123,13 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     return true;
   }
 
-  /// Flushes queued capsules; call it once per batch.
+  /// Flushes the queued capsules. Call it after each batch of payloads.
   public void flush() {
     stream.flush();
   }
 
-  /// The current maximum payload size, which follows the path MTU.
+  /// Returns the current maximum payload size. With QUIC DATAGRAM frames it depends on the path
+  /// MTU; with capsules it is [#MAX_UDP_PAYLOAD_BYTES].
   public int maxPayloadBytes() {
     return maxPayloadBytes(Varint.length(defaultContextId));
   }
@@ -158,7 +165,9 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     }
   }
 
-  /// Resets the stream.
+  /// Resets the stream with `error`, and ends the tunnel.
+  ///
+  /// @param text the explanation that the handler receives in the [FlowEnd]
   public void abort(StreamError error, String text) {
     if (!isClosed) {
       stream.abort(error);
@@ -287,7 +296,8 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
     @Override
     public void skipped(long type, long lengthBytes, boolean tooLong) {
-      // A payload above the UDP maximum must abort the stream (RFC 9298 §5).
+      // The capsule is larger than the largest valid DATAGRAM capsule. A payload that exceeds the
+      // UDP maximum must abort the stream (RFC 9298 §5).
       if (tooLong) {
         abortAsMalformed(StreamError.MESSAGE, "a DATAGRAM capsule of " + lengthBytes + " bytes");
       }

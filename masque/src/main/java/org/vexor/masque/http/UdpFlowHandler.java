@@ -4,13 +4,14 @@ import io.netty.buffer.ByteBuf;
 
 /// Receives the events of a [UdpFlow], on the stream's event loop.
 public interface UdpFlowHandler {
-  /// Called with a UDP payload. It may be empty, and is valid only during the call.
+  /// Called with a UDP payload that has the flow's default context ID. The buffer may be empty, and
+  /// is valid only during the call.
   void payload(ByteBuf payload);
 
   /// Called with a payload whose context ID is not the flow's default (RFC 9298 §4). The buffer is
   /// valid only during the call.
   ///
-  /// @return false if the context is unknown
+  /// @return false if the context ID is unknown, in which case the payload is counted as dropped
   default boolean payload(long context, ByteBuf payload) {
     return false;
   }
@@ -21,7 +22,7 @@ public interface UdpFlowHandler {
     return false;
   }
 
-  /// Called with a capsule for whose type [#wantsCapsule] returned true.
+  /// Called with a capsule if [#wantsCapsule] returned true for its type.
   ///
   /// @param value the capsule's value, valid only during the call
   /// @return false if the capsule is malformed, which aborts the tunnel
@@ -32,8 +33,9 @@ public interface UdpFlowHandler {
   /// Called after each batch of payloads, so that the handler can flush its output.
   default void payloadsRead() {}
 
-  /// Called when sending can resume after a [FlowDrop#SEND_QUEUE_FULL] drop. It is called only when
-  /// payloads are sent as capsules.
+  /// Called when the stream becomes writable again after a [FlowDrop#SEND_QUEUE_FULL] drop. Rely on
+  /// it only while payloads are sent as capsules, because nothing signals free space in the QUIC
+  /// datagram queue.
   default void writable() {}
 
   /// Called when [UdpFlow#maxPayloadBytes] has changed.

@@ -2,8 +2,8 @@
 ///
 /// The packages `http1`, `http2` and `http3` implement [RequestStream] and call a [StreamListener],
 /// always on the stream's event loop. Start with [UdpFlow], which carries UDP payloads on such a
-/// stream. A payload is sent once, or dropped and counted; one that is too large for a QUIC
-/// DATAGRAM frame is never sent as a capsule instead.
+/// stream. It either sends a payload once, or drops and counts it. If QUIC DATAGRAM frames are in
+/// use, a payload that is too large for them is dropped rather than sent as a capsule.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.masque.http;

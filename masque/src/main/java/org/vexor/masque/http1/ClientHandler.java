@@ -24,6 +24,8 @@ final class ClientHandler extends TunnelHandler {
   private final Http1Stream stream;
   private final RequestHead head;
   private final ResponseExpectation expectation;
+
+  /// The final response; empty until its head has arrived.
   private Optional<HttpResponse> response = Optional.empty();
 
   /// Tunnel data that arrived together with the response, before the stream had a listener.
@@ -55,7 +57,8 @@ final class ClientHandler extends TunnelHandler {
         if (response.isPresent() && !httpResponse.decoderResult().isSuccess()) {
           malformed("malformed HTTP response");
         } else if (response.isPresent() && !establishesTunnel(httpResponse)) {
-          // A refusal is reported at once, without waiting for its body.
+          // A response that does not establish a tunnel is reported at once, without waiting for
+          // its body.
           finalResponse(Heads.response(httpResponse, head));
         }
       } else if (message instanceof LastHttpContent && response.isPresent()) {
@@ -73,8 +76,11 @@ final class ClientHandler extends TunnelHandler {
         : status >= FIRST_FINAL_STATUS && status < 300;
   }
 
-  /// Passes the final response to the handler, and switches to tunnel mode if it is a success. An
-  /// empty argument means that the response to an Upgrade request was invalid.
+  /// Passes the final response to the request's [ResponseHandler]. After a 2xx response the
+  /// connection switches to tunnel mode, and after any other it is closed.
+  ///
+  /// @param finalResponse the converted response; empty if the response to an Upgrade request was
+  ///   invalid
   private void finalResponse(Optional<ResponseHead> finalResponse) {
     if (finalResponse.isEmpty()) {
       malformed("the response to the Upgrade request does not switch protocols");
@@ -82,8 +88,8 @@ final class ClientHandler extends TunnelHandler {
     }
     boolean isTunnelEstablished = finalResponse.get().isSuccess();
     if (isTunnelEstablished) {
-      // Remove the codec before the listener can write tunnel data. Bytes that followed the
-      // response are then passed to onEarlyData.
+      // Remove the codec before the listener can write tunnel data. On removal, the codec passes on
+      // any bytes that followed the response, and they arrive in onEarlyData.
       stream.channel().pipeline().remove(codec);
       if (head.protocol().isEmpty()) {
         stream.becomeTcpTunnel();
@@ -113,7 +119,8 @@ final class ClientHandler extends TunnelHandler {
 
   @Override
   void onClosedWithoutListener() {
-    // A proxy that abandons a handshake closes without a response, so the request may be retried.
+    // A proxy that abandons a handshake closes the connection without a response. This is reported
+    // as a connection failure, so that the request may be retried.
     expectation.ended(
         stream, RequestFailure.Kind.CONNECTION, 0, "the connection closed without a response");
   }

@@ -32,6 +32,8 @@ final class ForwardedExchange {
   private final HttpVersion version;
   private boolean requestRead;
   private boolean responded;
+
+  /// The last write of the response; empty until [#closeAfter] is called.
   private Optional<ChannelFuture> finalWriteFuture = Optional.empty();
 
   ForwardedExchange(Http1Stream stream, HttpVersion version) {
@@ -58,7 +60,8 @@ final class ForwardedExchange {
     }
   }
 
-  /// Called when the client half-closes, which aborts an incomplete request.
+  /// Called when the client has closed its sending direction. If the request is still incomplete,
+  /// the listener is told that the stream was aborted.
   void finished() {
     if (!requestRead) {
       stream.listener().ifPresent(each -> each.aborted(StreamError.MESSAGE.http3()));
@@ -77,7 +80,7 @@ final class ForwardedExchange {
     }
   }
 
-  /// Writes the head of a response whose body follows.
+  /// Writes the head of the final response. The caller then writes the body to the stream.
   void respond(ResponseHead head) {
     responded = true;
     HttpResponse response = Heads.of(head, Optional.empty());
@@ -92,7 +95,8 @@ final class ForwardedExchange {
     var _ = stream.channel().write(response);
   }
 
-  /// Ends the response, and then the connection.
+  /// Ends the response and closes the connection, as described for [#closeAfter]. Does nothing if
+  /// closing has already begun.
   void close() {
     if (finalWriteFuture.isEmpty()) {
       closeAfter(
@@ -103,9 +107,8 @@ final class ForwardedExchange {
     }
   }
 
-  /// Closes the connection once `finalWrite` has completed and the request has been read
-  /// completely. If the request is still incomplete after [#LINGER_SECONDS], the connection is
-  /// closed anyway.
+  /// Closes the connection once `finalWrite` has completed and the request has ended. If the
+  /// request has not ended after [#LINGER_SECONDS], the connection is closed anyway.
   void closeAfter(ChannelFuture finalWrite) {
     finalWriteFuture = Optional.of(finalWrite);
     if (requestRead) {

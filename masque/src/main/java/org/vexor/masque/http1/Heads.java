@@ -26,6 +26,7 @@ final class Heads {
 
   private Heads() {}
 
+  /// Converts a [RequestHead] to Netty's request. Extended CONNECT becomes a GET with `Upgrade`.
   static HttpRequest of(RequestHead head) {
     boolean tcp = head.isConnectTcp();
     String method = head.protocol().isPresent() ? HttpMethod.GET.name() : head.method();
@@ -43,8 +44,8 @@ final class Heads {
     return request;
   }
 
-  /// Converts the response to a tunnel request. Returns empty if the request was an Upgrade, and
-  /// the response either has a 2xx status or is a 101 that does not switch to the requested
+  /// Converts Netty's response to a [ResponseHead]. If `request` was an Upgrade, the result is
+  /// empty for a 2xx response, and for a 101 response that does not switch to the requested
   /// protocol.
   static Optional<ResponseHead> response(HttpResponse response, RequestHead request) {
     int status = response.status().code();
@@ -66,13 +67,13 @@ final class Heads {
     return switched ? Optional.of(new ResponseHead(OK, fields)) : Optional.empty();
   }
 
-  /// Converts a request; empty if it is malformed.
+  /// Converts Netty's request to a [RequestHead]. Returns empty if the request is malformed.
   static Optional<RequestHead> request(HttpRequest request) {
     FieldLines fields = fields(request.headers());
     Optional<String> host = fields.single("host");
     boolean connect = request.method().equals(HttpMethod.CONNECT);
-    // Many clients send proxy requests as HTTP/1.0. Only HTTP/1.1 requires a Host field (RFC 9112
-    // §3.2).
+    // HTTP/1.0 is accepted for CONNECT and for absolute URLs, because many clients send such proxy
+    // requests. Only HTTP/1.1 requires a Host field (RFC 9112 §3.2).
     Optional<PageUrl> absoluteUrl = PageUrl.parse(request.uri());
     boolean isHttp10 =
         (connect || absoluteUrl.isPresent())
@@ -128,7 +129,8 @@ final class Heads {
         .or(() -> offered.stream().findFirst());
   }
 
-  /// The path of an origin-form or absolute-form target.
+  /// Returns the path and query of a request target, which is either a path or an absolute URL (RFC
+  /// 9112 §3.2).
   private static String path(String uri) {
     int scheme = uri.indexOf("://");
     if (uri.startsWith("/") || scheme < 0) {
@@ -142,7 +144,7 @@ final class Heads {
     return elements(fields, name).anyMatch(token::equalsIgnoreCase);
   }
 
-  /// The elements of a comma-separated field, over all its lines.
+  /// Returns the elements of a comma-separated field, collected from all lines with that name.
   private static Stream<String> elements(FieldLines fields, String name) {
     return fields.values(name).stream()
         .flatMap(value -> Arrays.stream(value.split(",", -1)))
@@ -150,7 +152,8 @@ final class Heads {
         .filter(token -> !token.isEmpty());
   }
 
-  /// Converts a response. A successful response to an Upgrade request becomes a 101.
+  /// Converts a [ResponseHead] to Netty's response. A successful response to an Upgrade request
+  /// becomes a 101.
   ///
   /// @param protocol the protocol of the Upgrade request; empty for other requests
   static HttpResponse of(ResponseHead head, Optional<String> protocol) {
@@ -170,7 +173,7 @@ final class Heads {
     return FieldLines.of(headers.entries());
   }
 
-  /// Removes `Connection`, `Upgrade` and `Host`.
+  /// Returns a copy without the `Connection`, `Upgrade` and `Host` fields.
   private static FieldLines withoutConnectionFields(FieldLines fields) {
     return FieldLines.of(
         fields.lines().stream()

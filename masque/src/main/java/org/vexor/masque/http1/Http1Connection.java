@@ -14,7 +14,8 @@ import org.vexor.masque.http.ResponseHandler;
 
 /// An HTTP/1.1 connection that carries a single request.
 public final class Http1Connection {
-  /// The name of the `Upgrade` field, which is also the token that announces it in `Connection`.
+  /// The name of the `Upgrade` header field. An Upgrade request or response also lists this word in
+  /// its `Connection` field.
   static final String UPGRADE = "upgrade";
 
   /// The maximum length of the request line. This and the header limit exceed Netty's defaults, to
@@ -25,8 +26,8 @@ public final class Http1Connection {
 
   private Http1Connection() {}
 
-  /// Sends a request after the TLS handshake; call it on the channel's event loop. The connection
-  /// closes with the tunnel, or after a refusal.
+  /// Sends a request on a channel whose TLS handshake has completed. Call it on the channel's event
+  /// loop. The connection is closed when the tunnel ends, or if the response is not a success.
   public static void request(Channel channel, RequestHead head, ResponseHandler handler) {
     var codec = new HttpClientCodec();
     var client = new ClientHandler(codec, new Http1Stream(channel), head, handler);
@@ -34,7 +35,8 @@ public final class Http1Connection {
     client.send();
   }
 
-  /// Answers one request on a plain channel, or on one whose TLS handshake is done.
+  /// Sets up a channel to serve one request. The channel either does not use TLS, or has completed
+  /// its TLS handshake.
   public static void server(Channel channel, RequestHandler requests) {
     var codec = new HttpServerCodec(decoderConfig());
     channel.pipeline().addLast(codec, new ServerHandler(codec, channel, requests));
@@ -50,7 +52,8 @@ public final class Http1Connection {
         .setUseRfc9112TransferEncoding(true);
   }
 
-  /// The status with which to reject a request head: 414 or 431 if it exceeds a limit, else 400.
+  /// Returns the status with which to reject an invalid request: 414 if its request line is too
+  /// long, 431 if its headers are too large, and 400 otherwise.
   public static HttpResponseStatus rejection(HttpRequest request) {
     return switch (request.decoderResult().cause()) {
       case TooLongHttpLineException _ -> HttpResponseStatus.REQUEST_URI_TOO_LONG;

@@ -17,8 +17,8 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
 /// Presents an HTTP/1.1 connection as a request stream. A TCP tunnel (plain CONNECT) can be
-/// half-closed with TLS `close_notify` (RFC 8446 §6.1). A tunnel that carries capsules closes as
-/// soon as either side finishes.
+/// half-closed with TLS `close_notify` (RFC 8446 §6.1). A tunnel that carries capsules cannot be
+/// half-closed, so [#finish] closes its connection.
 class Http1Stream implements RequestStream {
   private final Channel channel;
   private Optional<StreamListener> listener = Optional.empty();
@@ -45,11 +45,13 @@ class Http1Stream implements RequestStream {
   /// Marks the stream as a TCP tunnel, whose two directions can be closed independently.
   final void becomeTcpTunnel() {
     allowsHalfClosure = true;
-    // Otherwise Netty closes the channel on the FIN that follows the peer's close_notify.
+    // Without this option, Netty closes the channel when it receives the TCP FIN that follows the
+    // peer's close_notify.
     boolean _ = channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
   }
 
-  /// Called when the peer has closed its sending direction cleanly.
+  /// Called when the peer has closed its sending direction cleanly. Closes the connection if this
+  /// side has finished sending too.
   final void onInputClosed() {
     receiving = false;
     if (!sending) {
@@ -57,7 +59,7 @@ class Http1Stream implements RequestStream {
     }
   }
 
-  /// Flushes pending writes, and then closes.
+  /// Flushes pending writes, and closes the connection when they have completed.
   void closeWhenSent() {
     channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }

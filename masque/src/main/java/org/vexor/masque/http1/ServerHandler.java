@@ -18,14 +18,16 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 
-/// The server side of an HTTP/1.1 connection: one request, which is tunneled, forwarded or refused.
+/// The server side of an HTTP/1.1 connection. It handles one request, which opens a tunnel, is
+/// forwarded to an origin server, or is refused.
 final class ServerHandler extends TunnelHandler {
 
   private final ResponseStream stream;
   private final RequestHandler requests;
   private Optional<HttpRequest> request = Optional.empty();
 
-  /// The converted request; empty until the request arrives, or if it is malformed.
+  /// The version-independent form of the request. It is empty until the request arrives, and stays
+  /// empty if the request is malformed.
   private Optional<RequestHead> head = Optional.empty();
 
   private boolean isRequestComplete;
@@ -50,7 +52,7 @@ final class ServerHandler extends TunnelHandler {
         head = Heads.request(httpRequest);
         head.filter(RequestHead::isPage).ifPresent(parsed -> startForwarding(httpRequest, parsed));
       }
-      // The decoder emits nothing after a malformed head.
+      // A malformed request head also ends the request, because the decoder emits nothing after it.
       boolean last =
           message instanceof LastHttpContent
               || (message instanceof HttpRequest httpRequest
@@ -77,6 +79,8 @@ final class ServerHandler extends TunnelHandler {
     stream.forwardedExchange.ifPresentOrElse(ForwardedExchange::finished, listener::finished);
   }
 
+  /// Passes a completely received request to the request handler, or rejects it if it is malformed
+  /// or is a tunnel request with a body.
   private void dispatch(HttpRequest httpRequest) {
     HttpHeaders headers = httpRequest.headers();
     boolean hasBody =
@@ -89,8 +93,8 @@ final class ServerHandler extends TunnelHandler {
       return;
     }
     stream.protocol = head.get().protocol();
-    // Pause reading until the response is sent, so that bytes sent before it cannot be mistaken for
-    // tunnel data.
+    // Pause reading until the response is sent, so that bytes that the client sends too early
+    // cannot be mistaken for tunnel data.
     stream.setReading(false);
     stream.listener(requests.request(stream, head.get()));
     stream.resumeReadingIfReady();
@@ -111,8 +115,13 @@ final class ServerHandler extends TunnelHandler {
   /// The server's side of the request stream, which sends the response and then carries the tunnel.
   private static final class ResponseStream extends Http1Stream implements ServerStream {
     private final HttpServerCodec codec;
+
+    /// The protocol of an Upgrade request; empty for other requests.
     private Optional<String> protocol = Optional.empty();
+
+    /// Present if the request is forwarded to an origin server.
     private Optional<ForwardedExchange> forwardedExchange = Optional.empty();
+
     private boolean responded;
     private boolean granted;
 
@@ -140,7 +149,7 @@ final class ServerHandler extends TunnelHandler {
       var _ = channel().write(response);
       var written = channel().writeAndFlush(new DefaultLastHttpContent());
       if (granted) {
-        // Remove the codec at once, because the next bytes written belong to the tunnel.
+        // Remove the codec at once, because the next bytes to be written belong to the tunnel.
         channel().pipeline().remove(codec);
         if (protocol.isEmpty()) {
           becomeTcpTunnel();
@@ -163,7 +172,7 @@ final class ServerHandler extends TunnelHandler {
       forwardedExchange.ifPresentOrElse(ForwardedExchange::close, super::closeWhenSent);
     }
 
-    /// Resumes reading once the tunnel is granted and has a listener.
+    /// Resumes reading if the tunnel request has been accepted and the stream has a listener.
     private void resumeReadingIfReady() {
       if (granted && listener().isPresent()) {
         setReading(true);

@@ -8,8 +8,8 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import org.vexor.masque.http.StreamListener;
 
-/// The base class of the last handler in an HTTP/1.1 connection's pipeline. It receives decoded
-/// HTTP messages until a tunnel is established, and raw tunnel data afterwards.
+/// The base class for the last handler in an HTTP/1.1 connection's pipeline. The handler receives
+/// decoded HTTP messages until a tunnel is established, and raw tunnel data afterwards.
 abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(TunnelHandler.class.getName());
 
@@ -20,10 +20,10 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
     this.stream = stream;
   }
 
-  /// Handles a decoded HTTP object, and releases it.
+  /// Handles a decoded HTTP object. The implementation must release it.
   abstract void message(Object message);
 
-  /// Called if the connection ends before the stream has a listener.
+  /// Called if the connection closes, or the peer stops sending, before the stream has a listener.
   abstract void onClosedWithoutListener();
 
   @Override
@@ -48,7 +48,8 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
     listener.finished();
   }
 
-  /// Takes ownership of tunnel data that arrived before the stream had a listener.
+  /// Called with tunnel data that arrived before the stream had a listener. The implementation
+  /// takes ownership of the buffer.
   abstract void onEarlyData(ByteBuf bytes);
 
   @Override

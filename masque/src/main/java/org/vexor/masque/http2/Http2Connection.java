@@ -28,11 +28,13 @@ import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 
-/// An HTTP/2 connection over TLS, client or server. Confined to its event loop unless noted.
+/// An HTTP/2 connection over TLS, on either the client or the server side. Confined to its event
+/// loop unless noted.
 public final class Http2Connection {
   private static final System.Logger LOG = System.getLogger(Http2Connection.class.getName());
 
-  /// The initial connection window, which only WINDOW_UPDATE can enlarge (RFC 9113 §6.9.2).
+  /// The initial flow control window of a connection. Only a WINDOW_UPDATE frame can enlarge it
+  /// (RFC 9113 §6.9.2).
   private static final int INITIAL_CONNECTION_WINDOW_BYTES = 65_535;
 
   /// The number of RST_STREAM frames that a client may send per [#RESET_WINDOW_SECONDS] before its
@@ -42,6 +44,7 @@ public final class Http2Connection {
 
   private static final int RESET_WINDOW_SECONDS = 10;
 
+  /// Closes any stream that a server opens, because the client disables server push.
   private static final ChannelHandler NO_PUSHED_STREAMS =
       new ChannelInitializer<>() {
         @Override
@@ -61,7 +64,7 @@ public final class Http2Connection {
     this.channel = channel;
   }
 
-  /// Sets up a client on a channel that negotiated `h2`.
+  /// Sets up the client side on a channel whose TLS handshake selected the ALPN protocol `h2`.
   public static Http2Connection client(Channel channel, Http2Options options) {
     Http2Settings localSettings = settings(options).pushEnabled(false);
     return installHandlers(
@@ -71,7 +74,7 @@ public final class Http2Connection {
         options);
   }
 
-  /// Sets up a server on a channel that negotiated `h2`.
+  /// Sets up the server side on a channel whose TLS handshake selected the ALPN protocol `h2`.
   public static Http2Connection server(
       Channel channel, Http2Options options, RequestHandler requests) {
     Http2Settings localSettings =
@@ -120,8 +123,8 @@ public final class Http2Connection {
     channel.flush();
   }
 
-  /// Sends a request once the peer's SETTINGS have arrived, as Extended CONNECT requires.
-  /// Thread-safe.
+  /// Sends a request. It is deferred until the peer's SETTINGS have arrived, because they say
+  /// whether Extended CONNECT is supported. Thread-safe.
   public void request(RequestHead head, ResponseHandler handler) {
     var _ =
         settings.whenCompleteAsync(
@@ -184,7 +187,7 @@ public final class Http2Connection {
     return goAway.minimalCompletionStage();
   }
 
-  /// Sends GOAWAY. Thread-safe.
+  /// Sends GOAWAY, so that the peer starts no new requests on this connection. Thread-safe.
   public void refuseFurtherRequests() {
     channel
         .eventLoop()
@@ -204,12 +207,12 @@ public final class Http2Connection {
             });
   }
 
-  /// The `System.nanoTime` of the last read. Thread-safe.
+  /// Returns the `System.nanoTime` at which data was last read from the connection. Thread-safe.
   public long lastReceivedNs() {
     return lastReceivedNs;
   }
 
-  /// The bytes that are queued for the socket. Thread-safe.
+  /// Returns the number of bytes that are queued for writing to the socket. Thread-safe.
   public long waitingBytes() {
     ChannelOutboundBuffer outboundBuffer = channel.unsafe().outboundBuffer();
     return outboundBuffer == null ? 0 : outboundBuffer.totalPendingWriteBytes();
@@ -238,7 +241,7 @@ public final class Http2Connection {
     var _ = channel.close();
   }
 
-  /// Handles connection-level frames, last in the pipeline.
+  /// The last handler in the pipeline, which handles connection-level frames.
   private final class ConnectionFrameHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
@@ -253,7 +256,8 @@ public final class Http2Connection {
           }
           case Http2GoAwayFrame received -> goAway.complete(received.lastStreamId());
           case Http2PingFrame _ -> {
-            // Netty acknowledges pings; an acknowledgement only updates lastReceivedNs.
+            // Netty acknowledges the peer's pings itself. An acknowledgement of our own ping only
+            // needs to update lastReceivedNs, which channelReadComplete does.
           }
           default -> {
             // Other frame types need no handling.

@@ -3,7 +3,7 @@ package org.vexor.masque.http2;
 /// The local HTTP/2 settings.
 ///
 /// @param extendedConnect whether a server offers Extended CONNECT
-/// @param streams the maximum number of concurrent streams that the peer may open
+/// @param streams the maximum number of concurrent streams that a server allows its client to open
 /// @param streamWindowBytes the receive window of each stream
 /// @param connectionWindowBytes the receive window of the connection
 /// @param maxHeaderBytes the maximum size of a header section
@@ -29,6 +29,7 @@ public record Http2Options(
         offered, streams, streamWindowBytes, connectionWindowBytes, maxHeaderBytes);
   }
 
+  /// Returns a copy with a different limit on concurrent streams.
   public Http2Options withStreams(int count) {
     return new Http2Options(
         extendedConnect, count, streamWindowBytes, connectionWindowBytes, maxHeaderBytes);

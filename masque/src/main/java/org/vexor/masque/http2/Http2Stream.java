@@ -19,13 +19,15 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// An HTTP/2 request stream, client or server.
+/// An HTTP/2 request stream, on either the client or the server side.
 final class Http2Stream implements ServerStream {
   private final Http2StreamChannel channel;
   private Optional<StreamListener> listener = Optional.empty();
   private boolean sending = true;
   private boolean reset;
   private boolean responded;
+
+  /// The write of the END_STREAM frame by [#finish], or an already completed future before that.
   private ChannelFuture lastWrite;
 
   Http2Stream(Http2StreamChannel channel) {

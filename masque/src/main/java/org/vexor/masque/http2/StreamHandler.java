@@ -18,7 +18,7 @@ import org.vexor.masque.http.ResponseExpectation;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.StreamListener;
 
-/// Translates the frames and events of a request stream into [StreamListener] calls.
+/// Translates the frames and events of an HTTP/2 request stream into [StreamListener] calls.
 abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(StreamHandler.class.getName());
 
@@ -31,6 +31,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     this.stream = new Http2Stream(channel);
   }
 
+  /// Creates the handler for a stream that a client opened, which passes on the client's request.
   static StreamHandler server(
       Http2Connection connection, Http2StreamChannel channel, RequestHandler requests) {
     return new StreamHandler(connection, channel) {
@@ -46,6 +47,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     };
   }
 
+  /// Creates the handler for a client's stream, which sends `head` and awaits the response.
   static StreamHandler client(
       Http2Connection connection,
       Http2StreamChannel channel,
@@ -63,7 +65,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
         expectation.begin(stream());
       }
 
-      // The proxy has not processed the request, so it may be retried (RFC 9113 §6.8).
+      // The peer's GOAWAY means that it has not processed this request, so the request may be
+      // retried (RFC 9113 §6.8).
       @Override
       void onGoAway() {
         expectation.ended(
@@ -91,7 +94,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     return stream;
   }
 
-  /// Called with a header section while the stream has no listener.
+  /// Called with a request or response header section that arrives while the stream has no
+  /// listener.
   abstract void headers(Http2HeadersFrame frame);
 
   /// Called if the stream ends before it has a listener.

@@ -42,8 +42,8 @@ final class ClientStreamHandler extends StreamHandler {
     }
   }
 
-  /// Fails the request because the proxy's GOAWAY indicates that it will not be processed. The
-  /// request may be retried on another connection (RFC 9114 §5.2).
+  /// Fails the request, because the proxy's GOAWAY indicates that the proxy will not process it.
+  /// The request may be retried on another connection (RFC 9114 §5.2).
   void onGoAway() {
     expectation.ended(
         stream(), RequestFailure.Kind.CONNECTION, 0, "the proxy accepts no new requests (GOAWAY)");

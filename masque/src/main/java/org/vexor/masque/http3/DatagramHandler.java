@@ -12,7 +12,8 @@ import org.vexor.quic.QuicConnection;
 import org.vexor.quic.direct.DatagramSink;
 
 /// Passes an HTTP/3 connection's QUIC DATAGRAM frames to its [DatagramRegistry], and notifies the
-/// connection's streams when a path change may have altered the maximum datagram size.
+/// connection's streams when a path change may have altered the maximum datagram size. It also
+/// closes unidirectional streams that the peer resets.
 final class DatagramHandler extends ChannelInboundHandlerAdapter implements DatagramSink {
   private final Http3Connection connection;
   private final DatagramRegistry registry;
@@ -36,8 +37,9 @@ final class DatagramHandler extends ChannelInboundHandlerAdapter implements Data
     registry.readComplete();
   }
 
-  /// Adds a handler to each new unidirectional stream that closes it quietly if it is reset. Peers
-  /// ping by opening such a stream and resetting it before sending the stream type.
+  /// Adds a handler to each new unidirectional stream, which closes the stream quietly if the peer
+  /// resets it. A peer may send a keep-alive by opening such a stream and resetting it before
+  /// sending the stream type.
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof QuicStreamChannel stream

@@ -31,7 +31,8 @@ import org.vexor.quic.StreamKind;
 import org.vexor.quic.message.AbandonedStream;
 import org.vexor.quic.silence.SilenceTimes;
 
-/// An HTTP/3 connection, client or server. Confined to its event loop unless noted.
+/// An HTTP/3 connection, on either the client or the server side. Confined to its event loop unless
+/// noted.
 public final class Http3Connection {
   /// H3_SETTINGS_ERROR (RFC 9114 §8.1).
   static final int SETTINGS_ERROR = 0x109;
@@ -42,13 +43,17 @@ public final class Http3Connection {
   /// H3_DATAGRAM_ERROR (RFC 9297 §5.2).
   static final int DATAGRAM_ERROR = 0x33;
 
+  /// H3_NO_ERROR (RFC 9114 §8.1).
   private static final int NO_ERROR = 0x100;
 
   /// A reserved HTTP/3 frame type (RFC 9114 §7.2.8), which [#ping] sends because Netty cannot send
-  /// a QUIC PING. The peer ignores the frame, but must acknowledge its packet. This is the second
-  /// reserved type, 0x40, because Netty refuses to write lower ones.
+  /// a QUIC PING. The peer ignores the frame, but must acknowledge its packet. Reserved types have
+  /// the form `0x1f * N + 0x21`. This one is 0x40 (N = 1), because Netty refuses to write lower
+  /// types.
   private static final long RESERVED_FRAME_TYPE = 0x1f + 0x21;
 
+  /// The size of an empty frame of the reserved type: two bytes for the type and one for the
+  /// length.
   private static final int RESERVED_FRAME_BYTES = 3;
 
   /// A reserved stream type (RFC 9114 §6.2.3), encoded as a two-byte varint. The peer must discard
@@ -64,7 +69,8 @@ public final class Http3Connection {
   private final StreamReaper reaper;
   private volatile boolean datagramsNegotiated;
 
-  /// On a server, the ID that follows the highest request stream ID seen so far. GOAWAY carries it.
+  /// On a server, the next request stream ID after the highest one seen so far; these IDs increase
+  /// in steps of 4. GOAWAY carries this ID as the first that will not be processed.
   private long nextRequestId;
 
   private volatile int openStreams;
@@ -84,7 +90,7 @@ public final class Http3Connection {
 
   /// Returns the HTTP/3 client application to use in a [org.vexor.quic.ConnectRequest].
   ///
-  /// @param opened receives each connection before its handshake
+  /// @param opened called with each new connection, before the connection's handshake
   public static Application client(Http3Options options, Consumer<Http3Connection> opened) {
     return new Application.Handlers(
         (quic, channel) -> {
@@ -103,9 +109,10 @@ public final class Http3Connection {
         });
   }
 
-  /// The server application for a [org.vexor.quic.QuicServer].
+  /// Returns the HTTP/3 server application to use in a [org.vexor.quic.QuicServer].
   ///
-  /// @param requests returns the request handler of each connection, before its handshake
+  /// @param requests called with each new connection, before the connection's handshake, to create
+  ///   its request handler
   public static Application server(
       Http3Options options, Function<Http3Connection, RequestHandler> requests) {
     return new Application.Handlers(
@@ -155,8 +162,8 @@ public final class Http3Connection {
     };
   }
 
-  /// Sends a request once the peer's SETTINGS have arrived, as Extended CONNECT requires.
-  /// Thread-safe.
+  /// Sends a request. It is deferred until the peer's SETTINGS have arrived, because they say
+  /// whether Extended CONNECT is supported. Thread-safe.
   public void request(RequestHead head, ResponseHandler handler) {
     var _ =
         settings.whenCompleteAsync(
@@ -254,7 +261,7 @@ public final class Http3Connection {
             });
   }
 
-  /// Sends an ack-eliciting packet. Thread-safe.
+  /// Sends a packet that the peer must acknowledge, as a keep-alive or liveness probe. Thread-safe.
   public void ping() {
     boolean _ =
         quic.execute(
@@ -268,8 +275,9 @@ public final class Http3Connection {
                     control.writeAndFlush(
                         new DefaultHttp3UnknownFrame(RESERVED_FRAME_TYPE, Unpooled.EMPTY_BUFFER));
               } else {
-                // The control stream has no flow control credit, as when the peer has stopped
-                // reading. Open and reset a stream instead, which needs no credit for data.
+                // The control stream has no flow control credit, for example because the peer has
+                // stopped reading. Open and reset a new stream instead, which sends no data and so
+                // needs no credit.
                 AbandonedStream.send(quic.channel());
               }
             });
@@ -286,8 +294,8 @@ public final class Http3Connection {
             });
   }
 
-  /// Whether QUIC DATAGRAM frames are enabled in both sides' SETTINGS and the peer's transport
-  /// parameters.
+  /// Returns whether HTTP Datagrams can be used. Both sides must enable them in their SETTINGS, and
+  /// the peer's transport parameters must allow QUIC DATAGRAM frames.
   public boolean hasDatagrams() {
     return datagramsNegotiated && quic.maxDatagramBytes() > 0;
   }
@@ -297,8 +305,8 @@ public final class Http3Connection {
     return quic;
   }
 
-  /// Returns the registry that dispatches this connection's datagrams. Only its counters are
-  /// thread-safe.
+  /// Returns the registry that dispatches this connection's datagrams. Outside the event loop, only
+  /// its counters may be read.
   public DatagramRegistry registry() {
     return registry;
   }
@@ -329,6 +337,7 @@ public final class Http3Connection {
     return openStreams;
   }
 
+  /// Notifies all open streams that the maximum datagram size may have changed.
   void maxDatagramChanged() {
     for (Http3Stream stream : List.copyOf(streams.values())) {
       stream.maxDatagramChanged();

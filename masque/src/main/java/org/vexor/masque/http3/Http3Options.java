@@ -4,7 +4,8 @@ import org.vexor.masque.datagram.EarlyLimits;
 
 /// The local HTTP/3 settings.
 ///
-/// @param datagrams whether to offer HTTP Datagrams; capsules are used otherwise
+/// @param datagrams whether to offer HTTP Datagrams in QUIC DATAGRAM frames; without them, payloads
+///   are sent as capsules
 /// @param extendedConnect whether a server offers Extended CONNECT
 /// @param early the limits on buffering datagrams that arrive before their request
 /// @param maxHeaderBytes the maximum size of a header section
@@ -28,6 +29,7 @@ public record Http3Options(
     return new Http3Options(datagrams, offered, early, maxHeaderBytes);
   }
 
+  /// Returns a copy with different limits on buffering datagrams that arrive before their request.
   public Http3Options withEarly(EarlyLimits limits) {
     return new Http3Options(datagrams, extendedConnect, limits, maxHeaderBytes);
   }

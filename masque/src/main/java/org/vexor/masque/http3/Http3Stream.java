@@ -20,14 +20,18 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// An HTTP/3 request stream, client or server.
+/// An HTTP/3 request stream, on either the client or the server side.
 final class Http3Stream implements ServerStream {
   /// The size of an empty DATA frame, which consists of type 0 and length 0 (RFC 9114 §7.2.1).
   private static final int EMPTY_DATA_BYTES = 2;
 
   private final Http3Connection connection;
   private final QuicStreamChannel channel;
+
+  /// The quarter stream ID, which is the stream ID divided by four. It identifies this stream in
+  /// HTTP Datagrams (RFC 9297 §2.1).
   private final long quarterId;
+
   private final int quarterIdBytes;
 
   /// The encoded datagram header for UDP payloads: the quarter stream ID and context ID 0.
@@ -37,6 +41,8 @@ final class Http3Stream implements ServerStream {
   private boolean sending = true;
   private boolean receiving = true;
   private boolean responded;
+
+  /// Whether the channel has been handed to the [StreamReaper].
   private boolean isReaped;
 
   Http3Stream(Http3Connection connection, QuicStreamChannel channel) {
@@ -98,7 +104,8 @@ final class Http3Stream implements ServerStream {
   @Override
   public void write(ByteBuf bytes) {
     if (sending) {
-      // Netty's codec ignores the reader index, and sends from index 0.
+      // Netty's codec ignores the reader index and sends from index 0, so slice off any bytes that
+      // were already read.
       ByteBuf unread = bytes.readerIndex() == 0 ? bytes : bytes.slice();
       var _ = channel.write(new DefaultHttp3DataFrame(unread), channel.voidPromise());
     } else {
@@ -125,10 +132,11 @@ final class Http3Stream implements ServerStream {
   public void finish() {
     if (sending) {
       sending = false;
-      // This works around three problems. The FIN is sent in a separate task, because Netty 4.2.18
-      // sometimes loses a FIN that is written while it reads the peer's FIN. It is sent with a
-      // write, because a shutdown call would overtake queued data. It accompanies an empty DATA
-      // frame, because the peer misses about one in a few hundred FINs that carry no data.
+      // The FIN is sent in a way that avoids three problems. It is sent in a separate task, because
+      // Netty 4.2.18 sometimes loses a FIN that is written while Netty reads the peer's FIN. It is
+      // sent with a write, because a shutdown call would overtake queued data. It accompanies an
+      // empty DATA frame, because the peer misses about one in a few hundred FINs that carry no
+      // data.
       channel
           .eventLoop()
           .execute(
@@ -166,7 +174,7 @@ final class Http3Stream implements ServerStream {
     if (receiving) {
       receiving = false;
       connection.registry().finish(quarterId);
-      // Deferred until the current read has returned.
+      // Run in a separate task, so that the channel is not closed in the middle of a read.
       channel.eventLoop().execute(this::reapIfClosed);
     }
   }
@@ -224,8 +232,8 @@ final class Http3Stream implements ServerStream {
     return sending && connection.quic().sendDatagram(prefix, payload);
   }
 
-  /// Fails a client's pending request, because the peer's GOAWAY indicates that it will not be
-  /// processed.
+  /// Fails the client's pending request on this stream, because the peer's GOAWAY indicates that
+  /// the request will not be processed. Does nothing on a server.
   void onGoAway() {
     ClientStreamHandler request = channel.pipeline().get(ClientStreamHandler.class);
     if (request != null) {

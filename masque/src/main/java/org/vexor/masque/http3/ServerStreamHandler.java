@@ -4,7 +4,7 @@ import io.netty.handler.codec.http3.Http3HeadersFrame;
 import org.vexor.masque.http.HeaderSections;
 import org.vexor.masque.http.RequestHandler;
 
-/// The server side of an HTTP/3 request stream.
+/// The server side of an HTTP/3 request stream: passes the request to a [RequestHandler].
 final class ServerStreamHandler extends StreamHandler {
   private final RequestHandler requests;
 

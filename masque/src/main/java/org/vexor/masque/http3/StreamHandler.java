@@ -9,7 +9,7 @@ import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.quic.QuicStreamResetException;
 import org.vexor.masque.http.StreamListener;
 
-/// Translates the frames and events of a request stream into [StreamListener] calls.
+/// Translates the frames and events of an HTTP/3 request stream into [StreamListener] calls.
 abstract class StreamHandler extends Http3RequestStreamInboundHandler {
   private static final System.Logger LOG = System.getLogger(StreamHandler.class.getName());
 

@@ -6,12 +6,12 @@ import java.util.Queue;
 import org.vexor.quic.QuicConnection;
 
 /// Closes the Netty channels of finished QUIC streams. A channel is closed only after quiche, the
-/// native QUIC library under Netty, has freed the stream's state. Netty does not always notice when
-/// that happens, and would then keep the channel for the life of the connection. Confined to the
-/// connection's event loop.
+/// native QUIC library under Netty, has freed the stream's state. Netty does not always notice that
+/// the state was freed, and would then keep the channel for the life of the connection. Confined to
+/// the connection's event loop.
 final class StreamReaper {
-  /// The number of queued streams that [#reap] checks. It is greater than one, so that streams
-  /// leave the queue faster than new streams are opened.
+  /// The maximum number of queued streams that one call of [#reap] checks. It is greater than one,
+  /// so that streams can leave the queue faster than new streams are opened.
   private static final int CHECKS_PER_STREAM = 3;
 
   private final QuicConnection quic;

@@ -10,6 +10,8 @@ import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 /// ends inside a frame, as RFC 9114 §7.1 requires. Netty accepts such a truncated frame, so a
 /// partial transfer would look complete.
 final class TruncationDetector extends ChannelInboundHandlerAdapter {
+  // In a QUIC varint, the top two bits of the first byte are the base-2 logarithm of its size, and
+  // the other six bits begin its value (RFC 9000 §16).
   private static final int VARINT_LENGTH_SHIFT = 6;
   private static final int VARINT_FIRST_BYTE_MASK = 0x3f;
 
@@ -19,7 +21,9 @@ final class TruncationDetector extends ChannelInboundHandlerAdapter {
   /// type or its length.
   private int varintBytesLeft;
 
+  /// Whether the current frame's type has been read, but its length has not been read completely.
   private boolean typeRead;
+
   private long varint;
   private long payloadBytesLeft;
 

@@ -21,13 +21,15 @@ public record AssignedAddress(long requestId, Network network) {
     return network.high() == 0 && (network.low() == 0 || network.low() == Endpoint.ipv4Low(0));
   }
 
-  /// Returns the all-zero assignment that rejects this request.
+  /// Returns the entry with which to reject this request. It has the same request ID, and the
+  /// all-zero address of the same IP version.
   public AssignedAddress refused() {
     boolean ipv4 = Endpoint.isIpv4(network.high(), network.low());
     return new AssignedAddress(
         requestId, new Network(0, ipv4 ? Endpoint.ipv4Low(0) : 0, IPV6_BITS));
   }
 
+  /// Writes this entry in its wire format: request ID, IP version, address and prefix length.
   void write(ByteBuf out) {
     boolean ipv4 = Endpoint.isIpv4(network.high(), network.low());
     Varint.write(out, requestId);
@@ -36,7 +38,7 @@ public record AssignedAddress(long requestId, Network network) {
     out.writeByte(ipv4 ? network.prefixBits() - (IPV6_BITS - IPV4_BITS) : network.prefixBits());
   }
 
-  /// Reads the next entry of a capsule; empty if it is malformed.
+  /// Reads the next entry from a capsule's value. Returns empty if the entry is malformed.
   static Optional<AssignedAddress> read(ByteBuf in) {
     long id = Varint.read(in);
     if (id == Varint.INCOMPLETE || !in.isReadable()) {

@@ -8,6 +8,7 @@ import org.vexor.packet.Endpoint;
 final class IpAddresses {
   private IpAddresses() {}
 
+  /// Writes 4 bytes if the address is IPv4-mapped, and 16 bytes otherwise.
   static void write(ByteBuf out, long high, long low) {
     if (Endpoint.isIpv4(high, low)) {
       out.writeInt((int) low);
@@ -16,7 +17,7 @@ final class IpAddresses {
     }
   }
 
-  /// The address size for an IP version; 0 for an unknown version.
+  /// Returns the size in bytes of an address of IP version 4 or 6, or 0 for any other version.
   static int length(int version) {
     return switch (version) {
       case 4 -> 4;
@@ -25,12 +26,12 @@ final class IpAddresses {
     };
   }
 
-  /// The upper half of the address that begins at `index`.
+  /// Returns the upper 64 bits, in IPv6 or IPv4-mapped form, of the address that begins at `index`.
   static long high(ByteBuf in, int index, int version) {
     return version == 4 ? 0 : in.getLong(index);
   }
 
-  /// The lower half of the address that begins at `index`.
+  /// Returns the lower 64 bits, in IPv6 or IPv4-mapped form, of the address that begins at `index`.
   static long low(ByteBuf in, int index, int version) {
     return version == 4 ? Endpoint.ipv4Low(in.getInt(index)) : in.getLong(index + Long.BYTES);
   }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.masque.capsule.CapsuleWriter;
 
-/// The control capsules of CONNECT-IP (RFC 9484 §4.7). An assignment or advertisement replaces the
-/// previous one completely.
+/// The control capsules of CONNECT-IP (RFC 9484 §4.7). Each ADDRESS_ASSIGN or ROUTE_ADVERTISEMENT
+/// completely replaces the previous capsule of the same type.
 public sealed interface IpCapsule {
   /// The maximum size of a capsule's value, which is enough for a few thousand addresses.
   int MAX_VALUE_BYTES = 1 << 16;
@@ -33,7 +33,8 @@ public sealed interface IpCapsule {
     }
   }
 
-  /// ADDRESS_REQUEST: at least one address that the sender wants, each with a unique request ID.
+  /// ADDRESS_REQUEST: the addresses that the sender asks to be assigned. A valid request has at
+  /// least one address, and each has a unique, non-zero request ID.
   record AddressRequest(List<AssignedAddress> addresses) implements IpCapsule {
     static final long TYPE = 0x02;
 
@@ -59,7 +60,7 @@ public sealed interface IpCapsule {
     }
   }
 
-  /// ROUTE_ADVERTISEMENT: the destinations that the sender routes.
+  /// ROUTE_ADVERTISEMENT: the address ranges to which the sender can route packets.
   record RouteAdvertisement(List<IpRange> ranges) implements IpCapsule {
     static final long TYPE = 0x03;
 
@@ -93,8 +94,8 @@ public sealed interface IpCapsule {
       ranges.forEach(each -> each.write(out));
     }
 
-    /// Returns whether the ranges are sorted, and no two ranges of the same protocol overlap. A
-    /// range with protocol 0 applies to every protocol.
+    /// Returns whether the ranges are sorted, and no two ranges that apply to the same protocol
+    /// overlap. A range with protocol 0 applies to every protocol.
     private boolean isValid() {
       for (int i = 1; i < ranges.size(); i++) {
         IpRange last = ranges.get(i - 1);
@@ -139,8 +140,10 @@ public sealed interface IpCapsule {
     return type >= AddressAssign.TYPE && type <= RouteAdvertisement.TYPE;
   }
 
-  /// Parses the value of a capsule for whose type [#isKnown] is true. Returns empty if the value is
-  /// malformed, in which case the caller must abort the stream.
+  /// Parses the value of a capsule. Returns empty if the value is malformed, in which case the
+  /// caller must abort the stream.
+  ///
+  /// @param type a capsule type for which [#isKnown] returns true
   static Optional<IpCapsule> read(long type, ByteBuf value) {
     if (type == RouteAdvertisement.TYPE) {
       return ranges(value)
@@ -163,6 +166,8 @@ public sealed interface IpCapsule {
             .<IpCapsule>map(each -> each);
   }
 
+  /// Parses the ranges of a ROUTE_ADVERTISEMENT. Each consists of the IP version, the start and end
+  /// addresses, and the IP protocol. Returns empty if a range is malformed.
   private static Optional<List<IpRange>> ranges(ByteBuf value) {
     var ranges = new ArrayList<IpRange>();
     while (value.isReadable()) {

@@ -10,9 +10,9 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.UdpFlow;
 
-/// The packets and control capsules of a CONNECT-IP stream (RFC 9484 §4.7, §6), on both the client
-/// and the proxy. IP packets are framed like UDP payloads, so a [UdpFlow] carries them. Confined to
-/// the stream's event loop.
+/// Carries the packets and control capsules of a CONNECT-IP stream (RFC 9484 §4.7, §6), on both the
+/// client and the proxy. IP packets are framed like UDP payloads, so they are delegated to a
+/// [UdpFlow]. Confined to the stream's event loop.
 public final class IpFlow implements StreamListener {
   private final UdpFlow packets;
   private final IpFlowHandler handler;
@@ -29,12 +29,13 @@ public final class IpFlow implements StreamListener {
             stream.allocator(), new ControlCapsuleHandler(), IpCapsule.MAX_VALUE_BYTES);
   }
 
-  /// The underlying flow, which sends packets and closes the tunnel.
+  /// Returns the underlying flow. Use it to start receiving datagrams, to send packets and to close
+  /// the tunnel.
   public UdpFlow packets() {
     return packets;
   }
 
-  /// Sends and flushes a control capsule.
+  /// Sends and flushes a control capsule. Does nothing if the tunnel is closed.
   public void send(IpCapsule capsule) {
     if (packets.isOpen()) {
       packets.stream().write(capsule.encode(packets.stream().allocator()));
@@ -44,8 +45,9 @@ public final class IpFlow implements StreamListener {
 
   @Override
   public void data(ByteBuf bytes) {
-    // The bytes are parsed twice: first for control capsules, whose addresses and routes apply to
-    // the packets, and then for DATAGRAM capsules.
+    // The bytes are parsed twice: here for control capsules, and then by the UdpFlow for DATAGRAM
+    // capsules. Control capsules come first, because their addresses and routes apply to the
+    // packets.
     if (packets.isOpen() && !controlParser.parse(bytes.duplicate())) {
       packets.abort(StreamError.MESSAGE, "a malformed address or route capsule");
     }

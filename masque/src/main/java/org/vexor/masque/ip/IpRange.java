@@ -25,7 +25,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     }
   }
 
-  /// The range that covers a network.
+  /// Returns the range of all addresses in `network`.
   public static IpRange of(Network network, int protocol) {
     long highMask = mask(network.prefixBits());
     long lowMask = mask(network.prefixBits() - Long.SIZE);
@@ -37,6 +37,8 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
         protocol);
   }
 
+  /// Returns a 64-bit mask with the given number of leading one bits, which is clamped to the range
+  /// 0 to 64.
   private static long mask(int bits) {
     int within = Math.clamp(bits, 0, Long.SIZE);
     return within == 0 ? 0 : -1L << (Long.SIZE - within);
@@ -52,7 +54,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return Endpoint.isIpv4(startHigh, startLow);
   }
 
-  /// Whether the range contains an address.
+  /// Returns whether the range contains the address with these upper and lower 64 bits.
   public boolean contains(long high, long low) {
     return compare(startHigh, startLow, high, low) <= 0 && compare(high, low, endHigh, endLow) <= 0;
   }
@@ -104,7 +106,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return new IpRange(startHigh, startLow, endHigh, endLow, other);
   }
 
-  /// Removes one address, which leaves zero, one or two ranges.
+  /// Returns the zero, one or two ranges that remain if one address is removed from this range.
   public List<IpRange> without(long high, long low) {
     if (!contains(high, low) || Endpoint.isIpv4(high, low) != isIpv4()) {
       return List.of(this);
@@ -119,7 +121,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return List.copyOf(remainder);
   }
 
-  /// The smallest set of CIDR blocks that covers exactly this range.
+  /// Returns the smallest set of CIDR blocks that covers exactly this range.
   public List<Network> networks() {
     var blocks = new ArrayList<Network>();
     long high = startHigh;
@@ -137,7 +139,8 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     }
   }
 
-  /// The shortest prefix length of a block that starts at this address and stays within the range.
+  /// Returns the prefix length of the largest CIDR block that starts at this address and stays
+  /// within the range.
   private int shortestPrefix(long high, long low) {
     int trailingZeros =
         low == 0 ? Long.SIZE + Long.numberOfTrailingZeros(high) : Long.numberOfTrailingZeros(low);
@@ -152,6 +155,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return ADDRESS_BITS;
   }
 
+  /// Writes this range in its wire format: IP version, start address, end address and IP protocol.
   void write(ByteBuf out) {
     out.writeByte(isIpv4() ? 4 : 6);
     IpAddresses.write(out, startHigh, startLow);

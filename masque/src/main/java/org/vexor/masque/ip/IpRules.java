@@ -5,13 +5,14 @@ import org.vexor.masque.ip.packet.IpHeader;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// Ingress filtering for a tunnel: a packet must come from an assigned address and go to an
-/// advertised route (RFC 9484 §11, BCP 38). Immutable.
+/// The packet filter of an IP tunnel. A packet that a client sends must come from one of its
+/// assigned addresses, and must go to a route that the proxy advertised (RFC 9484 §11, BCP 38).
+/// Immutable.
 ///
-/// @param sources the addresses assigned to the sender
-/// @param routes the routes that the receiver advertises
+/// @param sources the addresses that are assigned to the client
+/// @param routes the routes that the proxy advertises
 public record IpRules(List<Network> sources, List<IpRange> routes) {
-  /// Permits nothing.
+  /// Rules without addresses or routes, which permit no packet.
   public static final IpRules NONE = new IpRules(List.of(), List.of());
 
   public IpRules {
@@ -22,9 +23,9 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
   /// The result of checking a packet with [#judge].
   public enum Judgement {
     ALLOWED,
-    /// The source address is not assigned to the sender.
+    /// The source address is not assigned to the client.
     BAD_SOURCE,
-    /// No advertised route covers the destination.
+    /// No advertised route covers the destination and protocol, or the destination is link-local.
     NO_ROUTE
   }
 
@@ -36,15 +37,14 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
     return new IpRules(sources, advertised);
   }
 
-  /// A copy without IPv6 addresses and routes.
+  /// Returns a copy without IPv6 addresses and routes.
   public IpRules withoutIpv6() {
     return new IpRules(
         sources.stream().filter(each -> Endpoint.isIpv4(each.high(), each.low())).toList(),
         routes.stream().filter(IpRange::isIpv4).toList());
   }
 
-  /// Checks a packet that the holder of the assigned addresses sends. A link-local destination
-  /// counts as having no route. Does not allocate.
+  /// Checks a packet that the client sends. Does not allocate.
   public Judgement judge(IpHeader packet) {
     if (!isAssigned(packet.sourceHigh(), packet.sourceLow())) {
       return Judgement.BAD_SOURCE;
@@ -54,15 +54,15 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
         : Judgement.NO_ROUTE;
   }
 
-  /// Returns whether a packet may be delivered to the holder of the assigned addresses. It must be
-  /// addressed to one of them, and must come from an advertised route unless it is ICMP, which any
+  /// Returns whether a packet may be delivered to the client. Its destination must be an assigned
+  /// address. Its source must be within an advertised route, unless the packet is ICMP, which any
   /// router may send.
   public boolean admits(IpHeader packet) {
     return isAssigned(packet.targetHigh(), packet.targetLow())
         && (packet.isIcmp() || hasRoute(packet, packet.sourceHigh(), packet.sourceLow()));
   }
 
-  /// Returns whether the address with these upper and lower 64 bits is assigned.
+  /// Returns whether the address with these upper and lower 64 bits is assigned to the client.
   public boolean isAssigned(long high, long low) {
     for (int i = 0; i < sources.size(); i++) {
       if (sources.get(i).contains(high, low)) {

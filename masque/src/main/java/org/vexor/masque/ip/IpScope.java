@@ -23,8 +23,8 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
   private static final String ANY = "*";
   private static final int MAX_DIGITS = 3;
 
-  /// Parses the percent-decoded variables of a URI template, and returns empty if they are
-  /// malformed.
+  /// Parses a scope from the percent-decoded `target` and `ipproto` variables of a URI template.
+  /// Returns empty if they are malformed.
   public static Optional<IpScope> of(Map<String, String> values) {
     String target = values.getOrDefault(TARGET, ANY);
     int protocol = protocol(values.getOrDefault(PROTOCOL, ANY));
@@ -38,7 +38,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
       return network(target)
           .map(each -> new IpScope(Optional.empty(), Optional.of(each), protocol));
     }
-    // Only the host name is validated; port 1 is a placeholder.
+    // UdpTarget is used only to validate the host name, so port 1 is a placeholder.
     return UdpTarget.parse(target, "1") instanceof UdpTarget.Parsed.Valid
         ? Optional.of(new IpScope(Optional.of(target), Optional.empty(), protocol))
         : Optional.empty();
@@ -54,7 +54,8 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
             && text.length() <= MAX_DIGITS
             && text.chars().allMatch(c -> c >= '0' && c <= '9');
     int value = isNumeric ? Integer.parseInt(text) : -1;
-    // Protocol number 0 denotes an IPv6 extension header, so it is not a valid scope.
+    // Protocol number 0 is the IPv6 Hop-by-Hop Options header, not a transport protocol, so it is
+    // not a valid scope.
     return value > 0 && value <= 0xff ? value : -1;
   }
 
@@ -66,7 +67,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
     }
   }
 
-  /// The template variables for this scope.
+  /// Returns the values of the URI template variables `target` and `ipproto` for this scope.
   public Map<String, String> values() {
     return Map.of(
         TARGET,
@@ -75,9 +76,9 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
         protocol == 0 ? ANY : Integer.toString(protocol));
   }
 
-  /// Intersects routes with this scope, keeping their order.
+  /// Returns the parts of `routes` that lie within this scope, keeping their order.
   ///
-  /// @param hosts the resolved addresses of `host`, if there is one
+  /// @param hosts the addresses to which [#host()] resolved; ignored if the scope has no host name
   public List<IpRange> of(List<IpRange> routes, List<Network> hosts) {
     List<Network> targets = host.isPresent() ? hosts : network.map(List::of).orElse(List.of());
     boolean isUnrestricted = host.isEmpty() && network.isEmpty();

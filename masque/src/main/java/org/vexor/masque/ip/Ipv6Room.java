@@ -10,8 +10,8 @@ public final class Ipv6Room {
   /// The minimum MTU of IPv6.
   public static final int LEAST_BYTES = 1_280;
 
-  /// The default time to allow for path MTU discovery, which the `org.vexor.quic` implementation
-  /// completes within this time.
+  /// The default time to allow for path MTU discovery. The QUIC implementation in `org.vexor.quic`
+  /// completes discovery within this time.
   public static final Duration PATH_KNOWN = Duration.ofSeconds(10);
 
   private final UdpFlow packets;
@@ -32,7 +32,8 @@ public final class Ipv6Room {
     this.onChange = onChange;
   }
 
-  /// Schedules a check; call it when the tunnel opens or its path changes.
+  /// Schedules a check of the MTU, unless one is already scheduled. Call it when the tunnel opens
+  /// or its path changes.
   public void pathChanged() {
     if (!checkScheduled) {
       checkScheduled = true;
@@ -52,7 +53,8 @@ public final class Ipv6Room {
     }
   }
 
-  /// Returns whether the MTU was sufficient for IPv6 at the last check, or true before the first.
+  /// Returns whether the MTU was sufficient for IPv6 at the last check. Before the first check, it
+  /// returns true.
   public boolean isThere() {
     return isSufficient;
   }

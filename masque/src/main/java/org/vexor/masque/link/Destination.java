@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.vexor.masque.dial.AddressRace;
 
-/// A proxy's host and port. The name is resolved for each connection attempt.
+/// The host and port of a proxy. The host name is resolved again for each connection attempt.
 ///
 /// @param host a host name, or an IP address without brackets
-/// @param resolver resolves `host`
+/// @param resolver the resolver for `host`
 public record Destination(String host, int port, ProxyResolver resolver) {
   /// Creates a destination that uses the system resolver.
   public Destination(String host, int port) {

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/// A connection attempt to a proxy failed. The message is a one-line reason.
+/// Signals that an attempt to connect to a proxy failed. The message is a one-line reason.
 public final class DialException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -14,11 +14,12 @@ public final class DialException extends RuntimeException {
   public enum Stage {
     /// Name resolution.
     NAME,
-    /// Opening a socket, or the TCP connection.
+    /// Opening a socket or establishing the TCP connection, including any tunnel through an HTTP
+    /// proxy.
     CONNECTION,
     /// The QUIC or TLS handshake, including verification of the proxy's identity.
     HANDSHAKE,
-    /// Waiting for the proxy's SETTINGS, which did not arrive or lack a required feature.
+    /// Receiving the proxy's SETTINGS. They either did not arrive or lack a required feature.
     SETTINGS
   }
 
@@ -48,7 +49,8 @@ public final class DialException extends RuntimeException {
         : Optional.empty();
   }
 
-  /// A one-line reason for any failure, unwrapping completion exceptions.
+  /// Returns a one-line description of any failure, after unwrapping `CompletionException` and
+  /// `ExecutionException`.
   public static String reason(Throwable failure) {
     Throwable cause = cause(failure);
     String message = cause.getMessage();

@@ -9,7 +9,7 @@ public interface Dialer {
   String name();
 
   /// Performs slow one-time setup in advance, such as loading keys and binding ports. Callers may
-  /// ignore a failure, because [#dial] then fails in the same way.
+  /// ignore a failure of the returned stage, because [#dial] then fails in the same way.
   default CompletionStage<Void> prepare() {
     return CompletableFuture.completedStage(null);
   }

@@ -21,8 +21,13 @@ final class Http1Link implements ProxyLink {
   static final int MAX_CONCURRENT_DIALS = 32;
 
   private final Supplier<CompletionStage<Channel>> connector;
+
+  /// The connection that was established when the link was created, until a request takes it.
   private final AtomicReference<@Nullable Channel> spareChannel;
+
+  /// An asynchronous semaphore that enforces [#MAX_CONCURRENT_DIALS].
   private final Turns dialLimiter;
+
   private final CompletableFuture<String> closed = new CompletableFuture<>();
 
   /// Creates a link.

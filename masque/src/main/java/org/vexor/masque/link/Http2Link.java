@@ -9,7 +9,10 @@ import org.vexor.masque.http2.Http2Connection;
 final class Http2Link extends MultiplexedLink {
   private final Http2Connection connection;
 
+  /// The size of the connection's send queue at the last probe.
   private volatile long waitingBytes;
+
+  /// The time of the last probe that found the size of the send queue changed.
   private volatile long lastProgressNs = System.nanoTime();
 
   Http2Link(Http2Connection connection) {

@@ -26,8 +26,8 @@ public final class Http3Dialer implements Dialer {
 
   /// Creates a dialer.
   ///
-  /// @param clients returns the QUIC endpoint for an address's family; it may block to bind the
-  ///   endpoint
+  /// @param clients returns the QUIC client endpoint to use for an address, according to its
+  ///   address family; it may block to bind the endpoint
   /// @param timeout the timeout for the handshake, and separately for the arrival of the proxy's
   ///   SETTINGS
   public Http3Dialer(
@@ -126,8 +126,9 @@ public final class Http3Dialer implements Dialer {
                 },
                 timeout.toNanos(),
                 TimeUnit.NANOSECONDS);
-    // A close at this point counts as a handshake failure, because in TLS 1.3 the client learns
-    // only after its handshake that its certificate was rejected.
+    // If the connection closes before SETTINGS arrive, that counts as a handshake failure. In TLS
+    // 1.3, a client learns that its certificate was rejected only after it has completed its side
+    // of the handshake.
     var _ =
         connection
             .quic()

@@ -9,9 +9,10 @@ import org.vexor.quic.silence.SilenceTimes;
 
 /// A [ProxyLink] over one HTTP/3 connection.
 final class Http3Link extends MultiplexedLink {
-  /// The timing of QUIC's own liveness monitoring. It detects a killed proxy quickly through ICMP
-  /// port unreachable, if the packet backend reports that. A proxy that is merely unresponsive is
-  /// detected sooner through [#probe].
+  /// The timing of the QUIC connection's own liveness monitoring, which declares the connection
+  /// lost after 30 seconds of silence. It detects a killed proxy much sooner if the UDP transport
+  /// reports ICMP port unreachable errors. For a proxy that is merely unresponsive, callers of
+  /// [#probe] notice the silence first.
   private static final SilenceTimes LIVENESS_TIMES = SilenceTimes.lostAfter(Duration.ofSeconds(30));
 
   /// The size of a datagram's header on a new connection: a one-byte quarter stream ID and a
@@ -20,7 +21,10 @@ final class Http3Link extends MultiplexedLink {
 
   private final Http3Connection connection;
 
+  /// The connection's count of received packets, as of the last probe.
   private volatile long packetsReceived;
+
+  /// The time at which a probe last found that more packets had been received.
   private volatile long lastReceivedNs = System.nanoTime();
 
   Http3Link(Http3Connection connection) {

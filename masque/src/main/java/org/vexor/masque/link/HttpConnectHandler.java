@@ -24,8 +24,9 @@ final class HttpConnectHandler extends SimpleChannelInboundHandler<ByteBuf> {
   /// Creates a handler that sends CONNECT once the channel is active.
   ///
   /// @param next the handler that replaces this one. Its protocol must be one in which the client
-  ///   sends first, such as TLS, because bytes that follow the response are discarded.
-  /// @param dialResult completed exceptionally if the tunnel cannot be established
+  ///   sends first, such as TLS, because bytes that arrive together with the response are
+  ///   discarded.
+  /// @param dialResult the future that this handler fails if the tunnel cannot be established
   HttpConnectHandler(
       HttpProxy proxy,
       Target target,

@@ -62,13 +62,14 @@ public final class LastingEpoll implements IoHandler {
     return epoll.isCompatible(type);
   }
 
-  /// A registration that renews its underlying Netty registration when that has been cancelled for
-  /// lack of interest ops. Confined to the event loop, except for [#cancel].
+  /// A registration that cancels the underlying Netty registration when the channel has no interest
+  /// ops, and registers the channel again when it has some. Confined to the event loop, except for
+  /// [#cancel].
   private final class RenewableRegistration implements IoRegistration {
     private final IoHandle handle;
     private volatile IoRegistration delegate;
 
-    /// Whether the descriptor is in the epoll set.
+    /// Whether the channel's file descriptor is currently in the epoll set.
     private boolean isInEpollSet;
 
     private volatile boolean cancelled;

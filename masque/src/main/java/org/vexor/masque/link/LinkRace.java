@@ -19,7 +19,7 @@ public final class LinkRace {
   private int startedCount;
   private boolean cancelled;
 
-  /// Receives the results, on the executor's thread.
+  /// Receives the results of the race, on the executor's thread.
   public interface Outcome {
     /// Called with the first link that is established.
     void won(ProxyLink link);
@@ -39,8 +39,9 @@ public final class LinkRace {
   ///
   /// @param executor a single-threaded executor
   /// @param dialers the dialers, in order of preference
-  /// @param headStart how long each dialer runs before the next starts, measured from when its
-  ///   [Dialer#prepare] completes
+  /// @param headStart how long each dialer runs before the next one starts, measured from the
+  ///   completion of its [Dialer#prepare]. The next dialer starts sooner if all earlier ones have
+  ///   failed.
   public LinkRace(
       ScheduledExecutorService executor,
       List<Dialer> dialers,
@@ -124,7 +125,8 @@ public final class LinkRace {
     }
   }
 
-  /// Stops the callbacks, and closes links that are established later.
+  /// Cancels the race. The [Outcome] receives no more calls, and links that are established later
+  /// are closed.
   public void cancel() {
     cancelled = true;
   }

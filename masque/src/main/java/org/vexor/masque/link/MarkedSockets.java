@@ -18,8 +18,9 @@ import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SocketOption;
 import org.vexor.linux.socket.UdpSocket;
 
-/// Creates sockets with a firewall mark (SO_MARK), by which policy routing keeps a tunnel's own
-/// traffic out of the tunnel. Owns one event loop. Needs Linux and CAP_NET_ADMIN. Thread-safe.
+/// Creates sockets with a firewall mark (SO_MARK). Policy routing uses the mark to keep the
+/// connection to the proxy out of the tunnel that this connection carries. An instance owns one
+/// event loop. Requires Linux and CAP_NET_ADMIN. Thread-safe.
 public final class MarkedSockets implements AutoCloseable {
   private static final ChannelOption<Integer> SO_MARK =
       new IntegerUnixChannelOption(
@@ -52,6 +53,7 @@ public final class MarkedSockets implements AutoCloseable {
             1, new DefaultThreadFactory("masque-marked", true), LastingEpoll.newFactory());
   }
 
+  /// Returns the firewall mark that is set on each socket.
   public int mark() {
     return mark;
   }

@@ -23,17 +23,20 @@ public interface ProxyLink {
   /// @return the nanoseconds since the proxy last showed activity on this link
   long probe(long nowNs);
 
-  /// Returns the number of open streams, which [#close] would end. The value may be slightly stale.
+  /// Returns the number of open streams that [#close] would end. The value may be slightly stale.
+  /// It is always 0 for HTTP/1.1, where each request has its own connection.
   default int openStreams() {
     return 0;
   }
 
-  /// Returns the current maximum UDP payload size of a tunnel on this link, which follows the path
-  /// MTU.
+  /// Returns the current maximum UDP payload size of a tunnel on this link. With QUIC DATAGRAM
+  /// frames, it depends on the path MTU.
   default int maxPayloadBytes() {
     return UdpFlow.MAX_UDP_PAYLOAD_BYTES;
   }
 
-  /// Closes the link and its streams.
+  /// Closes the link. For HTTP/2 and HTTP/3, this also ends all of its streams.
+  ///
+  /// @param reason the reason with which [#closed] completes
   void close(String reason);
 }

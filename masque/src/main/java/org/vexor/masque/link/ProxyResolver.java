@@ -4,12 +4,13 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/// Resolves the proxy's host name before each connection attempt. May block; must be thread-safe.
+/// Resolves the proxy's host name before each connection attempt. An implementation may block, and
+/// must be thread-safe.
 @FunctionalInterface
 public interface ProxyResolver {
   /// The JDK's resolver.
   ProxyResolver SYSTEM = host -> List.of(InetAddress.getAllByName(host));
 
-  /// Returns at least one address for a name or an address literal.
+  /// Returns at least one address for a host name or an IP address literal.
   List<InetAddress> resolve(String host) throws UnknownHostException;
 }

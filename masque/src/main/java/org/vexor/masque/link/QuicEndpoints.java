@@ -12,7 +12,7 @@ import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.QuicClient;
 import org.vexor.quic.tls.TlsOptions;
 
-/// One QUIC client endpoint per address family, bound on first use. Thread-safe.
+/// Holds one QUIC client endpoint per address family, and binds each on first use. Thread-safe.
 public final class QuicEndpoints implements AutoCloseable {
   private final DatagramTransport transport;
   private final TlsOptions tls;
@@ -23,7 +23,7 @@ public final class QuicEndpoints implements AutoCloseable {
 
   /// Creates an instance without binding anything yet.
   ///
-  /// @param transport the UDP transport, which the caller must close after this object
+  /// @param transport the UDP transport, which the caller must close after closing this object
   /// @param tls the TLS options, whose ALPN protocols are replaced by `h3`
   public QuicEndpoints(DatagramTransport transport, TlsOptions tls, EndpointOptions options) {
     this.transport = transport;

@@ -47,7 +47,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   private final List<HttpVersion> versions;
   private final Duration timeout;
 
-  /// All open channels, including those that lost a race.
+  /// All open channels, including those of connection attempts that lost the Happy Eyeballs race.
   private final ChannelGroup channels;
 
   private Optional<TcpTlsContext> defaultContext = Optional.empty();
@@ -95,7 +95,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
         .thenCompose(Function.identity());
   }
 
-  /// Closes all channels. Call it before shutting down the event loops, and not on one of them.
+  /// Closes all channels, and waits briefly for them to close. Call it before shutting down the
+  /// event loops, and never from an event loop.
   @Override
   public void close() {
     boolean _ = channels.close().awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -121,8 +122,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   ///   creating the first context is slow
   /// @param onHandshake called on the event loop after the handshake, to set up the pipeline before
   ///   the proxy's first bytes are read
-  /// @param closeUnused closes the result of an attempt that succeeded after another address had
-  ///   won
+  /// @param closeUnused closes the result of an attempt that succeeded after the attempt to another
+  ///   address had already succeeded
   private <T> CompletionStage<T> connect(
       Supplier<TcpTlsContext> context, Function<Channel, T> onHandshake, Consumer<T> closeUnused) {
     return CompletableFuture.supplyAsync(this::route, Thread::startVirtualThread)
@@ -157,6 +158,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     return new Target(destination.host(), destination.port(), Target.Kind.MASQUE);
   }
 
+  /// Returns the HTTP proxy through which to reach the destination, or empty to connect directly.
   private Optional<HttpProxy> route() {
     try {
       return Connector.SYSTEM.route(target());
@@ -199,6 +201,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     return result;
   }
 
+  /// Adds TLS to a channel, and completes `result` with the outcome of the handshake.
   private final class TlsInitializer<T> extends ChannelInitializer<Channel> {
     private final TcpTlsContext context;
     private final Function<Channel, T> onHandshake;
@@ -261,6 +264,8 @@ public final class TcpDialer implements Dialer, AutoCloseable {
         new DialException(DialException.Stage.HANDSHAKE, "the proxy does not support HTTP/2"));
   }
 
+  /// Sets up HTTP/2 and waits for the proxy's SETTINGS. Falls back to HTTP/1.1 if they do not offer
+  /// Extended CONNECT.
   private CompletionStage<ProxyLink> http2(Channel channel) {
     Http2Connection connection = Http2Connection.client(channel, Http2Options.CLIENT);
     var result = new CompletableFuture<ProxyLink>();

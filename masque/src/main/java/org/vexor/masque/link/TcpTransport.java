@@ -5,13 +5,14 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
-/// The Netty transport for TCP connections. The caller owns the event loops.
+/// The Netty transport for TCP connections.
 ///
-/// @param channels creates socket channels for those loops
+/// @param loops the event loops, which the caller owns and must shut down
+/// @param channels creates socket channels that are compatible with `loops`
 public record TcpTransport(EventLoopGroup loops, ChannelFactory<? extends Channel> channels) {
-  /// The NIO transport.
+  /// Returns the NIO transport.
   ///
-  /// @param loops [io.netty.channel.nio.NioIoHandler] event loops
+  /// @param loops event loops that use [io.netty.channel.nio.NioIoHandler]
   public static TcpTransport nio(EventLoopGroup loops) {
     return new TcpTransport(loops, NioSocketChannel::new);
   }

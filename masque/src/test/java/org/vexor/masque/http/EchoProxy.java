@@ -37,6 +37,8 @@ public final class EchoProxy implements AutoCloseable {
   /// The server's TLS options. Change them before calling [#http3] or [#tcp].
   public TlsOptions tls = MasqueLab.serverTls();
 
+  /// Creates a server that does not listen yet. If `port` is 0, the first listener picks a free
+  /// port.
   public EchoProxy(MasqueLab lab, RequestHandler handler, int port) {
     this.lab = lab;
     this.handler = handler;
@@ -55,7 +57,7 @@ public final class EchoProxy implements AutoCloseable {
   public EchoProxy http3(Http3Options options, int maxStreams) {
     var bound = new AtomicReference<@Nullable QuicServer>();
     MasqueLab.await(
-        () -> "the port " + port,
+        () -> "port " + port + " to become free",
         () -> {
           bound.set(bind(options, maxStreams));
           return bound.get() != null;
@@ -66,8 +68,9 @@ public final class EchoProxy implements AutoCloseable {
     return this;
   }
 
-  /// Binds the QUIC server, or returns null if the port is still in use. The JDK releases the port
-  /// of a closed channel only on its selector's next iteration.
+  /// Binds the QUIC server, or returns null if the port is still in use. That can happen just after
+  /// an earlier server was closed, because the JDK releases the port of a closed channel only on
+  /// its selector's next iteration.
   private @Nullable QuicServer bind(Http3Options options, int maxStreams) {
     try {
       return QuicServer.bind(

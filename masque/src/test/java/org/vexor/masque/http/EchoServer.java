@@ -12,6 +12,8 @@ public final class EchoServer implements RequestHandler {
   public final List<FlowEnd> flowEnds = new CopyOnWriteArrayList<>();
   public final List<UdpFlow> flows = new CopyOnWriteArrayList<>();
   public final List<RequestHead> requestHeads = new CopyOnWriteArrayList<>();
+
+  /// The streams of the requests that received a 404 response.
   public final List<ServerStream> rejectedStreams = new CopyOnWriteArrayList<>();
 
   @Override

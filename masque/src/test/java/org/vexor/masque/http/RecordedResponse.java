@@ -7,7 +7,11 @@ import java.util.concurrent.CompletableFuture;
 /// Records the response to a forwarded HTTP request.
 public final class RecordedResponse implements ResponseHandler, StreamListener {
   public final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
+
+  /// Completes with the body if the stream ends cleanly, and otherwise with `aborted CODE` or
+  /// `closed`.
   public final CompletableFuture<String> body = new CompletableFuture<>();
+
   private final StringBuilder text = new StringBuilder();
 
   @Override

@@ -48,6 +48,7 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
     end.complete(reason);
   }
 
+  /// Waits until the tunnel is open, and sends a payload on its event loop.
   public UdpFlow.Sent send(byte[] payload) throws Exception {
     UdpFlow open = MasqueLab.await(flow);
     return MasqueLab.await(
@@ -66,10 +67,11 @@ public final class RecordedTunnel implements ResponseHandler, UdpFlowHandler {
         CompletableFuture.supplyAsync(open::maxPayloadBytes, open.stream().eventLoop()));
   }
 
+  /// Sends one payload of each length, and asserts that each is echoed unchanged.
   public void assertEchoes(int... lengths) throws Exception {
     for (int length : lengths) {
       assertEquals(UdpFlow.Sent.QUEUED, send(bytes(length)), length + " bytes");
-      MasqueLab.await("the echo of " + length, () -> !received.isEmpty());
+      MasqueLab.await("an echo of length " + length, () -> !received.isEmpty());
       assertArrayEquals(bytes(length), received.remove());
     }
   }

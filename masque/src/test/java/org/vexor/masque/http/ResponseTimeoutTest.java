@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.vexor.masque.http1.Http1Connection;
 
+/// Tests that a request fails if it gets no response within 30 seconds.
 final class ResponseTimeoutTest {
   @Test
   void failsARequestWithoutAResponse() {

@@ -33,7 +33,7 @@ import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
 import org.vexor.quic.tls.TcpTlsContext;
 
-/// Tests our HTTP/2 and HTTP/1.1 clients against our servers, over TLS.
+/// Tests this module's HTTP/2 and HTTP/1.1 clients against its own servers, over TLS.
 final class TcpVersionsTest {
   private final MasqueLab lab = new MasqueLab();
   private final EchoServer echo = new EchoServer();
@@ -114,6 +114,8 @@ final class TcpVersionsTest {
     void send(RequestHead head, ResponseHandler handler);
   }
 
+  /// Starts a server for `version`, connects to it, and returns a sender of requests on that
+  /// connection.
   private RequestSender requests(HttpVersion version) throws Exception {
     Channel server = listen(version);
     if (version == HttpVersion.HTTP_1_1) {

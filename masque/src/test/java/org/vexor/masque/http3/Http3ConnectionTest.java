@@ -71,6 +71,7 @@ final class Http3ConnectionTest {
     return MasqueLab.await(connection);
   }
 
+  /// Sends a CONNECT-UDP request, and returns the recorder of its outcome.
   private static RecordedTunnel tunnel(Http3Connection connection) {
     var tunnel = new RecordedTunnel();
     connection.request(RequestHead.connectUdp("proxy:4443", "/udp/", FieldLines.EMPTY), tunnel);
@@ -81,9 +82,10 @@ final class Http3ConnectionTest {
   void carriesPayloadsInDatagrams() throws Exception {
     RecordedTunnel tunnel = tunnel(connect(server(Http3Options.SERVER), Http3Options.CLIENT));
     tunnel.assertEchoes(0, 1, 64, 1_100);
-    // QUIC and the quarter stream ID take 35 bytes of each packet.
+    // The QUIC packet overhead and the quarter stream ID together take 35 bytes of each UDP
+    // payload.
     MasqueLab.await(
-        "discovery of the path",
+        "path MTU discovery to finish",
         () ->
             tunnel.flow.join().stream().maxDatagramBytes() == OPTIONS.maxUdpPayloadBytes() - 35
                 && echo.flows.getFirst().stream().maxDatagramBytes()
@@ -185,6 +187,8 @@ final class Http3ConnectionTest {
     return stream;
   }
 
+  /// Sends an HTTP Datagram. `payload` holds the bytes after the quarter stream ID, so its first
+  /// byte is the context ID.
   private static void sendDatagram(RawPeer peer, long quarterId, int... payload) {
     ByteBuf out = Unpooled.buffer();
     Varint.write(out, quarterId);
@@ -223,7 +227,7 @@ final class Http3ConnectionTest {
         peer,
         received,
         RawPeer.headers(":method", "GET", ":scheme", "https", ":authority", "proxy", ":path", "/"));
-    MasqueLab.await("the request", () -> echo.rejectedStreams.size() == 1);
+    MasqueLab.await("the server to reject the request", () -> echo.rejectedStreams.size() == 1);
     sendDatagram(peer, 0, 0, 1);
     assertEquals(0x33, MasqueLab.await(received.reset));
     assertTrue(peer.opened.join().isOpen());
@@ -234,9 +238,10 @@ final class Http3ConnectionTest {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
     sendDatagram(peer, 0, 0, 0xaa);
     MasqueLab.await(
-        "its arrival", () -> accepted.element().registry().total(DatagramFate.HELD) == 1);
+        "the datagram to be buffered",
+        () -> accepted.element().registry().total(DatagramFate.HELD) == 1);
     request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
-    MasqueLab.await("the echo", () -> !peer.datagrams.isEmpty());
+    MasqueLab.await("the echoed datagram", () -> !peer.datagrams.isEmpty());
     assertArrayEquals(new byte[] {0, 0, (byte) 0xaa}, peer.datagrams.remove());
   }
 
@@ -249,12 +254,14 @@ final class Http3ConnectionTest {
     MasqueLab.await("the end of the stream", () -> received.finished);
     sendDatagram(peer, 0, 0, 1);
     MasqueLab.await(
-        "its arrival", () -> accepted.element().registry().total(DatagramFate.FINISHED) == 1);
+        "the datagram to be dropped",
+        () -> accepted.element().registry().total(DatagramFate.FINISHED) == 1);
     assertTrue(peer.opened.join().isOpen());
   }
 
-  /// masque-go closes a tunnel with FIN and STOP_SENDING. QUIC then discards the stream before the
-  /// server has sent its own FIN, and the server must still release it.
+  /// The masque-go client closes a tunnel with both FIN and STOP_SENDING. The QUIC library then
+  /// frees the stream before the server has sent its own FIN, and the server must still release the
+  /// stream's channel.
   @Test
   void releasesStreamsAfterFinAndStopSending() throws Exception {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
@@ -266,7 +273,7 @@ final class Http3ConnectionTest {
     }
     Http3Connection connection = accepted.element();
     MasqueLab.await("all 20 flows to end", () -> echo.flowEnds.size() == 20);
-    // The server releases discarded streams when new ones open, so open some.
+    // The server releases the channels of freed streams only when new streams open, so open some.
     for (int i = 0; i < 10; i++) {
       request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
     }
@@ -283,12 +290,12 @@ final class Http3ConnectionTest {
   void datagramsOfUnknownContextsAreCounted() throws Exception {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
     request(peer, new RawPeer.StreamRecorder(), RawPeer.connectUdp("/udp/"));
-    MasqueLab.await("the tunnel", () -> !echo.flows.isEmpty());
+    MasqueLab.await("the server to open the tunnel", () -> !echo.flows.isEmpty());
     FlowCounters counters = echo.flows.getFirst().counters();
     sendDatagram(peer, 0, 2, 1);
     sendDatagram(peer, 0);
     MasqueLab.await(
-        "both",
+        "both dropped datagrams to be counted",
         () ->
             counters.total(FlowDrop.RECEIVE_UNKNOWN_CONTEXT) == 1
                 && counters.total(FlowDrop.RECEIVE_MALFORMED) == 1);
@@ -323,7 +330,7 @@ final class Http3ConnectionTest {
       stream.write(RawPeer.frame(RawPeer.DATA, capsules.readSlice(1)).nioBuffer());
       stream.flush();
     }
-    MasqueLab.await("the echo", () -> !peer.datagrams.isEmpty());
+    MasqueLab.await("the echoed datagram", () -> !peer.datagrams.isEmpty());
     assertArrayEquals(new byte[] {0, 0, 5, 6}, peer.datagrams.remove());
   }
 
@@ -332,10 +339,12 @@ final class Http3ConnectionTest {
     RawPeer peer = connectRawPeer(server(Http3Options.SERVER), DATAGRAM_SETTINGS);
     sendDatagram(peer, 7, 1);
     MasqueLab.await(
-        "its arrival", () -> accepted.element().registry().total(DatagramFate.HELD) == 1);
+        "the datagram to be buffered",
+        () -> accepted.element().registry().total(DatagramFate.HELD) == 1);
     QuicConnection connection = peer.opened.join();
     connection.close(0x100, "");
     MasqueLab.await(
-        "its end", () -> accepted.element().registry().total(DatagramFate.EARLY_EXPIRED) == 1);
+        "the buffered datagram to be discarded",
+        () -> accepted.element().registry().total(DatagramFate.EARLY_EXPIRED) == 1);
   }
 }

@@ -20,7 +20,8 @@ import org.vexor.quic.StreamReceiver;
 /// An HTTP/3 peer that writes raw bytes, so that it can send what a codec would reject. Field
 /// sections use literals without Huffman coding (RFC 9204 §4.5.6).
 final class RawPeer implements ConnectionHandler {
-  /// An HTTP/3 frame type, as are the next two constants (RFC 9114 §7.2).
+  /// The HTTP/3 frame type DATA. It is followed here by the frame types HEADERS and SETTINGS (RFC
+  /// 9114 §7.2).
   static final int DATA = 0x00;
 
   static final int HEADERS = 0x01;
@@ -120,6 +121,8 @@ final class RawPeer implements ConnectionHandler {
 
   /// Encodes a HEADERS frame from alternating names and values.
   static ByteBuf headers(String... fields) {
+    // The two zero bytes are the QPACK prefix of a field section that does not use the dynamic
+    // table. The flag 0x20 marks a field line with a literal name.
     ByteBuf section = Unpooled.buffer().writeByte(0).writeByte(0);
     for (int i = 0; i < fields.length; i += 2) {
       writeStringLiteral(section, 0x20, 3, fields[i]);
@@ -128,8 +131,8 @@ final class RawPeer implements ConnectionHandler {
     return frame(HEADERS, section);
   }
 
-  /// Writes a QPACK string literal (RFC 9204 §4.1.2). The first byte holds `flags` and, in its low
-  /// `prefixBits` bits, the start of the length.
+  /// Writes a QPACK string literal (RFC 9204 §4.1.2). The first byte holds `flags`, and its low
+  /// `prefixBits` bits hold the length or, if the length does not fit, the start of it.
   private static void writeStringLiteral(ByteBuf out, int flags, int prefixBits, String text) {
     int prefixMax = (1 << prefixBits) - 1;
     int length = text.length();

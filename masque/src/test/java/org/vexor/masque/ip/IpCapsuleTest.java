@@ -70,21 +70,21 @@ final class IpCapsuleTest {
       delimiter = '|',
       textBlock =
           """
-          1 | 00 05 c000020b 20                    | no such version
+          1 | 00 05 c000020b 20                    | unknown IP version
           1 | 00 04 c000020b 21                    | prefix too long
-          1 | 00 04 c000020b 18                    | bits beyond the prefix
-          1 | 00 04 c000020b                       | cut short
-          1 | 00 04 c000020b 20 00                 | more than whole entries
+          1 | 00 04 c000020b 18                    | host bits are set
+          1 | 00 04 c000020b                       | truncated entry
+          1 | 00 04 c000020b 20 00                 | trailing byte
           1 | 00 06 00000000000000000000ffff01020304 80 | an IPv4-mapped address
-          2 | ''                                   | asks for nothing
-          2 | 00 04 00000000 20                    | without an id
-          2 | 01 04 00000000 20 01 04 00000000 20  | the same id twice
-          3 | 04 0a000002 0a000001 00              | ends before it begins
-          3 | 04 0b000000 0bffffff 00 04 0a000000 0affffff 00 | out of order
-          3 | 04 0a000000 0affffff 00 04 0a000001 0affffff 00 | one within the other
+          2 | ''                                   | no addresses requested
+          2 | 00 04 00000000 20                    | request ID 0
+          2 | 01 04 00000000 20 01 04 00000000 20  | duplicate request ID
+          3 | 04 0a000002 0a000001 00              | end is before start
+          3 | 04 0b000000 0bffffff 00 04 0a000000 0affffff 00 | ranges out of order
+          3 | 04 0a000000 0affffff 00 04 0a000001 0affffff 00 | overlapping ranges
           3 | 04 0a000000 0affffff 11 04 0a000000 0affffff 06 | protocols out of order
-          3 | 04 0a000000 0affffff 00 04 0a000000 0affffff 06 | all protocols, and one of them
-          3 | 06 0a000000 0affffff 00              | IPv4 said to be IPv6
+          3 | 04 0a000000 0affffff 00 04 0a000000 0affffff 06 | protocol 0 overlaps TCP
+          3 | 06 0a000000 0affffff 00              | version 6, 4-byte addresses
           """)
   void rejectsMalformedCapsules(long type, String value, String description) {
     assertEquals(Optional.empty(), read(type, value), description);

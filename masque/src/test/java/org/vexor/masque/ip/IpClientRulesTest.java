@@ -56,7 +56,7 @@ final class IpClientRulesTest {
     host.port.inject(udp("10.9.0.2", "9.9.9.9"));
     host.port.inject(udp("10.9.0.3", "9.9.9.9"));
     assertEquals(udp("10.9.0.3", "9.9.9.9"), tunnel.packet());
-    assertEquals(0x030d, host.port.next().getUnsignedShort(20), "ICMP: prohibited");
+    assertEquals(0x030d, host.port.next().getUnsignedShort(20), "expected ICMP prohibited");
     tunnel.send(udp("9.9.9.9", "10.9.0.2"));
     tunnel.send(udp("9.9.9.9", "10.9.0.3"));
     assertEquals(udp("9.9.9.9", "10.9.0.3"), host.port.next());
@@ -132,7 +132,7 @@ final class IpClientRulesTest {
                 IpRange.of(Network.parse("9.0.0.0/8"), 0),
                 IpRange.of(Network.parse("9.9.9.0/24"), 0))));
     assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(tunnel.end).kind());
-    assertTrue(MasqueLab.await(proxy.next().flow).packets().isOpen(), "the client reconnects");
+    assertTrue(MasqueLab.await(proxy.next().flow).packets().isOpen(), "the client must reconnect");
   }
 
   /// A proxy may verify an MTU of 1,280 bytes by sending an ICMPv6 (protocol 58) echo request (type

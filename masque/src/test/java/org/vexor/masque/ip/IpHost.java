@@ -56,12 +56,13 @@ final class IpHost implements IpTunnelListener {
   IpConfiguration nextConfiguration() throws InterruptedException {
     IpConfiguration nextConfiguration = configurations.poll(20, TimeUnit.SECONDS);
     if (nextConfiguration == null) {
-      throw new AssertionError("not configured; lost: " + lossReasons);
+      throw new AssertionError("no configuration; tunnel failures: " + lossReasons);
     }
     return nextConfiguration;
   }
 
-  /// Waits for the next configuration and returns its IPv4 address.
+  /// Waits for the next configuration, and returns its first address, which must be IPv4, without
+  /// the prefix length.
   String nextAddress() throws InterruptedException {
     return nextConfiguration().addresses().getFirst().toString().replace("/32", "");
   }

@@ -36,18 +36,20 @@ final class IpLab implements AutoCloseable {
 
   final MasqueLab lab = new MasqueLab();
 
-  /// The proxy's interface to the outside network.
+  /// The proxy's in-memory interface to the outside network.
   final MemoryPort egress = new MemoryPort();
 
   final MasqueProxy proxy;
 
-  /// Starts a proxy that does not limit the addresses per client.
+  /// Starts a proxy that does not limit the number of addresses per client.
   ///
   /// @param pool the networks from which it assigns addresses, in CIDR notation
   IpLab(String... pool) {
     this(Integer.MAX_VALUE, pool);
   }
 
+  /// Starts a proxy with a quota of leases per client, where 0 selects the default quota of
+  /// [IpPool].
   IpLab(int maxAddressesPerClient, String... pool) {
     var service =
         new IpService(

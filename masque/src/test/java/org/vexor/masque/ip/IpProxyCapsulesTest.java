@@ -47,6 +47,7 @@ final class IpProxyCapsulesTest {
     return tunnel;
   }
 
+  /// Returns an unsolicited ADDRESS_ASSIGN capsule, whose entries have request ID 0.
   private static IpCapsule assign(String... addresses) {
     return new IpCapsule.AddressAssign(
         List.of(addresses).stream().map(each -> address(0, each)).toList());
@@ -109,14 +110,14 @@ final class IpProxyCapsulesTest {
       delimiter = '|',
       textBlock =
           """
-          02 00                                                   | asks for nothing
-          02 07 00 04 00000000 20                                 | without an id
-          01 07 00 04 0a000001 08                                 | bits beyond the prefix
+          02 00                                                   | no addresses requested
+          02 07 00 04 00000000 20                                 | request ID 0
+          01 07 00 04 0a000001 08                                 | host bits are set
           01 07 00 04 0a000001 21                                 | a prefix of 33 bits
-          01 06 00 04 0a000001                                    | cut short
+          01 06 00 04 0a000001                                    | truncated entry
           03 14 04 0a000000 0affffff 00 04 0a000001 0a000002 00   | routes that overlap
-          03 14 04 0a000000 0affffff 00 04 0a000000 0affffff 11   | the same for all and for UDP
-          03 0a 04 0b000000 0a000000 00                           | a route that ends before it begins
+          03 14 04 0a000000 0affffff 00 04 0a000000 0affffff 11   | protocol 0 overlaps UDP
+          03 0a 04 0b000000 0a000000 00                           | route end is before its start
           """)
   void aMalformedCapsuleAbortsOnlyItsStream(String capsule, String description) throws Exception {
     var otherTunnel = open("10.9.0.2", "fd09::2");
@@ -147,6 +148,7 @@ final class IpProxyCapsulesTest {
 
   @Test
   void oneClientCannotExhaustThePool() throws Exception {
+    // A quota of 0 selects the default, which is two leases per client for a pool this small.
     try (var smallPoolLab = new IpLab(0, "10.9.0.0/29")) {
       var greedyClient = new RawIpClient(smallPoolLab);
       for (int status : new int[] {200, 200, 503}) {
@@ -158,9 +160,10 @@ final class IpProxyCapsulesTest {
   @Test
   void fragmentsFollowThePortRules() throws Exception {
     var tunnel = open("10.9.0.2", "fd09::2");
-    // Offset 6 holds the flags and the fragment offset. The proxy drops a later fragment to a
-    // denied network and a first fragment too short to show its port. It forwards a later fragment
-    // to 10.8.0.1, for which some port is allowed.
+    // Offset 6 holds the flags and the fragment offset. The proxy drops the first packet, a
+    // non-initial fragment to a denied network, and the second, an initial fragment that is too
+    // short to contain its port. It forwards the third, a non-initial fragment to 10.8.0.1, because
+    // one port of that address is allowed.
     tunnel.send(IpPackets.ipv4("10.9.0.2", "10.7.0.1", 64, UDP, new byte[8]).setShort(6, 1));
     tunnel.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, UDP, new byte[2]).setShort(6, 0x2000));
     tunnel.send(IpPackets.ipv4("10.9.0.2", "10.8.0.1", 64, UDP, new byte[8]).setShort(6, 1));

@@ -24,9 +24,11 @@ import org.vexor.masque.proxy.policy.Network;
 final class IpProxyRulesTest {
   private static final int UDP = 17;
 
-  /// An ICMP type and code, as found at offset 20 of an IPv4 packet.
+  /// The ICMP type and code for "administratively prohibited", as found at offset 20 of an IPv4
+  /// packet.
   private static final int ICMP_PROHIBITED = 0x030d;
 
+  /// The ICMP type and code for "network unreachable".
   private static final int ICMP_NETWORK_UNREACHABLE = 0x0300;
 
   private final IpLab lab = new IpLab("10.9.0.0/24", "fd09::/64");
@@ -60,6 +62,8 @@ final class IpProxyRulesTest {
         ICMP_NETWORK_UNREACHABLE,
         tunnel.packet().getUnsignedShort(20),
         "the IP protocol is outside the tunnel's scope");
+    // This packet has an unassigned source. The next three are malformed, with IP version 0, a
+    // wrong total length and an excessive header length. Only the last, an ICMP echo, is forwarded.
     tunnel.send(IpPackets.ipv6("fe80::1", "fe80::2", 1, 58, new byte[8]));
     tunnel.send(Unpooled.wrappedBuffer(new byte[30]));
     tunnel.send(udp("10.9.0.2", "9.9.9.9").setShort(2, 200));
@@ -99,8 +103,8 @@ final class IpProxyRulesTest {
     assertEquals(2, dropped(IpDrop.NO_ROUTE));
   }
 
-  /// A tunnel that is limited to a target network and protocol receives only matching packets and
-  /// ICMP errors.
+  /// A tunnel that is limited to a target network and protocol receives only packets that match
+  /// this scope, plus ICMP errors from any source.
   @Test
   void dropsInboundPacketsOutsideTheScope() throws Exception {
     var tunnel = client.request("9.9.9.0/24", "17");

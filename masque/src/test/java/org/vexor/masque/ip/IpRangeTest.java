@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
+/// Tests the conversion between an [IpRange] and CIDR networks, and the removal of an address.
 final class IpRangeTest {
   private static List<String> networks(IpRange range) {
     return range.networks().stream().map(Network::toString).toList();
@@ -30,7 +31,8 @@ final class IpRangeTest {
         List.of("10.0.0.1/32", "10.0.0.2/31", "10.0.0.4/31", "10.0.0.6/32"), networks(range));
   }
 
-  /// A client uses this to exclude its proxy's address from the routes through the tunnel.
+  /// A client uses [IpRange#without] to exclude its proxy's address from the routes through the
+  /// tunnel.
   @Test
   void excludesAnAddress() {
     IpRange all = IpRange.of(Network.parse("0.0.0.0/0"), 0);

@@ -29,6 +29,7 @@ import org.vexor.masque.proxy.policy.Network;
 final class IpTunnelTest {
   private static final int UDP = 17;
 
+  /// Builds a UDP packet to destination port `port`. `length` includes the UDP header.
   private static ByteBuf udp(String source, String target, int port, int length) {
     byte[] payload = new byte[length];
     payload[2] = (byte) (port >> 8);
@@ -123,7 +124,7 @@ final class IpTunnelTest {
       var firstHost = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       assertEquals("10.9.0.2", firstHost.nextAddress());
       firstHost.tunnel.close();
-      MasqueLab.await("tunnel closure", () -> counters(lab).open() == 0);
+      MasqueLab.await("the tunnel to close", () -> counters(lab).open() == 0);
       assertEquals("10.9.0.2", lab.host(HttpVersion.HTTP_2, IpScope.ALL).nextAddress());
     }
   }
@@ -135,7 +136,7 @@ final class IpTunnelTest {
       assertEquals("10.9.0.2", firstHost.nextAddress());
       var secondHost = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       MasqueLab.await(
-          () -> "the refusal, not " + secondHost.lossReasons,
+          () -> "a pool exhaustion error; got " + secondHost.lossReasons,
           () ->
               secondHost.lossReasons.stream()
                   .anyMatch(reason -> reason.contains("pool is exhausted")));
@@ -154,7 +155,8 @@ final class IpTunnelTest {
     }
   }
 
-  /// IPv6 requires an MTU of at least 1,280 bytes (RFC 9484 §7.2).
+  /// IPv6 requires an MTU of at least 1,280 bytes (RFC 9484 §7.2). A path that carries only
+  /// 1,300-byte UDP datagrams leaves less than that after the QUIC overhead.
   @Test
   void disablesIpv6BelowTheMinimumMtu() throws Exception {
     try (var lab = new IpLab("10.9.0.0/24", "fd09::/64");
@@ -163,7 +165,7 @@ final class IpTunnelTest {
       var host = new IpHost(lab.lab, relay.port(), HttpVersion.HTTP_3, IpScope.ALL);
       assertEquals(2, host.nextConfiguration().addresses().size());
       MasqueLab.await(
-          () -> "IPv4 alone, not " + host.configurations,
+          () -> "an IPv4-only configuration; got " + host.configurations,
           () ->
               host.configurations.stream()
                   .anyMatch(

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.packet.EngineThread;
 
-/// An in-memory [IpPort], a stand-in for a TUN device through which a test injects and collects
-/// packets.
+/// An in-memory [IpPort] that stands in for a TUN device. A test uses it to inject packets into a
+/// tunnel, and to collect the packets that come out.
 final class MemoryPort implements IpPort {
   private final CompletableFuture<Receiver> receiver = new CompletableFuture<>();
   private final BlockingQueue<ByteBuf> sent = new LinkedBlockingQueue<>();

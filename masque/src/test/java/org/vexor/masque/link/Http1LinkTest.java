@@ -18,6 +18,7 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
 
+/// Tests that [Http1Link] limits the number of concurrent connection attempts.
 final class Http1LinkTest {
   private final Queue<CompletableFuture<Channel>> dials = new ArrayDeque<>();
   private final List<RequestFailure> failures = new ArrayList<>();

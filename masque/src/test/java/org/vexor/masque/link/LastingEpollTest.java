@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.OS;
 /// connection.
 @EnabledOnOs(OS.LINUX)
 final class LastingEpollTest {
-  /// The response is larger than the socket's send buffer.
+  /// The size of the response, which is chosen to exceed the socket's send buffer.
   private static final int RESPONSE_BYTES = 20_000_000;
 
   private static final int PARTS = 10;

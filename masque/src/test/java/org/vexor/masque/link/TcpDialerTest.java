@@ -15,6 +15,7 @@ import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.uri.UriTemplate;
 
+/// Tests how [TcpDialer] behaves when the client that uses it is closed.
 final class TcpDialerTest {
   /// Closing the client must cancel a handshake that is in progress, which would otherwise log
   /// errors when the event loops shut down.
@@ -31,7 +32,8 @@ final class TcpDialerTest {
       try (Socket accepted = proxy.accept()) {
         assertTrue(accepted.getInputStream().read() >= 0, "the client must start a TLS handshake");
         client.close();
-        // This is shorter than the handshake timeout, so only `close` can cause the EOF.
+        // This read timeout is shorter than the handshake timeout, so the EOF can only be caused by
+        // closing the client.
         accepted.setSoTimeout(5_000);
         while (accepted.getInputStream().read() >= 0) {}
       }

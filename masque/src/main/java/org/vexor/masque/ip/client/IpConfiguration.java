@@ -6,9 +6,9 @@ import org.vexor.masque.proxy.policy.Network;
 
 /// The configuration for the client's tunnel interface.
 ///
-/// @param addresses assigned by the proxy
-/// @param routes advertised by the proxy
-/// @param mtu the largest packet that fits; at least 1,280 if there is an IPv6 address
+/// @param addresses the addresses that the proxy assigned
+/// @param routes the routes that the proxy advertised
+/// @param mtu the MTU to set on the interface, in bytes; at least 1,280 if there is an IPv6 address
 public record IpConfiguration(List<Network> addresses, List<IpRange> routes, int mtu) {
   public IpConfiguration {
     addresses = List.copyOf(addresses);

@@ -38,14 +38,16 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   /// The packet size that every IPv4 host must accept (RFC 791 §3.1).
   private static final int MIN_IPV4_MTU = 576;
 
-  /// The MTU of Ethernet.
+  /// The largest MTU that is reported to the listener, which is that of Ethernet.
   private static final int MAX_MTU = 1_500;
 
-  /// How long to wait for an ADDRESS_ASSIGN capsule. The client sends its first ADDRESS_REQUEST
-  /// only after this time, because most proxies assign addresses unprompted, and the connect-ip-go
-  /// 0.1.0 proxy fails when it receives that capsule.
+  /// How long to wait for an ADDRESS_ASSIGN capsule. The client waits this long before it requests
+  /// an arbitrary address, because most proxies assign addresses unprompted, and the connect-ip-go
+  /// 0.1.0 proxy fails when it receives an ADDRESS_REQUEST.
   private static final long ASSIGNMENT_WAIT_MS = 500;
 
+  /// Requests for an arbitrary IPv4 address and an arbitrary IPv6 address, with request IDs 1 and
+  /// 2.
   private static final List<AssignedAddress> ANY_ADDRESSES =
       List.of(
           new AssignedAddress(1, Network.parse("0.0.0.0/32")),
@@ -75,6 +77,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   /// Whether the proxy has assigned any address on this stream.
   private boolean wasAssigned;
 
+  /// Whether a configuration has been reported to the listener.
   private boolean isConfigured;
 
   IpLink(IpTunnel tunnel, IpPort port, IpTunnelListener listener) {
@@ -129,7 +132,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   }
 
   /// Requests the addresses that the tunnel had before it reconnected, so that the host's open
-  /// connections survive. If the proxy does not respond in time, the offered addresses are applied.
+  /// connections survive. If the proxy does not respond in time, `offeredAddresses` are applied
+  /// instead.
   private void requestPrevious(List<Network> previousAddresses) {
     var requests = new ArrayList<AssignedAddress>();
     previousAddresses.forEach(
@@ -151,6 +155,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
+  /// Puts the addresses that the proxy assigned into effect.
   private void assigned(List<Network> addresses) {
     offeredAddresses = List.of();
     advertisedRules = advertisedRules.withSources(addresses);
@@ -219,6 +224,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     configure();
   }
 
+  /// Handles a packet from the proxy.
   @Override
   public void payload(ByteBuf packet) {
     if (!header.read(packet)) {
@@ -248,11 +254,13 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// Queues a packet from the host. Called on the port's thread.
+  /// Queues a packet from the local host for sending to the proxy. Called on the thread that reads
+  /// the [IpPort].
   void onHostPacket(ByteBuf packet) {
     outboundQueue.ifPresent(queue -> queue.add(packet));
   }
 
+  /// Handles a packet from the local host, after it has passed through the outbound queue.
   @Override
   public void packet(ByteBuf packet) {
     if (flow.isEmpty() || !header.read(packet)) {
@@ -282,11 +290,13 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// Drops a packet from the host, and sends the host an ICMP error. The error's source is the
-  /// packet's destination address, because the client has no router address of its own.
+  /// Drops a packet from the host, and sends the host an ICMP error if one is permitted. The
+  /// error's source is the packet's destination address, because the client has no router address
+  /// of its own.
   private void sendIcmpError(ByteBuf packet, IcmpError error, int mtu) {
     tunnel.dropped.increment();
-    // Before the proxy has sent its configuration, an error would break connections needlessly.
+    // No error is sent until the proxy has configured the tunnel, because it would break the host's
+    // connections needlessly.
     if (isConfigured
         && IcmpError.isAllowed(packet, header)
         && icmpRateLimit.take(System.nanoTime())) {
@@ -314,6 +324,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     return flow.isPresent() && flow.get().packets().isOpen();
   }
 
+  /// Aborts the stream, so that the tunnel is opened again on a new connection.
   @Override
   public void move(String reason) {
     runOnEventLoop(packets -> packets.abort(StreamError.CANCELLED, reason));

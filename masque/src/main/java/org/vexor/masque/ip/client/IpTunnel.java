@@ -18,7 +18,7 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.EngineThread;
 import org.vexor.quic.cache.Backoff;
 
-/// A CONNECT-IP tunnel between a local [IpPort] and a proxy, which reconnects automatically.
+/// A CONNECT-IP tunnel between a local [IpPort] and a proxy. The tunnel reconnects automatically.
 /// Thread-safe.
 public final class IpTunnel implements AutoCloseable {
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(200);
@@ -45,10 +45,11 @@ public final class IpTunnel implements AutoCloseable {
     this.listener = listener;
   }
 
-  /// Starts opening a tunnel. Packets are read from `port` on a dedicated thread.
+  /// Starts opening a tunnel. The port reads packets on a thread of its own.
   ///
   /// @param template the proxy's CONNECT-IP template; its host is ignored
-  /// @param port the local packet source and sink, which the caller must close after this tunnel
+  /// @param port the local packet source and sink, which the caller must close after closing this
+  ///   tunnel
   public static IpTunnel open(
       MasqueClient client,
       UriTemplate template,
@@ -62,8 +63,8 @@ public final class IpTunnel implements AutoCloseable {
   /// `proxy`, which avoids a thread handoff.
   ///
   /// @param template the proxy's CONNECT-IP template; its host is ignored
-  /// @param port the local packet source and sink, which the caller must close after this tunnel
-  ///   and before `proxy`
+  /// @param port the local packet source and sink, which the caller must close after closing this
+  ///   tunnel and before closing `proxy`
   public static IpTunnel open(
       ProxyClient proxy,
       UriTemplate template,
@@ -104,8 +105,8 @@ public final class IpTunnel implements AutoCloseable {
     if (closed) {
       return;
     }
-    // Without a connection, poll until there is one. The listener is not notified, because
-    // MasqueClient reports connection failures itself.
+    // If the client has no connection to the proxy, check again later. The listener is not
+    // notified, because MasqueClient reports connection failures itself.
     if (client.status().version().isEmpty()) {
       schedule(INITIAL_BACKOFF, this::connect);
     } else {
@@ -117,15 +118,16 @@ public final class IpTunnel implements AutoCloseable {
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS).execute(task);
   }
 
-  /// Called when the proxy has configured the tunnel.
+  /// Called when the proxy has configured the tunnel. Resets the backoff, and stores the addresses
+  /// so that they can be requested again after a reconnection.
   void onConfigured(List<Network> addresses) {
     consecutiveFailures = 0;
     previousAddresses = addresses;
   }
 
-  /// Returns the addresses that the tunnel had before it was lost, and clears them. They are thus
-  /// requested in only one attempt, because the connect-ip-go 0.1.0 proxy closes a tunnel on such a
-  /// request.
+  /// Returns the addresses that the tunnel had before it was lost, and clears them. Clearing
+  /// ensures that they are requested only once. The connect-ip-go 0.1.0 proxy closes the tunnel
+  /// when it receives such a request, so repeating it would never succeed.
   List<Network> takePreviousAddresses() {
     List<Network> last = previousAddresses;
     previousAddresses = List.of();
@@ -152,23 +154,25 @@ public final class IpTunnel implements AutoCloseable {
     schedule(backoff.pause(attempts), this::connect);
   }
 
-  /// Packets sent to the proxy.
+  /// Returns the number of packets that were sent to the proxy.
   public long packetsOut() {
     return packetsOut.sum();
   }
 
-  /// Packets received from the proxy.
+  /// Returns the number of packets that were received from the proxy and passed to the local port.
   public long packetsIn() {
     return packetsIn.sum();
   }
 
-  /// Packets dropped in either direction: malformed, outside the assigned addresses and routes, too
-  /// large, or sent while the tunnel was down or congested.
+  /// Returns the number of packets that were dropped in either direction. These were malformed,
+  /// outside the assigned addresses and routes, too large, or sent while the tunnel was down or
+  /// congested.
   public long packetsDropped() {
     return dropped.sum();
   }
 
-  /// Closes the tunnel; later packets are dropped.
+  /// Closes the tunnel, and stops reconnecting. Packets that the port delivers afterwards are
+  /// dropped.
   @Override
   public void close() {
     closed = true;

@@ -6,10 +6,11 @@ import io.netty.buffer.ByteBuf;
 final class Checksum {
   private Checksum() {}
 
-  /// Returns the one's complement sum of the 16-bit words in a range. An odd final byte is padded
-  /// with zero.
+  /// Returns the one's complement sum of the 16-bit words in a range of `bytes`. An odd final byte
+  /// is padded with zero.
   ///
-  /// @param length at most 64 KiB, so that the sum cannot overflow
+  /// @param length the length of the range in bytes; at most 64 KiB, so that the sum cannot
+  ///   overflow
   static int sum(ByteBuf bytes, int from, int length) {
     int sum = 0;
     int end = from + (length & ~1);
@@ -19,6 +20,7 @@ final class Checksum {
     return (length & 1) == 0 ? fold(sum) : fold(sum + (bytes.getUnsignedByte(end) << Byte.SIZE));
   }
 
+  /// Adds the carries above bit 15 back into the lower 16 bits.
   private static int fold(int sum) {
     int folded = (sum & 0xffff) + (sum >>> 16);
     return (folded & 0xffff) + (folded >>> 16);

@@ -7,23 +7,32 @@ import org.vexor.packet.Endpoint;
 /// The ICMP and ICMPv6 errors that a tunnel generates (RFC 792, RFC 4443, RFC 9484 §7.2.1). Each
 /// constant holds the type and code for IPv4, followed by those for IPv6.
 public enum IcmpError {
+  /// Time Exceeded: the TTL or hop limit has run out.
   HOP_LIMIT(11, 0, 3, 0),
+
+  /// Destination Unreachable: there is no route to the destination.
   NO_ROUTE(3, 0, 1, 0),
+
+  /// Destination Unreachable: communication is administratively prohibited.
   PROHIBITED(3, 13, 1, 1),
 
   /// The source address failed ingress filtering. ICMP for IPv4 has no code for this, so
   /// "administratively prohibited" is used.
   BAD_SOURCE(3, 13, 1, 5),
+
+  /// The packet exceeds the MTU: Fragmentation Needed in IPv4, and Packet Too Big in IPv6.
   TOO_BIG(3, 4, 2, 0);
 
   private static final int IPV4_HEADER_BYTES = 20;
   private static final int IPV6_HEADER_BYTES = 40;
   private static final int ICMP_HEADER_BYTES = 8;
 
-  /// The maximum size of an error packet (RFC 1812 §4.3.2.3, RFC 4443 §2.4).
+  /// The maximum size of an ICMP error packet in IPv4 (RFC 1812 §4.3.2.3).
   private static final int IPV4_MAX_BYTES = 576;
 
+  /// The maximum size of an ICMPv6 error packet (RFC 4443 §2.4).
   private static final int IPV6_MAX_BYTES = 1_280;
+
   private static final int INITIAL_HOP_LIMIT = 64;
 
   private final byte type4;
@@ -38,9 +47,9 @@ public enum IcmpError {
     this.code6 = (byte) code6;
   }
 
-  /// Returns whether an ICMP error may be sent in response to a packet. It must not be sent for
-  /// another ICMP error, a non-initial fragment, a multicast or broadcast packet, or an invalid
-  /// source address (RFC 1122 §3.2.2, RFC 4443 §2.4).
+  /// Returns whether an ICMP error may be sent in response to a packet. No error may be sent if the
+  /// packet is itself an ICMP error, is a non-initial fragment, is addressed to a multicast or
+  /// broadcast address, or has an invalid source address (RFC 1122 §3.2.2, RFC 4443 §2.4).
   public static boolean isAllowed(ByteBuf packet, IpHeader header) {
     if (header.isLaterFragment() || isInvalidSource(header.sourceHigh(), header.sourceLow())) {
       return false;
@@ -55,8 +64,9 @@ public enum IcmpError {
       return false;
     }
     int type = packet.getUnsignedByte(packet.readerIndex() + header.payloadOffset());
-    // Only informational messages may trigger an error. In IPv4 these are echo (0, 8), timestamp,
-    // information and address mask (13 to 18), and extended echo (42, 43).
+    // Only informational ICMP messages may trigger an error. In IPv4 these are echo (types 0 and
+    // 8), timestamp, information and address mask (13 to 18), and extended echo (42 and 43). In
+    // IPv6 they are the types from 128 upwards.
     return header.isIpv4()
         ? type == 0 || type == 8 || (type >= 13 && type <= 18) || type == 42 || type == 43
         : type >= 128;
@@ -101,6 +111,8 @@ public enum IcmpError {
     }
     out.writeByte(ipv4 ? type4 : type6).writeByte(ipv4 ? code4 : code6).writeShort(0).writeInt(mtu);
     out.writeBytes(packet, packet.readerIndex(), quotedBytes);
+    // Only the ICMPv6 checksum covers a pseudo-header, whose two addresses are the 32 bytes at
+    // offset 8.
     int pseudoHeaderSum =
         ipv4 ? 0 : Checksum.sum(out, 8, 32) + IpHeader.ICMPV6 + ICMP_HEADER_BYTES + quotedBytes;
     int sum = Checksum.sum(out, headerBytes, ICMP_HEADER_BYTES + quotedBytes);
@@ -108,6 +120,7 @@ public enum IcmpError {
   }
 
   private static void writeIpv4(ByteBuf out, IpHeader header, long from, int payloadBytes) {
+    // 0x45 is IP version 4 with a header length of five 32-bit words.
     out.writeByte(0x45).writeByte(0).writeShort(IPV4_HEADER_BYTES + payloadBytes);
     out.writeInt(0).writeByte(INITIAL_HOP_LIMIT).writeByte(IpHeader.ICMP).writeShort(0);
     out.writeInt((int) from).writeInt((int) header.sourceLow());

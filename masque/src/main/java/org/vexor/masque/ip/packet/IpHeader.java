@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
 /// A reusable parser for IPv4 and IPv6 headers. The accessors describe the packet that was last
-/// passed to [#read]. An address is exposed as the upper (`High`) and lower (`Low`) 64 bits of its
-/// IPv6 or IPv4-mapped form, and `target` means the destination address. Does not allocate. Not
-/// thread-safe.
+/// passed to [#read], if that call returned true. An address is exposed as the upper (`High`) and
+/// lower (`Low`) 64 bits of its IPv6 or IPv4-mapped form, and `target` means the destination
+/// address. Does not allocate. Not thread-safe.
 public final class IpHeader {
   /// The protocol number of ICMP.
   public static final int ICMP = 1;
@@ -36,7 +36,8 @@ public final class IpHeader {
   /// The first 10 bits of a link-local IPv6 address (fe80::/10).
   private static final long LINK_LOCAL_IPV6 = 0xfe80 >>> 6;
 
-  /// The link-local multicast scope. Lower values are narrower scopes (RFC 4291 §2.7).
+  /// The value of the scope field in a link-local IPv6 multicast address. Lower values are narrower
+  /// scopes (RFC 4291 §2.7).
   private static final int LINK_SCOPE = 2;
 
   private boolean ipv4;
@@ -50,10 +51,11 @@ public final class IpHeader {
   private boolean laterFragment;
   private boolean truncated;
 
-  /// Parses a packet without modifying it.
+  /// Parses a packet's headers without modifying the packet.
   ///
   /// @param packet exactly one IP packet
-  /// @return false if its version or lengths are invalid
+  /// @return false if the IP version or a length is invalid, or if an IPv6 header contains an
+  ///   IPv4-mapped address
   public boolean read(ByteBuf packet) {
     if (packet.readableBytes() < IPV4_MIN_HEADER_BYTES) {
       return false;
@@ -147,7 +149,8 @@ public final class IpHeader {
     }
   }
 
-  /// Decrements the hop limit of the parsed packet, and updates the IPv4 checksum (RFC 1624).
+  /// Decrements the hop limit (the TTL in IPv4) of the packet that was last parsed. For IPv4, it
+  /// also updates the header checksum (RFC 1624).
   public void takeHop(ByteBuf packet) {
     int start = packet.readerIndex();
     hopLimit--;
@@ -156,6 +159,7 @@ public final class IpHeader {
       return;
     }
     packet.setByte(start + 8, hopLimit);
+    // The TTL is the upper byte of its 16-bit word, so decrementing it adds 0x100 to the checksum.
     int sum = packet.getUnsignedShort(start + 10) + 0x100;
     packet.setShort(start + 10, (sum & 0xffff) + (sum >>> 16));
   }
@@ -184,7 +188,8 @@ public final class IpHeader {
     return hopLimit;
   }
 
-  /// The protocol that follows the extension headers.
+  /// Returns the IP protocol number of the payload. For IPv6, this is the protocol that follows the
+  /// extension headers.
   public int protocol() {
     return protocol;
   }
@@ -199,8 +204,8 @@ public final class IpHeader {
     return laterFragment;
   }
 
-  /// Whether the destination is link-local, so that the packet must not be forwarded (RFC 9484
-  /// §7.2).
+  /// Returns whether the destination is a link-local unicast or multicast address, in which case
+  /// the packet must not be forwarded (RFC 9484 §7.2).
   public boolean isForLink() {
     return ipv4
         ? (targetLow & 0xffff_0000L) == LINK_LOCAL_IPV4

@@ -21,11 +21,11 @@ public final class Ipv4Fragmenter {
 
   private Ipv4Fragmenter() {}
 
-  /// Splits a packet if it is IPv4, exceeds the MTU and may be fragmented.
+  /// Splits a packet into fragments if it is IPv4, exceeds the MTU and may be fragmented.
   ///
   /// @param header the parsed header of `packet`
-  /// @param fragments receives each fragment, which is valid only during the call
-  /// @return false if the packet was not split
+  /// @param fragments called with each fragment, which is valid only during the call
+  /// @return whether the packet was split
   public static boolean split(
       ByteBuf packet, IpHeader header, int mtu, Consumer<ByteBuf> fragments) {
     if (packet.readableBytes() <= mtu || !header.isIpv4() || mtu < MIN_MTU) {
@@ -63,8 +63,8 @@ public final class Ipv4Fragmenter {
     return true;
   }
 
-  /// Overwrites with no-ops the IP options that belong only in the first fragment, which are those
-  /// without the "copied" flag.
+  /// Replaces the IP options that belong only in the first fragment with No Operation options.
+  /// These are the options without the "copied" flag.
   private static void clearUncopiedOptions(ByteBuf header, int end) {
     int index = FIXED_HEADER_BYTES;
     while (index + 1 < end && header.getByte(index) != END_OF_OPTIONS) {

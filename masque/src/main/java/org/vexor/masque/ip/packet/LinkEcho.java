@@ -42,6 +42,7 @@ public final class LinkEcho {
     out.writeLong(header.sourceHigh()).writeLong(header.sourceLow());
     out.writeBytes(packet, packet.readerIndex() + IPV6_HEADER_BYTES, payloadBytes);
     out.setByte(IPV6_HEADER_BYTES, ECHO_REPLY).setShort(IPV6_HEADER_BYTES + 2, 0);
+    // The checksum covers a pseudo-header, whose two addresses are the 32 bytes at offset 8.
     int pseudoHeaderSum = Checksum.sum(out, 8, 32) + IpHeader.ICMPV6 + payloadBytes;
     int sum = Checksum.sum(out, IPV6_HEADER_BYTES, payloadBytes);
     return out.setShort(IPV6_HEADER_BYTES + 2, Checksum.of(pseudoHeaderSum + sum));

@@ -6,22 +6,23 @@ import org.vexor.packet.EngineThread;
 
 /// The local source and sink of tunneled IP packets: a TUN interface, or a user-space stack.
 public interface IpPort extends AutoCloseable {
-  /// Receives the packets that the port reads. Called on the port's own thread, or on the thread
-  /// that was passed to [#start].
+  /// Receives the packets that the port reads. It is called on the port's own thread, or on the
+  /// packet engine thread that was passed to [#start].
   interface Receiver {
     /// Called with a complete IP packet, which is valid only during the call.
     void packet(ByteBuf packet);
   }
 
-  /// Starts delivering packets. Call it once.
+  /// Starts delivering packets to `receiver`. Call it once.
   ///
-  /// @param engineThread the packet engine thread on which all tunnels run, if they share one.
-  ///   Reading the port on that thread avoids a thread handoff for each packet.
+  /// @param engineThread the network I/O (packet engine) thread on which all tunnels run, if they
+  ///   share one. Reading the port on that thread avoids a thread handoff for each packet.
   void start(Receiver receiver, Optional<EngineThread> engineThread);
 
-  /// Writes a packet, or drops it. Thread-safe.
+  /// Writes a packet from a tunnel to the port, or drops the packet if it cannot be written.
+  /// Thread-safe.
   ///
-  /// @param packet neither released nor modified
+  /// @param packet the packet, which this method neither releases nor modifies
   void send(ByteBuf packet);
 
   /// Closes the port, discarding packets in flight.

@@ -36,7 +36,8 @@ public final class PacketQueue {
 
   /// Creates a queue that calls `consumer` on `loop`.
   ///
-  /// @param drops incremented for each packet that is dropped because the queue is full or closed
+  /// @param drops incremented for each packet that [#add] rejects because the queue is full or
+  ///   closed
   public PacketQueue(EventLoop loop, Consumer consumer, LongAdder drops) {
     this.loop = loop;
     this.consumer = consumer;
@@ -64,7 +65,7 @@ public final class PacketQueue {
       try {
         loop.execute(this::drain);
       } catch (RejectedExecutionException _) {
-        closed = true; // the event loop has shut down
+        closed = true; // The event loop has shut down.
       }
     }
   }
@@ -93,7 +94,8 @@ public final class PacketQueue {
     }
   }
 
-  /// Discards the queued packets and all that are added later. Thread-safe.
+  /// Closes the queue. Packets that are still queued, or are added later, are discarded.
+  /// Thread-safe.
   public void close() {
     closed = true;
     if (scheduled.compareAndSet(false, true) && !loop.isShuttingDown()) {

@@ -17,8 +17,8 @@ import org.vexor.packet.Companion;
 import org.vexor.packet.EngineThread;
 import org.vexor.packet.PacketEngine;
 
-/// An [IpPort] on a TUN interface. The interface is read on the packet engine thread that runs the
-/// tunnels if possible, and otherwise on a dedicated thread.
+/// An [IpPort] on a TUN interface. If possible, the interface is read on the network I/O (packet
+/// engine) thread that runs the tunnels. Otherwise it is read on a dedicated thread.
 public final class TunPort implements IpPort {
   /// The maximum size of an IP packet.
   private static final int MAX_PACKET_BYTES = 1 << 16;
@@ -78,7 +78,8 @@ public final class TunPort implements IpPort {
     }
   }
 
-  /// Registers a reader with the engine, or starts a dedicated thread if the engine cannot poll it.
+  /// Registers a reader with the packet engine. If the engine cannot poll the TUN device, a
+  /// dedicated thread is started instead.
   private void startOn(EngineThread engineThread, Receiver receiver) {
     PacketEngine engine = engineThread.engine();
     var reader = new Reader(receiver, engine::leave);
@@ -150,7 +151,7 @@ public final class TunPort implements IpPort {
     private final Receiver receiver;
     private final Consumer<Reader> onFailure;
 
-    /// Set after a read error, as when the interface was deleted.
+    /// Whether a read has failed, for example because the interface was deleted.
     private boolean hasFailed;
 
     private Reader(Receiver receiver, Consumer<Reader> onFailure) {

@@ -1,8 +1,9 @@
-/// The host side of IP tunnels. Start with [IpPort], and [TunPort] for a TUN interface.
+/// The local end of IP tunnels, where packets enter and leave the host. Start with [IpPort], and
+/// with [TunPort] for a TUN interface.
 ///
-/// If all tunnels share an event loop, that loop reads the port. Otherwise a [PacketQueue] hands
-/// each packet to its tunnel's event loop: it copies the packet once into pooled memory, or drops
-/// and counts it if the queue is full.
+/// If all tunnels share an event loop, that loop reads the port if it can. Otherwise a
+/// [PacketQueue] hands each packet to its tunnel's event loop. The queue copies the packet once
+/// into pooled memory, or drops and counts it if the queue is full.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.masque.ip.port;

@@ -20,11 +20,12 @@ public final class IpCounters {
     }
   }
 
-  @SuppressWarnings("NullAway") // the constructor fills the map
+  @SuppressWarnings("NullAway") // The constructor adds every reason to the map.
   LongAdder drops(IpDrop reason) {
     return drops.get(reason);
   }
 
+  /// Returns the number of packets that were dropped for this reason.
   public long dropped(IpDrop reason) {
     return drops(reason).sum();
   }
@@ -39,7 +40,7 @@ public final class IpCounters {
     return opened.sum() - closed.sum();
   }
 
-  /// Packets forwarded from clients.
+  /// Returns the number of packets from clients that passed the filters and were forwarded.
   public long fromClients() {
     return fromClients.sum();
   }
@@ -48,7 +49,7 @@ public final class IpCounters {
     return fromClientsBytes.sum();
   }
 
-  /// Packets sent to clients.
+  /// Returns the number of packets that were sent to clients.
   public long toClients() {
     return toClients.sum();
   }

@@ -29,8 +29,8 @@ import org.vexor.masque.proxy.tunnel.TunnelService;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineThread;
 
-/// The proxy's CONNECT-IP service: accepts requests, leases addresses, and routes packets to their
-/// tunnels. Thread-safe.
+/// The proxy's CONNECT-IP service. It accepts requests, leases addresses to clients, and routes
+/// each inbound packet to the tunnel that holds its destination address. Thread-safe.
 public final class IpDesk implements TunnelService, AutoCloseable {
   private final Gatekeeper gatekeeper;
   private final IpService service;
@@ -38,8 +38,8 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   private final IpCounters counters = new IpCounters();
   private final Map<String, Integer> leaseCountByClient = new HashMap<>();
 
-  /// The session that holds each lease, indexed by lease number. Index 0 is always empty, and is
-  /// the number of any address outside the pool.
+  /// The session that holds each lease, indexed by lease number (see [IpPool]). An address that the
+  /// pool does not lease has the number 0, so the entry at index 0 is always empty.
   private final AtomicReferenceArray<Optional<IpSession>> sessions;
 
   /// Creates the service. Call [#start] before it handles requests.
@@ -63,14 +63,15 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     service.port().start(packet -> onEgressPacket(packet, header), engineThread);
   }
 
+  /// Returns whether this service handles the request, which it does for CONNECT-IP.
   @Override
   public boolean takes(RequestHead head) {
     return head.isConnectIp();
   }
 
-  /// Handles a request without the proxy's metrics and access log.
+  /// Handles a request without recording it in the proxy's metrics or access log.
   ///
-  /// @deprecated pass this service to `FrontDesk.requests`
+  /// @deprecated pass this service to `FrontDesk.requests` instead
   @Deprecated
   public StreamListener request(ServerStream stream, RequestHead head, Client client) {
     return new Admission(gatekeeper, AccessLog.NONE).admit(stream, head, client, this);
@@ -92,7 +93,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     }
     session.target(scope.get().values().getOrDefault("target", "*"));
     var tunnel = new IpSession(this, stream, session);
-    // Deferred, because the stream gets its listener only when this method returns.
+    // Run in a separate task, because the stream gets its listener only when this method returns.
     stream.eventLoop().execute(() -> openAndResolve(tunnel, stream, scope.get()));
     return tunnel.listener();
   }
@@ -128,7 +129,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
         : List.of();
   }
 
-  /// Routes a packet from the egress port to its tunnel. Called on the port's thread.
+  /// Routes a packet from the egress port to its tunnel. Called on the thread that reads the port.
   private void onEgressPacket(ByteBuf packet, IpHeader header) {
     if (!header.read(packet)) {
       counters.drops(IpDrop.MALFORMED).increment();
@@ -139,7 +140,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
 
   /// Passes a packet to the tunnel that holds its destination address.
   ///
-  /// @return false if there is none
+  /// @return false if no tunnel holds that address
   boolean deliver(ByteBuf packet, IpHeader header) {
     int leaseNumber = service.pool().number(header.targetHigh(), header.targetLow());
     Optional<IpSession> session = sessions.get(leaseNumber);
@@ -147,7 +148,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     return session.isPresent();
   }
 
-  /// Returns whether a client holds the maximum number of leases.
+  /// Returns whether a client already holds as many leases as one client may hold.
   synchronized boolean isAtQuota(String client) {
     return leaseCountByClient.getOrDefault(client, 0) >= service.pool().perClient();
   }
@@ -163,9 +164,9 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     return lease;
   }
 
-  /// Changes a session's lease to the address that the client requests. The address must be free,
-  /// or be held by an unresponsive session of the same client, which happens when the client has
-  /// reconnected from another network.
+  /// Changes a session's lease to the address that the client requests. The address must either be
+  /// available to this client, or be held by an idle session of the same client, which is then
+  /// closed. The latter happens when the client has reconnected from another network.
   ///
   /// @return the new lease, or empty if the session keeps its current lease
   synchronized Optional<IpPool.Lease> move(
@@ -215,7 +216,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     return counters;
   }
 
-  /// Closes the egress port; tunnels end with their connections.
+  /// Closes the egress port. It does not close the tunnels, which end when their connections close.
   @Override
   public void close() {
     service.port().close();

@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /// Why the proxy dropped an IP packet.
 public enum IpDrop {
-  /// Not a valid IP packet.
+  /// The data is not a valid IP packet.
   MALFORMED,
   /// The source address is not assigned to the client.
   BAD_SOURCE,
-  /// No advertised route matches.
+  /// The packet does not match the tunnel's advertised routes, or its destination is link-local.
   NO_ROUTE,
   /// The destination is denied by access control, or the packet's protocol is disabled.
   PROHIBITED,

@@ -24,9 +24,11 @@ import org.vexor.packet.Endpoint;
 final class IpForwarder implements PacketQueue.Consumer {
   private static final int TCP = 6;
   private static final int UDP = 17;
+
+  /// The size of the source and destination ports, with which both TCP and UDP headers begin.
   private static final int PORT_FIELDS_BYTES = 4;
 
-  /// The number of access control decisions that are cached.
+  /// The number of access control decisions to cache.
   private static final int CACHED_VERDICTS = 256;
 
   private final IpDesk ipDesk;
@@ -88,6 +90,8 @@ final class IpForwarder implements PacketQueue.Consumer {
     return forwarded;
   }
 
+  /// Returns whether the current packet's protocol is enabled, and access control allows its
+  /// destination address and port.
   private boolean isAllowed(ByteBuf packet, long nowNs) {
     if (!isTransportEnabled() || header.hasTruncatedHeaders()) {
       return false;
@@ -97,7 +101,7 @@ final class IpForwarder implements PacketQueue.Consumer {
       port = PeerFilter.FRAGMENT;
     } else if (header.protocol() == TCP || header.protocol() == UDP) {
       if (packet.readableBytes() < header.payloadOffset() + PORT_FIELDS_BYTES) {
-        return false; // a tiny fragment could hide its port (RFC 1858)
+        return false; // A tiny fragment could hide its port from the filter (RFC 1858).
       }
       port = packet.getUnsignedShort(packet.readerIndex() + header.payloadOffset() + Short.BYTES);
     }
@@ -127,14 +131,15 @@ final class IpForwarder implements PacketQueue.Consumer {
             .anyMatch(each -> each.contains(header.targetHigh(), header.targetLow()));
   }
 
-  /// Forwards a packet from the client to the egress port or, if its destination is in the address
-  /// pool, directly to the tunnel of that client.
+  /// Forwards a packet from the client. If its destination is an address that the pool leases, it
+  /// goes directly to the tunnel that holds that address. Otherwise it goes to the egress port,
+  /// which is the proxy's interface to the outside network.
   private void forward(ByteBuf packet, long nowNs) {
     forwarded = true;
     ipDesk.counters().fromClients.increment();
     ipDesk.counters().fromClientsBytes.add(packet.readableBytes());
     if (ipDesk.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
-      ipDesk.service().port().send(packet); // the kernel decrements the hop limit
+      ipDesk.service().port().send(packet); // The kernel decrements the hop limit.
     } else if (header.hopLimit() <= 1) {
       refuse(packet, IpDrop.HOP_LIMIT, IcmpError.HOP_LIMIT, nowNs);
     } else {
@@ -145,7 +150,8 @@ final class IpForwarder implements PacketQueue.Consumer {
     }
   }
 
-  /// Returns the proxy's own address in the tunnel that has the IP version of the current packet.
+  /// Returns the proxy's own tunnel address for the IP version of the current packet, or empty if
+  /// it has none.
   private Optional<Network> proxyAddress() {
     return ipDesk.service().pool().own().stream()
         .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == header.isIpv4())
@@ -166,7 +172,8 @@ final class IpForwarder implements PacketQueue.Consumer {
     boolean _ = reply.release();
   }
 
-  /// Drops a packet, and sends the client an ICMP error from the proxy's tunnel address.
+  /// Drops a packet from the client. If an ICMP error is permitted and within the rate limit, it is
+  /// sent to the client from the proxy's tunnel address.
   private void refuse(ByteBuf packet, IpDrop drop, IcmpError error, long nowNs) {
     drop(drop);
     Optional<Network> proxyAddress = proxyAddress();
@@ -203,7 +210,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     }
   }
 
-  /// Handles a packet for the client.
+  /// Filters a packet that is addressed to the client, and sends it through the tunnel.
   @Override
   public void packet(ByteBuf packet) {
     if (!flow.packets().isOpen() || !header.read(packet)) {

@@ -36,15 +36,16 @@ public final class IpPool {
   /// The offsets that are leased, or are released but still reserved for their last client.
   private final BitSet allocated = new BitSet();
 
-  /// A lease that is reserved for the client that last held it.
+  /// A released lease, which is reserved for the client that last held it.
   ///
-  /// @param number the offset in each network
+  /// @param number the lease number
   private record ReleasedLease(int number, String lastClient) {}
 
-  /// A client's addresses.
+  /// The addresses that are leased to one tunnel.
   ///
-  /// @param number the offset in each network
-  /// @param addresses one host address per network
+  /// @param number the lease number, which is the offset of each address from the start of its
+  ///   network
+  /// @param addresses one host address from each of the pool's networks
   public record Lease(int number, List<Network> addresses) {
     public Lease {
       addresses = List.copyOf(addresses);
@@ -61,8 +62,10 @@ public final class IpPool {
 
   /// Creates a pool with a per-client quota.
   ///
-  /// @param perClient the maximum number of leases per client. 0 selects a quarter of the pool, but
-  ///   at least two, because a client that changes networks briefly holds two leases.
+  /// @param networks at most one network per IP version, each with at least four addresses
+  /// @param perClient the maximum number of leases per client. If it is 0, the quota is a quarter
+  ///   of the pool but at least two leases, because a client that changes networks briefly holds
+  ///   two.
   public IpPool(List<Network> networks, int perClient) {
     if (perClient < 0) {
       throw new IllegalArgumentException(
@@ -83,7 +86,7 @@ public final class IpPool {
       throw new IllegalArgumentException(
           "expected at most one IPv4 and one IPv6 network: " + networks);
     }
-    // The last address of an IPv4 network is its broadcast address.
+    // The last offset is not leased, because in an IPv4 network it is the broadcast address.
     maxOffset = Math.min(minSize, MAX_SIZE) - 2;
     this.perClient = perClient > 0 ? perClient : Math.max(2, maxOffset / 4);
   }
@@ -157,7 +160,7 @@ public final class IpPool {
     releasedLeases.add(new ReleasedLease(lease.number(), client));
   }
 
-  /// The proxy's address in each network.
+  /// Returns the proxy's own address in each of the pool's networks.
   public List<Network> own() {
     return addressesAt(1);
   }

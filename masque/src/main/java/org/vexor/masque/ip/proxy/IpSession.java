@@ -32,13 +32,17 @@ import org.vexor.packet.Endpoint;
 /// The proxy's side of one CONNECT-IP request (RFC 9484): its lease, routes and capsules. Confined
 /// to the stream's event loop unless noted.
 final class IpSession implements IpFlowHandler {
-  /// How long a tunnel must have received no packet before a new tunnel of the same client may take
-  /// over its address.
+  /// How long the client must have sent no packet on a tunnel before another tunnel of the same
+  /// client may take over its address.
   private static final long TAKEOVER_IDLE_NS = 1_000_000_000;
 
   private final IpDesk ipDesk;
   private final ServerStream stream;
+
+  /// The proxy's protocol-independent state for this request, through which it is granted, refused
+  /// and logged.
   private final Session session;
+
   private final String owner;
   private final AtomicLong lastReceivedNs = new AtomicLong(System.nanoTime());
   private final IpFlow flow;
@@ -65,14 +69,14 @@ final class IpSession implements IpFlowHandler {
     return flow;
   }
 
-  /// Starts accepting datagrams. Those that arrive before the request is granted are dropped.
+  /// Starts accepting datagrams. Packets that arrive before the request is granted are dropped.
   void open() {
     if (!isClosed) {
       flow.packets().open();
     }
   }
 
-  /// Grants or refuses the request.
+  /// Grants or refuses the request, once the scope's host name (if any) has been resolved.
   ///
   /// @param answer the DNS result for the scope's host name; ignored if the scope has none
   void onResolved(IpScope scope, Resolution answer) {
@@ -113,13 +117,14 @@ final class IpSession implements IpFlowHandler {
     flow.packets().close();
   }
 
-  /// Sends the current addresses and routes.
+  /// Sends the client its current addresses and routes.
   private void advertise() {
     sendAddressAssign(List.of());
     flow.send(IpCapsule.RouteAdvertisement.of(forwarder.rules().routes()));
   }
 
-  /// Applies the current rules, and sends ADDRESS_ASSIGN with all of the client's addresses.
+  /// Updates the forwarder's rules, and sends an ADDRESS_ASSIGN capsule with all of the client's
+  /// addresses.
   ///
   /// @param answers the entries that respond to an ADDRESS_REQUEST; empty for an unsolicited
   ///   assignment
@@ -132,6 +137,8 @@ final class IpSession implements IpFlowHandler {
     flow.send(new IpCapsule.AddressAssign(all));
   }
 
+  /// Returns the session's leased addresses and routes, without IPv6 if the MTU is too small for
+  /// it.
   private IpRules rules() {
     var all = new IpRules(lease.map(IpPool.Lease::addresses).orElse(List.of()), routes);
     return ipv6MtuTracker.isThere() ? all : all.withoutIpv6();
@@ -159,12 +166,12 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void capsule(IpCapsule capsule) {
-    // Addresses that the client assigns and routes that it advertises are ignored, because the
+    // ADDRESS_ASSIGN and ROUTE_ADVERTISEMENT capsules from the client are ignored, because the
     // client is treated as a single host or a NAT.
     if (capsule instanceof IpCapsule.AddressRequest request && lease.isPresent()) {
       List<AssignedAddress> requested = request.addresses();
-      // The lease can change only until the first packet is forwarded. The access log records the
-      // final lease, so it then accounts for all traffic.
+      // The lease can change only until the first packet is forwarded. The access log records only
+      // the final lease, so all forwarded traffic must have used that lease.
       requested.stream()
           .filter(each -> !each.isNone() && !forwarder.hasForwarded())
           .flatMap(each -> ipDesk.move(lease.get(), each.network(), this).stream())
@@ -176,8 +183,9 @@ final class IpSession implements IpFlowHandler {
     }
   }
 
-  /// Returns the response to one requested address: the client's leased address of the same IP
-  /// version, or a rejection if it has none or that address is already in `answered`.
+  /// Returns the response to one requested address, which is the client's leased address of the
+  /// same IP version. The request is rejected if the client has no such address, or if
+  /// `earlierAnswers` already contains it.
   private AssignedAddress answer(AssignedAddress requested, List<AssignedAddress> answered) {
     return rules().sources().stream()
         .filter(each -> isIpv4(each) == isIpv4(requested.network()))
@@ -221,7 +229,8 @@ final class IpSession implements IpFlowHandler {
     session.over(end.toString(), counters.receivedBytes(), counters.sentBytes());
   }
 
-  /// Returns the client's authenticated name, or its address without authentication. Thread-safe.
+  /// Returns the client's authenticated name or, on a proxy without authentication, its IP address.
+  /// Thread-safe.
   String owner() {
     return owner;
   }

@@ -10,6 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.packet.Endpoint;
 
+/// Tests the ICMP errors that [IcmpError] builds. The ICMP type and code are at offset 20 of an
+/// IPv4 packet, and at offset 40 of an IPv6 packet. Data with a valid checksum sums to 0xffff.
 final class IcmpErrorTest {
   private final IpHeader header = new IpHeader();
 

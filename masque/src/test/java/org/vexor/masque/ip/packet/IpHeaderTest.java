@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Tests [IpHeader] and [Ipv4Fragmenter]. An IPv4 header has the flags and fragment offset at
+/// offset 6, the TTL at 8 and the checksum at 10. A header with a valid checksum sums to 0xffff.
 final class IpHeaderTest {
   private final IpHeader header = new IpHeader();
 
@@ -97,7 +99,7 @@ final class IpHeaderTest {
     new Random(excess).nextBytes(payload);
     ByteBuf packet = IpPackets.ipv4("10.0.0.1", "192.0.2.7", 9, 17, payload);
     assertTrue(header.read(packet));
-    assertFalse(Ipv4Fragmenter.split(packet, header, mtu, _ -> {}), "DF is set");
+    assertFalse(Ipv4Fragmenter.split(packet, header, mtu, _ -> {}), "DF must prevent splitting");
     ByteBuf reassembled = Unpooled.buffer();
     assertTrue(
         Ipv4Fragmenter.split(

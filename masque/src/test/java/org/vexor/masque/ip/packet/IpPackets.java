@@ -12,6 +12,7 @@ public final class IpPackets {
   public static ByteBuf ipv4(
       String source, String destination, int hopLimit, int protocol, byte[] payload) {
     ByteBuf packet = Unpooled.buffer();
+    // 0x45 is version 4 with a 20-byte header, 0x1234 the identification, and 0x4000 the DF flag.
     packet.writeByte(0x45).writeByte(0).writeShort(20 + payload.length).writeInt(0x1234_4000);
     packet.writeByte(hopLimit).writeByte(protocol).writeShort(0);
     packet.writeBytes(InetAddress.ofLiteral(source).getAddress());

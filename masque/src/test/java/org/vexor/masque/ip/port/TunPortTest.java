@@ -38,6 +38,7 @@ final class TunPortTest {
 
   private static final int IP_AND_UDP_HEADER_BYTES = 28;
 
+  /// A packet that the port delivered, and the name of the thread that delivered it.
   private record Arrival(String thread, ByteBuf packet) {}
 
   @Test
@@ -68,8 +69,9 @@ final class TunPortTest {
     void start(TunPort port, IpPort.Receiver receiver);
   }
 
-  /// Sends datagrams to an address that is routed to the device, and replies to them from that
-  /// address. Asserts that they are received on a thread whose name starts with `thread`.
+  /// Sends UDP datagrams to an address that is routed to the TUN device, and replies to them from
+  /// that address through the port. Asserts that the port delivers each datagram on a thread whose
+  /// name starts with `threadName`.
   private static void exchange(PortStarter start, String thread) throws Exception {
     BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     TunDevice device = device();
