@@ -15,17 +15,20 @@ import org.vexor.masque.http.RequestHead;
 public final class OriginHead {
   private static final String CONTENT_LENGTH = "content-length";
   private static final String TRANSFER_ENCODING = "transfer-encoding";
+
+  /// The maximum number of digits in a `Content-Length`, chosen so that the value fits in a `long`.
   private static final int MAX_LENGTH_DIGITS = 18;
 
-  /// The fields that are not forwarded as received: the hop-by-hop fields (RFC 9110 §7.6.1),
-  /// `Trailer`, and `Host`, which is rewritten.
+  /// The fields that are never copied from the received message: the hop-by-hop fields (RFC 9110
+  /// §7.6.1), `Trailer`, and `Host`, which the proxy writes itself.
   private static final Set<String> HOP_BY_HOP =
       Set.of("connection", "keep-alive", "te", "trailer", TRANSFER_ENCODING, "upgrade", "host");
 
   private OriginHead() {}
 
-  /// Returns the fields without hop-by-hop and `Proxy-` fields. `Content-Length` is kept even if
-  /// `Connection` lists it, because the origin server would otherwise parse the body as another
+  /// Returns the fields that a proxy may forward. It removes the hop-by-hop fields, the fields that
+  /// `Connection` lists, `Trailer`, `Host` and all `Proxy-` fields. `Content-Length` is kept even
+  /// if `Connection` lists it, because the origin server would otherwise parse the body as another
   /// request.
   public static FieldLines endToEnd(FieldLines fields) {
     var connectionOptions = new HashSet<String>();
@@ -45,6 +48,7 @@ public final class OriginHead {
             .toList());
   }
 
+  /// Returns `fields` with an additional `Via` field, or unchanged if `via` is empty.
   static FieldLines withVia(FieldLines fields, String via) {
     return via.isEmpty() ? fields : fields.with("via", via);
   }
@@ -76,9 +80,9 @@ public final class OriginHead {
     return text.append("\r\nConnection: close\r\n\r\n").toString();
   }
 
-  /// Returns the reason why a request must not be forwarded, or empty if it may be. A request is
-  /// rejected if its framing is ambiguous, or it contains characters that allow injection (RFC 9112
-  /// §6.3, §11.2). The authority is not checked.
+  /// Validates a request, and returns the reason why it must not be forwarded, or empty if it may
+  /// be. A request is rejected if its body framing is ambiguous or unsupported, or if it contains
+  /// characters that allow header injection (RFC 9112 §6.3, §11.2). The authority is not checked.
   public static Optional<String> obstacle(RequestHead head) {
     List<String> lengths = head.fields().values(CONTENT_LENGTH);
     List<String> codings = head.fields().values(TRANSFER_ENCODING);

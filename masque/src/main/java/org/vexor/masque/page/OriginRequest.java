@@ -9,17 +9,19 @@ import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.StreamListener;
 
-/// Encodes a forwarded request as HTTP/1.1 for the origin server. The body is sent with its
-/// declared `Content-Length`, or otherwise with chunked encoding. Confined to the stream's event
-/// loop.
+/// Encodes a forwarded request as HTTP/1.1 for the origin server. A body is sent with its declared
+/// `Content-Length` or, if it has none, with chunked encoding. Confined to the event loop of the
+/// client's stream.
 final class OriginRequest {
+  /// The methods whose requests get `Content-Length: 0` if they have no body.
   private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
 
   private final RequestHead head;
   private final String via;
   private final StreamListener origin;
 
-  /// The remaining bytes of a body with a `Content-Length`.
+  /// The number of body bytes still expected, if the request has a `Content-Length`. It is negative
+  /// if the body was too long.
   private long remainingBytes;
 
   private Framing bodyFraming = Framing.UNKNOWN;
@@ -43,8 +45,9 @@ final class OriginRequest {
     this.origin = origin;
   }
 
-  /// Sends the request head if its fields determine how the body is framed. Otherwise the head is
-  /// sent with the first body bytes, or at the end of the request.
+  /// Sends the request head at once if the request has a `Content-Length`, `Transfer-Encoding` or
+  /// `Expect` field. Otherwise the head is sent with the first body bytes, or at the end of the
+  /// request.
   void begin() {
     Optional<String> length = head.fields().single("content-length");
     if (length.isPresent()) {
@@ -59,7 +62,8 @@ final class OriginRequest {
     begin(Framing.CHUNKED, "transfer-encoding", "chunked");
   }
 
-  /// Sends the request head, with the additional field `name: value` unless `name` is empty.
+  /// Sets the body framing and sends the request head, with the additional field `name: value`
+  /// unless `name` is empty.
   private void begin(Framing framing, String name, String value) {
     bodyFraming = framing;
     FieldLines fields = OriginHead.withVia(OriginHead.endToEnd(head.fields()), via);

@@ -18,20 +18,24 @@ final class OriginResponse implements AutoCloseable {
   private static final int FIRST_FINAL_STATUS = 200;
   private static final int SWITCHING_PROTOCOLS = 101;
 
-  /// The maximum size of the status line and of the header section. It is large, to allow many
-  /// cookies and long Content-Security-Policy fields.
+  /// The maximum size of the status line, and separately of the header section. The limit is large,
+  /// to allow many cookies and long Content-Security-Policy fields.
   private static final int MAX_HEAD_BYTES = 64 << 10;
 
   private static final int MAX_CHUNK_BYTES = 64 << 10;
 
   private final Reader reader;
   private final EmbeddedChannel decoder;
+
+  /// Whether the response that is being decoded is an interim (1xx) response.
   private boolean interim;
+
+  /// Whether decoding has stopped, so that further input is discarded.
   private boolean ended;
 
   /// Receives the parts of the response.
   interface Reader {
-    /// Called for a 1xx response.
+    /// Called for an interim (1xx) response other than 101, which is reported as malformed.
     void interim(ResponseHead head);
 
     /// Called with the head of the final response, without its hop-by-hop fields.
@@ -76,7 +80,9 @@ final class OriginResponse implements AutoCloseable {
     drain();
   }
 
-  /// Signals that the origin server has closed its sending direction.
+  /// Signals that the origin server has closed its sending direction. This completes a response
+  /// that is delimited by the end of the connection; a response that is still incomplete is
+  /// reported as malformed.
   void end() {
     if (!ended) {
       boolean _ = decoder.finish();
@@ -126,7 +132,7 @@ final class OriginResponse implements AutoCloseable {
     var head =
         new ResponseHead(status, OriginHead.endToEnd(FieldLines.of(response.headers().entries())));
     if (status == SWITCHING_PROTOCOLS) {
-      ended(false); // invalid, because no upgrade was requested
+      ended(false); // A 101 is invalid, because no upgrade was requested.
     } else if (interim) {
       reader.interim(head);
     } else {

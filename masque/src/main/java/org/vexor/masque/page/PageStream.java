@@ -15,12 +15,12 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
 
-/// Forwards a plain HTTP request (a request for a web page) to an origin server over a TCP tunnel.
-/// Confined to the stream's event loop.
+/// Forwards a plain HTTP request (a "page" request, for an `http` URL) to an origin server over a
+/// TCP tunnel. Confined to the event loop of the client's stream.
 ///
-/// The tunnel uses this object in place of the client's stream. It receives the request from this
-/// object encoded as HTTP/1.1. The bytes that it writes to this object are parsed as the origin's
-/// response, which is then sent to the client.
+/// The tunnel is given this object in place of the client's stream. This object passes the request
+/// to the tunnel, encoded as HTTP/1.1. It parses the bytes that the tunnel writes as the origin
+/// server's response, and sends that response to the client.
 public final class PageStream implements ServerStream {
   private final ServerStream client;
   private final RequestHead head;
@@ -28,9 +28,14 @@ public final class PageStream implements ServerStream {
   private final String via;
   private final IntConsumer onStatus;
   private final OriginResponse response;
+
+  /// The tunnel to the origin server; a no-op listener until [#begin] is called.
   private StreamListener tunnel = Unheard.STREAM;
+
   private boolean isRequestComplete;
   private boolean responded;
+
+  /// Whether the exchange has completed or failed, so that further request data is ignored.
   private boolean isDone;
 
   /// Creates an adapter for one request.
@@ -68,8 +73,8 @@ public final class PageStream implements ServerStream {
       isDone = true;
       client.respond(received, true);
     }
-    // The tunnel's success response is not passed on, because the client expects the origin
-    // server's response.
+    // Only a refusal (`last` is true) is passed on. If the tunnel opens, the client expects the
+    // origin server's response instead of the tunnel's.
   }
 
   /// Receives bytes from the origin server.
@@ -110,16 +115,17 @@ public final class PageStream implements ServerStream {
   private void refuse(ProxyError error, String reason) {
     responded = true;
     onStatus.accept(error.status());
-    ProxyStatus received = ProxyStatus.failure(proxyName, error, reason);
     client.respond(
         new ResponseHead(
             error.status(),
-            FieldLines.EMPTY.with(ProxyStatus.NAME, received.format()).with("content-length", "0")),
+            FieldLines.EMPTY
+                .with(ProxyStatus.NAME, ProxyStatus.failure(proxyName, error, reason).format())
+                .with("content-length", "0")),
         true);
   }
 
-  /// Tells the tunnel that both directions are finished. This runs as a separate task, because the
-  /// caller is inside a call from the tunnel, which is not reentrant.
+  /// Notifies the tunnel that both directions are finished. The notification runs as a separate
+  /// task, because this method is called from within a call by the tunnel, which is not reentrant.
   private void endTunnel() {
     client
         .eventLoop()
@@ -130,6 +136,7 @@ public final class PageStream implements ServerStream {
             });
   }
 
+  /// Sends the origin server's decoded response to the client.
   private final class ResponseForwarder implements OriginResponse.Reader {
     @Override
     public void interim(ResponseHead received) {

@@ -30,7 +30,8 @@ public record PageUrl(String authority, String path) {
             path.startsWith("/") ? path : "/" + path));
   }
 
-  /// Converts an authority to `HOST:PORT`, with port 80 by default. Does not validate the host.
+  /// Converts an authority to `HOST:PORT`, using port 80 if it has no port. Does not validate the
+  /// host.
   public static String target(String authority) {
     int colon = authority.lastIndexOf(':');
     if (colon <= authority.lastIndexOf(']')) {

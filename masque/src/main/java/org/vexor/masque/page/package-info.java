@@ -1,9 +1,10 @@
-/// HTTP forward proxying: requests for absolute-form `http` URLs (RFC 9112 §3.2.2), which this
-/// package calls pages. Used by the MASQUE proxy and by the client's local SOCKS and HTTP port.
+/// HTTP forward proxying: requests for absolute-form `http` URLs (RFC 9112 §3.2.2). The class names
+/// call such a request a "page". The package is used by the MASQUE proxy, and by the client's local
+/// SOCKS and HTTP proxy listener.
 ///
-/// Start with [PageStream], which sends such a request over a TCP tunnel, on the stream's event
-/// loop. An origin server receives one validated request per connection, without `Proxy-` fields. A
-/// truncated response is never passed on as complete.
+/// Start with [PageStream], which sends such a request over a TCP tunnel and runs on the event loop
+/// of the client's stream. An origin server receives one validated request per connection, without
+/// `Proxy-` fields. A truncated response is never passed on as complete.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.masque.page;

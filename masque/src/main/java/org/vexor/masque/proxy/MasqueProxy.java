@@ -50,23 +50,26 @@ import org.vexor.quic.silence.SilenceTimes;
 
 /// A running MASQUE proxy. Thread-safe, but must not be called from its own event loops.
 public final class MasqueProxy implements AutoCloseable {
-  /// The receive buffer of the HTTP/3 socket, which holds about 900 full-size packets. A larger
-  /// buffer delays acknowledgements under overload, which stalls congestion control. Measured at
-  /// twice the proxy's capacity, a 4 MiB buffer added a third of a second of latency, and only half
-  /// of the traffic came back.
+  /// The receive buffer size of the HTTP/3 socket, which holds about 900 full-size packets. A
+  /// larger buffer delays acknowledgements under overload, which stalls congestion control. In a
+  /// measurement at twice the proxy's capacity, a 4 MiB buffer added a third of a second of
+  /// latency, and only half of the traffic completed the round trip.
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
   private static final int SEND_BUFFER_BYTES = 4 << 20;
   private static final int MAX_HANDSHAKES = 1_000;
 
-  /// Long enough for a handshake to survive two losses at a round-trip time of 0.6 s. QUIC
-  /// retransmits after 1 s, and again after another 2 s (RFC 9002 §6.2).
+  /// The QUIC handshake timeout. It is long enough for a handshake to survive two packet losses at
+  /// a round-trip time of 0.6 s: QUIC retransmits after 1 s, and again after another 2 s (RFC 9002
+  /// §6.2).
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   /// The shutdown timeout of the event loops, and the polling interval of [#drain].
   private static final long SHUTDOWN_WAIT_MS = 100;
 
+  /// How often to try to find an ephemeral port that is free for both UDP and TCP.
   private static final int PORT_ATTEMPTS = 8;
+
   private static final System.Logger LOG = System.getLogger(MasqueProxy.class.getName());
 
   private final ProxyOptions options;
@@ -136,7 +139,8 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Starts a proxy with optional CONNECT-IP.
   ///
-  /// @param ipService the CONNECT-IP configuration, whose port is closed with the proxy
+  /// @param ipService the CONNECT-IP configuration; its IP packet interface is closed with the
+  ///   proxy
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
@@ -150,8 +154,10 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Starts a proxy with optional CONNECT-IP and bound UDP.
   ///
-  /// @param ipService the CONNECT-IP configuration, whose port is closed with the proxy
-  /// @param bindService the bound UDP configuration
+  /// @param ipService the CONNECT-IP configuration; its IP packet interface is closed with the
+  ///   proxy
+  /// @param bindService the configuration of bound UDP, which gives clients public UDP ports on the
+  ///   proxy
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
@@ -166,8 +172,10 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Starts a proxy with optional CONNECT-IP, bound UDP and an upstream proxy.
   ///
-  /// @param ipService the CONNECT-IP configuration, whose port is closed with the proxy
-  /// @param bindService the bound UDP configuration
+  /// @param ipService the CONNECT-IP configuration; its IP packet interface is closed with the
+  ///   proxy
+  /// @param bindService the configuration of bound UDP, which gives clients public UDP ports on the
+  ///   proxy
   /// @param upstream another proxy through which UDP and TCP tunnels reach their targets
   /// @throws PortException if no packet engine can be opened
   /// @throws IllegalStateException if an address cannot be bound
@@ -233,7 +241,7 @@ public final class MasqueProxy implements AutoCloseable {
     return requests(new Client(connection.quic()::remoteAddress, connection.quic()::peer));
   }
 
-  /// The request handler of a connection.
+  /// Creates the request handler for one client connection.
   private RequestHandler requests(Client client) {
     return dispatcher.requests(
         client, Stream.<TunnelService>concat(ip.stream(), boundUdp.stream()).toList());
@@ -268,8 +276,7 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Applies new settings, like [#settings(ProxySettings)].
   ///
-  /// @return for each client whose credentials were revoked, the number of its tunnels that were
-  ///   closed
+  /// @return the number of closed tunnels for each client whose credentials were revoked
   public Map<String, Integer> change(ProxySettings newSettings) {
     return gatekeeper.change(newSettings);
   }
@@ -293,12 +300,12 @@ public final class MasqueProxy implements AutoCloseable {
     return gatekeeper;
   }
 
-  /// The HTTP/3 endpoint, for its counters; empty when there is none.
+  /// Returns the QUIC server, for monitoring; empty if HTTP/3 is disabled.
   public Optional<QuicServer> quic() {
     return quic;
   }
 
-  /// The TCP listener, for its counters; empty if it is disabled.
+  /// Returns the TCP listener, for monitoring; empty if it is disabled.
   public Optional<StreamFront> streams() {
     return tcpListener;
   }

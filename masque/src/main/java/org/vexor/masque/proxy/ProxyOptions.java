@@ -29,9 +29,9 @@ public record ProxyOptions(
     boolean tcp,
     EndpointOptions quic,
     Selection packets) {
-  /// The receive window of each stream, the same as for HTTP/2. The connection-level window is
-  /// unlimited, because streams to slow targets would otherwise use it up and block all other
-  /// streams.
+  /// The flow control window of each QUIC stream, which has the same size as that of an HTTP/2
+  /// stream. The connection-level window is unlimited, because streams to slow targets would
+  /// otherwise use it up and block all other streams.
   private static final long STREAM_WINDOW_BYTES = 1 << 20;
 
   /// The maximum QUIC packet size, which is the largest UDP payload on Ethernet with IPv6. It lets
@@ -40,13 +40,13 @@ public record ProxyOptions(
   /// packets.
   public static final int PACKET_BYTES = 1_452;
 
-  /// The packet engine's sizes. Each packet buffer (frame) holds any QUIC packet on Ethernet. Few
-  /// buffers are needed, because QUIC releases each one immediately and bursts wait in the socket
-  /// buffers.
+  /// The size and numbers of the packet engine's buffers. One buffer holds any QUIC packet on
+  /// Ethernet. Few buffers are needed, because QUIC releases each one immediately and bursts wait
+  /// in the socket buffers.
   private static final EngineOptions ENGINE_OPTIONS = new EngineOptions(2_048, 2_048, 1_024);
 
-  /// The QUIC idle timeout. Tunnels end with their connection, and RFC 9298 §3.1 requires them to
-  /// survive two idle minutes.
+  /// The QUIC idle timeout. Tunnels end with their connection, and RFC 9298 §3.1 recommends that an
+  /// idle tunnel stay open for at least two minutes.
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
   /// The length of the QUIC datagram queue in each direction, which is enough for a few event loop
@@ -89,7 +89,8 @@ public record ProxyOptions(
     this(name, listen, tls, cores, http3, tcp, quic, packets(Endpoint.of(listen), Wanted.UDP));
   }
 
-  /// Returns a value for the `packets` option, with buffers sized for a proxy.
+  /// Returns a packet I/O backend selection for the `packets` option, with buffers sized for a
+  /// proxy.
   ///
   /// @param wanted the requested backend; with [Wanted#AUTO], each core gets the best backend that
   ///   is still available

@@ -8,7 +8,8 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
 /// Relays a TCP tunnel between two request streams, which may be on different event loops. It
-/// preserves back pressure, half-closes and aborts.
+/// propagates back-pressure, half-closure and aborts from each stream to the other. The "near"
+/// stream is the client's, and the "far" stream leads towards the target.
 public final class StreamRelay {
   private final Side near;
   private final Side far;
@@ -17,8 +18,9 @@ public final class StreamRelay {
   /// Creates a relay. The caller must attach [#near()] and [#far()] to the streams as their
   /// listeners.
   ///
-  /// @param near the client's stream; `outcome` is called on its event loop
+  /// @param near the client's stream
   /// @param far the stream towards the target
+  /// @param outcome notified when the client's stream closes, on that stream's event loop
   public StreamRelay(RequestStream near, RequestStream far, TcpRelay.Outcome outcome) {
     this.near = new Side(near, true);
     this.far = new Side(far, false);
@@ -50,7 +52,9 @@ public final class StreamRelay {
     /// Whether this stream's peer has stopped reading.
     private boolean stopped;
 
+    /// Whether this stream's peer has closed its sending direction cleanly.
     private boolean finished;
+
     private String abortReason = "";
     private long bytesWritten;
     private long bytesRead;

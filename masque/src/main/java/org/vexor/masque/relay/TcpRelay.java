@@ -24,7 +24,10 @@ public final class TcpRelay implements StreamListener {
   private final Outcome outcome;
   private boolean isStreamInputClosed;
   private boolean isConnectionInputClosed;
+
+  /// Whether the stream's peer has stopped reading.
   private boolean stopped;
+
   private boolean awaitsWritable;
   private boolean isClosed;
   private long bytesToConnection;
@@ -34,7 +37,7 @@ public final class TcpRelay implements StreamListener {
   public interface Outcome {
     /// Called when the tunnel has ended and its connection is closing.
     ///
-    /// @param reason a human-readable reason; `finished` if both directions closed cleanly
+    /// @param reason a human-readable reason, which is `finished` if both directions closed cleanly
     /// @param connectionFailed whether the TCP connection failed
     void over(String reason, boolean connectionFailed, long toConnectionBytes, long toStreamBytes);
   }
@@ -118,7 +121,7 @@ public final class TcpRelay implements StreamListener {
     }
   }
 
-  /// Closes the connection after its pending writes.
+  /// Ends the tunnel cleanly, and closes the connection once its pending writes are done.
   private void finish(String reason) {
     // An event loop that is shutting down closes its channels itself.
     if (!connection.eventLoop().isShuttingDown()) {
@@ -160,7 +163,8 @@ public final class TcpRelay implements StreamListener {
     }
   }
 
-  /// Resets the connection, so that its peer sees the failure.
+  /// Ends the tunnel and resets the connection (TCP RST), so that the connection's peer sees the
+  /// failure.
   private void reset(String reason) {
     // Reset on the connection's event loop, so that the channel cannot close concurrently. Setting
     // an option on a closed channel throws.

@@ -42,7 +42,8 @@ public final class BoundEngine implements PacketEngine {
   private final Duration bindTimeout;
   private final ReceiveQueue queue;
 
-  /// A view of the receive queue's memory, for parsing peer headers without copying.
+  /// A view of the receive queue's memory. It is used to parse, without copying, the header with
+  /// the sender's address that precedes each payload.
   private final ByteBuf queueView;
 
   private final PeerHeader header = new PeerHeader();
@@ -54,7 +55,7 @@ public final class BoundEngine implements PacketEngine {
 
   /// Creates an engine with no open ports.
   ///
-  /// @param tunnelOptions only its receive queue capacity applies to this engine
+  /// @param tunnelOptions supplies the capacity of the receive queue; its other options are ignored
   /// @param bindTimeout how long [#open] waits for the proxy to allocate a port
   public BoundEngine(
       MasqueClient client,
@@ -93,6 +94,8 @@ public final class BoundEngine implements PacketEngine {
     return port;
   }
 
+  /// Blocks until the proxy has allocated a public port for the tunnel. On a permanent refusal, a
+  /// timeout or an interrupt, it closes the tunnel and throws [PortException].
   private void awaitPort(UdpTunnel tunnel) {
     long startNs = System.nanoTime();
     long lastWarningNs = startNs - WARNING_INTERVAL_NS + FIRST_WARNING_DELAY_NS;

@@ -23,7 +23,8 @@ final class BoundPort extends RingPort {
   private final UdpTunnel tunnel;
   private final DatagramHandler handler;
 
-  /// A reusable view of the send ring, from which Netty copies each datagram.
+  /// A reusable view of the send ring's memory, from which each datagram is copied into a Netty
+  /// buffer.
   private final ByteBuffer sendRingView;
 
   private volatile Endpoint lastEndpoint;
@@ -63,6 +64,7 @@ final class BoundPort extends RingPort {
     return lastEndpoint;
   }
 
+  /// Counts a received datagram and passes it to the port's handler.
   void received(FrameDatagram datagram) {
     counters().received(datagram.length());
     handler.onDatagram(this, datagram);
@@ -86,7 +88,9 @@ final class BoundPort extends RingPort {
     return sent;
   }
 
-  /// Passes a datagram to the tunnel, or counts a drop and returns false.
+  /// Passes the datagram in this slot of the send ring to the tunnel, preceded by its destination
+  /// address. Returns false and counts a drop if the datagram is too large or the tunnel rejects
+  /// it.
   private boolean send(int slot) {
     SendRing ring = ring();
     int length = ring.length(slot);

@@ -8,11 +8,14 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// The UDP tunnel from one [TunnelPort] to one destination, whose address is held as its upper
-/// (`high`) and lower (`low`) 64 bits. The listener methods run on the MASQUE client's event loops,
-/// and all other methods on the packet engine's thread.
+/// The UDP tunnel from one [TunnelPort], its owner, to one destination. The destination is held as
+/// the upper (`high`) and lower (`low`) 64 bits of its address, and its `port`. The listener
+/// methods run on the MASQUE client's event loops, and all other methods on the packet engine's
+/// thread.
 final class PortTunnel implements TunnelListener {
+  /// Identifies this tunnel's payloads in the receive queue.
   private final long id;
+
   private final TunnelPort owner;
   private final long high;
   private final long low;

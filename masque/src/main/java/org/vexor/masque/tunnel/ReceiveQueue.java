@@ -47,7 +47,8 @@ final class ReceiveQueue {
   /// Creates an empty queue.
   ///
   /// @param ringBytes the capacity of the ring buffer, a power of two
-  /// @param engineCounters receives the counts of drops that cannot be attributed to a port
+  /// @param engineCounters the engine's counters, to which drops are added that cannot be
+  ///   attributed to a port
   ReceiveQueue(
       EngineOptions options, int ringBytes, TrafficCounters engineCounters, Handler handler) {
     this.handler = handler;
@@ -64,7 +65,7 @@ final class ReceiveQueue {
     return memory;
   }
 
-  /// Copies a payload into the ring, or counts a drop if that is full. Thread-safe.
+  /// Copies a payload into the ring, or counts a drop if the ring is full. Thread-safe.
   void offer(long tunnelId, ByteBuf payload) {
     int length = payload.readableBytes();
     int offset = ring.claim(ID_BYTES + length);
@@ -82,8 +83,8 @@ final class ReceiveQueue {
     ring.commit(offset, ID_BYTES + length);
   }
 
-  /// Passes a batch of payloads to the handler, and returns their number. If the handler throws,
-  /// the exception propagates after the payload has been removed from the ring.
+  /// Passes a batch of payloads to the handler, and returns how many there were. If the handler
+  /// throws, the exception propagates after the payload has been removed from the ring.
   int drain() {
     ledger.reclaim();
     long newOverflows = overflows.get() - drops.dropped(DropReason.RECEIVE_BUFFER_FULL);
@@ -100,8 +101,9 @@ final class ReceiveQueue {
     }
   }
 
-  /// Copies a payload from the ring into a frame, which is valid until [#endLoan]. Returns null and
-  /// counts a drop if the payload is too large or no frame is free.
+  /// Copies a payload from the ring into a frame, and returns it as a datagram that is valid until
+  /// [#endLoan]. Returns null and counts a drop in `counters` if the payload is too large or no
+  /// frame is free.
   @Nullable FrameDatagram lend(int offset, int length, TrafficCounters counters, long nowNs) {
     if (length > frameBytes) {
       counters.dropped(DropReason.RECEIVE_TRUNCATED, 1);

@@ -143,7 +143,7 @@ public final class TunnelEngine implements PacketEngine {
     return true;
   }
 
-  /// Closes idle tunnels and reports refused ones.
+  /// Closes idle tunnels, and notifies the owning port of each tunnel that the proxy has refused.
   private void maintain() {
     long idleNs = tunnelOptions.idle().toNanos();
     for (PortTunnel each : new ArrayList<>(tunnels.values())) {

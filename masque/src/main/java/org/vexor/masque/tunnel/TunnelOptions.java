@@ -2,7 +2,7 @@ package org.vexor.masque.tunnel;
 
 import java.time.Duration;
 
-/// The limits of a [TunnelEngine] or [BoundEngine].
+/// The limits of a [TunnelEngine] or [BoundEngine]. A [BoundEngine] uses only `arrivalBytes`.
 ///
 /// @param tunnels the maximum number of tunnels over all ports; datagrams to further destinations
 ///   are dropped

@@ -22,7 +22,8 @@ final class TunnelPort extends RingPort {
   private final DatagramHandler handler;
   private final TunnelTable tunnels = new TunnelTable();
 
-  /// A reusable view of the send ring, from which Netty copies each datagram.
+  /// A reusable view of the send ring's memory, from which each datagram is copied into a Netty
+  /// buffer.
   private final ByteBuffer sendRingView;
 
   private Optional<Endpoint> connectedPeer = Optional.empty();
@@ -73,12 +74,15 @@ final class TunnelPort extends RingPort {
     return sent;
   }
 
+  /// Returns the tunnel to a destination, opening it if necessary, or null if it cannot be opened.
+  /// `high` and `low` are the upper and lower 64 bits of the destination's address.
   private @Nullable PortTunnel tunnel(long high, long low, int port) {
     PortTunnel existing = tunnels.get(high, low, port);
     return existing != null ? existing : engine.openTunnel(this, high, low, port);
   }
 
-  /// Passes a datagram to the tunnel, or counts a drop and returns false.
+  /// Passes the datagram in this slot of the send ring to the tunnel. Returns false and counts a
+  /// drop if the datagram is too large or the tunnel rejects it.
   private boolean send(PortTunnel portTunnel, int slot) {
     int length = ring().length(slot);
     int maxBytes = portTunnel.tunnel().maxPayloadBytes();
@@ -113,7 +117,8 @@ final class TunnelPort extends RingPort {
     }
   }
 
-  /// Notifies the handler if the proxy refused the tunnel to the connected peer.
+  /// Called when the proxy has refused a tunnel of this port. Notifies the handler if the port is
+  /// connected to that tunnel's destination.
   void refused(PortTunnel tunnel) {
     if (connectedPeer.isPresent()
         && tunnel.hasDestination(

@@ -21,6 +21,7 @@ final class TunnelTable {
     return found;
   }
 
+  /// Adds a tunnel whose destination is not yet in the table.
   void put(PortTunnel tunnel) {
     if (2 * (count + 1) > slots.length) {
       rebuild(2 * slots.length, null);
@@ -29,13 +30,13 @@ final class TunnelTable {
     count++;
   }
 
-  @SuppressWarnings("ReferenceEquality") // identity is intended
+  @SuppressWarnings("ReferenceEquality") // Tunnels are compared by identity.
   void remove(PortTunnel tunnel) {
     rebuild(slots.length, tunnel);
     count--;
   }
 
-  @SuppressWarnings("ReferenceEquality") // identity is intended
+  @SuppressWarnings("ReferenceEquality") // Tunnels are compared by identity.
   private void rebuild(int size, @Nullable PortTunnel excluded) {
     PortTunnel[] next = new PortTunnel[size];
     for (PortTunnel each : slots) {

@@ -109,7 +109,7 @@ final class OriginRequestTest {
       @ForAll @Size(max = 3) List<Byte> body,
       @ForAll boolean hasContentLength) {
     String[] tokens = {"G", "x", "a", "connection", "content-length", "1", " ", "\r\n", ":", "\t"};
-    // The method, the path, a field name and a field value.
+    // The parts are the method, the path, a field name and a field value.
     String[] requestParts = {"", "", "", ""};
     for (int i = 0; i < tokenChoices.size(); i++) {
       requestParts[i % 4] += tokens[Math.floorMod(tokenChoices.get(i), tokens.length)];

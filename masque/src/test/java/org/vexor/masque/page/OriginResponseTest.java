@@ -13,8 +13,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.vexor.masque.http.ResponseHead;
 
+/// Tests the decoding of an origin server's HTTP/1.1 response.
 final class OriginResponseTest {
-  /// Records all callbacks as one line of text.
+  /// Records the callbacks as text: each status, the header fields, the body, and then "whole" for
+  /// a complete response or "broken" for a malformed one.
   private static final class Recorder implements OriginResponse.Reader {
     private final StringBuilder text = new StringBuilder();
     private int endCount;
@@ -50,8 +52,8 @@ final class OriginResponseTest {
 
   /// Parses a response that arrives in several reads.
   ///
-  /// @param readSizes the sizes of the first reads, of which the low five bits are used; one more
-  ///   read delivers the rest
+  /// @param readSizes the sizes of the first reads, each taken modulo 32; one more read delivers
+  ///   the remaining bytes
   private static Recorder read(byte[] bytes, List<Byte> readSizes) {
     var recorder = new Recorder();
     try (var response = new OriginResponse(false, recorder)) {
@@ -69,6 +71,7 @@ final class OriginResponseTest {
 
   @Property(tries = 300)
   void parsesWithAnyFragmentation(@ForAll @Size(max = 12) List<Byte> readSizes) {
+    // Each row holds a response and the text that the Recorder is expected to produce for it.
     String[][] responses = {
       {"HTTP/1.1 200 OK\r\nA: b\r\n\r\nall", "200 [a=b] all whole"},
       {

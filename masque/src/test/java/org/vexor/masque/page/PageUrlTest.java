@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
+/// Tests the parsing of the absolute `http` URLs that clients send to a forward proxy.
 final class PageUrlTest {
   @Test
   void splitsAuthorityAndPath() {
-    // The URL, then its expected authority, path and connection target.
+    // Each row holds a URL, and then its expected authority, path and connection target.
     String[][] urls = {
       {"http://a.test", "a.test", "/", "a.test:80"},
       {"HTTP://a.test:81/b?c=http://d/#e", "a.test:81", "/b?c=http://d/", "a.test:81"},

@@ -96,6 +96,8 @@ final class AdmissionPolicyTest {
     proxy.settings(settings());
   }
 
+  /// Requests a tunnel with this bearer token, or with none if it is empty, and asserts the
+  /// response status. Any success status is compared as 200.
   private AnyTunnel request(String token, int expectedStatus) throws Exception {
     var tunnel = new AnyTunnel(type, target.port);
     FieldLines fields =
@@ -122,6 +124,7 @@ final class AdmissionPolicyTest {
         });
   }
 
+  /// Opens a tunnel, and waits until data has passed in both directions.
   private AnyTunnel openTunnel() throws Exception {
     AnyTunnel tunnel = request("secret", 200);
     repeatUntil(tunnel::send, () -> target.receivedBytes.get() > 0);
@@ -180,10 +183,10 @@ final class AdmissionPolicyTest {
     assertEquals("too_many_tunnels_of_client", nextRecord().end());
   }
 
-  /// Reloads the settings and asserts that they deny the open tunnel.
+  /// Reloads the settings, and asserts that the new settings deny the open tunnel.
   ///
-  /// @param perPacket whether the tunnel stays open and has its packets dropped, instead of being
-  ///   closed
+  /// @param perPacket whether the tunnel is expected to stay open and have its packets dropped,
+  ///   instead of being closed
   private void assertDenied(AnyTunnel tunnel, boolean perPacket) throws Exception {
     reload();
     if (perPacket) {
@@ -208,8 +211,8 @@ final class AdmissionPolicyTest {
     assertDenied(tunnel, type == AnyTunnel.Type.IP);
   }
 
-  /// The test asserts only a lower bound on a transfer's duration, which also holds on a busy
-  /// machine.
+  /// For TCP and HTTP tunnels, the test asserts only a lower bound on the transfer's duration,
+  /// which also holds on a busy machine. For the other types, it expects drops.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theRateLimitAppliesInBothDirections(boolean upload) throws Exception {
@@ -219,11 +222,13 @@ final class AdmissionPolicyTest {
     limits = limits.withRates(0, type.isStream() ? BYTES_PER_SECOND : 2 * AnyTarget.CHUNK_BYTES);
     reload();
     if (type.isStream()) {
+      // Send 1.5 seconds of traffic. The burst allowance covers one second, so the transfer takes
+      // about 0.5 s or more; the test requires 0.4 s.
       long startNs = System.nanoTime();
       for (int i = 0; i < 3 * BYTES_PER_SECOND / 2 / AnyTarget.CHUNK_BYTES; i++) {
         send.run();
       }
-      MasqueLab.await("all bytes", () -> arrived.get() >= 3 * BYTES_PER_SECOND / 2);
+      MasqueLab.await("all bytes to arrive", () -> arrived.get() >= 3 * BYTES_PER_SECOND / 2);
       assertTrue(System.nanoTime() - startNs > 400_000_000);
     } else {
       repeatUntil(send, () -> dropped(TunnelDrop.RATE) > 0);
@@ -233,7 +238,7 @@ final class AdmissionPolicyTest {
   @Test
   void limitsDatagramsUntilTheTargetResponds() throws Exception {
     limits =
-        // The 3 allows three datagrams to a target that has not responded yet.
+        // The eighth argument, 3, is the limit on datagrams to a target that has not responded.
         new ProxyLimits(
             10,
             10,
@@ -254,7 +259,7 @@ final class AdmissionPolicyTest {
     if (!type.isStream()) {
       repeatUntil(tunnel::send, () -> dropped(TunnelDrop.UNANSWERED) > 0);
       MasqueLab.await(
-          "three datagrams", () -> target.receivedBytes.get() == 3 * AnyTarget.CHUNK_BYTES);
+          "three datagrams to reach the target", () -> target.receivedBytes.get() == 3 * AnyTarget.CHUNK_BYTES);
       target.reply();
     }
     repeatUntil(tunnel::send, () -> target.receivedBytes.get() > 5 * AnyTarget.CHUNK_BYTES);

@@ -21,8 +21,9 @@ import org.vexor.masque.ip.packet.IpPackets;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.packet.EngineThread;
 
-/// The target of an [AnyTunnel]: counts the bytes that arrive, and sends data to the first client
-/// on demand. It is a TCP or UDP server or, for CONNECT-IP, the proxy's network interface.
+/// The target of an [AnyTunnel]. It counts the bytes that arrive, and sends data to the first
+/// client on demand. It acts as a TCP or UDP server or, for CONNECT-IP, as the proxy's network
+/// interface.
 final class AnyTarget implements IpPort {
   /// The size of the chunks in which both sides send data.
   static final int CHUNK_BYTES = 1_000;
@@ -33,7 +34,11 @@ final class AnyTarget implements IpPort {
   final AtomicLong receivedBytes = new AtomicLong();
   final int port;
   private final Queue<Closeable> sockets = new ConcurrentLinkedQueue<>();
+
+  /// The task that sends one chunk to the client. It is available once the client's address is
+  /// known.
   private final CompletableFuture<IoTask> reply = new CompletableFuture<>();
+
   private final AnyTunnel.Type type;
 
   private interface IoTask {
@@ -94,6 +99,8 @@ final class AnyTarget implements IpPort {
 
   /// Builds an IPv4 packet of [#CHUNK_BYTES] bytes that carries a UDP datagram to `port`.
   static ByteBuf packet(String from, String to, int port) {
+    // The TTL is 64, the protocol is 17 (UDP), and the IPv4 header takes 20 bytes. The first int
+    // holds the source port 0 and the destination port.
     return IpPackets.ipv4(
         from, to, 64, 17, ByteBuffer.allocate(CHUNK_BYTES - 20).putInt(port).array());
   }

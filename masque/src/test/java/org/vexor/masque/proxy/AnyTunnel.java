@@ -25,8 +25,8 @@ import org.vexor.masque.http.UdpFlowHandler;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// The client side of a tunnel of any type, with one interface for all of them: it sends chunks of
-/// data and counts the bytes that it receives.
+/// The client side of a tunnel of any type, so that one test can cover all types. It sends chunks
+/// of data and counts the bytes that it receives.
 final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener {
   /// CONNECT-UDP, CONNECT, a forwarded HTTP request, CONNECT-IP and bound UDP, in that order.
   enum Type {
@@ -91,7 +91,7 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     return flow.isPresent() ? flow.get() : this;
   }
 
-  /// Sends one chunk, if the proxy has accepted the request.
+  /// Sends one chunk, or schedules it for when the proxy has accepted the request.
   void send() {
     if (http1Channel.isPresent()) {
       var _ =
@@ -116,8 +116,8 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
     open.flush();
   }
 
-  /// Sends the HTTP request to be forwarded as raw HTTP/1.1 on `channel`. Vexor's own client cannot
-  /// send such a request over HTTP/1.1.
+  /// Writes the request of an [Type#HTTP] tunnel to `channel` as raw HTTP/1.1, because Vexor's own
+  /// client cannot send a forward proxy request over HTTP/1.1.
   void sendOverHttp1(Channel channel, FieldLines fields) {
     channel
         .pipeline()
@@ -125,6 +125,8 @@ final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener
             new SimpleChannelInboundHandler<ByteBuf>() {
               @Override
               protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+                // The first read is the response head, with its status code at offset 9, after
+                // "HTTP/1.1 ".
                 if (head.isDone()) {
                   data(bytes);
                 } else {

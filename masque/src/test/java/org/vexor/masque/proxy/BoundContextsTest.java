@@ -37,8 +37,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.TrafficCounters;
 
 /// Tests bound UDP, in which the proxy binds a public UDP port for a client, and its compression
-/// contexts, which map a context ID to a peer address. The proxy advertises another IP address than
-/// it binds, as it would behind a one-to-one NAT.
+/// contexts, which map a context ID to a peer address. The proxy binds 127.0.0.1 but advertises
+/// 127.0.0.7, as it would behind a one-to-one NAT.
 final class BoundContextsTest {
   private final ProxyLab lab = new ProxyLab();
   private final MasqueProxy proxy =
@@ -57,8 +57,8 @@ final class BoundContextsTest {
     lab.close();
   }
 
-  /// A client with one bound port, which records the proxy's capsules and the sender of the first
-  /// datagram.
+  /// A client with one bound port. It records the capsules that the proxy sends, and the sender of
+  /// the first datagram.
   private final class BoundPort implements ResponseHandler, UdpFlowHandler {
     final CompletableFuture<UdpFlow> flow = new CompletableFuture<>();
     final CompletableFuture<Endpoint> address = new CompletableFuture<>();
@@ -69,7 +69,8 @@ final class BoundContextsTest {
     BoundPort() throws Exception {
       lab.client(HttpVersion.HTTP_2, proxy)
           .send(BoundRequest.head(ProxyLab.TEMPLATE, FieldLines.EMPTY), this);
-      // BoundRequest.begin registers context 2, the uncompressed context.
+      // BoundRequest.begin registers context 2 as the uncompressed context, whose datagrams carry
+      // the peer address.
       await(new BindCapsule.Ack(2));
     }
 
@@ -130,6 +131,7 @@ final class BoundContextsTest {
     }
   }
 
+  /// Returns a COMPRESSION_ASSIGN capsule that maps the context ID to `peer`.
   private static BindCapsule assign(long context, String peer) {
     return new BindCapsule.Assign(context, Optional.of(Endpoint.parse(peer)));
   }
@@ -139,7 +141,8 @@ final class BoundContextsTest {
     var port = new BoundPort();
     port.send(assign(4, "[::1]:9"));
     port.await(new BindCapsule.Close(4));
-    // The proxy accepts 1,024 compressed contexts.
+    // The proxy accepts 1,024 compressed contexts, so ID 2,052 is the last accepted and 2,054 is
+    // declined.
     for (int i = 1; i <= 1_025; i++) {
       port.send(assign(4 + 2L * i, "127.0.0.9:" + i));
     }
@@ -155,13 +158,15 @@ final class BoundContextsTest {
     assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(port.end).kind());
   }
 
+  /// The proxy must close the tunnel of a client that keeps registering contexts without reading
+  /// the proxy's responses.
   @Test
   void unreadResponsesAreBounded() throws Exception {
     var port = new BoundPort();
     port.run(openFlow -> openFlow.stream().setReading(false));
     var context = new AtomicLong(1L << 40);
     MasqueLab.await(
-        "the proxy closes the tunnel",
+        "the proxy to close the tunnel",
         () -> {
           port.run(
               openFlow -> {
@@ -191,10 +196,11 @@ final class BoundContextsTest {
     first.run(openFlow -> openFlow.send(datagram.writeInt(7)));
     assertEquals(first.address.join(), MasqueLab.await(second.sender));
 
+    // Closing context 0 is a protocol error, which makes the proxy close the first port.
     first.send(new BindCapsule.Close(0));
-    MasqueLab.await("the sender's tunnel ends", () -> !lab.records.isEmpty());
+    MasqueLab.await("the sender's tunnel to end", () -> !lab.records.isEmpty());
     MasqueLab.await(
-        "the datagram is counted by the closed port and the open one",
+        "the proxy to count one datagram sent by the closed port and one received by the open port",
         () -> {
           var traffic =
               TrafficCounters.sumOf(

@@ -66,8 +66,8 @@ final class ManyRequestsTest {
     flow.stream().eventLoop().execute(flow::close);
   }
 
-  /// A request that fails for lack of streams must not use up a stream ID: a skipped ID would
-  /// implicitly open a stream that never closes (RFC 9000 §2.1).
+  /// A request that fails because the stream limit is reached must not use up a stream ID: a
+  /// skipped ID would implicitly open a stream that never closes (RFC 9000 §2.1).
   @ParameterizedTest
   @EnumSource(names = {"HTTP_3", "HTTP_2"})
   void aBurstAboveTheStreamLimitLeaksNoStreams(HttpVersion version) throws Exception {
@@ -88,7 +88,7 @@ final class ManyRequestsTest {
           assertEquals(RequestFailure.Kind.NO_STREAM, each.failure.join().kind());
         }
       }
-      assertTrue(granted <= MAX_STREAMS, granted + " in burst " + burst);
+      assertTrue(granted <= MAX_STREAMS, "more tunnels than the stream limit: " + granted + " in burst " + burst);
       MasqueLab.await("all tunnels to close", () -> proxy.gate().ledger().tunnels() == 0);
       MasqueLab.await("new stream credit", () -> isGranted(client, target));
     }
@@ -122,7 +122,7 @@ final class ManyRequestsTest {
           "a response or failure", () -> tunnel.flow.isDone() || tunnel.failure.isDone());
       if (tunnel.flow.isDone()) {
         UdpFlow flow = tunnel.flow.join();
-        flow.stream().eventLoop().execute(() -> flow.abort(StreamError.CANCELLED, "no longer"));
+        flow.stream().eventLoop().execute(() -> flow.abort(StreamError.CANCELLED, "cancelled by the test"));
       }
     }
     longLivedTunnel.assertEchoes(20);

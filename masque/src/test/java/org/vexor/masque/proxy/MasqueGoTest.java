@@ -30,8 +30,9 @@ import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.testkit.AgavePeer;
 
-/// Tests our proxy against clients built on masque-go, a third-party implementation in Go. Skipped
-/// unless `-Dvexor.peers=DIR` gives the directory of the programs built from `peers/masque-go`.
+/// Tests Vexor's proxy against clients built on masque-go, a third-party implementation in Go.
+/// Skipped unless `-Dvexor.peers=DIR` gives the directory of the programs built from
+/// `peers/masque-go`. [AgavePeer] is the launcher for all such external programs.
 final class MasqueGoTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
@@ -124,10 +125,11 @@ final class MasqueGoTest {
               "method GET 405 http_request_error",
               "protocol connect-foo 501 http_request_error",
               "path off the template 400 http_request_error")) {
+        // The result is the part of the entry from the three-digit status onwards.
         int resultLength = expected.replaceFirst("^.*? (?=[0-9]{3} )", "").length();
         String line = client.await(expected.substring(0, expected.length() - resultLength).strip());
         String[] parts = expected.substring(expected.length() - resultLength).split(" ", 2);
-        assertTrue(line.contains(parts[0]) && line.contains(parts[1]), line + " for " + expected);
+        assertTrue(line.contains(parts[0]) && line.contains(parts[1]), "expected " + expected + ", but got " + line);
       }
     }
   }
@@ -135,14 +137,15 @@ final class MasqueGoTest {
   @Test
   void carriesQuicInQuic() throws Exception {
     Path originCertificates = directory.resolve("origin");
+    // Use the port next to a newly allocated ephemeral port, which is likely to be free.
     int port = lab.echo(LOOPBACK, 0).port() ^ 1;
     String origin = "127.0.0.1:" + port;
     try (AgavePeer _ =
         AgavePeer.start("h3-origin", "-b", origin, "-self-signed", originCertificates.toString())) {
       MasqueLab.await(
-          "the origin's key", () -> Files.exists(originCertificates.resolve("key.pem")));
+          "the origin server to write its key file", () -> Files.exists(originCertificates.resolve("key.pem")));
       String[] arguments = arguments("https://" + origin + "/bytes/5000000");
-      // Append the origin's CA to the value of -ca.
+      // Append the origin's CA file to the value of -ca, which is at index 3.
       arguments[3] += "," + originCertificates.resolve("ca.pem");
       try (AgavePeer client = AgavePeer.start("h3-fetch", arguments)) {
         String line = client.await("\"bytes\"");

@@ -21,7 +21,7 @@ final class Origin implements AutoCloseable {
   /// Starts the server.
   ///
   /// @param terminator the server responds as soon as the bytes that it has received end with this
-  ///   text
+  ///   text, or when the client closes its sending direction
   Origin(String terminator, String response) throws IOException {
     this.terminator = terminator;
     this.response = response;

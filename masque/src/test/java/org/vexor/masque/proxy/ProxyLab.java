@@ -76,8 +76,10 @@ final class ProxyLab implements AutoCloseable {
         MasqueProxy.start(options, settings, resolver, records::add), MasqueProxy::close);
   }
 
-  /// Starts a proxy that also offers bound UDP on `bindAddress` and, if `ip` is present,
-  /// CONNECT-IP.
+  /// Starts a proxy that also offers bound UDP and, if `ip` is present, CONNECT-IP. It resolves no
+  /// host names.
+  ///
+  /// @param bindAddress the address of the bound UDP ports, as `ADDRESS` or `LOCAL=PUBLIC`
   MasqueProxy startWith(
       ProxySettings settings, TlsOptions tls, Optional<IpService> ip, String bindAddress) {
     var options =
@@ -93,6 +95,8 @@ final class ProxyLab implements AutoCloseable {
         MasqueProxy::close);
   }
 
+  /// Returns settings that enable UDP and TCP tunnels, with the given allow rules and without
+  /// logging of targets.
   static ProxySettings settings(AccessList access, ProxyLimits limits, Rule... allow) {
     return new ProxySettings(
         List.of(TEMPLATE),
@@ -122,6 +126,7 @@ final class ProxyLab implements AutoCloseable {
     }
   }
 
+  /// Connects to `proxy` with the given HTTP version.
   ClientConnection client(HttpVersion version, MasqueProxy proxy) throws Exception {
     return switch (version) {
       case HTTP_3 -> http3(proxy, Http3Options.CLIENT);

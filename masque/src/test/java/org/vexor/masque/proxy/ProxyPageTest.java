@@ -54,11 +54,12 @@ final class ProxyPageTest {
     return response(proxy, request);
   }
 
-  /// Sends a request and reads until the connection closes.
+  /// Sends a raw HTTP/1.1 request, and reads the response until the connection closes.
   private RawResponse response(MasqueProxy targetProxy, String request) throws Exception {
     return RawResponse.fetch(request, lab, targetProxy, HttpVersion.HTTP_1_1, "");
   }
 
+  /// Asserts that the response starts with this text, and that its connection was closed cleanly.
   private static void assertStartsWith(String start, RawResponse response) {
     assertTrue(response.text().startsWith(start) && response.closedCleanly(), response::toString);
   }
@@ -90,7 +91,7 @@ final class ProxyPageTest {
               + "\r\nAccept: */*\r\nVia: 1.1 lab-[0-9a-f]+\r\nConnection: close\r\n\r\n";
       assertTrue(request.matches(expected.replace("*/*", "\\*/\\*").replace("?", "\\?")), request);
     }
-    MasqueLab.await("the record", () -> !lab.records.isEmpty());
+    MasqueLab.await("an access log record", () -> !lab.records.isEmpty());
     TunnelRecord record = lab.records.remove();
     assertEquals("tcp", record.kind());
     assertEquals(200, record.status());
@@ -117,10 +118,11 @@ final class ProxyPageTest {
               && chunkedRequest.endsWith("5\r\nhello\r\n1\r\n!\r\n0\r\n\r\n"),
           chunkedRequest);
     }
-    MasqueLab.await("the records", () -> lab.records.size() == 2);
+    MasqueLab.await("two access log records", () -> lab.records.size() == 2);
     assertEquals(404, lab.records.remove().status());
     for (String framedBody : new String[] {"\r\nhello!", chunked}) {
       try (var origin = new Origin(END_OF_HEADERS, OK_STATUS_LINE + framedBody)) {
+        // The minor version is appended below, to send both an HTTP/1.1 and an HTTP/1.0 request.
         String get = "GET http://" + origin.authority() + "/ HTTP/1.";
         String response = response(get + "1\r\nHost: a\r\n\r\n").text();
         assertTrue(response.contains("\r\ntransfer-encoding: chunked\r\n"), response);
@@ -245,6 +247,7 @@ final class ProxyPageTest {
       assertStartsWith("HTTP/1.1 400 ", response("GET " + url + end));
     }
     MasqueProxy authenticatingProxy = start(AccessList.parse(List.of("basic me secret"), false));
+    // The prefix "A" or "Proxy-A" completes the field name. The value is "me:secret" in Base64.
     String credentialsSuffix = "uthorization: Basic bWU6c2VjcmV0\r\n";
     String get = "GET http://127.0.0.1/ HTTP/1.1\r\nHost: a\r\n";
     assertStartsWith("HTTP/1.1 407 ", response(authenticatingProxy, get + "\r\n"));

@@ -14,7 +14,7 @@ import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.resolve.Resolution;
 
-/// Tests the proxy with raw HTTP/1.1 requests that our own client never sends.
+/// Tests the proxy with raw HTTP/1.1 requests that Vexor's own client never sends.
 @EnabledOnOs(OS.LINUX)
 final class ProxyRawRequestTest {
   private static final String UPGRADE = "Connection: Upgrade\r\nUpgrade: connect-udp\r\n";

@@ -70,6 +70,7 @@ final class ProxyRefusalTest {
     assertEquals("lab", proxyStatus.proxy());
   }
 
+  /// The test's resolver maps a name such as `10x0x0x1.test` to the address 10.0.0.1.
   @Test
   void prohibitsSpecialAddressesAsLiteralsAndAsHostNames() throws Exception {
     MasqueProxy proxy =
@@ -110,6 +111,7 @@ final class ProxyRefusalTest {
       assertRefused(
           client.udp(UdpTarget.of("[" + each + "]:53")), 403, "destination_ip_prohibited");
     }
+    // Each IPv4 address was requested in three forms, and there are seven IPv6 addresses.
     assertEquals(3L * denied.size() + 7, proxy.counters().refused(RefusalReason.PROHIBITED));
     assertEquals(0, proxy.sockets().openSockets());
   }
@@ -204,7 +206,7 @@ final class ProxyRefusalTest {
     second.assertEchoes(1);
     assertRefused(client.udp(target), 503, "connection_limit_reached");
     second.flow.join().stream().eventLoop().execute(second.flow.join()::close);
-    MasqueLab.await("a free slot", () -> proxy.gate().ledger().tunnels() == 1);
+    MasqueLab.await("the closed tunnel's quota to be released", () -> proxy.gate().ledger().tunnels() == 1);
     client.udp(target).assertEchoes(1);
   }
 

@@ -80,7 +80,7 @@ final class ProxyTunnelTest {
     assertEquals("127.0.0.1", head.proxyStatus().getFirst().nextHop().orElseThrow());
   }
 
-  /// A burst of 400 datagrams stands for the shreds (block fragments) of one Solana slot.
+  /// The burst of 400 datagrams simulates the shreds (block fragments) of one Solana slot.
   @ParameterizedTest
   @EnumSource
   void queuesABurstOfOneSlotsShreds(HttpVersion version) throws Exception {
@@ -113,6 +113,7 @@ final class ProxyTunnelTest {
     client.udp(targetByName).assertEchoes(1, 1_200);
   }
 
+  /// Before each echo, the target sends a 3,000-byte datagram, which does not fit in a QUIC packet.
   @Test
   void dropsAndCountsOversizedPayloads() throws Exception {
     RecordedTunnel tunnel = lab.client(HttpVersion.HTTP_3, proxy).udp(lab.echo(LOOPBACK, 3_000));
@@ -134,7 +135,7 @@ final class ProxyTunnelTest {
     FlowEnd end = MasqueLab.await(tunnel.end);
     assertTrue(end.kind() != FlowEnd.Kind.LOCAL, end.toString());
     MasqueLab.await("the tunnel to close", () -> proxy.counters().endedByTarget() == 1);
-    MasqueLab.await("the socket closed", () -> proxy.sockets().openSockets() == 0);
+    MasqueLab.await("the target socket to close", () -> proxy.sockets().openSockets() == 0);
   }
 
   @ParameterizedTest
@@ -148,10 +149,10 @@ final class ProxyTunnelTest {
     assertEquals(tunnels, proxy.sockets().openSockets());
     long disconnectedNs = System.nanoTime();
     client.close();
-    MasqueLab.await("sockets freed", () -> proxy.sockets().openSockets() == 0);
+    MasqueLab.await("all target sockets to close", () -> proxy.sockets().openSockets() == 0);
     assertTrue(System.nanoTime() - disconnectedNs < Duration.ofSeconds(1).toNanos());
-    MasqueLab.await("tunnel slots released", () -> proxy.gate().ledger().tunnels() == 0);
-    MasqueLab.await("records", () -> lab.records.size() == tunnels);
+    MasqueLab.await("the tunnels' quota to be released", () -> proxy.gate().ledger().tunnels() == 0);
+    MasqueLab.await("one access log record per tunnel", () -> lab.records.size() == tunnels);
     assertTrue(lab.records.peek().target().isEmpty(), "targets are not logged by default");
   }
 

@@ -12,14 +12,14 @@ import org.vexor.masque.http.HttpVersion;
 
 /// The unparsed response of a proxy to a request that was sent verbatim.
 ///
-/// @param closedCleanly whether the connection ended with a TLS close_notify
+/// @param closedCleanly whether reading ended because the proxy sent a TLS close_notify
 record RawResponse(String text, boolean closedCleanly) {
   /// Sends `request` to the proxy on a new connection and reads the response.
   ///
   /// @param negotiated the HTTP version to negotiate with ALPN, which may differ from that of the
   ///   request
-  /// @param terminator reading stops once this text is received or, if it is empty, when the
-  ///   connection ends
+  /// @param terminator the text after which reading stops; if it is empty, reading continues until
+  ///   the connection ends
   static RawResponse fetch(
       String request, ProxyLab lab, MasqueProxy proxy, HttpVersion negotiated, String terminator)
       throws Exception {

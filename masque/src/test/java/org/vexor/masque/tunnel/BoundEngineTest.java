@@ -93,6 +93,7 @@ final class BoundEngineTest {
         MasqueProxy::close);
   }
 
+  /// Returns a bound UDP service that binds and advertises the loopback address.
   private static Optional<BindService> loopback() {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     return Optional.of(new BindService(List.of(new BindAddress(loopback, loopback))));
@@ -118,6 +119,7 @@ final class BoundEngineTest {
     return engine;
   }
 
+  /// Opens a port that adds "SOURCE to DESTINATION: LENGTH" to [#received] for each datagram.
   private PacketPort port(PacketEngine engine) {
     return engine.open(
         PortOptions.bind(Endpoint.loopback(0)),
@@ -136,7 +138,7 @@ final class BoundEngineTest {
 
   private void pollUntil(BooleanSupplier condition) {
     MasqueLab.await(
-        () -> "datagrams, there are " + received,
+        () -> "the expected datagram; received so far: " + received,
         () -> {
           engines.forEach(PacketEngine::doWork);
           return condition.getAsBoolean();
@@ -163,7 +165,7 @@ final class BoundEngineTest {
     MasqueProxy proxy = proxy(loopback(), Rule.parse("127.0.0.0/8"));
     PacketPort boundPort = port(boundEngine(proxy, version, TIMEOUT));
     PacketPort peerPort = port(register(new ChannelEngine(OPTIONS)));
-    // The peer sends first, so this works without any earlier datagram from the bound port.
+    // The peer sends first, to show that it needs no earlier datagram from the bound port.
     assertArrives(peerPort, boundPort, 1_280);
     assertArrives(boundPort, peerPort, 1_280);
     PacketPort newPeer = port(engines.getLast());
@@ -197,7 +199,7 @@ final class BoundEngineTest {
   @Test
   void allocatesFromTheRangeAndSkipsPortsInUse() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    int rangeStart = 21_700; // Below the ephemeral port range, so likely to be free.
+    int rangeStart = 21_700; // below the ephemeral range, so probably free
     var service =
         new BindService(List.of(new BindAddress(loopback, loopback)), rangeStart, rangeStart + 3);
     try (var _ = new DatagramSocket(rangeStart + 1, loopback)) {
@@ -207,9 +209,10 @@ final class BoundEngineTest {
       PacketPort firstPort = port(engine);
       assertEquals(rangeStart, firstPort.localEndpoint().port());
       assertEquals(rangeStart + 2, port(engine).localEndpoint().port());
+      // The end of the range is exclusive, so no port is left.
       UdpTunnel third = client.bind((_, _) -> {});
       MasqueLab.await(
-          () -> "503, not " + third.state(),
+          () -> "a refusal with status 503; the tunnel state is " + third.state(),
           () -> third.state() instanceof TunnelState.Refused error && error.status() == 503);
       third.close();
       firstPort.close();

@@ -56,7 +56,8 @@ import org.vexor.quic.path.Timer;
 
 /// Tests QUIC connections through a proxy, and through two chained proxies.
 ///
-/// Each proxy takes 36 bytes of a packet for the outer QUIC packet and the HTTP Datagram header.
+/// Each proxy hop adds 36 bytes of overhead to a packet, for the outer QUIC packet and the HTTP
+/// Datagram header.
 final class QuicInQuicTest {
   /// The size of the outermost QUIC packets: the maximum UDP payload over IPv4 and Ethernet.
   private static final int OUTER_BYTES = 1_472;
@@ -163,6 +164,7 @@ final class QuicInQuicTest {
             QuicClient::close);
   }
 
+  /// Starts a QUIC echo server, and returns a request to connect to it.
   private ConnectRequest echoServerRequest(int packetBytes) {
     QuicServer target =
         lab.masqueLab()
@@ -188,7 +190,7 @@ final class QuicInQuicTest {
     ConnectRequest request = echoServerRequest(1_350).withTimeout(Duration.ofSeconds(20));
     assertEquals("tunnel", selectedRoute(request, failingRoute(), tunnel));
     originalProxy.close();
-    MasqueLab.await("the loss", () -> client.status().phase() == ClientStatus.Phase.UNREACHABLE);
+    MasqueLab.await("the client to detect that the proxy is unreachable", () -> client.status().phase() == ClientStatus.Phase.UNREACHABLE);
     Route direct = Route.over("direct", innerClient(lab.masqueLab().transport, 1_350));
     assertEquals("direct", selectedRoute(request, direct, tunnel));
     MasqueProxy _ = lab.proxy(ProxyOptions.quic(100).withPathMtu(OUTER_BYTES, false), port);
@@ -210,6 +212,7 @@ final class QuicInQuicTest {
     };
   }
 
+  /// Races the two routes, and returns the name of the one that was selected.
   private String selectedRoute(ConnectRequest request, Route direct, Route tunnel)
       throws Exception {
     var selector =
@@ -250,7 +253,7 @@ final class QuicInQuicTest {
       for (int length : new int[] {1, 1_200, 1_350}) {
         tunnel.send(Unpooled.wrappedBuffer(RecordedTunnel.bytes(length)));
         MasqueLab.await(
-            () -> "the echo of " + length + " bytes, " + tunnel.state() + tunnel.counters(),
+            () -> "the echo of " + length + " bytes; tunnel: " + tunnel.state() + ", " + tunnel.counters(),
             () -> {
               int _ = targetEngine.doWork();
               return !received.isEmpty();

@@ -72,9 +72,9 @@ final class TunnelEngineTest {
         throw new AssertionError(
             "timed out; received "
                 + received.size()
-                + ", drops near "
+                + ", tunnel engine drops "
                 + tunnelEngine.counters().drops()
-                + ", far "
+                + ", target engine drops "
                 + targetEngine.counters().drops()
                 + ", "
                 + client.status());
@@ -91,6 +91,7 @@ final class TunnelEngineTest {
                     datagram.segment(), datagram.offset(), datagram.length(), datagram.source())));
   }
 
+  /// Opens a port on the tunnel engine that records the datagrams it receives.
   private PacketPort port() {
     return tunnelEngine.open(PortOptions.bind(Endpoint.loopback(0).anyLocal()), this::collect);
   }
@@ -157,7 +158,7 @@ final class TunnelEngineTest {
     PacketPort port = port();
     Endpoint target = openEchoPort().localEndpoint();
     assertEchoes(port, target, 10);
-    // QUIC and the HTTP Datagram header take 36 bytes of each packet.
+    // QUIC and the HTTP Datagram header add 36 bytes of overhead to each packet.
     int maxPayload = 1_452 - 36;
     assertEchoes(port, target, maxPayload);
     assertTrue(send(port, new byte[maxPayload + 1], target));

@@ -23,7 +23,8 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.DatagramTransport;
 import org.vexor.quic.EndpointOptions;
 
-/// A test fixture that starts proxies and their clients on loopback, with given QUIC options.
+/// A test fixture that starts proxies and their clients on loopback, with QUIC options that the
+/// test chooses.
 final class TunnelLab implements AutoCloseable {
   private final MasqueLab lab = new MasqueLab();
 
@@ -31,7 +32,7 @@ final class TunnelLab implements AutoCloseable {
     return lab;
   }
 
-  /// Starts a proxy that allows loopback destinations.
+  /// Starts a proxy on an ephemeral port. The proxy allows loopback destinations.
   MasqueProxy proxy(EndpointOptions quic) {
     return proxy(quic, 0);
   }

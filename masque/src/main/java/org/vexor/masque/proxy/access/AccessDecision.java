@@ -2,14 +2,14 @@ package org.vexor.masque.proxy.access;
 
 /// The result of authenticating a client.
 public sealed interface AccessDecision {
-  /// The client is admitted.
+  /// The client is authenticated, or authentication is disabled.
   ///
   /// @param name the client's name in quotas and logs; empty if authentication is disabled
   record Granted(String name) implements AccessDecision {}
 
-  /// The client presented no credentials.
+  /// The request has no authorization field, and the client has no accepted certificate.
   record Missing() implements AccessDecision {}
 
-  /// The credentials are invalid.
+  /// The credentials in the request's authorization field are invalid.
   record Wrong() implements AccessDecision {}
 }

@@ -24,8 +24,9 @@ public final class AccessList {
   private final boolean trustsClientCa;
   private final List<Credential> credentials;
 
-  /// Maps the digest of a public key to its client's name. Unlike secrets, keys are looked up in a
-  /// hash map: they need no constant-time comparison, and there may be thousands.
+  /// Maps the SHA-256 digest of a public key, in hexadecimal, to its client's name. Unlike secrets,
+  /// keys are looked up in a hash map: they need no constant-time comparison, and there may be
+  /// thousands.
   private final Map<String, String> namesByKeyDigest = new HashMap<>();
 
   private AccessList(
@@ -44,10 +45,11 @@ public final class AccessList {
     return new AccessList(true, false, List.of());
   }
 
-  /// Parses the lines of a credentials file; the package description shows the format.
+  /// Parses the lines of a credentials file, each of the form `KIND NAME SECRET` (see
+  /// [CredentialLine]).
   ///
-  /// @param trustsClientCa whether a client certificate that TLS verified against a CA is
-  ///   sufficient
+  /// @param trustsClientCa whether a client is authenticated by any certificate that TLS verified
+  ///   against a trusted CA
   /// @throws IllegalArgumentException if a line is malformed; the message contains the line number,
   ///   but never the secret
   public static AccessList parse(List<String> lines, boolean trustsClientCa) {
@@ -62,7 +64,8 @@ public final class AccessList {
     return new AccessList(false, trustsClientCa, credentials);
   }
 
-  /// Whether any client is identified by its key, so that TLS must request a certificate.
+  /// Whether any client is identified by its public key, in which case the TLS server must request
+  /// a client certificate.
   public boolean usesKeys() {
     return !namesByKeyDigest.isEmpty();
   }
@@ -140,6 +143,8 @@ public final class AccessList {
 
   /// Returns the name of the credential that matches, if any. All credentials are always compared,
   /// so that the response time does not reveal which one matched.
+  ///
+  /// @param name the user name that the credential must have; empty to accept any name
   private Optional<String> find(CredentialLine.Kind kind, Optional<String> name, byte[] secret) {
     byte[] digest = Credential.sha256(secret);
     Optional<String> found = Optional.empty();

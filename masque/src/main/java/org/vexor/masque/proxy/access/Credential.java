@@ -28,8 +28,8 @@ final class Credential {
   private final Kind kind;
   private final String name;
 
-  /// The SHA-256 of the secret. Comparing digests takes the same time regardless of the secrets'
-  /// lengths.
+  /// The SHA-256 digest of the secret. Comparing digests takes the same time regardless of the
+  /// secrets' lengths.
   private final byte[] digest;
 
   private Credential(Kind kind, String name, byte[] digest) {
@@ -38,11 +38,15 @@ final class Credential {
     this.digest = digest;
   }
 
-  /// Returns the credentials that a line defines. If a plain password is followed by a comment, it
-  /// yields two: with and without the comment, because older releases treated the comment as part
-  /// of the password.
+  /// Returns the credentials that a line defines. A line with a password can define more than one:
   ///
-  /// @throws IllegalArgumentException if the secret is malformed; the message does not contain it
+  /// - If a plain password is followed by a comment, it is accepted both with and without the
+  ///   comment, because older releases treated the comment as part of the password.
+  /// - If Unicode normalization changes the name or the password, the normalized form is accepted
+  ///   too.
+  ///
+  /// @throws IllegalArgumentException if the secret is malformed; the message does not contain the
+  ///   secret
   static List<Credential> of(CredentialLine line) {
     Credential withoutComment = of(line.kind(), line.name(), line.secret());
     boolean isAmbiguous =
@@ -61,7 +65,8 @@ final class Credential {
     return accepted;
   }
 
-  /// The form that a client sends: composed accents and ASCII spaces (RFC 8265 §4.2.2).
+  /// Returns `text` in the normalized form that clients send, with composed accents (NFC) and ASCII
+  /// spaces (RFC 8265 §4.2.2).
   private static String normalize(String text) {
     return Normalizer.normalize(text.replaceAll("\\p{Zs}", " "), Normalizer.Form.NFC);
   }
@@ -93,6 +98,7 @@ final class Credential {
     return new Credential(kind, name, digest);
   }
 
+  /// Decodes hexadecimal digits. `name` is the credential's name, for the error message.
   private static byte[] hex(String name, String digits) {
     try {
       return HexFormat.of().parseHex(digits.toLowerCase(Locale.ROOT));

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A line of a credentials file, for proxy and client: `KIND NAME SECRET # comment`. `toString`
-/// omits the secret.
+/// A line of a credentials file, in the format that both the proxy and the client read: `KIND NAME
+/// SECRET # comment`. `toString` omits the secret.
 ///
 /// @param secret the rest of the line after the name, without the comment; it may contain spaces
-/// @param whole the rest of the line including the comment, because text that looks like a comment
-///   may be part of a password
+/// @param whole the rest of the line after the name, including the comment. It is kept because text
+///   that looks like a comment may be part of a password.
 public record CredentialLine(Kind kind, String name, String secret, String whole) {
   /// Matches whitespace, including the Unicode spaces that appear in text copied from web pages.
   private static final String SPACES = "[\\h\\s]+";
@@ -19,8 +19,8 @@ public record CredentialLine(Kind kind, String name, String secret, String whole
   private static final Pattern SURROUNDING_SPACES =
       Pattern.compile("^" + SPACES + "|" + SPACES + "$");
 
-  /// Matches a trailing comment. A `#` starts a comment only if it is a word of its own; otherwise
-  /// it is part of the secret.
+  /// Matches a trailing comment. A `#` starts a comment only if it is not adjacent to other text on
+  /// either side; otherwise it is part of the secret.
   private static final Pattern COMMENT = Pattern.compile("(?:^|[\\h\\s])#(?:[\\h\\s].*)?$");
 
   /// The authentication method.

@@ -8,12 +8,12 @@ import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http2.Http2Connection;
 
 /// Closes idle TCP connections that carry no tunnel, because they count against the connection
-/// limit. Connections with tunnels have no such timeout; TCP keepalive detects if their client is
-/// down.
+/// limit. Connections with tunnels have no such timeout; for those, TCP keepalive detects a dead
+/// client.
 final class IdleTimeouts {
   private IdleTimeouts() {}
 
-  /// Closes an HTTP/1.1 connection unless a request arrives in time.
+  /// Closes an HTTP/1.1 connection unless its first request arrives within `timeout`.
   ///
   /// @return a handler that cancels the timeout and delegates to `handler`
   static RequestHandler withFirstRequestTimeout(

@@ -20,7 +20,7 @@ final class PrefaceDetector extends ByteToMessageDecoder {
   private final Runnable installHttp1;
 
   /// Creates a detector that runs either `installHttp2` or `installHttp1` on the event loop. The
-  /// handlers that this task installs then receive all bytes, including those already read.
+  /// handlers that the chosen task installs then receive all bytes, including those already read.
   ///
   /// @param timeout how long to wait for the first bytes before closing the channel
   PrefaceDetector(Channel channel, Duration timeout, Runnable installHttp2, Runnable installHttp1) {

@@ -44,14 +44,15 @@ public final class StreamFront implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StreamFront.class.getName());
   private static final int BACKLOG = 1_024;
 
-  /// The TLS handshake timeout, which matches that of the client. It must not be shorter, because
-  /// in TLS 1.3 a client considers the handshake complete before the server does.
+  /// The TLS handshake timeout, which equals that of Vexor's client. It must not be shorter than
+  /// the client's, because in TLS 1.3 a client considers the handshake complete before the server
+  /// does.
   private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
 
   private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
-  /// The TCP keepalive settings, which detect a dead host or an expired NAT mapping within two
-  /// minutes.
+  /// The TCP keepalive settings (times in seconds), which detect a dead host or an expired NAT
+  /// mapping within two minutes.
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE =
       Map.of(
           ExtendedSocketOptions.TCP_KEEPIDLE, 60,
@@ -67,15 +68,18 @@ public final class StreamFront implements AutoCloseable {
   private final TcpTlsContext tls;
   private final Function<Client, RequestHandler> requests;
   private final Channel server;
+
+  /// The open HTTP/2 connections.
   private final Set<Http2Connection> http2 = ConcurrentHashMap.newKeySet();
+
   private final Map<InetAddress, Integer> connectionsByAddress = new HashMap<>();
   private final LongAdder refused = new LongAdder();
   private final LongAdder failedHandshakes = new LongAdder();
   private final Set<Channel> openChannels = ConcurrentHashMap.newKeySet();
 
-  /// Binds the address.
+  /// Binds the address and starts accepting connections.
   ///
-  /// @param requests returns the request handler for a client
+  /// @param requests creates the request handler for a client's connection
   /// @throws IllegalStateException if the address cannot be bound
   public StreamFront(
       InetSocketAddress address,
@@ -115,6 +119,7 @@ public final class StreamFront implements AutoCloseable {
     return (InetSocketAddress) server.localAddress();
   }
 
+  /// Applies the connection limits to each accepted connection, and starts its TLS handshake.
   private final class Acceptor extends ChannelInitializer<SocketChannel> {
     @Override
     protected void initChannel(SocketChannel channel) {
@@ -205,6 +210,7 @@ public final class StreamFront implements AutoCloseable {
       }
     }
 
+    /// Serves HTTP/2 on the channel.
     private void http2(Channel channel, RequestHandler handler) {
       Http2Connection connection =
           Http2Connection.server(
@@ -214,6 +220,7 @@ public final class StreamFront implements AutoCloseable {
       channel.closeFuture().addListener(_ -> http2.remove(connection));
     }
 
+    /// Serves HTTP/1.1 on the channel.
     private void http1(Channel channel, RequestHandler handler) {
       Http1Connection.server(
           channel, IdleTimeouts.withFirstRequestTimeout(channel, FIRST_REQUEST_TIMEOUT, handler));
@@ -225,12 +232,12 @@ public final class StreamFront implements AutoCloseable {
     return openChannels.size();
   }
 
-  /// Connections that were closed because a connection limit was reached.
+  /// The number of connections that were closed because a connection limit was reached.
   public long refusedConnections() {
     return refused.sum();
   }
 
-  /// Connections whose TLS handshake or certificate verification failed.
+  /// The number of connections whose TLS handshake or certificate verification failed.
   public long failedHandshakes() {
     return failedHandshakes.sum();
   }
@@ -240,7 +247,7 @@ public final class StreamFront implements AutoCloseable {
     http2.forEach(Http2Connection::refuseFurtherRequests);
   }
 
-  /// Closes the port and all connections.
+  /// Closes the listening socket and all connections.
   @Override
   public void close() {
     server.close().awaitUninterruptibly();

@@ -1,8 +1,8 @@
-/// The proxy's TCP listener: TLS, then HTTP/2 or HTTP/1.1 by ALPN. Start with [StreamFront];
-/// connections run on NIO event loops.
+/// The proxy's TCP listener, which terminates TLS and then serves HTTP/2 or HTTP/1.1, as negotiated
+/// with ALPN. Start with [StreamFront], the listener class. Connections run on NIO event loops.
 ///
-/// Connections beyond the total or per-address limit are closed and counted. Handshakes and first
-/// requests have timeouts.
+/// Connections beyond the total or per-address limit are closed and counted. The TLS handshake and
+/// the first request each have a timeout.
 @NullMarked
 @API(status = API.Status.INTERNAL)
 package org.vexor.masque.proxy.inbound;

@@ -22,6 +22,7 @@ public final class Allowance {
     setRates(datagramsPerSecond, bytesPerSecond);
   }
 
+  /// Sets the rates per second. If either rate changes, both buckets are replaced.
   synchronized void setRates(long newDatagramRate, long newByteRate) {
     if (newDatagramRate != datagramsPerSecond || newByteRate != bytesPerSecond) {
       datagramsPerSecond = newDatagramRate;
@@ -58,10 +59,13 @@ public final class Allowance {
   }
 
   /// Takes the tokens for `length` bytes of a TCP stream. Stream data cannot be dropped, so the
-  /// byte bucket may become negative. The stream must then pause until the bucket is half full,
-  /// which leaves tokens for the client's datagrams.
+  /// tokens are always taken, and the balance of the byte bucket may become negative. If the bucket
+  /// is then less than half full, the stream must pause until it is half full again, which leaves
+  /// tokens for the client's datagrams.
   ///
-  /// @return the nanoseconds for which the stream must pause; 0 if the bucket is at least half full
+  /// @param nowNs the current `System.nanoTime`
+  /// @return the nanoseconds for which the stream must pause; 0 if the bucket is at least half
+  ///   full, or if there is no byte limit
   public synchronized long charge(int length, long nowNs) {
     if (bytesPerSecond == 0) {
       return 0;

@@ -41,7 +41,8 @@ public record ProxyLimits(
   private static final Duration MIN_IDLE_TIME = Duration.ofMinutes(2);
   private static final Duration MIN_SILENCE_TIME = Duration.ofSeconds(1);
 
-  /// The defaults, which suit a home or a small company: 10,000 tunnels, and no rate limits.
+  /// The defaults, which suit a home or a small company. They allow 10,000 tunnels and have no rate
+  /// limits.
   public static final ProxyLimits DEFAULT =
       new ProxyLimits(
           10_000,

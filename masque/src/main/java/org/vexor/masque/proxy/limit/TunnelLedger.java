@@ -23,8 +23,9 @@ public final class TunnelLedger {
   private final Map<String, ClientState> clientStates = new HashMap<>();
   private final Set<Place> permits = new HashSet<>();
 
-  /// The rate limit state of clients whose last tunnel has closed, oldest first. It is kept until
-  /// the token buckets have refilled, so that a client cannot reset its rate limit by reconnecting.
+  /// The rate limit state of clients whose last tunnel has closed, oldest first. An entry is kept
+  /// until its token buckets have refilled, so that a client cannot reset its rate limit by
+  /// reconnecting. The map holds at most as many entries as the total tunnel limit.
   private final SequencedMap<String, Allowance> retainedAllowances = new LinkedHashMap<>();
 
   private ProxyLimits limits;
@@ -50,10 +51,10 @@ public final class TunnelLedger {
     /// @param place the tunnel's permit, which must be closed when the tunnel ends
     record Admitted(Place place) implements Outcome {}
 
-    /// The proxy's limit is reached.
+    /// The proxy's total tunnel limit is reached.
     record Full() implements Outcome {}
 
-    /// The client's limit is reached.
+    /// The per-client tunnel limit is reached.
     record ClientFull() implements Outcome {}
   }
 
@@ -84,6 +85,8 @@ public final class TunnelLedger {
   }
 
   /// Requests a permit for a tunnel that has no credentials, and so cannot be revoked.
+  ///
+  /// @param client the key from [#client]
   public synchronized Outcome open(String client) {
     return open(client, Optional.empty());
   }
@@ -117,7 +120,7 @@ public final class TunnelLedger {
   /// Ends the tunnels whose credentials fail the given check, and runs the [Place#onReload] task of
   /// all others.
   ///
-  /// @return the number of ended tunnels for each affected client
+  /// @return the number of ended tunnels for each affected client, by the key from [#client]
   public Map<String, Integer> revoke(Predicate<Proof> isStillValid) {
     Set<Place> open;
     synchronized (this) {
@@ -135,6 +138,8 @@ public final class TunnelLedger {
     return revoked;
   }
 
+  /// Returns the rate limit for a client without open tunnels, reusing its retained state if there
+  /// is one.
   private Allowance allowance(String client) {
     Allowance allowance =
         Objects.requireNonNullElseGet(retainedAllowances.remove(client), () -> new Allowance(0, 0));
@@ -152,7 +157,7 @@ public final class TunnelLedger {
     }
   }
 
-  /// Tunnels that are open or being opened.
+  /// Returns the number of tunnels that are open or being opened.
   public synchronized int tunnels() {
     return tunnels;
   }

@@ -1,8 +1,8 @@
-/// Quotas and rate limits, configured by [ProxyLimits]. [TunnelLedger] counts tunnels, and all
-/// tunnels of a client share an [Allowance].
+/// Tunnel quotas and rate limits, configured by [ProxyLimits]. [TunnelLedger] counts tunnels
+/// against the quotas, and all tunnels of a client share one rate limiter, its [Allowance].
 ///
-/// A client is identified by its authenticated name, or else by its IPv4 address or IPv6 /64. All
-/// types are thread-safe.
+/// A client is identified by its authenticated name, or else by its IPv4 address or IPv6 /64
+/// prefix. All types are thread-safe.
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy.limit;

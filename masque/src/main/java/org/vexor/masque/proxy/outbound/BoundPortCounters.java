@@ -4,16 +4,20 @@ import java.util.HashSet;
 import java.util.Set;
 import org.vexor.packet.TrafficCounters;
 
-/// Sums the traffic counters of one event loop's bound UDP ports, including ports that have since
-/// closed. Thread-safe.
+/// Sums the traffic counters of the public UDP ports that one event loop has bound for clients
+/// (bound UDP), including ports that have since closed. Thread-safe.
 final class BoundPortCounters {
   private final Set<TrafficCounters> open = new HashSet<>();
+
+  /// The total of all ports that have closed.
   private final TrafficCounters closed = new TrafficCounters();
 
+  /// Includes the counters of a newly opened port in the sum.
   synchronized void opened(TrafficCounters port) {
     open.add(port);
   }
 
+  /// Adds the final counts of a closed port to the total, and stops tracking its counters.
   synchronized void closed(TrafficCounters port) {
     open.remove(port);
     add(port, closed);

@@ -14,8 +14,8 @@ import org.vexor.packet.PortException;
 /// Lets a request stream use a target socket that runs on a different event loop. Payloads are
 /// copied and handed over as event loop tasks, and are dropped if too many are pending.
 final class CrossLoopSocket implements TargetSocket {
-  /// The maximum number of pending payloads per direction. It exceeds the number of payloads that
-  /// arrive at once in one TCP window.
+  /// The maximum number of pending payloads per direction. It is chosen to be larger than the burst
+  /// that one TCP receive window can deliver at once.
   private static final int MAX_PENDING = 512;
 
   private final EventLoop streamLoop;
@@ -25,8 +25,8 @@ final class CrossLoopSocket implements TargetSocket {
   private final AtomicInteger pendingOut = new AtomicInteger();
   private final AtomicInteger pendingIn = new AtomicInteger();
 
-  /// The actual socket; null until it is opened and after it is closed. Confined to the socket's
-  /// event loop.
+  /// The underlying socket; null until it is opened and after it is closed. Confined to the
+  /// socket's event loop.
   private @Nullable TargetSocket socket;
 
   private volatile boolean closed;
@@ -39,7 +39,9 @@ final class CrossLoopSocket implements TargetSocket {
     this.drops = drops;
   }
 
-  /// Opens a socket on the event loop of `sockets`. The stage completes on `streamLoop`.
+  /// Opens a socket on the event loop of `sockets`. The returned stage completes on `streamLoop`.
+  ///
+  /// @param drops counts the payloads that are dropped between the two event loops
   static CompletionStage<TargetSocket> open(
       EventLoop streamLoop,
       LoopSockets sockets,
@@ -69,8 +71,8 @@ final class CrossLoopSocket implements TargetSocket {
     return new CrossLoopSocket(streamLoop, socketLoop, listener, drops);
   }
 
-  /// Returns the listener to attach to the underlying socket. It must be called on the socket's
-  /// event loop.
+  /// Returns the listener to attach to the underlying socket. The listener's methods must be called
+  /// on the socket's event loop.
   TargetListener socketListener() {
     return new SocketListener();
   }

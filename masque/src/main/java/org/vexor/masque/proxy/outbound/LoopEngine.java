@@ -17,6 +17,7 @@ record LoopEngine(PacketEngine engine, ConnectedSockets sockets) {
   ///
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   static LoopEngine open(Selection selection) {
+    // The decorator runs for every backend that is tried; the returned engine uses the last result.
     List<ConnectedSockets> created = new ArrayList<>();
     PacketEngine engine =
         PacketEngines.open(

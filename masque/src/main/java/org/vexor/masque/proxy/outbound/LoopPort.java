@@ -19,9 +19,9 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// A public UDP port for bound UDP. The port runs on one of the proxy's packet event loops. The
-/// request stream that uses it may run on the same loop or on another, in which case datagrams pass
-/// through a bounded queue in each direction.
+/// A public UDP port that the proxy binds on behalf of a client (bound UDP). The port runs on one
+/// of the proxy's packet event loops. The request stream that uses it may run on the same loop or
+/// on another; in the latter case, datagrams pass through a bounded queue in each direction.
 final class LoopPort implements PublicPort {
   private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
@@ -37,6 +37,8 @@ final class LoopPort implements PublicPort {
   /// event loop.
   private @Nullable PacketPort port;
 
+  /// Whether a call of the listener's `batchRead` is already scheduled. Used only if the stream and
+  /// the port share an event loop.
   private boolean batchReadScheduled;
 
   private LoopPort(
@@ -53,7 +55,9 @@ final class LoopPort implements PublicPort {
     this.inbound = new PacketQueue(streamLoop, new InboundConsumer(), drops);
   }
 
-  /// Opens a port. The stage completes on `streamLoop`, or fails with [PortException].
+  /// Opens a port. The returned stage completes on `streamLoop`, or fails with [PortException].
+  ///
+  /// @param drops counts the datagrams that are dropped between the two event loops
   static CompletionStage<PublicPort> open(
       EventLoop streamLoop,
       LoopSockets sockets,
@@ -144,6 +148,9 @@ final class LoopPort implements PublicPort {
   }
 
   /// Copies a datagram into the port's send queue. Called on the packet event loop.
+  ///
+  /// @param high the upper 64 bits of the destination address
+  /// @param low the lower 64 bits of the destination address
   private void transmit(ByteBuf payload, long high, long low, int destinationPort) {
     PacketPort open = port;
     if (open == null) {
@@ -196,6 +203,7 @@ final class LoopPort implements PublicPort {
     sockets.loop().execute(this::closePort);
   }
 
+  /// Sends the stream's queued datagrams from the port. Runs on the packet event loop.
   private final class OutboundConsumer implements PacketQueue.Consumer {
     @Override
     public void packet(ByteBuf withHeader) {
@@ -210,6 +218,7 @@ final class LoopPort implements PublicPort {
     }
   }
 
+  /// Passes the queued received datagrams to the listener. Runs on the stream's event loop.
   private final class InboundConsumer implements PacketQueue.Consumer {
     @Override
     public void packet(ByteBuf withHeader) {

@@ -34,7 +34,8 @@ public final class LoopSockets {
     this.payloadView = Unpooled.wrappedBuffer(sockets.memory());
   }
 
-  /// Sets the event loop, which is created only after this object.
+  /// Sets the event loop. It is not a constructor argument, because the loop is created after this
+  /// object.
   void loop(EventLoop eventLoop) {
     loop = eventLoop;
   }
@@ -47,27 +48,28 @@ public final class LoopSockets {
     return loop;
   }
 
-  /// The engine and its loop. Thread-safe.
+  /// Returns the packet engine together with its event loop. Thread-safe.
   public EngineThread thread() {
     return new EngineThread(engine, loop());
   }
 
-  /// The engine, whose counters and report are thread-safe.
+  /// Returns the packet engine, whose counters and backend report may be read from any thread.
   public PacketEngine engine() {
     return engine;
   }
 
-  /// The target sockets, whose counters are thread-safe.
+  /// Returns the sockets that are connected to targets. Their counters may be read from any thread.
   public ConnectedSockets sockets() {
     return sockets;
   }
 
-  /// Returns the total traffic exchanged with targets, over both connected sockets and bound ports.
-  /// Thread-safe.
+  /// Returns the total traffic exchanged with targets, over both connected sockets and the public
+  /// ports of bound UDP. Thread-safe.
   public TrafficCounters targetTraffic() {
     return TrafficCounters.sumOf(List.of(sockets.counters(), boundPorts.snapshot()));
   }
 
+  /// Opens a UDP socket on this event loop that is connected to `target`.
   TargetSocket open(Endpoint target, TargetListener listener) {
     return new SameLoopSocket(sockets.open(target, new ListenerAdapter(listener)));
   }
@@ -96,6 +98,7 @@ public final class LoopSockets {
     }
   }
 
+  /// A target socket for a caller that runs on the socket's own event loop.
   private final class SameLoopSocket implements TargetSocket {
     private final ConnectedSocket socket;
 

@@ -9,9 +9,9 @@ public interface PublicPort extends AutoCloseable {
   /// The bound address.
   Endpoint local();
 
-  /// Queues a datagram for the next flush, or drops and counts it.
+  /// Queues a datagram for the next flush. If it cannot be queued, it is dropped and counted.
   ///
-  /// @param payload released by the caller
+  /// @param payload the payload, which the caller must release
   void send(ByteBuf payload, Endpoint to);
 
   /// Sends the queued datagrams; call it once per batch.

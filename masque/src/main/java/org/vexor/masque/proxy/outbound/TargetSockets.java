@@ -54,7 +54,7 @@ public final class TargetSockets {
         });
   }
 
-  /// The event loops, for client-facing channels.
+  /// Returns the packet event loops, on which client-facing channels can be registered.
   public EventLoopGroup loops() {
     return loops;
   }
@@ -75,12 +75,12 @@ public final class TargetSockets {
     return List.copyOf(flows.values());
   }
 
-  /// The sockets of all packet loops.
+  /// Returns the sockets of each packet event loop.
   public List<LoopSockets> all() {
     return all;
   }
 
-  /// The sockets of the only packet loop; empty if there are several.
+  /// Returns the sockets of the only packet event loop; empty if there are several loops.
   public Optional<LoopSockets> only() {
     return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
   }
@@ -115,8 +115,10 @@ public final class TargetSockets {
     return upstream.open(loop, target, via, listener, handOverDrops);
   }
 
-  /// Opens a bound UDP port for a stream. The stage completes on the stream's `loop`, or fails with
-  /// [PortException].
+  /// Opens a public UDP port on behalf of a client (bound UDP).
+  ///
+  /// @param loop the event loop of the request stream
+  /// @return a stage that completes on `loop`, or fails with [PortException]
   public CompletionStage<PublicPort> openPublic(
       EventLoop loop, Endpoint bind, PublicPort.Listener listener) {
     LoopSockets selected =
@@ -125,12 +127,13 @@ public final class TargetSockets {
     return LoopPort.open(loop, selected, bind, listener, handOverDrops);
   }
 
-  /// The number of open target sockets.
+  /// Returns the number of open sockets that are connected to targets.
   public int openSockets() {
     return all.stream().mapToInt(each -> each.sockets().open()).sum();
   }
 
-  /// Datagrams dropped because a queue between two event loops was full.
+  /// Returns the number of datagrams that were dropped while being passed between two event loops,
+  /// usually because the queue was full.
   public long handOverDrops() {
     return handOverDrops.sum();
   }

@@ -25,10 +25,11 @@ public final class TcpDialer {
     this.loops = loops;
   }
 
-  /// Connects to one of a target's addresses with Happy Eyeballs. The stage completes with the
-  /// first connection that succeeds, which has auto-read disabled and half-closure allowed. If all
-  /// attempts fail, it fails with the last error.
+  /// Connects to one of a target's addresses with Happy Eyeballs (RFC 8305). The returned stage
+  /// completes with the first connection that succeeds, which has auto-read disabled and
+  /// half-closure allowed. If all attempts fail, the stage fails with the last error.
   ///
+  /// @param timeout the connect timeout of each attempt
   /// @param handlers creates a channel handler for each attempt
   public CompletionStage<Channel> dial(
       List<Endpoint> targets, Duration timeout, Supplier<ChannelHandler> handlers) {

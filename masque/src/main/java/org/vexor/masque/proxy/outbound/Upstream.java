@@ -60,16 +60,19 @@ public final class Upstream {
     }
   }
 
-  /// Opens a UDP tunnel. The stage completes on the stream's `loop`, or fails with
-  /// [RefusedException] or [UnansweredException].
+  /// Opens a UDP tunnel through the upstream proxy.
   ///
+  /// @param loop the event loop of the client's stream, on which `listener` is called
   /// @param via the entries of the `Via` field
+  /// @return a stage that completes on `loop`, or fails with [RefusedException] or
+  ///   [UnansweredException]
   public CompletionStage<TargetSocket> open(
       EventLoop loop, UdpTarget target, List<String> via, TargetListener listener) {
     return open(loop, target, via, listener, new LongAdder());
   }
 
-  /// Opens a tunnel, and counts the datagrams that are dropped between event loops in `drops`.
+  /// Opens a UDP tunnel like the public overload, and adds to `drops` each datagram that is dropped
+  /// between event loops.
   CompletionStage<TargetSocket> open(
       EventLoop loop,
       UdpTarget target,
@@ -110,8 +113,10 @@ public final class Upstream {
     return result;
   }
 
-  /// Requests a TCP tunnel.
+  /// Requests a TCP tunnel from the upstream proxy.
   ///
+  /// @param target the host and port of the TCP target; despite its name, the type is not specific
+  ///   to UDP
   /// @param via the entries of the `Via` field
   public void connect(UdpTarget target, List<String> via, ResponseHandler handler) {
     FieldLines credentials = client.options().credentials().fields(false);

@@ -53,7 +53,7 @@ public final class AddressPolicy {
     }
   }
 
-  /// Checks a resolved address.
+  /// Returns whether clients may reach this address and port, with the reason if they may not.
   public Verdict judge(InetAddress address, int port) {
     Endpoint target = Endpoint.of(address, port);
     Optional<String> denialReason = denialReason(target.high(), target.low(), port);
@@ -66,7 +66,8 @@ public final class AddressPolicy {
   }
 
   /// Returns whether a non-initial IP fragment may be sent to an address. Such a fragment carries
-  /// no port, so it is allowed if the address is allowed on any port. The packet's first fragment
+  /// no port, so rules for specific ports are applied leniently: an allow rule matches regardless
+  /// of its ports, and a deny rule matches only if it covers all ports. The packet's first fragment
   /// is still checked with its port.
   public boolean allowsFragment(long high, long low) {
     return denialReason(high, low, 0).isEmpty()
@@ -110,11 +111,12 @@ public final class AddressPolicy {
     return false;
   }
 
-  /// The allow rules, for status output.
+  /// Returns the allow rules.
   public List<Rule> allow() {
     return allow;
   }
 
+  /// Returns the deny rules.
   public List<Rule> deny() {
     return deny;
   }

@@ -43,7 +43,7 @@ record EmbeddedIpv4(String form, long low) {
     }
     if (TEREDO.contains(high, low)) {
       found.add(of("Teredo server", (int) high));
-      // RFC 4380 §4: the client's address with every bit inverted.
+      // Teredo stores the client's address with every bit inverted (RFC 4380 §4).
       found.add(of("Teredo", ~(int) low));
     }
     if (((int) (low >>> 32) & ~UNIVERSAL_BIT) == ISATAP) {

@@ -20,7 +20,7 @@ public final class OwnAddresses {
 
   private record Snapshot(Set<Endpoint> addresses, long atNs) {}
 
-  /// Creates an instance and reads the addresses once.
+  /// Creates an instance and reads the initial addresses.
   ///
   /// @param source lists the addresses, or throws IllegalStateException
   /// @param clockNs a monotonic clock, in nanoseconds
@@ -30,10 +30,10 @@ public final class OwnAddresses {
     snapshot = read();
   }
 
-  /// Returns an instance that tracks this host's interfaces.
+  /// Returns an instance that tracks the addresses of this host's network interfaces.
   ///
-  /// @throws IllegalStateException if their addresses cannot be listed, because access to them
-  ///   could then not be denied
+  /// @throws IllegalStateException if the addresses cannot be listed. This is fatal, because the
+  ///   proxy could then not deny access to them.
   public static OwnAddresses ofHost() {
     return new OwnAddresses(AddressPolicy::ownAddresses, System::nanoTime);
   }

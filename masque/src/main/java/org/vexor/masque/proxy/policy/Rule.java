@@ -79,7 +79,8 @@ public record Rule(List<Network> networks, List<Ports> ports) {
     return (ports.isEmpty() || hasPort(port)) && hasAddress(high, low);
   }
 
-  /// Whether the rule matches this port on all IPv4 addresses, or on all addresses.
+  /// Whether the rule matches this port on an entire address family, that is, on `0.0.0.0/0` or
+  /// `::/0`.
   boolean matchesEveryHost(int port) {
     return (ports.isEmpty() || hasPort(port)) && networks.stream().anyMatch(ALL_NETWORKS::contains);
   }

@@ -40,7 +40,7 @@ enum SpecialRange {
 
   private final String label;
 
-  @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
+  @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
   private final List<Network> networks;
 
   SpecialRange(String label, String... networks) {
@@ -48,8 +48,8 @@ enum SpecialRange {
     this.networks = Arrays.stream(networks).map(Network::parse).toList();
   }
 
-  /// Returns the label of the range that contains the address with these upper and lower 64 bits,
-  /// or empty for a global unicast address.
+  /// Returns the reason why the address with these upper and lower 64 bits is special, which is the
+  /// label of its range or "not global unicast". Returns empty for a global unicast address.
   static Optional<String> of(long high, long low) {
     boolean ipv4 = Endpoint.isIpv4(high, low);
     if (!ipv4 && (TEREDO.contains(high, low) || NAT64_PREFIX.contains(high, low))) {

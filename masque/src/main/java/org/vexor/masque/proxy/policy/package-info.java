@@ -1,9 +1,9 @@
-/// Destination access control, on resolved addresses. Start with [AddressPolicy], which is
-/// immutable.
+/// Destination access control, which is applied to IP addresses after DNS resolution. Start with
+/// [AddressPolicy], which is immutable.
 ///
-/// It checks deny rules, then allow rules, and then denies the host's own addresses and the
-/// special-purpose ranges (RFC 6890). IPv4 addresses embedded in IPv6 are checked too (RFC 4291,
-/// 6052, 3056, 4380).
+/// The policy checks deny rules, then allow rules, and then denies the host's own addresses and the
+/// special-purpose ranges (RFC 6890). IPv4 addresses embedded in IPv6 addresses are checked too
+/// (RFC 4291, 6052, 3056, 4380).
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy.policy;

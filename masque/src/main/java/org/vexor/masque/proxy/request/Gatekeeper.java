@@ -21,8 +21,8 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// Admission control: authenticates and validates a request head, and reserves its quota.
-/// Thread-safe.
+/// The proxy's admission control. It authenticates the client, validates the request head, and
+/// reserves a tunnel in the quotas. Thread-safe.
 public final class Gatekeeper {
   /// The header fields that a request must not have if it uses the Capsule Protocol (RFC 9297
   /// §3.2).
@@ -82,7 +82,8 @@ public final class Gatekeeper {
     return proxyName;
   }
 
-  /// The `Via` entries for forwarding this request, with this proxy last (RFC 9110 §7.6.3).
+  /// Returns the `Via` entries for forwarding this request, with this proxy's entry last (RFC 9110
+  /// §7.6.3).
   public List<String> via(RequestHead head) {
     var hops = new ArrayList<>(head.fields().values("via"));
     hops.add("1.1 " + pseudonym);
@@ -125,7 +126,7 @@ public final class Gatekeeper {
   /// Arranges for a tunnel to be aborted when its credentials are revoked.
   ///
   /// @param place the tunnel's quota permit
-  /// @param listener notified as if the client had reset the stream
+  /// @param listener the stream's listener, which is notified as if the client had reset the stream
   public static void endWithCredentials(
       TunnelLedger.Place place, ServerStream stream, StreamListener listener) {
     place.endBy(
@@ -144,7 +145,7 @@ public final class Gatekeeper {
   /// @param peer the client's TLS identity
   public Decision judge(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
     ProxySettings currentSettings = settings;
-    // In a forwarded request, `Authorization` is meant for the origin server.
+    // In a forwarded HTTP request (`isPage`), `Authorization` is meant for the origin server.
     FieldLines fields = head.isPage() ? head.fields().without("authorization") : head.fields();
     AccessDecision access = currentSettings.access().judge(fields, peer);
     Optional<Refusal> refusal = refusal(head, access);
@@ -153,7 +154,8 @@ public final class Gatekeeper {
         : judge(head, client, name(access), new Proof(fields, peer), currentSettings);
   }
 
-  /// Like [#judge], for a request without a single target: CONNECT-IP or bound UDP.
+  /// Admits or refuses a request that has no single target (CONNECT-IP or bound UDP), and reserves
+  /// quota if it is admitted.
   ///
   /// @param peer the client's TLS identity
   public IpDecision judgeIp(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
@@ -199,16 +201,20 @@ public final class Gatekeeper {
     };
   }
 
+  /// Returns the client's authenticated name, or an empty string if it has none.
   private static String name(AccessDecision access) {
     return access instanceof AccessDecision.Granted granted ? granted.name() : "";
   }
 
+  /// Returns a refusal if the request's `Via` field shows that it has already passed this proxy.
   private Optional<Refusal> loopRefusal(RequestHead head) {
     return head.fields().values("via").stream().anyMatch(this::listsThisProxy)
         ? Optional.of(Refusal.of(RefusalReason.LOOP, "proxy loop detected"))
         : Optional.empty();
   }
 
+  /// Validates an authenticated request for a single target, and reserves its quota. `name` is the
+  /// client's authenticated name.
   private Decision judge(
       RequestHead head,
       InetSocketAddress client,

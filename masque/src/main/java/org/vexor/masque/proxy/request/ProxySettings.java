@@ -10,7 +10,7 @@ import org.vexor.masque.uri.UriTemplate;
 /// The proxy's settings that can be reloaded at run time. Changes to credentials, access control
 /// and rate limits also apply to open tunnels. Immutable.
 ///
-/// @param templates the CONNECT-UDP templates; their hosts are ignored
+/// @param templates the URI templates of CONNECT-UDP requests; their hosts are ignored
 /// @param transports the enabled tunnel types
 /// @param access the credentials that the proxy accepts
 /// @param policy the destinations that clients may reach

@@ -14,7 +14,7 @@ import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// Resolves a tunnel's target to those of its addresses that access control allows. A name is
+/// Resolves a tunnel's target, and returns the addresses that access control allows. A name is
 /// resolved only once, and the tunnel uses exactly the addresses that were checked, which prevents
 /// DNS rebinding attacks. Thread-safe.
 public final class TargetFinder {
@@ -30,16 +30,18 @@ public final class TargetFinder {
     this.isListenAddress = isListenAddress;
   }
 
-  /// The result of a lookup.
+  /// The result of resolving and checking a target.
   public sealed interface Found {
-    /// At least one allowed address, in order of preference.
+    /// The target has at least one allowed address.
+    ///
+    /// @param endpoints the allowed addresses, in order of preference
     record Addresses(List<Endpoint> endpoints) implements Found {
       public Addresses {
         endpoints = List.copyOf(endpoints);
       }
     }
 
-    /// No address is usable.
+    /// The target could not be resolved, or none of its addresses is allowed.
     record Refused(Refusal refusal) implements Found {}
   }
 

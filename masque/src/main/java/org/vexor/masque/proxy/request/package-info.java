@@ -1,8 +1,8 @@
-/// Admission of requests. [Gatekeeper] authenticates, validates and reserves quota; [TargetFinder]
-/// then resolves and checks the target. Both are thread-safe.
+/// Admission control for requests. [Gatekeeper] authenticates the client, validates the request and
+/// reserves quota; [TargetFinder] then resolves and checks the target. Both are thread-safe.
 ///
-/// No name is resolved and no socket opened before admission. Every [Refusal] has a reason, which
-/// is counted and returned in `Proxy-Status` (RFC 9209).
+/// No name is resolved and no socket is opened before a request is admitted. Every [Refusal] has a
+/// reason, which is counted and determines the error in the `Proxy-Status` field (RFC 9209).
 @NullMarked
 @API(status = API.Status.MAINTAINED)
 package org.vexor.masque.proxy.request;

@@ -5,7 +5,9 @@ import java.util.List;
 
 /// The result of a DNS lookup.
 public sealed interface Resolution {
-  /// At least one address, in order of preference.
+  /// The name was resolved.
+  ///
+  /// @param addresses at least one address, in order of preference
   record Addresses(List<InetAddress> addresses) implements Resolution {
     public Addresses {
       addresses = List.copyOf(addresses);
@@ -21,6 +23,8 @@ public sealed interface Resolution {
   record NotFound(String rcode) implements Resolution {}
 
   /// The name servers failed or were unreachable.
+  ///
+  /// @param why the resolver's error message
   record Failed(String why) implements Resolution {}
 
   /// The lookup timed out.

@@ -9,16 +9,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Resolves with the system resolver, including its hosts file and cache, on one virtual thread per
-/// lookup.
+/// Resolves host names with the operating system's resolver, including its hosts file and cache.
+/// Each lookup runs on its own virtual thread.
 public final class SystemResolver implements HostResolver {
-  /// Parts of the `gai_strerror` messages for EAI_AGAIN, EAI_FAIL and EAI_SYSTEM. Failures are
+  /// Substrings of the `gai_strerror` messages for EAI_AGAIN, EAI_FAIL and EAI_SYSTEM. Failures are
   /// classified by message, because the JDK does not expose the error code.
   private static final List<String> FAILURE_MESSAGES =
       List.of("Temporary failure", "Non-recoverable failure", "System error");
 
-  /// Parts of the messages for EAI_NODATA and EAI_ADDRFAMILY, which mean that the name exists but
-  /// has no address.
+  /// Substrings of the messages for EAI_NODATA and EAI_ADDRFAMILY, which mean that the name exists
+  /// but has no address.
   private static final List<String> NO_ADDRESS_MESSAGES =
       List.of("No address associated", "Address family for hostname");
 

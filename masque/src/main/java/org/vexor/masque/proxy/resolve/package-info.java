@@ -1,4 +1,5 @@
-/// Resolves target names before a request is answered (RFC 9298 §3.1). Start with [SystemResolver].
+/// DNS resolution of target names, which precedes the response to a request (RFC 9298 §3.1). Start
+/// with [SystemResolver].
 ///
 /// Lookups have a timeout and a concurrency limit, and never run on an event loop.
 @NullMarked

@@ -1,7 +1,7 @@
 package org.vexor.masque.proxy.tunnel;
 
-/// Receives a record of each completed request. Called on event loops, so it must drop records
-/// rather than block.
+/// Receives a record of each completed request. It is called on event loops, so an implementation
+/// must drop records rather than block.
 @FunctionalInterface
 public interface AccessLog {
   /// Discards all records.

@@ -11,10 +11,10 @@ import org.vexor.masque.proxy.request.Gatekeeper;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// The first step for every request that the proxy receives. It counts the request and has the
-/// [Gatekeeper] check it. A refused request gets its error response and an access log record; an
-/// admitted request gets a [Session]. Thread-safe; each request is handled on its stream's event
-/// loop.
+/// The first step for every request that the proxy receives. It counts the request and passes it to
+/// admission control ([Gatekeeper]). A refused request gets its error response and an access log
+/// record; an admitted request gets a [Session]. Thread-safe; each request is handled on its
+/// stream's event loop.
 public final class Admission {
   private final Gatekeeper gatekeeper;
   private final AccessLog log;
@@ -25,7 +25,7 @@ public final class Admission {
     this.log = log;
   }
 
-  /// Checks a CONNECT-IP or bound UDP request and, if it is admitted, has `service` open the
+  /// Checks a CONNECT-IP or bound UDP request and, if it is admitted, calls `service` to open the
   /// tunnel.
   ///
   /// @return the listener for the stream

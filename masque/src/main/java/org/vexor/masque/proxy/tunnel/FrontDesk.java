@@ -17,9 +17,9 @@ import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.TargetFinder;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// The proxy's request dispatcher. It admits the requests of all connections and HTTP versions, and
-/// opens the matching type of tunnel for each. Thread-safe; each request is handled on its stream's
-/// event loop.
+/// The proxy's request dispatcher. It applies admission control to the requests of all connections
+/// and HTTP versions, and opens the matching type of tunnel for each admitted request. Thread-safe;
+/// each request is handled on its stream's event loop.
 public final class FrontDesk {
   private final Gatekeeper gatekeeper;
   private final TargetFinder finder;
@@ -55,7 +55,7 @@ public final class FrontDesk {
     this.upstream = upstream;
   }
 
-  /// The request handler for one connection.
+  /// Returns the request handler for one connection.
   public RequestHandler requests(Client client) {
     return requests(client, List.of());
   }

@@ -10,10 +10,12 @@ import org.vexor.packet.Endpoint;
 /// Filters the destinations of a tunnel that can send to many peers (CONNECT-IP or bound UDP). Not
 /// thread-safe.
 ///
-/// It applies access control, whose decisions it caches until the settings are reloaded, for at
-/// most one second. It also limits the datagrams sent to a peer that has never responded
-/// (`ProxyLimits.unanswered`). Parameters named `high` and `low` are the upper and lower 64 bits of
-/// an IPv6 or IPv4-mapped address.
+/// The filter applies access control. It caches each decision for one second, or until the settings
+/// are reloaded if that is earlier. It also limits the number of datagrams that are sent to a peer
+/// that has never responded (`ProxyLimits.unanswered`).
+///
+/// Parameters named `high` and `low` are the upper and lower 64 bits of an IPv6 or IPv4-mapped
+/// address.
 public final class PeerFilter {
   /// The value to pass as the port of a non-initial IP fragment, which carries no port.
   public static final int FRAGMENT = -1;
@@ -26,6 +28,8 @@ public final class PeerFilter {
   private static final long VERDICT_TTL_NS = 1_000_000_000;
 
   private static final int MAX_PEERS = 16_384;
+
+  /// The value in [#sentCountByPeer] for a peer that has responded.
   private static final long ANSWERED = -1;
 
   private final Session session;

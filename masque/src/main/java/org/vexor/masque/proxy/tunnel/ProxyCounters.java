@@ -7,9 +7,10 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// The proxy's request and drop counters. Thread-safe.
+/// The proxy's request, tunnel and drop counters. Thread-safe.
 ///
-/// Every request is eventually counted as exactly one of granted, refused or abandoned.
+/// Every request is eventually counted as exactly one of granted (its tunnel was opened), refused,
+/// or abandoned (the client cancelled it before the response).
 public final class ProxyCounters {
   private final Map<HttpVersion, LongAdder> requests = adders(HttpVersion.class);
   private final Map<TunnelKind, LongAdder> granted = adders(TunnelKind.class);
@@ -30,7 +31,7 @@ public final class ProxyCounters {
     return adders;
   }
 
-  @SuppressWarnings("NullAway") // the map has every constant
+  @SuppressWarnings("NullAway") // The map has an entry for every enum constant.
   private static <E extends Enum<E>> LongAdder of(Map<E, LongAdder> adders, E key) {
     return adders.get(key);
   }
@@ -100,32 +101,35 @@ public final class ProxyCounters {
     return of(refused, reason).sum();
   }
 
-  /// Datagrams that the proxy dropped for this reason.
+  /// Returns the number of datagrams that the proxy dropped for this reason.
   public long dropped(TunnelDrop reason) {
     return of(drops, reason).sum();
   }
 
-  /// Requests that the client cancelled before the response.
+  /// Returns the number of requests that the client cancelled before the response.
   public long abandonedRequests() {
     return abandoned.sum();
   }
 
-  /// Tunnels that ended because the target was unreachable or its connection failed.
+  /// Returns the number of tunnels that ended because the target was unreachable or its connection
+  /// failed.
   public long endedByTarget() {
     return endedByTarget.sum();
   }
 
-  /// Tunnels that reached the idle timeout.
+  /// Returns the number of tunnels that were closed by the idle timeout.
   public long endedAsIdle() {
     return endedIdle.sum();
   }
 
-  /// Bytes sent to TCP targets.
+  /// Returns the number of bytes that TCP tunnels have sent to targets. A tunnel's bytes are added
+  /// when it ends.
   public long tcpBytesToTargets() {
     return tcpToTarget.sum();
   }
 
-  /// Bytes of TCP tunnels sent to clients.
+  /// Returns the number of bytes that TCP tunnels have sent to clients. A tunnel's bytes are added
+  /// when it ends.
   public long tcpBytesToClients() {
     return tcpToClient.sum();
   }

@@ -35,12 +35,16 @@ public final class Session {
   private StreamListener listener = Unheard.STREAM;
   private Predicate<AddressPolicy> policyCheck = _ -> true;
   private Optional<String> target = Optional.empty();
+
+  /// The addresses or public port assigned to the client, for the access log.
   private List<String> assigned = List.of();
 
   /// The status of the proxy's response; 0 until the request is granted or refused.
   private int status;
 
+  /// The status of the response to a forwarded HTTP request; 0 if there is none.
   private int originStatus;
+
   private boolean isDeniedAfterReload;
   private boolean isEnded;
 
@@ -74,7 +78,7 @@ public final class Session {
         switch (kind) {
           case UDP, BIND -> currentSettings.transports().contains(Wanted.Transport.UDP);
           case TCP -> currentSettings.transports().contains(Wanted.Transport.TCP);
-          case IP -> true; // IP tunnels check each packet instead
+          case IP -> true; // IP tunnels stay open; the policy is applied to each packet.
         };
     if (!isEnded && !(isEnabled && policyCheck.test(currentSettings.policy()))) {
       isDeniedAfterReload = true;
@@ -105,7 +109,7 @@ public final class Session {
     return user.isEmpty() ? client.getHostString() : user;
   }
 
-  /// Charges one datagram of `length` bytes, in either direction, to the client's rate limit.
+  /// Counts one datagram of `length` bytes, in either direction, against the client's rate limit.
   ///
   /// @return false if the limit is exceeded and the datagram must be dropped
   public boolean withinRate(int length) {
@@ -127,12 +131,12 @@ public final class Session {
     assigned = List.copyOf(addresses);
   }
 
-  /// Records the origin's status for a forwarded HTTP request.
+  /// Records the status of the response to a forwarded HTTP request, for the access log.
   void setOriginStatus(int newStatus) {
     originStatus = newStatus;
   }
 
-  /// Counts the tunnel as open.
+  /// Records that the request was granted, and counts the tunnel as open.
   public void granted() {
     status = STATUS_OK;
     admission.counters().addGranted(kind);

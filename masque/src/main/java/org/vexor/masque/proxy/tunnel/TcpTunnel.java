@@ -40,8 +40,8 @@ final class TcpTunnel implements StreamListener {
   private final Wanted request;
   private final List<String> via;
 
-  /// Data that the client sent before the response. There is little, because reading is paused
-  /// until then.
+  /// Data that the client sent before the response. The queue stays small, because reading is
+  /// paused until the response is sent.
   private final Queue<ByteBuf> earlyData = new ArrayDeque<>(0);
 
   /// Whether the client closed its sending direction during the setup phase.
@@ -130,6 +130,7 @@ final class TcpTunnel implements StreamListener {
     }
   }
 
+  /// Connects to the target's addresses, or refuses the request if there are no usable ones.
   private void resolved(TargetFinder.Found resolved) {
     if (over) {
       return;
@@ -195,6 +196,7 @@ final class TcpTunnel implements StreamListener {
     stream.setReading(true);
   }
 
+  /// Starts relaying between the client's stream and the connection to the target.
   private void granted(Channel channel) {
     String nextHop =
         channel.remoteAddress() instanceof InetSocketAddress socketAddress
@@ -208,6 +210,8 @@ final class TcpTunnel implements StreamListener {
     newRelay.begin();
   }
 
+  /// Sends the success response, and passes the early data and all further stream events to
+  /// `newRelay`. `nextHop` is reported in the `Proxy-Status` field.
   private void granted(String nextHop, StreamListener newRelay) {
     session.granted();
     stream.respond(
@@ -229,7 +233,7 @@ final class TcpTunnel implements StreamListener {
     stream.setReading(true);
   }
 
-  /// Updates the counters and ends the session when the relay has ended.
+  /// Called when the relay has ended. Updates the counters and ends the session.
   private void over(String reason, boolean targetFailed, long toTarget, long toClient) {
     if (targetFailed) {
       dispatcher.counters().addEndedByTarget();
@@ -294,6 +298,7 @@ final class TcpTunnel implements StreamListener {
     relay.closed();
   }
 
+  /// Ends the session if the client's stream ends during the setup phase.
   private void abandon(String reason) {
     if (!over) {
       endSetup();

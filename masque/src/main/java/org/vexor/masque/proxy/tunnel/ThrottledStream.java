@@ -19,8 +19,9 @@ final class ThrottledStream implements ServerStream {
   private final Pause writePause;
   private boolean reading = true;
 
-  /// Wraps `stream`, charging its traffic to `allowance`.
+  /// Wraps `stream`, and counts its traffic against a rate limit.
   ///
+  /// @param allowance the client's rate limit
   /// @param writable called when writing may resume after a pause
   ThrottledStream(ServerStream stream, Allowance allowance, Runnable writable) {
     this.stream = stream;
@@ -120,6 +121,7 @@ final class ThrottledStream implements ServerStream {
       this.resume = resume;
     }
 
+    /// Counts `length` bytes against the rate limit, and starts or extends a pause if necessary.
     private void charge(int length) {
       if (!allowance.isLimited()) {
         return;

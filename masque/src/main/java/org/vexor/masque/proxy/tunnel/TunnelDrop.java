@@ -15,10 +15,11 @@ public enum TunnelDrop {
   UNANSWERED,
   /// The datagram exceeds the MTU of the path to the target.
   TOO_LARGE,
-  /// The datagram was to be sent from a bound UDP port to a destination that access control denies.
+  /// The datagram was to be sent from a client's public port on the proxy (bound UDP) to a
+  /// destination that is not allowed.
   PROHIBITED,
-  /// The datagram arrived on a bound UDP port from a peer for which the client has registered no
-  /// context ID.
+  /// The datagram arrived on a client's public port on the proxy (bound UDP), and the client has
+  /// registered no context ID that covers its sender.
   NO_CONTEXT;
 
   /// Returns the label of this reason in metrics, which is its name in lower case.

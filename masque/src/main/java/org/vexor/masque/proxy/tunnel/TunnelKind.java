@@ -6,7 +6,7 @@ import org.vexor.masque.proxy.request.Wanted;
 public enum TunnelKind {
   /// CONNECT-UDP to one target.
   UDP,
-  /// CONNECT, and HTTP forwarding.
+  /// CONNECT to a TCP target, or a forwarded HTTP request.
   TCP,
   /// CONNECT-IP.
   IP,

@@ -34,7 +34,7 @@ public record TunnelRecord(
     assigned = List.copyOf(assigned);
   }
 
-  /// A record without assigned addresses.
+  /// Creates a record without assigned addresses.
   public TunnelRecord(
       HttpVersion version,
       String kind,

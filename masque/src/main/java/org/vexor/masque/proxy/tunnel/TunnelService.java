@@ -14,7 +14,8 @@ public interface TunnelService {
   boolean takes(RequestHead head);
 
   /// Opens the tunnel for an admitted request. Called on the stream's event loop. The service must
-  /// eventually call [Session#refuse] or [Session#isEnded].
+  /// eventually end the session, with [Session#refuse] if it refuses the request or with
+  /// [Session#over] when the tunnel ends.
   ///
   /// @return the listener for the stream
   StreamListener open(ServerStream stream, RequestHead head, Session session);

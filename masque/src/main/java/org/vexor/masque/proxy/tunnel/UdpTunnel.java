@@ -67,6 +67,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
         new UdpFlow(stream, this, new FlowCounters(dispatcher.sockets().flows(stream.eventLoop())));
   }
 
+  /// Returns the listener for the client's stream.
   StreamListener listener() {
     return flow;
   }
@@ -103,6 +104,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
                 });
   }
 
+  /// Opens a socket to the target, or refuses the request if the target has no usable address.
   private void resolved(TargetFinder.Found resolved) {
     if (isClosed) {
       return;
@@ -113,8 +115,9 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     }
   }
 
-  /// Opens a socket to the first address for which that succeeds. The addresses are not raced,
-  /// because UDP has no handshake that would show which of them works.
+  /// Tries the addresses in order until a socket can be opened to one of them. They are not tried
+  /// concurrently (Happy Eyeballs), because UDP has no handshake that would show which of them
+  /// works.
   private void open(Iterator<Endpoint> addresses) {
     Endpoint next = addresses.next();
     var _ =
@@ -149,6 +152,8 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     flow.close();
   }
 
+  /// Sends the success response, and forwards the buffered payloads. `nextHop` is reported in the
+  /// `Proxy-Status` field.
   private void granted(TargetSocket opened, String next) {
     socket = opened;
     session.granted();
@@ -188,6 +193,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     }
   }
 
+  /// Called with a datagram from the client.
   @Override
   public void payload(ByteBuf payload) {
     if (socket != null) {
@@ -200,6 +206,8 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   }
 
   private void forward(TargetSocket targetSocket, ByteBuf payload) {
+    // These are the counters of the client's stream: `received` counts datagrams from the client,
+    // and `sent` counts the target's responses.
     FlowCounters counters = flow.counters();
     if (limits.unanswered() > 0
         && counters.sent() == 0
@@ -225,6 +233,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     }
   }
 
+  /// Called with a datagram from the target.
   @Override
   public void received(ByteBuf payload) {
     if (withinRate(payload)) {

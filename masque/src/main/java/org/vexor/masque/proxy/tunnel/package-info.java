@@ -2,7 +2,7 @@
 /// [FrontDesk], the request dispatcher. Each tunnel has a [Session], and runs on its stream's event
 /// loop.
 ///
-/// A tunnel's socket, quota and stream are released together. Every datagram is forwarded or
+/// A tunnel's socket, quota permit and stream are released together. Every datagram is forwarded or
 /// counted as dropped, and a slow client does not delay other clients.
 @NullMarked
 @API(status = API.Status.INTERNAL)

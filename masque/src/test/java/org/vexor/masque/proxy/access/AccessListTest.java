@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.quic.tls.PeerIdentity;
 
+/// Tests the parsing of credentials files, and the authentication of requests against them.
 final class AccessListTest {
   private static final PeerIdentity ANONYMOUS = new PeerIdentity(List.of());
 
@@ -69,8 +70,9 @@ final class AccessListTest {
         LIST.judge(authorization("proxy-authorization", "bearer s3cr3t"), ANONYMOUS));
   }
 
-  /// A space and `#` start a comment. Older credential files may have passwords that contain these
-  /// characters, so a password is accepted both with and without the text of the comment.
+  /// A `#` that is surrounded by whitespace, or ends the line after whitespace, starts a comment.
+  /// Older credential files may have passwords that contain such a `#`, so a plain password is
+  /// accepted both with and without the text of the comment.
   @Test
   void stripsCommentsFromSecrets() {
     AccessList list =

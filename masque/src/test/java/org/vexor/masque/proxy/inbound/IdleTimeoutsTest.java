@@ -14,13 +14,14 @@ import org.vexor.masque.http1.Http1Connection;
 import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
 
+/// Tests the timeouts that close TCP connections without tunnels.
 final class IdleTimeoutsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /// A handler that fails if it is called. No test here completes a request.
   private static final RequestHandler FAILING_HANDLER =
       (_, _) -> {
-        throw new IllegalStateException("reached");
+        throw new IllegalStateException("the request handler must not be called");
       };
 
   private static EmbeddedChannel http1(String input) {

@@ -16,8 +16,8 @@ final class TunnelLedgerTest {
   /// Allows three tunnels in total, and two per client.
   private static final ProxyLimits SMALL_LIMITS = ProxyLimits.DEFAULT.withTunnels(3, 2);
 
-  /// Asserts that a tunnel was admitted, and returns its reservation, which counts against the
-  /// limits until it is closed.
+  /// Asserts that a tunnel was admitted, and returns its permit, which counts against the limits
+  /// until it is closed.
   private static TunnelLedger.Place assertAdmitted(TunnelLedger.Outcome outcome) {
     return assertInstanceOf(TunnelLedger.Outcome.Admitted.class, outcome).place();
   }

@@ -21,6 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Tests destination access control: the ranges that are denied by default, and allow and deny
+/// rules.
 final class AddressPolicyTest {
   private static final AddressPolicy DEFAULTS = new AddressPolicy(List.of(), List.of(), Set.of());
 
@@ -32,7 +34,7 @@ final class AddressPolicyTest {
     return policy.judge(address(literal), port) instanceof Verdict.Allowed;
   }
 
-  /// Addresses in each IPv4 range that is denied by default, many of them at a boundary.
+  /// Addresses in IPv4 ranges that are denied by default, many of them at a range boundary.
   private static final List<String> DENIED =
       List.of(
           "0.0.0.0",
@@ -105,8 +107,8 @@ final class AddressPolicyTest {
   @Test
   void deniesSpecialIpv4RangesEmbeddedInIpv6() {
     for (String each : DENIED) {
-      // 6to4, NAT64 (two prefixes), Teredo client and server, IPv4-translated, and ISATAP (two
-      // forms).
+      // In order: 6to4, NAT64 (two prefixes), Teredo client, Teredo server, IPv4-translated, and
+      // ISATAP (two forms).
       List<InetAddress> embeddings =
           List.of(
               embed("2002::1", 2, each, false),
@@ -223,7 +225,7 @@ final class AddressPolicyTest {
     assertTrue(allowed(policy, "10.0.0.1", 53));
     assertTrue(allowed(policy, "10.0.0.1", 8500));
     assertTrue(!allowed(policy, "10.0.0.1", 54));
-    assertTrue(!allowed(policy, "10.1.0.1", 53), "denied explicitly");
+    assertTrue(!allowed(policy, "10.1.0.1", 53), "a deny rule must override an allow rule");
     assertTrue(allowed(policy, "fd00::1", 443));
     assertTrue(!allowed(policy, "fd00::1", 444));
     assertTrue(!allowed(policy, "1.1.1.1", 25));
