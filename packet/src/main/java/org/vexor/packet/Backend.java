@@ -1,11 +1,17 @@
 package org.vexor.packet;
 
-/// The I/O mechanisms that a [PacketEngine] can use, listed in order of preference.
+/// The I/O mechanisms that a [PacketEngine] can use. The first three reach the network directly and
+/// are listed in order of preference, fastest first.
 public enum Backend {
+  /// AF_XDP sockets, which bypass the kernel's network stack.
   AF_XDP("AF_XDP"),
+  /// Kernel UDP sockets that are driven through io_uring.
   IO_URING("io_uring"),
+  /// Kernel UDP sockets that are driven with recvmmsg and sendmmsg, or through `DatagramChannel`.
   UDP("UDP"),
+  /// A tunnel through a proxy.
   TUNNEL("tunnel"),
+  /// A simulated network within this process.
   MEMORY("memory");
 
   private final String label;

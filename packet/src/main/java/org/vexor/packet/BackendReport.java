@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Describes the backend that an engine uses, and why preferred ones were not selected.
+/// Describes the backend that an engine uses, and why preferred backends were not selected.
 ///
 /// @param backend the backend in use
 /// @param mode a backend-specific mode, such as `DatagramChannel` or `native, copy`
-/// @param device the network device that it is bound to, if any
-/// @param since when it became active
-/// @param attempts the backends that were tried, in order, including the one in use
+/// @param device the network device that the backend is bound to, if any
+/// @param since when the backend became active
+/// @param attempts the backends that were tried, in order of preference, including the one in use
 /// @param kernelCounters statistics under the kernel's names, such as `rx_ring_full`; may be empty
 /// @param notes information for the operator
 public record BackendReport(
@@ -48,11 +48,12 @@ public record BackendReport(
 
   /// A condition of the active backend that reduces performance or may surprise an operator.
   ///
-  /// @param what the observation, with its values
+  /// @param what a description of the condition, including any measured values
   /// @param remedy a suggested fix, or empty
-  /// @param idle whether the condition keeps the backend from carrying traffic
+  /// @param idle whether the backend is mostly idle because of the condition, as when most
+  ///   datagrams bypass AF_XDP and arrive through kernel sockets
   public record Note(String what, String remedy, boolean idle) {
-    /// Creates a note about a condition that does not keep the backend from carrying traffic.
+    /// Creates a note whose `idle` flag is false: the backend still carries the traffic.
     public Note(String what, String remedy) {
       this(what, remedy, false);
     }
@@ -99,7 +100,7 @@ public record BackendReport(
   public record Attempt(Backend backend, String outcome, String remedy) {
     private static final String IN_USE = "in use";
 
-    /// Returns the successful attempt, that of the backend which is now in use.
+    /// Returns a successful attempt, which marks `backend` as the one in use.
     public static Attempt inUse(Backend backend) {
       return new Attempt(backend, IN_USE, "");
     }

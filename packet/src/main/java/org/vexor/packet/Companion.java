@@ -6,7 +6,7 @@ import org.vexor.linux.FileDescriptor;
 /// the device's packets need no handoff between threads. The methods are called only on the
 /// engine's thread.
 public interface Companion {
-  /// Returns a descriptor that is readable when there is work.
+  /// Returns a file descriptor that is readable when the device has work for [#doWork].
   FileDescriptor file();
 
   /// Does a bounded amount of work without blocking.

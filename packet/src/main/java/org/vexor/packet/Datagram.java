@@ -5,7 +5,8 @@ import java.lang.foreign.ValueLayout;
 
 /// A flyweight view of a received datagram, valid until the [DatagramHandler] returns.
 public interface Datagram {
-  /// Returned by [#retain] if the engine has no spare frame. Copy or drop the datagram.
+  /// Returned by [#retain] if the engine has no spare frame (receive buffer). The handler must then
+  /// copy or drop the datagram.
   long NOT_RETAINED = -1;
 
   /// Returns the memory that holds the payload. All frames (receive buffers) of an engine share one
@@ -28,8 +29,8 @@ public interface Datagram {
   int sourcePort();
 
   /// The upper half of the destination address, which is a local or a multicast address. Both
-  /// halves are 0 if the address is unknown. That happens with JDK sockets if it is a multicast
-  /// address or was recently added to the host.
+  /// halves are 0 if the address is unknown. With JDK sockets that can happen for a multicast
+  /// address, and for an address that was recently added to the host.
   default long targetHigh() {
     return 0;
   }
@@ -44,11 +45,12 @@ public interface Datagram {
     return 0;
   }
 
-  /// The receive time in nanoseconds, from `System.nanoTime` or the engine's clock. The clock is
-  /// read once per batch of datagrams.
+  /// The receive time in nanoseconds, from `System.nanoTime` or the engine's clock. Datagrams that
+  /// are received in one batch may share the same time.
   long receivedNs();
 
-  /// Retains the frame, so that its segment and offset stay valid after the handler returns.
+  /// Retains the frame that holds this datagram, so that the payload stays valid at the same
+  /// segment and offset after the handler returns.
   ///
   /// @return a handle to pass to [PacketEngine#release] exactly once, or [#NOT_RETAINED]
   long retain();

@@ -18,12 +18,12 @@ public interface DatagramHandler {
   /// ICMP port unreachable, which means that earlier datagrams were lost.
   default void onPeerRefused(PacketPort port) {}
 
-  /// Called from `doWork` or `flush` when a datagram caused an ICMP port unreachable error, whether
-  /// or not the port is connected. Requires [PortSetting#REPORT_UNDELIVERED]. ICMP errors can be
-  /// spoofed: check `quoted` to see whether the sender really saw the datagram.
+  /// Called from `doWork` or `flush` when a sent datagram caused an ICMP port unreachable error,
+  /// whether or not the port is connected. Requires [PortSetting#REPORT_UNDELIVERED]. ICMP errors
+  /// can be spoofed, so compare `quoted` with what was sent before trusting the error.
   ///
   /// @param to the datagram's destination
-  /// @param quoted the start of its payload, as quoted in the ICMP message; valid until this method
-  ///   returns
+  /// @param quoted the start of the datagram's payload, as quoted in the ICMP message; valid until
+  ///   this method returns
   default void onUndelivered(PacketPort port, Endpoint to, ByteBuffer quoted) {}
 }

@@ -75,7 +75,8 @@ public record Endpoint(long high, long low, int port) {
     }
   }
 
-  /// Returns the [#low] half of an IPv4 address that is given in host byte order.
+  /// Returns the [#low] half of the IPv4-mapped form of an IPv4 address. The first octet is the
+  /// most significant byte of `address`, so 127.0.0.1 is `0x7f000001`.
   public static long ipv4Low(int address) {
     return IPV4_MAPPED_PREFIX | (address & 0xffffffffL);
   }
@@ -99,6 +100,7 @@ public record Endpoint(long high, long low, int port) {
     return isIpv4() ? (int) low >>> 28 == 0xe : high >>> 56 == 0xff;
   }
 
+  /// Returns an endpoint with the same address and another port.
   public Endpoint withPort(int other) {
     return new Endpoint(high, low, other);
   }
@@ -111,7 +113,7 @@ public record Endpoint(long high, long low, int port) {
     return new InetSocketAddress(address(), port);
   }
 
-  /// Converts two halves to an `InetAddress`. Allocates.
+  /// Converts the two halves of an address to an `InetAddress`. Allocates.
   public static InetAddress address(long high, long low) {
     byte[] bytes =
         isIpv4(high, low)

@@ -1,8 +1,8 @@
 package org.vexor.packet;
 
-/// The buffer sizes of an engine.
+/// The buffer sizes of a [PacketEngine]. A frame is the buffer for one datagram.
 ///
-/// @param maxPayloadBytes the largest payload that its ports can send or receive
+/// @param maxPayloadBytes the largest payload that the engine's ports can send or receive
 /// @param receiveFrames the number of receive frames, including those that the application retains
 /// @param sendFrames the capacity of each port's send queue, in datagrams
 public record EngineOptions(int maxPayloadBytes, int receiveFrames, int sendFrames) {

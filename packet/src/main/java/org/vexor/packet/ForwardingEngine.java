@@ -8,6 +8,8 @@ import java.util.List;
 public abstract class ForwardingEngine implements PacketEngine {
   private final PacketEngine beneath;
 
+  /// Creates a decorator.
+  ///
   /// @param beneath the delegate, which is closed when this engine is closed
   protected ForwardingEngine(PacketEngine beneath) {
     this.beneath = beneath;

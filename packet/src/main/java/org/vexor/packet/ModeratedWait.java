@@ -5,17 +5,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/// Blocks an engine's thread between duty cycles, with the equivalent of a NIC's interrupt
-/// moderation.
+/// Blocks an engine's thread between duty cycles (calls of [PacketEngine#doWork]), and batches
+/// wake-ups at high packet rates, as a NIC's interrupt moderation does.
 ///
-/// A wake-up costs more than receiving a packet. Above 25,000 packets per second the thread
+/// A wake-up costs more than receiving a packet. From 25,000 packets per second upward, the thread
 /// therefore pauses for 50 µs, plus the kernel's timer slack, instead of waking for the next
-/// packet. At lower rates it waits in [PacketEngine#await] and adds no latency. Not thread-safe.
+/// packet. At lower rates it waits in [PacketEngine#await], which adds no latency. Not thread-safe.
 public final class ModeratedWait {
   private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
   /// The interval over which the packet rate is measured. It is long enough that a short burst,
-  /// such as the shreds of a few FEC sets, does not count as a high rate.
+  /// such as a few hundred packets, does not count as a high rate.
   private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// The rate counts as high if the average interval between packets is at most this long.
@@ -25,8 +25,13 @@ public final class ModeratedWait {
   private final LongConsumer pause;
   private final LongSupplier clockNs;
   private long windowStartNs;
+
+  /// The sum of the work counts in the current measurement window.
   private long windowWork;
+
   private boolean isRateHigh;
+
+  /// Whether a duty cycle has done work since the last wait.
   private boolean wasBusy;
 
   /// Creates a wait strategy for the thread that drives `engine`.

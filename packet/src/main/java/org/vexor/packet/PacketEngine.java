@@ -8,15 +8,17 @@ import java.util.List;
 /// Not thread-safe unless noted. Call [#doWork] in a loop, and call [#await] or an idle strategy
 /// whenever `doWork` returns 0.
 public interface PacketEngine extends AutoCloseable {
-  /// Opens a UDP port. Its datagrams reach `handler` from within [#doWork].
+  /// Opens a UDP port. The datagrams that it receives are passed to `handler` from within
+  /// [#doWork].
   ///
-  /// @throws PortException when the address cannot be bound
+  /// @throws PortException if the address cannot be bound
   PacketPort open(PortOptions options, DatagramHandler handler);
 
-  /// Delivers received datagrams, submits committed ones and recycles frames. Does a bounded amount
-  /// of work and never blocks.
+  /// Delivers received datagrams to their handlers, sends the datagrams that the ports have queued,
+  /// and recycles frames (receive buffers). Does a bounded amount of work and never blocks.
   ///
-  /// @return the number of datagrams received and submitted; 0 if idle
+  /// @return the number of datagrams received and sent, plus the work count of any registered
+  ///   devices; 0 if idle
   int doWork();
 
   /// Blocks until a datagram may be available, [#wakeup] is called, or the timeout expires.
@@ -25,8 +27,9 @@ public interface PacketEngine extends AutoCloseable {
   /// Makes the current or next [#await] return. Thread-safe.
   void wakeup();
 
-  /// Registers a device: [#await] also returns when it is readable, and [#doWork] polls it. The
-  /// caller keeps ownership and must call [#leave] before closing it. Allocates.
+  /// Registers a device to be polled by this engine. [#doWork] then polls the device, and [#await]
+  /// also returns when the device is readable. The caller keeps ownership of the device and must
+  /// call [#leave] before closing it. Allocates.
   ///
   /// @return false if this engine cannot poll devices
   default boolean attend(Companion companion) {
@@ -46,7 +49,7 @@ public interface PacketEngine extends AutoCloseable {
   /// A snapshot of the open ports. Thread-safe.
   List<PacketPort> ports();
 
-  /// The totals of all ports, including closed ones. Thread-safe.
+  /// The traffic totals of all ports, including closed ones. Thread-safe.
   TrafficCounters counters();
 
   /// Closes all ports and the backend.

@@ -45,11 +45,12 @@ public interface PacketPort extends AutoCloseable {
 
   /// Like [#commit(int, long, long, int)], with an explicit source address for a port that is bound
   /// to the wildcard address. By default such a port sends from the address that the peer last sent
-  /// to ([Datagram#targetLow]), because a client with a connected socket accepts no other. If that
-  /// address is unknown, the port uses the route's source address.
+  /// to ([Datagram#targetLow]), because a client with a connected socket accepts replies only from
+  /// that address. If that address is unknown, the port uses the route's source address.
   ///
   /// @param fromHigh the upper half of the source address, whose lower half is `fromLow`. The
-  ///   default applies if both are 0, the address is not local, or the backend cannot set it
+  ///   default source address is used if both halves are 0, if the address is not local, or if the
+  ///   backend cannot set a source address
   default void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
     commit(lengthBytes, high, low, port);
   }
@@ -70,19 +71,20 @@ public interface PacketPort extends AutoCloseable {
     return true;
   }
 
-  /// Submits the committed datagrams to the kernel.
+  /// Submits the committed datagrams to the kernel. Those for which the kernel has no buffer space
+  /// stay queued.
   ///
-  /// @return the number accepted; the rest stay queued
+  /// @return the number of datagrams that the kernel accepted
   int flush();
 
   /// The number of datagrams that are committed but not yet sent or dropped.
   int queued();
 
-  /// Connects the socket: it receives only from this peer, and reports ICMP port unreachable
-  /// through [DatagramHandler#onPeerRefused]. It can still send elsewhere, and datagrams that are
-  /// already queued may still be delivered.
+  /// Connects the port to a peer. The port then receives only from this peer, and reports ICMP port
+  /// unreachable errors through [DatagramHandler#onPeerRefused]. It can still send to other
+  /// addresses, and datagrams from other sources that have already arrived may still be delivered.
   ///
-  /// @return false if the backend does not support it
+  /// @return false if the backend does not support connecting
   /// @throws PortException if the system call fails, for example without a route to the peer
   default boolean connect(Endpoint peer) {
     return false;
@@ -93,7 +95,7 @@ public interface PacketPort extends AutoCloseable {
 
   /// Sets a socket option.
   ///
-  /// @return false if the backend does not support it
+  /// @return false if the backend does not support the option
   /// @throws PortException if the kernel rejects the value
   default boolean set(PortSetting setting, int value) {
     return false;
@@ -101,10 +103,10 @@ public interface PacketPort extends AutoCloseable {
 
   /// Enables a filter that drops datagrams which are shorter than a Solana shred, or have another
   /// shred version, before they reach this process. The filter is best effort, so the handler must
-  /// still check.
+  /// still validate each datagram.
   ///
-  /// The drops are counted by [TrafficCounters#filtered]. The kernel keeps these counts per queue
-  /// and not per port, so enable the filter on only one port number of an interface.
+  /// The drops are counted by [TrafficCounters#filtered]. The kernel keeps these counts per NIC
+  /// queue and not per port, so enable the filter on only one port number of an interface.
   ///
   /// @param shredVersion the expected version, 0 to 65535; a negative value turns the filter off
   /// @return false if the backend has no such filter. AF_XDP is the only backend that has one

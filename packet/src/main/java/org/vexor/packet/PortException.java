@@ -10,6 +10,8 @@ public final class PortException extends RuntimeException {
   private final String outcome;
   private final String remedy;
 
+  /// Creates an exception with a cause.
+  ///
   /// @param outcome what failed, and why
   /// @param remedy the fix; empty if none is known
   public PortException(String outcome, String remedy, Throwable cause) {
@@ -38,7 +40,7 @@ public final class PortException extends RuntimeException {
     this.remedy = "";
   }
 
-  /// Wraps the failure of a system call, and keeps the fix that it suggests.
+  /// Wraps the failure of a system call, and keeps the fix that `kernelError` suggests.
   ///
   /// @param what the resource that could not be opened, such as `AF_XDP on eth0`
   public static PortException of(String what, KernelException kernelError) {

@@ -7,13 +7,13 @@ import java.util.List;
 /// @param bind the local address; port 0 selects an ephemeral port
 /// @param receiveBufferBytes the requested SO_RCVBUF, if the backend has a socket
 /// @param sendBufferBytes the requested SO_SNDBUF, if the backend has a socket
-/// @param reusePort SO_REUSEPORT: several engines bind the same port, and each receives a share of
-///   the flows
-/// @param reuseAddress SO_REUSEADDR: the same port may also be bound to other addresses, including
-///   the wildcard, or to the same multicast address
-/// @param senders the allowed source networks; empty allows all. Datagrams from other sources are
-///   dropped and counted as [DropReason#RECEIVE_NOT_ALLOWED]. With AF_XDP, the XDP program drops
-///   them in the kernel
+/// @param reusePort whether to set SO_REUSEPORT, with which several engines can bind the same port
+///   and each receives a share of the flows
+/// @param reuseAddress whether to set SO_REUSEADDR, with which other sockets can bind the same port
+///   number on another address (including the wildcard) or on the same multicast address
+/// @param senders the allowed source networks; an empty list allows all sources. Datagrams from
+///   other sources are dropped and counted as [DropReason#RECEIVE_NOT_ALLOWED]. With AF_XDP, the
+///   XDP program drops them in the kernel
 public record PortOptions(
     Endpoint bind,
     int receiveBufferBytes,
@@ -63,12 +63,15 @@ public record PortOptions(
     return new PortOptions(bind, receiveBufferBytes, sendBufferBytes, true, reuseAddress, senders);
   }
 
+  /// Returns a copy that accepts datagrams only from these networks, or from all if the list is
+  /// empty.
   public PortOptions withSenders(List<Subnet> allowed) {
     return new PortOptions(
         bind, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, allowed);
   }
 
-  /// Returns whether datagrams from this source address are allowed.
+  /// Returns whether [#senders] allows datagrams from a source address, whose two halves are
+  /// encoded as in [Endpoint].
   public boolean admits(long high, long low) {
     for (int i = 0; i < senders.size(); i++) {
       if (senders.get(i).holds(high, low)) {

@@ -2,11 +2,12 @@ package org.vexor.packet;
 
 import java.net.InetAddress;
 
-/// A CIDR prefix, such as `10.0.0.0/8`, `2001:db8::/32` or `192.0.2.7`.
+/// A CIDR prefix, such as `10.0.0.0/8` or `2001:db8::/32`, or a single address such as `192.0.2.7`.
 ///
 /// @param high the upper half of the network address, encoded as in [Endpoint]
 /// @param low the lower half of the network address
-/// @param bits the prefix length within the 128-bit form; for IPv4, 96 more than in CIDR notation
+/// @param bits the prefix length within the 128-bit address. IPv4 addresses are IPv4-mapped, so an
+///   IPv4 /8 has 96 + 8 bits
 public record Subnet(long high, long low, int bits) {
   private static final int ADDRESS_BITS = 128;
   private static final int IPV4_MAPPED_PREFIX_BITS = 96;

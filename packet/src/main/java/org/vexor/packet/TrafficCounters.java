@@ -6,8 +6,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// Counters of received, sent and dropped datagrams. Only the owner of the port or engine writes
-/// them. Any thread may read them; each counter is atomic and monotonic.
+/// Counters of received, sent and dropped datagrams. Only the thread that owns the port or engine
+/// writes them. Any thread may read them; each counter is atomic and never decreases.
 public final class TrafficCounters {
   private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final DropReason[] REASONS = DropReason.values();
@@ -22,6 +22,8 @@ public final class TrafficCounters {
   private static final int DROPS = 7;
 
   private final long[] counts = new long[DROPS + REASONS.length];
+
+  /// The counters to which every increment is also added.
   private final TrafficCounters[] parents;
 
   /// The counters that this instance sums if it was created by [#sumOf]; otherwise empty.
@@ -40,7 +42,7 @@ public final class TrafficCounters {
     this.parents = parents.clone();
   }
 
-  /// Returns a live view of the sum of counters, which may have different writers.
+  /// Returns a live view of the sum of `parts`, which may be written by different threads.
   public static TrafficCounters sumOf(List<TrafficCounters> parts) {
     return new TrafficCounters(parts, new TrafficCounters[0]);
   }
@@ -69,6 +71,7 @@ public final class TrafficCounters {
     add(SENT_BYTES, bytes);
   }
 
+  /// Counts datagrams that were dropped for the given reason.
   public void dropped(DropReason reason, long datagrams) {
     add(DROPS + reason.ordinal(), datagrams);
   }
@@ -82,12 +85,13 @@ public final class TrafficCounters {
     add(WRONG_VERSION, wrongVersion);
   }
 
-  /// Returns the number of datagrams [#filtered] because of their size.
+  /// Returns the number of datagrams that were [#filtered] because they were too short.
   public long filteredTooShort() {
     return get(TOO_SHORT);
   }
 
-  /// Returns the number of datagrams [#filtered] because of their shred version.
+  /// Returns the number of datagrams that were [#filtered] because they had the wrong shred
+  /// version.
   public long filteredWrongVersion() {
     return get(WRONG_VERSION);
   }
@@ -119,6 +123,7 @@ public final class TrafficCounters {
     return get(REFUSED);
   }
 
+  /// Returns the number of datagrams that were dropped for the given reason.
   public long dropped(DropReason reason) {
     return get(DROPS + reason.ordinal());
   }
@@ -132,8 +137,8 @@ public final class TrafficCounters {
     return sum;
   }
 
-  /// Returns the number of datagrams that were too large, had no route, or were rejected by the
-  /// kernel.
+  /// Returns the number of outgoing datagrams that were too large, had no route, or were rejected
+  /// by the kernel.
   public long sendFailures() {
     return dropped(DropReason.SEND_TOO_LARGE)
         + dropped(DropReason.SEND_UNREACHABLE)

@@ -16,8 +16,8 @@ import org.vexor.packet.select.Selection;
 /// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
 /// [#stop] and [#report].
 public final class UdpPort implements AutoCloseable {
-  /// The maximum time that [#run] waits, so that the engine's periodic work runs even without
-  /// traffic. A datagram or [#stop] ends the wait earlier.
+  /// The maximum time that [#run] blocks at once, so that the engine's periodic work runs even
+  /// without traffic. A datagram or [#stop] ends the wait earlier.
   private static final long MAX_WAIT_NS = 100_000_000;
 
   private final PacketEngine engine;
@@ -42,7 +42,7 @@ public final class UdpPort implements AutoCloseable {
 
   /// Binds a port.
   ///
-  /// @throws PortException when it cannot be bound
+  /// @throws PortException if the port cannot be bound
   public static UdpPort open(Endpoint bindAddress, DatagramHandler handler) {
     PacketEngine engine = PacketEngines.open(Selection.automatic(bindAddress));
     try {
@@ -56,12 +56,12 @@ public final class UdpPort implements AutoCloseable {
   /// Copies a datagram into the send queue; the next [#poll] sends it. To avoid the copy, use
   /// [PacketPort#reserve].
   ///
-  /// @return false if the send queue is full or the payload is too large
+  /// @return false if the send queue is full, the payload is too large or the port is closed
   public boolean send(byte[] payload, Endpoint to) {
     return port.send(MemorySegment.ofArray(payload), 0, payload.length, to);
   }
 
-  /// Receives and sends until [#stop].
+  /// Receives and sends datagrams until [#stop] is called.
   public void run() {
     while (!stopped) {
       var _ = poll(MAX_WAIT_NS);
@@ -91,6 +91,7 @@ public final class UdpPort implements AutoCloseable {
     return engine.report();
   }
 
+  /// The underlying port, for sending without a copy and for its counters.
   public PacketPort port() {
     return port;
   }

@@ -3,8 +3,9 @@
 /// decorators.
 ///
 /// **Threading.** One thread at a time owns an engine and its ports. Ownership can be transferred
-/// by safe publication, such as starting a thread. Only [PacketEngine#wakeup],
-/// [PacketEngine#release], [PacketEngine#report] and the counters are thread-safe.
+/// by safe publication, such as starting a thread. Only the methods that are documented as
+/// thread-safe, such as [PacketEngine#wakeup], [PacketEngine#release] and [PacketEngine#counters],
+/// may be called from other threads.
 ///
 /// **Receiving.** A [Datagram] is valid until its handler returns. To keep it, copy it, or call
 /// [Datagram#retain] and later [PacketEngine#release] once. A retained frame stays valid even after

@@ -7,9 +7,10 @@ import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A test fixture of two virtual hosts (network namespaces). The left host runs the engine under
-/// test with an echo port, and the right host runs clients on kernel sockets. The clients are
-/// connected, so they accept a reply only from the address that they sent to.
+/// A test fixture of two virtual hosts (network namespaces), called left and right. The left host
+/// runs the engine under test with an echo port, and the right host runs clients on kernel sockets.
+/// The client sockets are connected, so they accept a reply only from the address that they sent
+/// to.
 public final class EchoLab implements AutoCloseable {
   public static final int PORT = 9004;
   private static final long TIMEOUT_NS = 60_000_000_000L;
@@ -65,9 +66,9 @@ public final class EchoLab implements AutoCloseable {
     return Endpoint.parse((address.contains(":") ? "[" + address + "]:" : address + ":") + PORT);
   }
 
-  /// Opens a port on the right host that is connected to `server`.
+  /// Opens a port on the right host that is connected to [#PORT] of `server`.
   ///
-  /// @param from an address of the right host, or the wildcard
+  /// @param from the address to bind: an address of the right host, or the wildcard
   public PacketPort client(String from, String server) {
     Endpoint bind = at(from).withPort(0);
     return in(
@@ -75,7 +76,7 @@ public final class EchoLab implements AutoCloseable {
         () -> {
           PacketPort port = clientEngine.open(PortOptions.bind(bind), (_, _) -> {});
           if (!port.connect(at(server))) {
-            throw new AssertionError("not connected");
+            throw new AssertionError("the client port could not connect");
           }
           return port;
         });
@@ -94,7 +95,7 @@ public final class EchoLab implements AutoCloseable {
           }
           return client.counters().received() > before;
         },
-        "a first answer of " + server);
+        "the first reply from " + server);
   }
 
   /// Sends `count` requests and waits for as many replies.
@@ -105,7 +106,7 @@ public final class EchoLab implements AutoCloseable {
     }
     drive(
         () -> client.counters().received() >= expectedCount,
-        "%d answers of %s".formatted(count, server));
+        "%d replies from %s".formatted(count, server));
   }
 
   /// Queues one request to the echo port of `server`.
@@ -118,7 +119,7 @@ public final class EchoLab implements AutoCloseable {
 
   /// Polls both engines, from the left host's namespace, until the condition holds.
   ///
-  /// @param what describes the condition, for the failure message after a timeout
+  /// @param description describes the condition, for the failure message after a timeout
   public void drive(BooleanSupplier until, String what) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
       driveInCurrentNamespace(until, what);
@@ -133,7 +134,7 @@ public final class EchoLab implements AutoCloseable {
       }
       if (System.nanoTime() - start > TIMEOUT_NS) {
         throw new AssertionError(
-            "timed out: %s; %s; received %d, drops %s; at the other end %d, %s"
+            "timed out: %s; %s; received %d, drops %s; clients received %d, drops %s"
                 .formatted(
                     what,
                     near.report().toText(),

@@ -17,8 +17,8 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// The behavior that every backend must have on a real network interface, beyond
-/// [PacketPortContract].
+/// Tests the behavior that every backend must have on a network interface (a veth pair), beyond
+/// what [PacketPortContract] tests.
 @RequiresRoot
 final class HostContractTest {
   private static final int BURST = 1000;
@@ -56,6 +56,8 @@ final class HostContractTest {
     }
   }
 
+  /// Creates two hosts that are connected by the veth pair `v0`. The left host has the addresses
+  /// 10.77.0.1 and fd77::1.
   private static VirtualHosts hosts(VirtualHosts.Options link) {
     return VirtualHosts.create("packet-host", link);
   }
@@ -110,7 +112,7 @@ final class HostContractTest {
       // Send one datagram to resolve the neighbor first, because the kernel queues only part of a
       // burst while ARP is pending.
       EchoLab.send(sender, "10.77.0.1");
-      lab.drive(() -> receiver.counters().received() == 1, "a first one");
+      lab.drive(() -> receiver.counters().received() == 1, "the first datagram");
       for (int sent = 0; sent < BURST; ) {
         for (int i = 0; i < engine.safeBurst(); i++, sent++) {
           EchoLab.send(sender, "10.77.0.1");
@@ -120,7 +122,7 @@ final class HostContractTest {
           int _ = sender.flush();
         }
         int expectedCount = sent + 1;
-        lab.drive(() -> receiver.counters().received() >= expectedCount, "a burst");
+        lab.drive(() -> receiver.counters().received() >= expectedCount, "the whole burst");
       }
       assertEquals(BURST + 1, receiver.counters().received());
     }
@@ -140,7 +142,7 @@ final class HostContractTest {
         for (int i = 0; i < 60; i++) {
           EchoLab.send(client, address);
         }
-        lab.drive(() -> port.counters().received() >= 60, "60 datagrams on their own");
+        lab.drive(() -> port.counters().received() >= 60, "60 separate datagrams");
         assertEquals(1, lengths.size(), lengths::toString);
         port.close();
       }
@@ -156,7 +158,7 @@ final class HostContractTest {
       PacketPort client = lab.client("0.0.0.0", "10.77.0.1");
       lab.roundTrip(client, "10.77.0.1", 20);
       if (engine.backend == Wanted.AF_XDP) {
-        // An interface has only one XDP program, so detach ours first.
+        // An interface can have only one XDP program, so detach the engine's program first.
         ForeignProgram.detachAny(hosts.left());
       }
       try (var _ = ForeignProgram.attach(hosts.left(), XdpMode.GENERIC)) {

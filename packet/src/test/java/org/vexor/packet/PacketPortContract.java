@@ -48,7 +48,7 @@ public abstract class PacketPortContract {
     return List.of(farAddress());
   }
 
-  /// Returns whether a wildcard port learns the destination address of each datagram.
+  /// Returns whether the backend supports ports that are bound to the wildcard address.
   protected boolean supportsWildcardBind() {
     return true;
   }
@@ -164,6 +164,7 @@ public abstract class PacketPortContract {
     }
     drive(() -> received.size() == 20);
     assertEquals(20, sender.counters().sent());
+    // The lengths are 30 + i, and the sum of i from 0 to 19 is 190.
     assertEquals(20 * 30 + 190, sender.counters().sentBytes());
     assertEquals(20, receiver.counters().received());
     assertEquals(20 * 30 + 190, receiver.counters().receivedBytes());
@@ -234,7 +235,7 @@ public abstract class PacketPortContract {
       drive(() -> received.size() == expected);
       assertEquals(from.withPort(sender.localEndpoint().port()), sources.getLast());
     }
-    // A non-local source address falls back to the default.
+    // A source address that is not local is ignored, and the default one is used instead.
     int expected = received.size() + 1;
     Endpoint nonLocal = Endpoint.parse(to.isIpv4() ? "192.0.2.7:0" : "[2001:db8::7]:0");
     assertTrue(sender.reserve(5) >= 0);
@@ -342,7 +343,7 @@ public abstract class PacketPortContract {
       assertTrue(send(sender, bytes(20, i), receiver.localEndpoint()));
       drive(() -> received.size() == expected);
     }
-    assertTrue(failedRetains[0] > 0, "some retains must have been refused");
+    assertTrue(failedRetains[0] > 0, "some calls of retain must fail");
     assertEquals(total, frames.size() + failedRetains[0]);
     frames.forEach(far::release);
     int before = failedRetains[0];
@@ -375,7 +376,7 @@ public abstract class PacketPortContract {
             PortOptions.bind(farAddress()),
             (port, datagram) -> {
               if (fail[0]) {
-                throw new IllegalArgumentException("not this one");
+                throw new IllegalArgumentException("simulated handler failure");
               }
               collect(port, datagram);
             });
@@ -578,10 +579,12 @@ public abstract class PacketPortContract {
     }
   }
 
+  /// Opens a port on the far engine that records what it receives.
   private PacketPort openReceiver() {
     return far.open(PortOptions.bind(farAddress()), this::collect);
   }
 
+  /// Opens a port on the near engine.
   private PacketPort sender() {
     return near.open(PortOptions.bind(nearAddress()), this::collect);
   }
@@ -604,6 +607,7 @@ public abstract class PacketPortContract {
     return port.send(MemorySegment.ofArray(payload), 0, payload.length, to);
   }
 
+  /// Returns pseudorandom bytes that depend only on the length and the seed.
   private static byte[] bytes(int length, int seed) {
     byte[] bytes = new byte[length];
     new Random(seed).nextBytes(bytes);

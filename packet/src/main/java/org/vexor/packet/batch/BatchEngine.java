@@ -18,16 +18,21 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.socket.SocketPort;
 import org.vexor.packet.socket.SocketPorts;
 
-/// An engine that uses recvmmsg and sendmmsg, with up to 64 datagrams per system call.
+/// An engine that uses recvmmsg and sendmmsg, which move a whole batch of datagrams in one system
+/// call.
 ///
-/// It does not copy or allocate per datagram: the kernel receives into the frames that handlers
-/// see, and sends from the memory that the application wrote. With [PortOptions#withReusePort],
-/// several engines share a port's flows.
+/// It does not copy or allocate per datagram: the kernel receives directly into the buffers that
+/// handlers read, and sends from the memory that the application wrote. With
+/// [PortOptions#withReusePort], several engines can bind the same port and divide its flows among
+/// them.
 public final class BatchEngine implements SocketEngine {
   private final Instant since;
   private final Receiver receiver;
   private final SocketPorts ports;
 
+  /// Creates an engine.
+  ///
+  /// @param clock supplies the start time in the engine's report
   /// @throws PortException if the system is not Linux, or an eventfd cannot be created (too many
   ///   open files)
   public BatchEngine(EngineOptions options, Clock clock) {
@@ -75,12 +80,14 @@ public final class BatchEngine implements SocketEngine {
   public int doWork() {
     receiver.ledger().reclaim();
     int work = receiver.resume();
-    // Iterates over a snapshot, because handlers may open and close ports.
+    // `now()` returns a snapshot of the open ports, so handlers may open and close ports.
     for (SocketPort port : ports.now()) {
       work += receiver.receive(port);
     }
+    // Poll the registered devices, then send what the ports have queued.
     work += ports.serve() + ports.flush();
     if (work == 0) {
+      // Use the idle cycle to check the kernel's drop counters.
       ports.idle();
     }
     return work;

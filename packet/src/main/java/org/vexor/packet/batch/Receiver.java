@@ -16,13 +16,14 @@ import org.vexor.packet.frame.FrameLedger;
 import org.vexor.packet.socket.SocketPort;
 
 /// Receives datagrams with recvmmsg for all ports of an engine in turn, and passes them to the
-/// ports' handlers. The receive buffers are the frames of one [FrameLedger].
+/// ports' handlers. The receive buffers are called frames, and a [FrameLedger] tracks which of them
+/// are free.
 final class Receiver {
-  /// Messages per recvmmsg. At this size, the system call overhead is small next to the UDP
-  /// stack's.
+  /// The maximum number of messages per recvmmsg call. At this size, the overhead of the system
+  /// call is small compared with the cost of the kernel's UDP stack.
   private static final int BATCH_SIZE = 64;
 
-  /// The maximum number of datagrams from one port per duty cycle, for fairness.
+  /// The number of datagrams after which a port's turn ends in a duty cycle, for fairness.
   private static final int MAX_PER_CYCLE = 256;
 
   private static final int CACHE_LINE_BYTES = 64;
@@ -41,12 +42,15 @@ final class Receiver {
   /// holds [FrameLedger#NONE] until it is refilled.
   private int filledSlots;
 
+  /// Whether any of the first [#filledSlots] slots has been emptied by a delivery.
   private boolean hasEmptySlots;
 
   /// The port on which the current batch was received.
   private Optional<SocketPort> port = Optional.empty();
 
+  /// The index of the next message to deliver, out of the [#messageCount] in the current batch.
   private int nextMessage;
+
   private int messageCount;
   private long receivedNs;
 
@@ -72,12 +76,15 @@ final class Receiver {
     return nextMessage < messageCount;
   }
 
-  /// Delivers the datagrams that a handler's exception left undelivered.
+  /// Delivers the datagrams that a handler's exception left undelivered, and returns their number.
   int resume() {
     return deliver();
   }
 
-  /// Receives until the socket is drained or [#MAX_PER_CYCLE] is reached.
+  /// Receives and delivers the datagrams of a port until its socket is drained or [#MAX_PER_CYCLE]
+  /// is reached.
+  ///
+  /// @return the number of datagrams processed, including those that were dropped
   int receive(SocketPort from) {
     int work = 0;
     while (from.isOpen() && work < MAX_PER_CYCLE) {
@@ -103,7 +110,8 @@ final class Receiver {
     return work;
   }
 
-  /// Drops the undelivered datagrams of a closed port.
+  /// Drops the undelivered datagrams of the current batch if it was received on this port, which
+  /// has been closed.
   void abandon(SocketPort closed) {
     if (port.isPresent() && port.get() == closed) {
       if (nextMessage < messageCount) {
@@ -115,6 +123,8 @@ final class Receiver {
     }
   }
 
+  /// Passes the remaining messages of the current batch to the port's handler, and returns their
+  /// number, including those that were dropped.
   private int deliver() {
     int work = 0;
     while (nextMessage < messageCount) {
@@ -137,6 +147,7 @@ final class Receiver {
         datagram.payload(frame, batch.offset(message), length, receivedNs);
         datagram.source(
             batch.sourceHigh(message), batch.sourceLow(message), batch.sourcePort(message));
+        // Set the datagram's destination address, from IP_PKTINFO if the port needs that.
         boolean hasTarget = to.asksForTarget() && batch.readTarget(message, info);
         to.tellTarget(datagram, info, hasTarget);
         to.handler().onDatagram(to, datagram);
@@ -147,8 +158,8 @@ final class Receiver {
     return work;
   }
 
-  /// Moves the unused frames to the first slots, and fills the remaining slots with free frames
-  /// from the ledger.
+  /// Moves the frames that have not been delivered to the first slots, and fills the remaining
+  /// slots with free frames from the ledger.
   ///
   /// @return the number of slots that have a frame
   private int fill() {
@@ -179,8 +190,8 @@ final class Receiver {
     batch.point(slot, (long) frame * frameBytes);
   }
 
-  /// Handles the result of a recvmmsg that received nothing. An error that indicates a bug is
-  /// thrown. Any other is passed to the port: it is EAGAIN, or a pending error from an earlier
+  /// Handles a recvmmsg call that received nothing. An error that indicates a bug is thrown. Any
+  /// other error is passed to the port: it is either EAGAIN or a pending error from an earlier
   /// send, which recvmmsg has cleared without losing a datagram.
   private static void handleError(int errno, SocketPort from) {
     boolean isBug =

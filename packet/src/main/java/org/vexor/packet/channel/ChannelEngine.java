@@ -23,7 +23,7 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameLedger;
 
 /// An engine based on `DatagramChannel` and a selector. Like the other engines, it receives into a
-/// pool of off-heap frames.
+/// pool of off-heap buffers, called frames.
 public final class ChannelEngine implements PacketEngine {
   /// The value of [BackendReport#mode] for this engine.
   public static final String MODE = "DatagramChannel";
@@ -39,6 +39,9 @@ public final class ChannelEngine implements PacketEngine {
   private final TrafficCounters counters = new TrafficCounters();
   private volatile boolean closed;
 
+  /// Creates an engine.
+  ///
+  /// @param clock supplies the start time in the engine's report
   /// @param failedAttempts earlier attempts to open preferred backends, for the report
   /// @throws PortException if a selector cannot be opened (too many open files)
   public ChannelEngine(

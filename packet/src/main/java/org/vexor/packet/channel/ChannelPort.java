@@ -31,7 +31,10 @@ final class ChannelPort extends RingPort {
   private final ChannelEngine engine;
   private final PortChannels channels;
   private final Endpoint local;
+
+  /// The local address that each peer last sent to, which is the source address for replies.
   private final AskedAddresses replyAddresses;
+
   private final PortOptions portOptions;
   private final DatagramHandler handler;
   private final ByteBuffer sendBuffer;
@@ -85,7 +88,7 @@ final class ChannelPort extends RingPort {
 
   /// Receives until each channel is drained or has reached [#RECEIVE_LIMIT].
   ///
-  /// @return the number of datagrams received
+  /// @return the number of datagrams received, including those that were then dropped
   int receive() {
     int sum = 0;
     boolean receivedOnPrimary = false;
@@ -100,6 +103,8 @@ final class ChannelPort extends RingPort {
       receivedOnPrimary |= i == 0 && received > 0;
       drained &= received < RECEIVE_LIMIT;
     }
+    // The primary channel (index 0) receives the datagrams to addresses that were added since the
+    // last scan of the host's addresses.
     if (receivedOnPrimary && drained && isOpen()) {
       channels.rescanIfDue();
     }
@@ -116,6 +121,8 @@ final class ChannelPort extends RingPort {
     }
   }
 
+  /// Receives one datagram, and delivers or drops it. Returns false if no datagram was available or
+  /// no receive buffer was free.
   private boolean receiveOne(PortChannels.Bound from) {
     FrameLedger ledger = engine.ledger();
     int frame = ledger.take();
@@ -221,6 +228,7 @@ final class ChannelPort extends RingPort {
     }
   }
 
+  /// Derives the drop reason from the exception's message, because the JDK does not expose errno.
   private static DropReason reason(IOException e) {
     String message = String.valueOf(e.getMessage());
     if (message.contains("too long")) {

@@ -13,9 +13,9 @@ import org.vexor.packet.Endpoint;
 
 /// Lists the local addresses of the calling thread's network namespace.
 final class HostAddresses {
-  /// The IPv6 addresses of the calling thread's network namespace. The JDK reads `/proc/net`
-  /// instead, which describes the main thread's namespace and so is wrong if only the calling
-  /// thread has entered another one.
+  /// The file that lists the IPv6 addresses of the calling thread's network namespace. The JDK
+  /// reads `/proc/net` instead, which describes the main thread's namespace and so is wrong if only
+  /// the calling thread has entered another one.
   private static final Path THREAD_IF_INET6 = Path.of("/proc/thread-self/net/if_inet6");
 
   private static final int IPV6_HEX_DIGITS = 32;
@@ -35,7 +35,7 @@ final class HostAddresses {
           .filter(address -> address.isIpv4() == bind.isIpv4())
           .forEach(found::add);
     } catch (IOException e) {
-      return found; // no interface has an address
+      return found; // the addresses cannot be listed
     }
     return found;
   }

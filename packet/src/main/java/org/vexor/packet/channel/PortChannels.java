@@ -21,20 +21,21 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
 /// The `DatagramChannel`s of a port. The primary channel is bound to the requested address. If that
-/// is the wildcard address, there is one more channel for each local address.
+/// is the wildcard address and SO_REUSEADDR was not requested, there is one more channel for each
+/// local address.
 ///
 /// The JDK can neither report a datagram's destination address nor set its source address, but both
 /// are implied by a channel that is bound to a specific address. The kernel prefers such a channel,
-/// so the primary channel receives only multicast, broadcast and datagrams to newly added
-/// addresses.
+/// so the primary channel receives only multicast, broadcast and datagrams to addresses that have
+/// no channel of their own.
 ///
 /// Not thread-safe.
 final class PortChannels {
   /// A channel and its local address.
   record Bound(DatagramChannel channel, Endpoint local) {}
 
-  /// Limits the cost of polling every channel in each duty cycle. Further addresses are served by
-  /// the primary channel.
+  /// The maximum number of channels per port, which limits the cost of polling them all in each
+  /// duty cycle. Further addresses are served by the primary channel.
   private static final int MAX_CHANNELS = 64;
 
   /// The minimum interval between scans of the local addresses.
@@ -103,7 +104,8 @@ final class PortChannels {
     }
   }
 
-  /// Joins the group on every multicast-capable interface, because the caller does not specify one.
+  /// Joins a multicast group on every multicast-capable interface, because [PortOptions] does not
+  /// name an interface.
   private static void join(DatagramChannel channel, InetAddress group) throws IOException {
     int joined = 0;
     for (NetworkInterface candidate : NetworkInterface.networkInterfaces().toList()) {
@@ -130,10 +132,12 @@ final class PortChannels {
     return primary.local;
   }
 
+  /// Returns the number of channels.
   int count() {
     return all.size();
   }
 
+  /// Returns a channel by its index. Index 0 is the primary channel.
   Bound get(int index) {
     return all.get(index);
   }
@@ -159,12 +163,14 @@ final class PortChannels {
     }
   }
 
-  /// Opens and closes channels to match the current local addresses. Does nothing with
-  /// SO_REUSEADDR, because another socket may be bound to one of those addresses.
+  /// Opens and closes channels to match the current local addresses. Does nothing unless the port
+  /// is bound to the wildcard address. It also does nothing if SO_REUSEADDR was requested, because
+  /// another socket may then be bound to one of those addresses.
   private void syncWithLocalAddresses() {
     if (!primary.local.isAnyLocal() || options.reuseAddress()) {
       return;
     }
+    // The filter below removes from `missing` the addresses that already have a channel.
     Set<Endpoint> missing = HostAddresses.of(primary.local);
     lastScanNs = System.nanoTime();
     for (Bound stale :
@@ -188,7 +194,8 @@ final class PortChannels {
     try {
       return Optional.of(open(address, true));
     } catch (IOException | UnsupportedOperationException e) {
-      // Unsupported, or the address is not usable yet: the primary channel receives its datagrams.
+      // The platform does not allow this bind, or the address is not usable yet. The primary
+      // channel receives the datagrams for this address instead.
       return Optional.empty();
     }
   }
@@ -204,7 +211,7 @@ final class PortChannels {
     }
   }
 
-  /// Sets or clears the DF bit on all channels.
+  /// Sets or clears the Don't Fragment (DF) bit on all channels.
   ///
   /// @return false if the platform does not support the option
   boolean unfragmented(boolean on) throws IOException {

@@ -17,6 +17,8 @@ public final class ConnectedEngine extends ForwardingEngine implements SocketEng
   private final SocketEngine engine;
   private final ConnectedSockets sockets;
 
+  /// Creates a decorator with an empty set of connected sockets.
+  ///
   /// @param engine the delegate, which is closed when this engine is closed
   public ConnectedEngine(SocketEngine engine) {
     super(engine);
@@ -25,7 +27,7 @@ public final class ConnectedEngine extends ForwardingEngine implements SocketEng
     engine.alsoAwait(List.of(sockets.file()));
   }
 
-  /// Returns the connected sockets, which belong to the engine's thread.
+  /// Returns the connected sockets. Use them only on the engine's thread.
   public ConnectedSockets sockets() {
     return sockets;
   }

@@ -15,11 +15,11 @@ import org.vexor.packet.TrafficCounters;
 /// on the queued datagrams, and a relay that served new client requests first would only let the
 /// socket's receive buffer overflow.
 final class ConnectedReceiver {
-  /// The maximum number of datagrams from one socket per duty cycle. The last coalesced message may
-  /// exceed it.
+  /// The number of datagrams after which a socket's turn ends in a duty cycle. A batch is always
+  /// delivered in full, so coalesced messages may exceed this limit.
   private static final int MAX_PER_CYCLE = 512;
 
-  /// Messages per recvmmsg.
+  /// The maximum number of messages per recvmmsg call.
   private static final int BATCH_SIZE = 64;
 
   /// The size of the buffer for one message. It fits the largest UDP payload; unused pages are
@@ -47,9 +47,10 @@ final class ConnectedReceiver {
     return view.duplicate().clear();
   }
 
-  /// Delivers a socket's datagrams, up to [#MAX_PER_CYCLE].
+  /// Receives a socket's datagrams and passes them to its handler, until the socket is drained or
+  /// [#MAX_PER_CYCLE] is reached.
   ///
-  /// @return the number delivered
+  /// @return the number of datagrams delivered
   int receive(ConnectedSocket socket) {
     int work = 0;
     boolean more = true;
@@ -71,6 +72,8 @@ final class ConnectedReceiver {
     return work;
   }
 
+  /// Splits the received messages into datagrams and passes them to the socket's handler. Returns
+  /// the number of datagrams delivered.
   private int deliver(ConnectedSocket socket, int messages) {
     int lost = socket.dropsSinceLastCall(batch.dropped(messages - 1));
     if (lost > 0) {

@@ -8,27 +8,31 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.BatchSender;
 
-/// Sends a socket's datagrams from the [Staging] area. Consecutive datagrams of equal length are
-/// sent as one GSO message (UDP_SEGMENT), or individually if that fails. If the socket buffer is
-/// full they are dropped, because waiting would delay the relay's other clients.
+/// Sends the datagrams that a connected socket has queued in the shared send buffer ([Staging]).
+/// Consecutive datagrams of equal length are sent as one GSO message (UDP_SEGMENT), or individually
+/// if that fails. If the socket buffer is full they are dropped, because waiting would delay all
+/// other sockets of the engine.
 final class ConnectedSender {
+  /// The maximum number of datagrams per sendmmsg call.
   private static final int BATCH_SIZE = 128;
 
-  /// UDP_MAX_SEGMENTS of kernels up to 6.8 (linux/udp.h).
+  /// The maximum number of datagrams in a GSO message: UDP_MAX_SEGMENTS of kernels up to 6.8
+  /// (linux/udp.h).
   private static final int MAX_GSO_SEGMENTS = 64;
 
   /// The maximum total payload of a GSO message. It is below 65507, because the message must fit in
   /// one IPv4 datagram.
   private static final int MAX_GSO_BYTES = 65_000;
 
-  /// The largest payload that is sent with GSO, for IPv4 here and for IPv6 below. It fits an
-  /// Ethernet MTU of 1500; larger segments fail on most paths.
+  /// The largest datagram payload that is sent with GSO over IPv4. It fits an Ethernet MTU of 1500;
+  /// larger segments fail on most paths.
   private static final int MAX_SEGMENT_BYTES_V4 = 1472;
 
+  /// The same limit for IPv6, whose header is 20 bytes longer.
   private static final int MAX_SEGMENT_BYTES_V6 = 1452;
 
-  /// GSO is disabled after this many consecutive failures, which indicate a device without checksum
-  /// offload.
+  /// GSO is disabled after this many consecutive failures, which indicate that the device or the
+  /// kernel does not support it.
   private static final int MAX_GSO_FAILURES = 8;
 
   private final Staging staging;
@@ -81,6 +85,8 @@ final class ConnectedSender {
     }
   }
 
+  /// Sends the first `count` datagrams of the batch, and counts those that fail as dropped. Returns
+  /// the number that the kernel accepted.
   private int send(ConnectedSocket socket, int count) {
     int sent = 0;
     int at = 0;
@@ -98,9 +104,12 @@ final class ConnectedSender {
       }
       int errno = -accepted;
       if (mayBePendingError(errno) && failures++ == 0) {
-        // A pending error from an earlier datagram. It is cleared now, so retry.
+        // The error is probably left over from an earlier datagram. The failed call has cleared it,
+        // so report it and retry.
         socket.handler().failed(socket, errno);
       } else if (segmentCounts[0] > 1 && !isBufferFull(errno)) {
+        // A GSO message failed, so send its datagrams individually. The failure counts towards
+        // disabling GSO if the errno means that GSO is unsupported.
         gsoFailures += BatchSender.isOfJoining(errno) ? 1 : 0;
         gsoDisabledUntilIndex = at + segmentCounts[0];
       } else {
@@ -115,7 +124,8 @@ final class ConnectedSender {
     return sent;
   }
 
-  /// Groups the datagrams from index `from` to `count` into messages.
+  /// Groups the datagrams from index `from` (inclusive) to `count` (exclusive) into the messages of
+  /// the batch. Datagrams before `gsoDisabledUntilIndex` each get a message of their own.
   private void prepare(ConnectedSocket socket, int from, int count, int gsoDisabledUntilIndex) {
     int segmentBytes = socket.peer().isIpv4() ? MAX_SEGMENT_BYTES_V4 : MAX_SEGMENT_BYTES_V6;
     messageCount = 0;
@@ -131,8 +141,8 @@ final class ConnectedSender {
     }
   }
 
-  /// Returns how many datagrams, starting at index `at`, can be sent as one GSO message. All must
-  /// have the same length, except that the last may be shorter.
+  /// Returns how many datagrams, starting at `index`, can be sent as one GSO message. All must have
+  /// the same length, except that the last may be shorter.
   private int gsoRunLength(int at, int end, int segmentBytes) {
     int length = staging.length(slots[at]);
     if (gsoFailures >= MAX_GSO_FAILURES || length == 0 || length > segmentBytes) {
@@ -152,7 +162,9 @@ final class ConnectedSender {
     return count;
   }
 
-  /// Counts the datagrams of a sent message, and returns the index of the next datagram.
+  /// Adds the datagrams of a sent message, the first of which is at index `from`, to the counters.
+  ///
+  /// @return the index of the first datagram of the next message
   private int countSent(ConnectedSocket socket, int message, int from) {
     int count = segmentCounts[message];
     for (int i = from; i < from + count; i++) {

@@ -20,13 +20,15 @@ public final class ConnectedSocket implements AutoCloseable {
   private long sent;
   private long sentBytes;
 
-  /// The [Staging] slots of the first and last datagram that this socket has queued for sending, or
+  /// The [Staging] slot of the first datagram that this socket has queued for sending, or
   /// [Staging#NONE].
   int head = Staging.NONE;
 
+  /// The [Staging] slot of the last datagram that this socket has queued, or [Staging#NONE].
   int tail = Staging.NONE;
 
-  /// The number of datagrams in the last received GRO message.
+  /// The number of datagrams that the last received message held. It exceeds 1 if the kernel
+  /// coalesced datagrams (UDP_GRO).
   int lastGroSegments = 1;
 
   ConnectedSocket(
@@ -53,9 +55,9 @@ public final class ConnectedSocket implements AutoCloseable {
     return peer;
   }
 
-  /// Copies a datagram for the next flush.
+  /// Copies a datagram into the send buffer, from which [ConnectedSockets#flush] sends it.
   ///
-  /// @return false if the datagram is too large or the socket is closed
+  /// @return false if the datagram does not fit in 64 KiB or the socket is closed
   public boolean send(ByteBuffer payload) {
     return !closed && owner.stage(this, payload);
   }

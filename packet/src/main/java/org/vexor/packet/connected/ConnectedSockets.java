@@ -39,12 +39,20 @@ public final class ConnectedSockets implements AutoCloseable {
   private final ConnectedSender sender = new ConnectedSender(staging, counters);
   private final ConnectedReceiver receiver = new ConnectedReceiver(counters);
   private final List<ConnectedSocket> socketsToFlush = new ArrayList<>();
+
+  /// The open sockets by index, which epoll reports for a ready socket. Unused entries are null.
   private ConnectedSocket[] sockets = new ConnectedSocket[64];
+
   private final List<Integer> freeIndexes = new ArrayList<>();
   private int nextIndex;
+
+  /// The number of open sockets.
   private final AtomicInteger open = new AtomicInteger();
+
   private boolean closed;
 
+  /// Creates an empty set of sockets.
+  ///
   /// @throws KernelException if an epoll instance cannot be created (too many open files)
   public ConnectedSockets() {}
 
@@ -100,14 +108,14 @@ public final class ConnectedSockets implements AutoCloseable {
     return counters;
   }
 
-  /// Returns a view of the memory that holds every received payload. An index in it refers to the
-  /// same byte as that index in a buffer passed to [PeerHandler#received]. The memory is never
-  /// reallocated.
+  /// Returns a view of the memory that holds every received payload. The buffers passed to
+  /// [PeerHandler#received] are views of the same memory, so their positions are also valid indexes
+  /// into this view. The memory is never reallocated.
   public ByteBuffer memory() {
     return receiver.memory();
   }
 
-  /// Returns a descriptor that is readable when any socket is.
+  /// Returns a file descriptor that is readable whenever any of the sockets is readable.
   FileDescriptor file() {
     return epoll.file();
   }
@@ -137,14 +145,14 @@ public final class ConnectedSockets implements AutoCloseable {
 
   /// Sends all staged datagrams.
   ///
-  /// @return the number that the kernel accepted
+  /// @return the number of datagrams that the kernel accepted
   public int flush() {
     if (staging.isEmpty()) {
       return 0;
     }
     int sent = 0;
-    // This loop uses an index, because a handler that is notified of a failure may send, which
-    // appends to the list.
+    // This loop uses an index instead of an iterator: a handler that is notified of a send failure
+    // may send another datagram, which appends to the list.
     for (int i = 0; i < socketsToFlush.size(); i++) {
       sent += sender.send(socketsToFlush.get(i));
     }
@@ -184,7 +192,7 @@ public final class ConnectedSockets implements AutoCloseable {
     }
   }
 
-  /// Closes all sockets.
+  /// Closes all sockets and the epoll instance.
   @Override
   public void close() {
     if (!closed) {

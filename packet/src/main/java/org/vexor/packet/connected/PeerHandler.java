@@ -11,11 +11,13 @@ public interface PeerHandler {
   ///   [ConnectedSockets#HEADROOM] bytes before its position may be overwritten
   void received(ConnectedSocket socket, ByteBuffer payload);
 
-  /// Called after the last datagram of a batch.
+  /// Called after the socket's last datagram in this duty cycle has been passed to [#received],
+  /// unless the socket has been closed.
   default void batchEnd(ConnectedSocket socket) {}
 
-  /// Called when the kernel reports that an earlier datagram was not delivered: ECONNREFUSED for a
-  /// closed port, EHOSTUNREACH or similar for a missing route.
+  /// Called when the kernel reports a socket error, which usually means that an earlier datagram
+  /// was not delivered: ECONNREFUSED for a closed port, EHOSTUNREACH or similar for a missing
+  /// route.
   ///
   /// @param errno a constant of [org.vexor.linux.Errno]
   void failed(ConnectedSocket socket, int errno);

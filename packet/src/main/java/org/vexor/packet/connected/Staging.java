@@ -11,12 +11,11 @@ final class Staging {
   /// Marks the end of a list of slots.
   static final int NONE = -1;
 
-  /// The maximum number of buffered datagrams, which is more than the engine receives in one duty
-  /// cycle.
+  /// The maximum number of buffered datagrams.
   private static final int MAX_SLOTS = 1024;
 
-  /// The capacity for payloads. It fits one duty cycle of MTU-sized datagrams, or 32 datagrams of
-  /// the maximum size.
+  /// The size of the memory for payloads. It fits [#MAX_SLOTS] MTU-sized datagrams, or 32 datagrams
+  /// of the maximum size.
   private static final int AREA_BYTES = 2 << 20;
 
   private static final int CACHE_LINE_BYTES = 64;
@@ -33,7 +32,7 @@ final class Staging {
     return slotCount < MAX_SLOTS && usedBytes + length <= AREA_BYTES;
   }
 
-  /// Copies a datagram and appends it to the socket's list.
+  /// Copies a datagram and appends it to the socket's list. Call [#hasRoom] first.
   void add(ConnectedSocket socket, ByteBuffer payload) {
     int length = payload.remaining();
     int slot = slotCount++;

@@ -15,13 +15,16 @@ import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
-/// Checks an interface: link state, driver, XDP program, MTU, queues and offloads.
+/// Checks whether a network interface is set up well for AF_XDP: link state, driver, XDP program,
+/// MTU, queues, RSS, offloads, VLANs and NUMA node.
 final class DeviceFindings {
   private final DeviceFacts device;
   private final String name;
   private final DeviceProbe probe;
   private final CpuTopology topology;
 
+  /// Prepares the checks of one interface.
+  ///
   /// @param root how to run a command as root
   /// @param topology the host's CPUs
   DeviceFindings(DeviceFacts device, AsRoot root, CpuTopology topology) {
@@ -31,6 +34,7 @@ final class DeviceFindings {
     this.topology = topology;
   }
 
+  /// Runs all checks.
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
     findings.add(link());
@@ -121,6 +125,7 @@ final class DeviceFindings {
             "AF_XDP in generic mode: works, at a higher cost per packet");
   }
 
+  /// Checks that no other XDP program is attached to the interface.
   private Finding program() {
     Optional<Probe.Unsupported> foreignProgram =
         probe
@@ -238,6 +243,7 @@ final class DeviceFindings {
         Remedy.command(toggle(enabled, "off"), toggle(enabled, "on")));
   }
 
+  /// Returns the `ethtool` command that sets these offloads to `state`, which is `on` or `off`.
   private String toggle(List<String> features, String state) {
     return "ethtool -K "
         + name
@@ -262,6 +268,8 @@ final class DeviceFindings {
                 "ethtool -K " + name + " rxvlan off", "ethtool -K " + name + " rxvlan on")));
   }
 
+  /// Names the CPUs that are local to the NIC. Returns empty unless the host has several NUMA nodes
+  /// and the NIC's node is known.
   private Optional<Finding> numa() {
     if (device.node() < 0 || topology.nodes() < 2) {
       return Optional.empty();

@@ -8,10 +8,11 @@ import org.vexor.packet.select.Prospect;
 
 /// The result of [Doctor#examine].
 ///
-/// @param surroundings the privileges, files and kernel probes on which the checks were based
+/// @param surroundings the environment of the process (privileges and host files) on which the
+///   checks were based
 /// @param findings the results of the checks: first those about the process and the host, then
 ///   those about each interface
-/// @param prospects the availability of each backend, in order of preference
+/// @param prospects the predicted availability of each backend, in order of preference
 public record Diagnosis(
     Surroundings surroundings, List<Finding> findings, List<Prospect> prospects) {
   public Diagnosis {
@@ -19,7 +20,7 @@ public record Diagnosis(
     prospects = List.copyOf(prospects);
   }
 
-  /// Returns the backend that would be selected now.
+  /// Returns the backend that would be selected now, or empty if none is available.
   public Optional<Prospect.Open> choice() {
     return prospects.stream()
         .filter(Prospect.Open.class::isInstance)

@@ -18,8 +18,8 @@ import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
 
 /// Checks whether the process, the host and the interfaces of the calling thread's network
-/// namespace support the fastest backends. A check changes nothing, and takes tens of milliseconds.
-/// Linux only.
+/// namespace support the fastest backends. The checks change nothing, and take tens of
+/// milliseconds. Linux only.
 public final class Doctor {
   private final Surroundings environment;
 
@@ -29,8 +29,8 @@ public final class Doctor {
 
   /// Checks everything that affects backend selection.
   ///
-  /// @param selection the selection criteria. If they name no interface, all but the loopback are
-  ///   checked
+  /// @param selection the selection criteria. If they name no interface, the non-loopback
+  ///   interfaces that are up are checked, or those that are down if none is up
   public Diagnosis examine(Selection selection) {
     List<Finding> findings = new ArrayList<>();
     PrivilegeFindings privileges = new PrivilegeFindings(environment);
@@ -49,8 +49,9 @@ public final class Doctor {
 
   /// Checks whether the host meets the AF_XDP requirements of a Solana validator client.
   ///
-  /// @param selection names the interface, if any
-  /// @param program the validator's executable, if it is not in PATH
+  /// @param selection names the interface to check; by default, all non-loopback interfaces that
+  ///   are up are checked
+  /// @param program the validator's executable, or empty to search PATH for it
   public List<Finding> examineFor(
       Validator validator, Selection selection, Optional<Path> program) {
     List<Finding> findings = new ArrayList<>();
@@ -81,6 +82,8 @@ public final class Doctor {
     return MemoryPlan.of(options, selection.engine()).lockedBytes(1);
   }
 
+  /// Checks the named interface. Without a name, checks the non-loopback interfaces that are up, or
+  /// those that are down if none is up.
   private List<Finding> devices(Optional<String> interfaceName) {
     List<Link> links;
     try (NetworkReader reader = NetworkReader.open()) {
@@ -129,6 +132,7 @@ public final class Doctor {
         Remedy.advice("choose one of: " + names(links)));
   }
 
+  /// Checks one interface.
   private List<Finding> device(Link link) {
     try {
       return new DeviceFindings(

@@ -6,7 +6,8 @@ import java.util.Optional;
 /// The result of one check of the [Doctor].
 ///
 /// @param topic a stable identifier of the check, such as `io_uring_disabled`, unique per subject
-/// @param subject the interface or other object concerned; empty for the host or the process
+/// @param subject the interface or other object that was checked; empty for the host or the process
+/// @param state the severity
 /// @param fact what was observed, including the measured values
 /// @param meaning the consequence of the observation
 /// @param remedies alternative fixes, best first; may be empty

@@ -3,7 +3,7 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks for firewall rules on a port, which AF_XDP would bypass.
+/// Checks whether any firewall rules match a UDP port. AF_XDP would bypass such rules.
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
   private static final String BYPASS_WARNING =
@@ -11,6 +11,8 @@ final class FirewallFindings {
 
   private FirewallFindings() {}
 
+  /// Returns a warning if a rule matches `port`. An empty `rules` means that the rules could not be
+  /// read, which makes the result unknown.
   static Finding of(int port, Optional<FirewallRules> rules) {
     if (rules.isEmpty()) {
       return Finding.of(

@@ -26,7 +26,8 @@ public record FirewallRules(String text) {
   private static final long TIMEOUT_MS = 2_000;
 
   /// Matches the UDP destination ports of a rule: `udp dport 9004` or `udp dport { 53, 8000-10000
-  /// }` for nftables, and `--dport 9004` or `--dports 53,8000:10000` for iptables.
+  /// }` for nftables (group `nft`), and `--dport 9004` or `--dports 53,8000:10000` for iptables
+  /// (group `tables`).
   private static final Pattern PORTS =
       Pattern.compile("udp dport (?<nft>\\{[^}]*}|[\\w-]+)|-p udp .*--dports? (?<tables>[\\d:,]+)");
 
@@ -34,7 +35,8 @@ public record FirewallRules(String text) {
   private static final Pattern RANGE = Pattern.compile("(\\d+)(?:\\s*[-:]\\s*(\\d+))?");
 
   /// Reads the rules of this process's network namespace, which takes a few milliseconds. Returns
-  /// empty if no tool is installed or the process lacks CAP_NET_ADMIN.
+  /// empty if neither tool is installed or the tool fails, for example because the process lacks
+  /// CAP_NET_ADMIN.
   public static Optional<FirewallRules> read() {
     for (List<String> tool : TOOLS) {
       for (String directory : DIRECTORIES) {
@@ -49,6 +51,8 @@ public record FirewallRules(String text) {
     return Optional.empty();
   }
 
+  /// Runs a command and returns its standard output. Returns empty if the command fails, times out
+  /// or prints more than [#MAX_OUTPUT_BYTES].
   private static Optional<String> output(List<String> command) {
     try {
       // Redirects to a file, so that a full pipe cannot block the child.
@@ -78,7 +82,7 @@ public record FirewallRules(String text) {
     }
   }
 
-  /// Returns the rules that match a UDP destination port, as the tool prints them.
+  /// Returns the rules that match a UDP destination port, each as a line of [#text].
   public List<String> naming(int port) {
     return text.lines().map(String::strip).filter(line -> matchesPort(line, port)).toList();
   }

@@ -16,11 +16,12 @@ import org.vexor.packet.probe.Surroundings;
 
 /// Checks the kernel: version, AF_XDP, BPF, io_uring, seccomp and sysctls.
 final class KernelFindings {
-  /// The first kernel version in which sockets on different queues can share a UMEM. It also has
-  /// XDP bpf_link (added in 5.9), which detaches the program when the process dies.
+  /// The first kernel version (major, minor) in which AF_XDP sockets on different queues can share
+  /// a UMEM, their packet memory. This version also has the XDP bpf_link (added in 5.9), which
+  /// detaches the XDP program when the process dies.
   private static final int[] SHARED_UMEM_VERSION = {5, 10};
 
-  /// The first kernel version in which io_uring supports multishot recvmsg.
+  /// The first kernel version (major, minor) in which io_uring supports multishot recvmsg.
   private static final int[] MULTISHOT_VERSION = {6, 0};
 
   /// The receive buffer size that the TVU (the component that receives shreds) requests for its
@@ -37,10 +38,12 @@ final class KernelFindings {
     files = environment.files();
   }
 
+  /// Runs all checks.
   List<Finding> all() {
     Probe socket = environment.xdp().socket();
     Probe program = environment.xdp().program();
     Probe uring = environment.uring().receive();
+    // Tests whether recvmmsg and sendmmsg work.
     Probe batches = environment.batches().move();
     List<Finding> findings = new ArrayList<>();
     findings.add(version());
@@ -88,6 +91,7 @@ final class KernelFindings {
             Remedy.advice("run Linux 6.1 or newer"));
   }
 
+  /// Converts the result of a probe to a finding. `feature` names what was probed.
   private static Finding fromProbe(String topic, String feature, Probe probe) {
     return switch (probe) {
       case Probe.Supported(String details) ->
@@ -111,6 +115,7 @@ final class KernelFindings {
     };
   }
 
+  /// Reports whether a seccomp filter is active, and whether it made any of the probes fail.
   private Finding seccomp(Stream<Probe> probes) {
     ProcessStatus.Seccomp mode = environment.privileges().status().seccomp();
     List<Probe.Unsupported> blocked =

@@ -10,7 +10,7 @@ import org.vexor.linux.process.ResourceLimit;
 import org.vexor.packet.probe.Privileges;
 import org.vexor.packet.probe.Surroundings;
 
-/// Checks locked memory, huge pages and CPUs.
+/// Checks the locked memory limit, huge pages and CPUs.
 final class MemoryFindings {
   private static final int HUGE_PAGE_BYTES = 1 << 21;
 
@@ -19,7 +19,9 @@ final class MemoryFindings {
   private final long umemBytes;
   private final List<Remedy> capabilityRemedies;
 
-  /// @param umemBytes the UMEM size of an AF_XDP engine
+  /// Prepares the checks.
+  ///
+  /// @param umemBytes the size of an AF_XDP engine's UMEM, its packet memory, which must be locked
   /// @param capabilityRemedies the fixes that grant CAP_IPC_LOCK
   MemoryFindings(Surroundings environment, long umemBytes, List<Remedy> capabilityRemedies) {
     this.environment = environment;
@@ -28,6 +30,7 @@ final class MemoryFindings {
     this.capabilityRemedies = capabilityRemedies;
   }
 
+  /// Runs all checks.
   List<Finding> all() {
     return List.of(lockedMemory(), hugePages(), processors());
   }
@@ -50,7 +53,8 @@ final class MemoryFindings {
     if (privileges.mayRaiseTo(umemBytes)) {
       fixes.add(Remedy.inShell("ulimit -l " + umemBytes / 1024));
     }
-    // If other capabilities are missing too, the fix for those also grants CAP_IPC_LOCK.
+    // CAP_IPC_LOCK lifts the limit, but cannot be gained if the bounding set lacks a required
+    // capability. If other capabilities are missing too, their fix also grants CAP_IPC_LOCK.
     if (!environment.capabilities().outOfReach().isEmpty()) {
       fixes.add(Remedy.advice("--ulimit memlock=-1 (docker), or 'prlimit --memlock' in its shell"));
     } else if (privileges.missingForXdp().isEmpty()) {

@@ -29,6 +29,7 @@ final class PrivilegeFindings {
     remedy = environment.capabilities();
   }
 
+  /// Runs all checks.
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
     findings.add(capabilities());
@@ -85,8 +86,8 @@ final class PrivilegeFindings {
         remedies());
   }
 
-  /// Returns the ways to obtain the missing capabilities, starting with the one that needs no
-  /// change to the command line.
+  /// Returns the ways to obtain the missing capabilities, best first. The best one, if it is
+  /// available, does not change how the program is started.
   List<Remedy> remedies() {
     List<Remedy> fixes = new ArrayList<>();
     remedy
@@ -115,7 +116,7 @@ final class PrivilegeFindings {
   }
 
   /// Returns the effective group ID, from the line `Gid: real effective saved fs` of
-  /// `/proc/self/status`.
+  /// `/proc/self/status`, or 0 if that line cannot be read.
   private static long gid(HostFiles files) {
     return files
         .read("proc/self/status")
@@ -136,6 +137,7 @@ final class PrivilegeFindings {
     return capabilityNames.isEmpty() ? "none" : capabilityNames;
   }
 
+  /// Checks the file capabilities of the `java` executable.
   private Finding launcher(JavaLauncher java) {
     String topic = "java_launcher";
     String path = java.program().toString();
@@ -159,6 +161,7 @@ final class PrivilegeFindings {
               + " so libjli.so is not found",
           removeCapabilitiesFix(path));
     }
+    // The executable has all required file capabilities, but the kernel did not grant them.
     if (remedy.isGivenInVain() && !privileges.missingForXdp().isEmpty()) {
       return Finding.of(
           topic,

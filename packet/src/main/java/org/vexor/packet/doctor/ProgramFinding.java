@@ -23,7 +23,8 @@ final class ProgramFinding {
 
   /// Finds the validator's executable and checks its file capabilities.
   ///
-  /// @param executable the path of the executable; if empty, PATH is searched
+  /// @param executable the path of the executable. If it is empty or not a regular file, PATH is
+  ///   searched
   Finding of(Optional<Path> executable) {
     Optional<Path> found = executable.filter(Files::isRegularFile).or(this::inPath);
     if (found.isEmpty()) {

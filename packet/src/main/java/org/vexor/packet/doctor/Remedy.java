@@ -5,11 +5,11 @@ import org.vexor.packet.probe.AsRoot;
 
 /// A fix for a [Finding].
 ///
-/// @param kind how to use the text
-/// @param text a shell command, or advice
-/// @param asRoot whether it must be run as root
-/// @param undo the shell command that reverts it, if any
-/// @param disturbs whether it may interrupt traffic or affect other hosts or services
+/// @param kind whether `text` is a command, a command prefix or advice
+/// @param text a shell command, a command prefix or advice
+/// @param asRoot whether the command must be run as root
+/// @param undo the shell command that reverts the fix, if any
+/// @param disturbs whether the fix may interrupt traffic or affect other hosts or services
 /// @param note a caveat, or empty
 public record Remedy(
     Kind kind, String text, boolean asRoot, Optional<String> undo, boolean disturbs, String note) {
@@ -39,7 +39,8 @@ public record Remedy(
     return new Remedy(Kind.COMMAND, text, true, Optional.of(undo), false, "");
   }
 
-  /// Returns a command to run in the shell that starts the program.
+  /// Returns a fix that is a command to be run, without root privileges, in the shell that starts
+  /// the program.
   static Remedy inShell(String text) {
     return new Remedy(
         Kind.COMMAND, text, false, Optional.empty(), false, "in the shell that starts the program");
@@ -65,9 +66,9 @@ public record Remedy(
     return new Remedy(kind, text, asRoot, undo, true, note);
   }
 
-  /// Returns the command line that the current user can paste into a shell, with a command such as
-  /// `sudo` if necessary. If this fix is a prefix, the line ends with `COMMAND`, which stands for
-  /// the command that starts the program.
+  /// Returns the command line that the current user can paste into a shell, wrapped in `sudo` or
+  /// `su` if necessary. If this fix is a prefix, it is followed by the placeholder `COMMAND`, which
+  /// stands for the command that starts the program.
   public String paste(AsRoot root) {
     String line = kind == Kind.PREFIX ? text + " COMMAND" : text;
     return asRoot ? root.line(line) : line;

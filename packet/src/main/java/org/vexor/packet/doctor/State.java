@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /// The severity of a [Finding].
 public enum State {
-  /// The checked item is as expected, or does not matter.
+  /// The checked item is as expected, or has no effect on this host.
   OK,
   /// The checked item works, but could be faster or safer.
   WARN,

@@ -6,8 +6,8 @@ import org.vexor.linux.process.Capability;
 
 /// A Solana validator client that uses AF_XDP, with its requirements on the host.
 public enum Validator {
-  /// Agave, which retransmits shreds (Turbine) with AF_XDP since version 3.0.9. It attaches an XDP
-  /// program only for zero-copy, in native mode (crate agave-xdp, program.rs).
+  /// Agave, which can retransmit shreds (Turbine) with AF_XDP since version 3.0.9. It attaches an
+  /// XDP program only for zero-copy, and then in native mode (crate agave-xdp, program.rs).
   AGAVE,
   /// Firedancer, which uses AF_XDP for all traffic.
   FIREDANCER;
@@ -17,7 +17,7 @@ public enum Validator {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Returns the possible names of its executable.
+  /// Returns the possible names of this validator's executable.
   List<String> programs() {
     return switch (this) {
       case AGAVE -> List.of("agave-validator");
@@ -25,7 +25,8 @@ public enum Validator {
     };
   }
 
-  /// Returns the file capabilities that its executable needs when it is not run as root.
+  /// Returns the file capabilities that this validator's executable needs when it is not run as
+  /// root.
   List<Capability> capabilities() {
     return switch (this) {
       // From agave-validator's own check (commands/run/capabilities.rs).

@@ -24,6 +24,7 @@ final class ValidatorFindings {
     name = device.link().name();
   }
 
+  /// Runs all checks that apply to the validator client.
   List<Finding> all() {
     List<Finding> findings = new ArrayList<>();
     findings.add(driver());
@@ -96,6 +97,7 @@ final class ValidatorFindings {
                 : "net.xdp.xdp_mode = \"skb\": works, at a higher cost per packet");
   }
 
+  /// Checks that no XDP program is attached to the interface.
   private Finding program() {
     if (device.program().isEmpty()) {
       return on("xdp_program", State.OK, "none attached", "the validator can attach its program");

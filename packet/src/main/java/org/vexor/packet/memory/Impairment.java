@@ -10,7 +10,7 @@ package org.vexor.packet.memory;
 /// @param queueDatagrams the capacity of each port's receive queue
 public record Impairment(
     double loss, double duplication, long delayNs, long jitterNs, int queueDatagrams) {
-  /// No loss, duplication or delay.
+  /// No loss, duplication or delay, and receive queues of 65,536 datagrams.
   public static final Impairment NONE = new Impairment(0, 0, 0, 0, 1 << 16);
 
   public Impairment {

@@ -28,7 +28,8 @@ final class MemoryEngine implements PacketEngine {
   private final List<MemoryPort> ports = new CopyOnWriteArrayList<>();
   private final TrafficCounters counters = new TrafficCounters();
 
-  /// Gets a permit when a datagram arrives or [#wakeup] is called, which ends [#await].
+  /// The semaphore on which [#await] blocks. A permit is released when a datagram is sent to one of
+  /// this engine's ports, or when [#wakeup] is called.
   private final Semaphore arrivals = new Semaphore(0);
 
   private volatile boolean closed;

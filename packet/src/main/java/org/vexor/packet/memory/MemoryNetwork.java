@@ -12,7 +12,8 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 
-/// A simulated IP network. Each [#engine] is a host on it, and may bind any unused address.
+/// A simulated IP network. Each engine that [#engine] creates is a host on it, and may bind any
+/// unused address. Thread-safe.
 public final class MemoryNetwork {
   private static final int FIRST_EPHEMERAL_PORT = 49_152;
 
@@ -23,6 +24,8 @@ public final class MemoryNetwork {
   private long sequence;
   private long duplicates;
 
+  /// Creates a network without loss, duplication or delay.
+  ///
   /// @param seed the random seed for loss, jitter and duplication
   /// @param clockNs a monotonic clock
   public MemoryNetwork(long seed, LongSupplier clockNs) {
@@ -40,7 +43,7 @@ public final class MemoryNetwork {
     return new MemoryEngine(this, options);
   }
 
-  /// Sets the impairment for datagrams sent from now on.
+  /// Sets the loss, duplication and delay that apply to datagrams sent from now on.
   public synchronized void impair(Impairment newImpairment) {
     impairment = newImpairment;
   }
@@ -78,7 +81,8 @@ public final class MemoryNetwork {
     bound.remove(endpoint);
   }
 
-  /// Sends a copy of the payload. Drops are counted at the sender.
+  /// Sends a copy of the payload, subject to the current [Impairment]. A datagram that is lost, has
+  /// no receiver or finds the receive queue full is counted as dropped on the sending port.
   synchronized void send(
       MemoryPort from, MemorySegment segment, long offset, int length, Endpoint to) {
     if (random.nextDouble() < impairment.loss()) {

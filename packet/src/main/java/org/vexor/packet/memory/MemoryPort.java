@@ -19,6 +19,7 @@ import org.vexor.packet.memory.MemoryNetwork.InFlight;
 
 /// A simulated UDP port of a [MemoryEngine].
 final class MemoryPort extends RingPort {
+  /// The maximum number of datagrams that one call of [#receive] processes, for fairness.
   private static final int RECEIVE_LIMIT = 256;
 
   private final MemoryEngine engine;
@@ -28,6 +29,9 @@ final class MemoryPort extends RingPort {
   private final PriorityQueue<InFlight> inbound = new PriorityQueue<>();
   private final FrameDatagram datagram;
   private Optional<Endpoint> peer = Optional.empty();
+
+  /// Whether a datagram to the connected peer found no receiver. [#flush] reports this to the
+  /// handler.
   private boolean peerRefused;
 
   MemoryPort(
@@ -72,7 +76,8 @@ final class MemoryPort extends RingPort {
     }
   }
 
-  /// Delivers the datagrams that are due, up to [#RECEIVE_LIMIT], and returns their number.
+  /// Delivers the datagrams whose simulated delay has elapsed, up to [#RECEIVE_LIMIT]. Returns
+  /// their number, including any that were dropped.
   int receive() {
     int received = 0;
     long nowNs = engine.network().nowNs();

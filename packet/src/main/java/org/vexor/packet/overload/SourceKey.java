@@ -8,7 +8,7 @@ import org.vexor.packet.Endpoint;
 public final class SourceKey {
   private SourceKey() {}
 
-  /// The key of a datagram's sender.
+  /// Returns the key of a datagram's sender.
   public static long of(Datagram datagram) {
     return of(datagram.sourceHigh(), datagram.sourceLow());
   }
@@ -18,6 +18,7 @@ public final class SourceKey {
     return Endpoint.isIpv4(high, low) ? low : high;
   }
 
+  /// Formats a key as an IPv4 address or an IPv6 /64 prefix.
   static String toString(long key) {
     return Endpoint.isIpv4(0, key)
         ? Endpoint.address(0, key).getHostAddress()
@@ -26,6 +27,7 @@ public final class SourceKey {
 
   /// Hashes a key to a table index of `bits` bits.
   static int index(long key, int bits) {
+    // The constants are taken from the SplitMix64 generator.
     long mixed = key * 0x9e3779b97f4a7c15L;
     return (int) (((mixed ^ (mixed >>> 32)) * 0xbf58476d1ce4e5b9L) >>> (Long.SIZE - bits));
   }

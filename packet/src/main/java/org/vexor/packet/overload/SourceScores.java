@@ -1,11 +1,15 @@
 package org.vexor.packet.overload;
 
-/// A set-associative cache of reputation scores by [SourceKey]. A score is positive after useful
-/// packets, negative after bad ones, and 0 for an unknown source. A source of bad packets never
-/// evicts one with a positive score. Not thread-safe.
+/// A set-associative cache of reputation scores by [SourceKey]. Useful packets raise a source's
+/// score and bad ones lower it. An unknown source has the score 0. A new source of bad packets
+/// never evicts a source with a positive score. Not thread-safe.
 final class SourceScores {
+  /// The base-2 logarithm of the number of sets.
   private static final int SET_BITS = 12;
+
+  /// The number of slots in each set.
   private static final int WAYS = 4;
+
   private static final int MAX_SCORE = 64;
   private static final int PENALTY = 8;
 
@@ -22,14 +26,14 @@ final class SourceScores {
     return score(slot(source), source);
   }
 
-  /// Raises the score of a source after a useful packet.
+  /// Raises the score of a source after a useful packet. The result is between 1 and [#MAX_SCORE].
   void raise(long source) {
     int slot = slot(source);
     scores[slot] = (byte) Math.clamp(score(slot, source) + 1L, 1, MAX_SCORE);
     keys[slot] = source;
   }
 
-  /// Lowers the score of a source after a bad packet.
+  /// Lowers the score of a source by [#PENALTY] after a bad packet, to no less than -1.
   void lower(long source) {
     int slot = slot(source);
     if (keys[slot] == source || scores[slot] <= 0) {

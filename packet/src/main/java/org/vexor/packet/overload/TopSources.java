@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /// Estimates which senders are the most frequent. Each of 256 hash buckets tracks one candidate
 /// with the Boyer-Moore majority vote algorithm, so counts are lower bounds. Only one thread may
-/// add; any thread may read.
+/// call [#add]; any thread may read the results with [#top].
 public final class TopSources {
   private static final int INDEX_BITS = 8;
 
@@ -25,8 +25,8 @@ public final class TopSources {
     counts.setRelease(bucket, keys.getPlain(bucket) == source ? count + 1 : count - 1);
   }
 
-  /// Sums several tables, and returns the addresses of the `limit` most frequent senders with their
-  /// counts, highest first.
+  /// Sums the counts of several instances, and returns the addresses of the `limit` most frequent
+  /// senders with their counts, highest first.
   public static Map<String, Long> top(List<TopSources> tables, int limit) {
     Map<Long, Long> sums = new HashMap<>();
     for (TopSources table : tables) {

@@ -3,17 +3,18 @@ package org.vexor.packet.overload;
 import java.util.Arrays;
 
 /// A rate limit on *wasted* signature checks, which are those of invalid or duplicate packets.
-/// Checks of useful packets are not limited.
+/// Checks of useful packets take no tokens.
 ///
 /// There are four token buckets. Every packet may use the common bucket. When that is empty, a
-/// packet needs one of the three that a flood cannot drain as easily: the bucket for sources that
-/// have delivered useful packets, the one for sources that have not sent a bad packet, or the one
-/// for packets that the caller prioritises. Not thread-safe.
+/// packet needs one of the other three, which a flood cannot drain as easily. The proven bucket is
+/// for sources with a positive [#score], the unknown bucket is for sources whose score is not
+/// negative, and the priority bucket is for packets that the caller prioritises. Not thread-safe.
 public final class VerificationBudget {
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// The capacity of each bucket, as the time that it takes to fill. It is small enough that the
-  /// receive buffers do not overflow while the first packets of a flood are verified.
+  /// The capacity of each bucket, expressed as the time that an empty bucket takes to fill. It is
+  /// small enough that the socket receive buffers do not overflow while the first packets of a
+  /// flood are verified.
   private static final long BURST_NS = SECOND_NS / 4;
 
   // The indexes of the four buckets in `emptyAtNs`.
@@ -22,8 +23,8 @@ public final class VerificationBudget {
   private static final int UNKNOWN = 2;
   private static final int PRIORITY = 3;
 
-  /// For each bucket, the time at which it has no tokens. It gains one token per `costNs` after
-  /// that.
+  /// For each bucket, the time at which it was empty, or at which it will have repaid its deficit.
+  /// A bucket gains one token per `nsPerToken` after that time.
   private final long[] emptyAtNs = new long[PRIORITY + 1];
 
   private final long costNs;
@@ -45,7 +46,8 @@ public final class VerificationBudget {
     Arrays.fill(emptyAtNs, nowNs - BURST_NS);
   }
 
-  /// Whether a packet from this [SourceKey] may be verified now.
+  /// Returns whether a packet from this source, given as a [SourceKey], may be verified now. Takes
+  /// no token: call [#wasted] or [#useful] once the result is known.
   public boolean admits(long source, long nowNs) {
     if (hasToken(COMMON, nowNs)) {
       return true;
@@ -60,8 +62,8 @@ public final class VerificationBudget {
     return hasToken(PRIORITY, nowNs);
   }
 
-  /// Returns the score of a source: positive after useful packets, negative after bad ones, and 0
-  /// if the source is unknown.
+  /// Returns the reputation score of a source. Useful packets raise the score and bad ones lower
+  /// it; an unknown source has the score 0.
   public int score(long source) {
     return scores.of(source);
   }

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 public enum AsRoot {
   /// The user is already root, so commands run without `sudo` or `su`.
   DIRECTLY,
+  /// Commands run through `sudo`.
   SUDO,
+  /// Commands run through `su -c`.
   SU;
 
   /// Selects how a user runs commands as root: directly if the user is root, with `sudo` if that is

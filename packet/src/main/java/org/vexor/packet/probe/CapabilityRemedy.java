@@ -17,12 +17,11 @@ import org.vexor.linux.process.FileCapabilities;
 
 /// Suggests how to restart this process with the capabilities that AF_XDP requires.
 ///
-/// ```
-///  helper               a copy of setpriv with file capabilities that only this user can execute;
-///                       Vexor's launchers start the JVM through it
-///  setpriv, systemd     ambient capabilities for one start, with no permanent change
-///  container            only the runtime can help: it has removed them from the bounding set
-/// ```
+/// The preferred fix installs the *helper*: a copy of `setpriv` that has file capabilities and that
+/// only this user can execute. Vexor's launcher scripts start the JVM through the helper.
+/// Alternatively, a `setpriv` prefix or a systemd unit grants ambient capabilities without changing
+/// any executable. If the capabilities are missing from the bounding set, as is usual in a
+/// container, only the container runtime or the service manager can grant them.
 public final class CapabilityRemedy {
   /// The path of the helper (the user's copy of setpriv), without the user ID that is appended to
   /// it. Vexor's launcher scripts use the same path.
@@ -35,13 +34,15 @@ public final class CapabilityRemedy {
   /// Creates the suggestions for a process with these privileges.
   ///
   /// @param launcher the `java` executable, or empty if it is unknown
+  /// @param root how the user runs a command as root
   public CapabilityRemedy(Privileges privileges, Optional<JavaLauncher> launcher, AsRoot root) {
     this.privileges = privileges;
     this.launcher = launcher;
     this.root = root;
   }
 
-  /// Returns the capabilities that AF_XDP requires on this kernel, including CAP_IPC_LOCK.
+  /// Returns the capabilities that AF_XDP requires on this kernel, including CAP_IPC_LOCK. Before
+  /// Linux 5.8, CAP_SYS_ADMIN takes the place of CAP_BPF.
   public Set<Capability> wanted() {
     boolean hasCapBpf = privileges.kernel().map(version -> version.isAtLeast(5, 8)).orElse(true);
     return EnumSet.of(
@@ -68,8 +69,9 @@ public final class CapabilityRemedy {
     return script().filter(Files::isReadable).flatMap(FileCapabilities::of).isPresent();
   }
 
-  /// Returns the root command that installs the helper for this user, or empty if it would not
-  /// help.
+  /// Returns the command, to be run as root, that installs the helper for this user. Returns empty
+  /// if the helper would have no effect: no launcher script started this JVM, NoNewPrivs is set, or
+  /// the bounding set lacks a required capability.
   public Optional<String> setcap() {
     if (script().isEmpty() || privileges.status().noNewPrivileges() || !outOfReach().isEmpty()) {
       return Optional.empty();
@@ -101,8 +103,8 @@ public final class CapabilityRemedy {
     return "rm -f " + HELPER_PATH_PREFIX + privileges.uid();
   }
 
-  /// Returns a command prefix with which root runs the program once as this user with the
-  /// capabilities, or empty if it would not help.
+  /// Returns a command prefix with which root can run the program once, as this user and with the
+  /// required capabilities. Returns empty if the bounding set lacks one of them.
   ///
   /// @param gid this user's group ID
   public Optional<String> prefix(long gid) {
@@ -115,7 +117,7 @@ public final class CapabilityRemedy {
             .formatted(privileges.uid(), gid, names, names));
   }
 
-  /// Returns the systemd unit setting that grants the capabilities.
+  /// Returns the systemd unit setting that grants the required capabilities.
   public String unitLines() {
     String names = wanted().stream().map(Capability::name).collect(Collectors.joining(" "));
     return "AmbientCapabilities=" + names;
@@ -137,8 +139,8 @@ public final class CapabilityRemedy {
         .orElseGet(() -> "run it as a systemd service with " + unitLines());
   }
 
-  /// Returns whether the `java` executable has all required file capabilities. If the process still
-  /// lacks them, the kernel has ignored them.
+  /// Returns whether the `java` executable has all required file capabilities. If it does and the
+  /// process still lacks capabilities, the kernel has ignored the file capabilities.
   public boolean isGivenInVain() {
     return launcher
         .flatMap(JavaLauncher::capabilities)

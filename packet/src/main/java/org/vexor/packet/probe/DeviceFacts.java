@@ -18,19 +18,22 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetdevFeatures;
 import org.vexor.linux.netlink.NetdevQueues;
 
-/// The properties of an interface, as reported by the kernel and the driver. Reading them needs no
-/// privileges.
+/// The properties of a network interface, as reported by the kernel and the driver. Except for
+/// `programName`, reading them needs no privileges.
 ///
-/// @param driver empty if not reported, as for the loopback
-/// @param channels empty if the driver does not report channels
+/// @param link the interface's name, index, flags and MTU
+/// @param driver the driver; empty if it is not reported, as for the loopback interface
+/// @param channels the queue counts, as listed by `ethtool -l`; empty if the driver does not report
+///   them
 /// @param features the XDP features; empty before Linux 6.3
-/// @param offloads as listed by `ethtool -k`
-/// @param rssQueues the queues in the RSS indirection table; empty if none is reported
+/// @param offloads the offloads, as listed by `ethtool -k`
+/// @param rssQueues the queues in the RSS indirection table; empty if no table is reported
 /// @param takenQueues the queues that any AF_XDP socket is bound to; empty before Linux 6.14
 /// @param program the attached XDP program, whichever process owns it
-/// @param programName its name; empty if there is none, or without CAP_SYS_ADMIN
+/// @param programName the name of that program; empty if there is no program, or the process lacks
+///   CAP_SYS_ADMIN
 /// @param vlans the VLAN interfaces on top of this one
-/// @param node the device's NUMA node, or -1
+/// @param node the device's NUMA node, or -1 if it is unknown
 public record DeviceFacts(
     Link link,
     Optional<DriverInfo> driver,
@@ -135,7 +138,7 @@ public record DeviceFacts(
     return channels.map(Channels::receiveQueues).filter(count -> count > 0).orElse(link.rxQueues());
   }
 
-  /// Returns whether an offload is enabled.
+  /// Returns whether the offload with this name, such as `rx-lro`, is enabled.
   public boolean has(String offload) {
     return offloads.stream()
         .anyMatch(candidate -> candidate.name().equals(offload) && candidate.active());

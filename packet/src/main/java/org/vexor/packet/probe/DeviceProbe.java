@@ -7,8 +7,8 @@ import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevFeatures;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
-/// Predicts from [DeviceFacts] whether and in which mode the XDP program would attach. Actually
-/// attaching it would disturb the host's traffic.
+/// Predicts from [DeviceFacts] whether and in which mode the XDP program would attach. It does not
+/// try to attach the program, because that would disturb the host's traffic.
 public final class DeviceProbe {
   /// The largest MTU for single-buffer native XDP: a 4096-byte page minus headroom (256),
   /// skb_shared_info (320) and the Ethernet header (14). Measured on veth with Linux 6.18, where
@@ -17,7 +17,9 @@ public final class DeviceProbe {
 
   private final AsRoot root;
 
-  /// @param root how to run a suggested fix as root
+  /// Creates a probe.
+  ///
+  /// @param root how the user runs a suggested fix as root
   public DeviceProbe(AsRoot root) {
     this.root = root;
   }

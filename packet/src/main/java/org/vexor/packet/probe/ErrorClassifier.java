@@ -6,10 +6,11 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.process.Capability;
 
-/// Maps a failed system call to a [Cause]. One errno can have several causes, which the process's
-/// privileges distinguish.
+/// Maps a failed system call to a [Cause]. One errno can have several causes, so this class uses
+/// the process's privileges to distinguish them.
 final class ErrorClassifier {
-  /// The locked memory to allow for the BPF maps and whatever else the process has locked.
+  /// The lowest RLIMIT_MEMLOCK that is considered enough for the BPF maps, with a margin for other
+  /// memory that the process has locked.
   private static final long MIN_MEMLOCK_BYTES = 4L << 20;
 
   private final Privileges privileges;
@@ -50,6 +51,7 @@ final class ErrorClassifier {
         Cause.KERNEL, "the BPF verifier rejected the XDP program: " + last, "run a newer kernel");
   }
 
+  /// Classifies EPERM or EACCES. `missing` lists the required capabilities that the process lacks.
   private Probe permissionDenied(KernelException failure, List<Capability> missing) {
     if (!missing.isEmpty()) {
       String names = missing.stream().map(Capability::name).collect(Collectors.joining(", "));
@@ -125,7 +127,7 @@ final class ErrorClassifier {
     return new Probe.Unsupported(Cause.SECCOMP, reason, seccompFix(failure.call(), privileges));
   }
 
-  /// Returns the fix that allows a call in the seccomp profile.
+  /// Returns the advice to allow the system call `call` in the seccomp profile.
   static String seccompFix(String call, Privileges privileges) {
     String seccompFix = "allow " + call + " in the seccomp profile ";
     return privileges.container().isContainer()

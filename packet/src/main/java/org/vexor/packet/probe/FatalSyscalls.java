@@ -15,8 +15,8 @@ import org.vexor.linux.Syscall;
 /// an error, as systemd's `SystemCallFilter=` does without `SystemCallErrorNumber=`.
 ///
 /// A process cannot test this on itself. If a filter is active, a child process makes the calls
-/// with harmless arguments, and is restarted after each fatal one. The test takes a fraction of a
-/// second and runs only once.
+/// with harmless arguments. Each time a call kills it, a new child continues with the remaining
+/// calls. The test takes a fraction of a second and runs only once.
 final class FatalSyscalls {
   private static final FatalSyscalls NONE = new FatalSyscalls(Set.of());
   private static final long TIMEOUT_SECONDS = 5;
@@ -27,17 +27,19 @@ final class FatalSyscalls {
     this.calls = calls;
   }
 
-  /// Computes the result on first use and caches it. It stays valid because a seccomp filter cannot
-  /// be removed.
+  /// Computes the result on first use and caches it. The result stays valid because a seccomp
+  /// filter cannot be removed.
   private static final class Holder {
     static final FatalSyscalls INSTANCE = find();
   }
 
+  /// Returns the fatal calls of this process. There are none if no seccomp filter is active.
   static FatalSyscalls of(Privileges privileges) {
     return privileges.isFiltered() ? Holder.INSTANCE : NONE;
   }
 
-  /// Returns the failure for the first of the given calls that is fatal, if any.
+  /// Returns a probe result that describes the first fatal call among `candidates`, or empty if
+  /// none is fatal.
   Optional<Probe.Unsupported> firstFatal(Privileges privileges, Syscall... candidates) {
     for (Syscall call : candidates) {
       if (calls.contains(call)) {

@@ -10,15 +10,15 @@ import org.vexor.linux.process.FileCapabilities;
 
 /// The `java` executable of this process, for diagnosing its file capabilities.
 ///
-/// An executable with file capabilities runs in secure-execution mode (AT_SECURE). The loader then
-/// ignores LD_LIBRARY_PATH, and ignores `$ORIGIN` outside its trusted directories (glibc,
-/// elf/dl-load.c). Debian trusts /lib and /usr/lib, so a JDK in /usr/lib/jvm starts; other
-/// distributions trust /lib64 and /usr/lib64. Anywhere else, java fails with "libjli.so: cannot
-/// open shared object file".
+/// An executable with file capabilities runs in secure-execution mode (AT_SECURE). The dynamic
+/// loader then ignores LD_LIBRARY_PATH, and ignores `$ORIGIN` outside its trusted directories
+/// (glibc, elf/dl-load.c). Debian trusts /lib and /usr/lib, so a JDK in /usr/lib/jvm starts; other
+/// distributions trust /lib64 and /usr/lib64. A JDK anywhere else fails with "libjli.so: cannot
+/// open shared object file", unless that library is in ldconfig's cache.
 ///
-/// @param program the real path, with symbolic links resolved
-/// @param capabilities its file capabilities, if any
-/// @param nosuid whether its file system is mounted nosuid, which disables them
+/// @param program the real path of the executable, with symbolic links resolved
+/// @param capabilities the executable's file capabilities, if any
+/// @param nosuid whether its file system is mounted nosuid, which disables file capabilities
 /// @param findable whether the loader finds `libjli.so` in secure-execution mode
 public record JavaLauncher(
     Path program, Optional<FileCapabilities> capabilities, boolean nosuid, boolean findable) {
@@ -27,12 +27,13 @@ public record JavaLauncher(
   private static final int MOUNT_POINT = 1;
   private static final int MOUNT_OPTIONS = 3;
 
-  /// Returns the launcher of the running JVM, or empty if it has none.
+  /// Inspects the `java` executable of the running JVM. Returns empty if it does not exist or
+  /// cannot be inspected.
   public static Optional<JavaLauncher> here(HostFiles files) {
     return at(Path.of(System.getProperty("java.home", "/"), "bin", "java"), files);
   }
 
-  /// Inspects a `java` executable. Returns empty if it does not exist.
+  /// Inspects a `java` executable. Returns empty if it does not exist or cannot be inspected.
   static Optional<JavaLauncher> at(Path java, HostFiles files) {
     try {
       Path program = java.toRealPath();
@@ -57,6 +58,7 @@ public record JavaLauncher(
     return libraries(program);
   }
 
+  /// Returns whether the file system that holds `program` is mounted nosuid.
   private static boolean isNosuid(Path program, HostFiles files) {
     String longestMountPoint = "";
     boolean nosuid = false;

@@ -13,11 +13,11 @@ import org.vexor.linux.process.ResourceLimit;
 
 /// The privileges and limits of a process, and the kernel version.
 ///
-/// @param status capabilities and seccomp mode
+/// @param status the capabilities and the seccomp mode
 /// @param uid the effective user ID
 /// @param container evidence of a container or user namespace
 /// @param lockedMemory RLIMIT_MEMLOCK, which [Capability#CAP_IPC_LOCK] overrides
-/// @param kernel empty if unknown
+/// @param kernel the kernel version, or empty if it is unknown
 public record Privileges(
     ProcessStatus status,
     long uid,
@@ -35,8 +35,8 @@ public record Privileges(
         KernelVersion.read(files));
   }
 
-  /// A kind of privileged operation. It is allowed by a specific capability, or by an older,
-  /// broader capability that includes the specific one.
+  /// A kind of privileged operation. Either its specific capability or a broader one allows it. If
+  /// no broader capability exists, the specific one is given twice.
   enum Need {
     RAW_SOCKETS(Capability.CAP_NET_RAW, Capability.CAP_NET_RAW),
     NETWORK_ADMINISTRATION(Capability.CAP_NET_ADMIN, Capability.CAP_SYS_ADMIN),

@@ -6,7 +6,7 @@ import java.util.Optional;
 public sealed interface Probe {
   /// The feature works.
   ///
-  /// @param how the mode, or empty if there is only one
+  /// @param how the mode in which it works, such as `native`; may be empty
   record Supported(String how) implements Probe {}
 
   /// The feature does not work.
@@ -16,6 +16,8 @@ public sealed interface Probe {
   record Unsupported(Cause cause, String why, String remedy) implements Probe {}
 
   /// Support could not be determined, for example for lack of permission.
+  ///
+  /// @param why the reason
   record Unknown(String why) implements Probe {}
 
   /// Returns this result if it is [Unsupported], and otherwise empty.

@@ -3,8 +3,11 @@ package org.vexor.packet.probe;
 import java.util.Optional;
 import org.vexor.linux.host.HostFiles;
 
-/// The environment of this process, from which the probes are created.
+/// The environment of this process (its privileges and the host's files), and a factory for the
+/// probes that test which backends work in it.
 ///
+/// @param files access to files such as those in /proc and /sys
+/// @param privileges the capabilities and limits of the process
 /// @param launcher the `java` executable, if known
 /// @param root how the user runs a command as root
 public record Surroundings(

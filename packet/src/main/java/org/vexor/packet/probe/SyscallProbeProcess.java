@@ -5,9 +5,9 @@ import java.util.List;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.process.ResourceLimit;
 
-/// The child process that [FatalSyscalls] starts to find the system calls that a seccomp filter
-/// kills. It prints the name of each call before making it, so if it is killed, its last line names
-/// the fatal call.
+/// The child process that [FatalSyscalls] starts to find the system calls for which a seccomp
+/// filter kills the caller. It prints the name of each call before making it, so if it is killed,
+/// its last line names the fatal call.
 final class SyscallProbeProcess {
   /// The last line that this process prints if it survives all calls.
   static final String ALIVE = "alive";

@@ -26,8 +26,8 @@ public final class UringSupport {
     this.root = root;
   }
 
-  /// Returns a failure if a seccomp filter would kill the process for using io_uring, and otherwise
-  /// empty.
+  /// Checks whether a seccomp filter would kill the process for using io_uring. Returns a
+  /// description of that failure, or empty if the calls are safe.
   public Optional<Probe.Unsupported> deadly() {
     return FatalSyscalls.of(privileges)
         .firstFatal(
@@ -40,6 +40,7 @@ public final class UringSupport {
     if (deadly.isPresent()) {
       return deadly.get();
     }
+    // A minimal ring, with 4 submission and 8 completion entries.
     try (IoUring _ = IoUring.open(4, 8)) {
       return switch (UringProbe.run()) {
         case UringProbe.Supported(String mode) -> new Probe.Supported(mode);

@@ -7,8 +7,8 @@ import org.vexor.linux.xdp.XdpSocket;
 import org.vexor.linux.xdp.XdpSocketOptions;
 import org.vexor.linux.xdp.program.XdpFilter;
 
-/// Probes whether this process may use AF_XDP, by opening a socket and loading the program. Nothing
-/// is bound or attached.
+/// Probes whether this process may use AF_XDP, by opening a socket and loading the XDP program.
+/// Nothing is bound or attached.
 public final class XdpSupport {
   /// The options of the test socket. They need so little locked memory that RLIMIT_MEMLOCK cannot
   /// be the cause of a failure.
@@ -25,7 +25,7 @@ public final class XdpSupport {
     classifier = new ErrorClassifier(privileges, remedy);
   }
 
-  /// Opens and closes an AF_XDP socket with a UMEM and rings.
+  /// Tests whether an AF_XDP socket can be opened, with its rings and its UMEM (packet memory).
   public Probe socket() {
     try (XdpSocket _ = XdpSocket.open(MINIMAL_OPTIONS)) {
       return new Probe.Supported("");
@@ -34,13 +34,13 @@ public final class XdpSupport {
     }
   }
 
-  /// Returns a failure if a seccomp filter would kill the process for calling bpf(), and otherwise
-  /// empty.
+  /// Checks whether a seccomp filter would kill the process for calling bpf(). Returns a
+  /// description of that failure, or empty if the call is safe.
   public Optional<Probe.Unsupported> deadly() {
     return FatalSyscalls.of(privileges).firstFatal(privileges, Syscall.BPF);
   }
 
-  /// Loads and unloads the BPF maps and the XDP program.
+  /// Tests whether the BPF maps and the XDP program can be loaded, and unloads them again.
   public Probe program() {
     Optional<Probe.Unsupported> deadly = deadly();
     if (deadly.isPresent()) {

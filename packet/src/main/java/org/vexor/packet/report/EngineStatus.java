@@ -19,7 +19,7 @@ import org.vexor.packet.TrafficCounters;
 /// A snapshot of an engine's backend, traffic and drops.
 ///
 /// @param ports the bound addresses
-/// @param backend the backend in use, and those that were tried
+/// @param backend the report on the backend in use, and on those that were tried
 /// @param kernel the kernel release, as printed by `uname -r`
 /// @param totals the traffic since the engine was opened
 /// @param drops the non-zero drop counts; the kernel's own counters are in `backend`
@@ -76,7 +76,8 @@ public record EngineStatus(
     return other.compareTo(backend.backend()) > 0;
   }
 
-  /// Formats the status for an operator.
+  /// Formats the ports, the backend, and the failed attempts and notes with their fixes, for an
+  /// operator. Traffic and drops are not included.
   public String toText() {
     var text = new StringBuilder();
     line(text, "port", ports.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));

@@ -14,10 +14,11 @@ public final class RateSampler {
   /// The number of samples that are kept: 61 samples span 60 one-second intervals.
   private static final int MAX_SAMPLES = 61;
 
-  /// How much less than a second may pass between two samples, to allow for timer jitter.
+  /// A sample may be taken this much earlier than one second after the previous one, to allow for
+  /// timer jitter.
   private static final long TOLERANCE_NS = 100_000_000L;
 
-  // The indexes of the counters within a sample, followed by their number.
+  // The indexes of the counters within a sample. COUNTERS_PER_SAMPLE is the size of a sample.
   private static final int RECEIVED = 0;
   private static final int RECEIVED_BYTES = 1;
   private static final int SENT = 2;
@@ -30,7 +31,7 @@ public final class RateSampler {
   private final long[] timesNs = new long[MAX_SAMPLES];
   private final long[][] counts = new long[MAX_SAMPLES][COUNTERS_PER_SAMPLE];
 
-  /// The number of samples taken. The newest is at `sampleCount - 1`, modulo [#MAX_SAMPLES].
+  /// The number of samples taken. The newest is at index `sampleCount - 1`, modulo [#MAX_SAMPLES].
   private int sampleCount;
 
   private volatile Measured measured = new Measured(Optional.empty(), Optional.empty());
@@ -80,6 +81,7 @@ public final class RateSampler {
     return sample % MAX_SAMPLES;
   }
 
+  /// Returns the rates between the samples at two array indexes.
   private Rates ratesBetween(int from, int to) {
     double seconds = (timesNs[to] - timesNs[from]) / 1e9;
     return new Rates(

@@ -2,7 +2,7 @@ package org.vexor.packet.report;
 
 /// Measured traffic rates.
 ///
-/// @param seconds the length of the measurement
+/// @param seconds the duration of the measurement
 /// @param receivedPackets datagrams received per second
 /// @param receivedBits payload bits received per second
 /// @param sentPackets datagrams sent per second

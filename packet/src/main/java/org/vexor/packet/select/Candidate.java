@@ -7,6 +7,7 @@ import org.vexor.packet.PacketEngine;
 
 /// A backend that a [FallbackChain] can try.
 interface Candidate {
+  /// Returns the backend that this candidate opens.
   Backend backend();
 
   /// Predicts the result of [#open], without side effects.
@@ -19,8 +20,9 @@ interface Candidate {
 
   /// An engine that a candidate has opened.
   ///
-  /// @param nestedAttempts for the report, the failed attempts to open the socket engine that an
-  ///   AF_XDP engine is layered on; empty for other backends
+  /// @param nestedAttempts failed attempts to include in the engine's report. An AF_XDP engine is
+  ///   layered on a socket engine, and lists here the socket backends that could not be opened; the
+  ///   list is empty for other backends
   record Opened(PacketEngine engine, List<Attempt> nestedAttempts) {
     Opened(PacketEngine engine) {
       this(engine, List.of());

@@ -53,7 +53,7 @@ final class FallbackChain {
         selection.wanted().word() + " cannot be used: " + last.outcome(), last.remedy(), last);
   }
 
-  /// Predicts the result of each attempt that [#open] could make, in order.
+  /// Predicts the result of each attempt that [#open] could make, in order of preference.
   List<Prospect> prospects(Selection selection) {
     Optional<Backend> requested = selection.wanted().backend();
     try (var _ = EffectiveCapabilities.raise()) {

@@ -19,16 +19,20 @@ sealed interface InterfaceChoice {
   record Chosen(Link link, String why) implements InterfaceChoice {}
 
   /// No interface is usable, or the choice is ambiguous.
+  ///
+  /// @param outcome the reason, for reports
+  /// @param remedy a suggested fix, or empty
   record None(String outcome, String remedy) implements InterfaceChoice {}
 
-  /// Documentation addresses (RFC 5737, RFC 3849). They have no specific route, so looking them up
-  /// finds the default route.
+  /// An IPv4 documentation address (RFC 5737). It has no specific route, so looking it up finds the
+  /// default route.
   Endpoint ROUTE_PROBE_V4 = Endpoint.parse("192.0.2.1:9");
 
+  /// An IPv6 documentation address (RFC 3849), for finding the default IPv6 route.
   Endpoint ROUTE_PROBE_V6 = Endpoint.parse("[2001:db8::1]:9");
 
-  /// Chooses an interface from the kernel's links, addresses and routes. It never guesses between
-  /// several.
+  /// Chooses an interface from the kernel's links, addresses and routes. If several interfaces are
+  /// plausible, it chooses none.
   static InterfaceChoice of(
       NetworkSnapshot network, Endpoint bind, Optional<String> requestedName) {
     Endpoint probe = bind.isIpv4() ? ROUTE_PROBE_V4 : ROUTE_PROBE_V6;

@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 /// A Solana validator that is running on this host, or is installed as an enabled service. It may
 /// fail to start if Vexor occupies the XDP hook or the NIC queue that it needs.
 ///
-/// @param evidence the name of its executable, and the process or systemd unit in which that was
-///   found
-/// @param needsProgram whether it attaches its own XDP program, as Firedancer and Agave in
-///   zero-copy mode do; otherwise it needs queue 0
+/// @param evidence the name of its executable, and the process or systemd unit in which that name
+///   was found
+/// @param needsProgram whether it attaches its own XDP program, as Firedancer always does and Agave
+///   does in zero-copy mode; otherwise it needs only queue 0
 record LocalValidator(String evidence, boolean needsProgram) {
   private static final Pattern PROGRAM =
       Pattern.compile(
@@ -46,12 +46,15 @@ record LocalValidator(String evidence, boolean needsProgram) {
     return found.stream().max(Comparator.comparing(LocalValidator::needsProgram));
   }
 
+  /// Returns the validator that a command line starts, if any. `origin` names the process or
+  /// systemd unit that the command line belongs to.
   private static Optional<LocalValidator> of(String command, String origin) {
     Matcher program = PROGRAM.matcher(command);
     if (!program.lookingAt()) {
       return Optional.empty();
     }
     String name = program.group(1);
+    // Names without "validator" are Firedancer's executables.
     return Optional.of(
         new LocalValidator(
             name + ", " + origin,

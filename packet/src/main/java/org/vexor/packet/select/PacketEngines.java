@@ -20,6 +20,8 @@ public final class PacketEngines {
     return new FallbackChain(candidates);
   }
 
+  /// Returns the AF_XDP, io_uring and recvmmsg candidates, in order of preference. `wrapping`
+  /// decorates each socket engine that they open.
   private static List<Candidate> onKernelSockets(UnaryOperator<SocketEngine> wrapping) {
     var uring = new SocketCandidates.Uring(wrapping);
     var batch = new SocketCandidates.Batch(wrapping);
@@ -34,8 +36,9 @@ public final class PacketEngines {
     return fallbackChain().open(selection);
   }
 
-  /// Like [#open(Selection)], but decorates the kernel socket engine, including the one that AF_XDP
-  /// is layered on. Linux only: JDK sockets are not tried.
+  /// Like [#open(Selection)], but decorates the engine that uses kernel sockets (io_uring or
+  /// recvmmsg). If AF_XDP is selected, the decorator is applied to the socket engine that AF_XDP is
+  /// layered on. Linux only: JDK sockets are not tried.
   ///
   /// @param wrapping the decorator. It is called for every socket engine that is opened during
   ///   selection, and the returned engine uses the result of the last call
@@ -68,14 +71,14 @@ public final class PacketEngines {
     }
   }
 
-  /// Returns a view of the first engine of a group, whose counters and report cover the whole
-  /// group.
+  /// Returns an engine that forwards to the first engine of `group`, but whose counters and report
+  /// cover the whole group.
   public static PacketEngine reportingFor(List<PacketEngine> group) {
     return group.size() == 1 ? group.getFirst() : new GroupView(group);
   }
 
-  /// Probes the backends without side effects, fastest first. [#open] would use the first
-  /// [Prospect.Open].
+  /// Predicts the availability of each backend that `selection` allows, fastest first and without
+  /// side effects. [#open] would use the first one that is a [Prospect.Open].
   public static List<Prospect> prospects(Selection selection) {
     return fallbackChain().prospects(selection);
   }

@@ -2,9 +2,9 @@ package org.vexor.packet.select;
 
 import org.vexor.packet.Backend;
 
-/// The predicted result of opening a backend now.
+/// A prediction of whether a backend could be opened now.
 public sealed interface Prospect {
-  /// Returns the backend.
+  /// Returns the backend that the prediction is about.
   Backend backend();
 
   /// The backend appears to be available.

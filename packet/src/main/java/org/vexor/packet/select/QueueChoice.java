@@ -5,7 +5,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Which receive queues of a device to use.
+/// Specifies which receive queues of a network interface AF_XDP uses.
 public sealed interface QueueChoice {
   /// Every queue, except those that another program's AF_XDP socket is bound to, or that a
   /// validator on this host may need.
@@ -14,7 +14,7 @@ public sealed interface QueueChoice {
   /// Every queue, so that no flow is missed.
   record All() implements QueueChoice {}
 
-  /// Queues 0 to `count` - 1.
+  /// The first `count` queues, starting with queue 0.
   record First(int count) implements QueueChoice {
     public First {
       if (count < 1) {

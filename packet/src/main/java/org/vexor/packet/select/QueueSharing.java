@@ -20,7 +20,7 @@ final class QueueSharing {
 
   private QueueSharing() {}
 
-  /// Returns the queues among `all` that Vexor may use on this device.
+  /// Returns the queues among `allQueues` that Vexor may use on this device.
   static List<Integer> available(List<Integer> all, DeviceFacts device) {
     // A validator on the host does not use a container's veth or the loopback interface.
     boolean isVirtual = device.link().kind().equals("veth") || device.link().isLoopback();
@@ -32,10 +32,13 @@ final class QueueSharing {
         isVirtual ? Optional.empty() : LocalValidator.find(Path.of("/")));
   }
 
-  /// Returns the queues among `all` that Vexor may use.
+  /// Returns the queues among `allQueues` that Vexor may use.
   ///
+  /// @param allQueues the IDs of all queues, in ascending order from 0
   /// @param activeQueueCount the number of active receive queues
   /// @param boundQueues the queues to which another AF_XDP socket is bound
+  /// @param isPhysical whether the device has a known hardware driver
+  /// @param validator the validator that was found on this host, if any
   /// @throws PortException if the validator needs the interface's XDP hook or its only queue
   static List<Integer> available(
       List<Integer> all,
@@ -55,7 +58,8 @@ final class QueueSharing {
         validator.isPresent() || (isPhysical && activeQueueCount >= MANY_QUEUES) ? 1 : 0;
     List<Integer> allowed = all.subList(firstAllowedQueue, all.size());
     List<Integer> free = allowed.stream().filter(queue -> !boundQueues.contains(queue)).toList();
-    // If no active queue is free, keep the occupied ones, so that binding reports the conflict.
+    // If no active queue is free, also return the occupied ones, so that binding them fails and
+    // reports the conflict.
     return free.isEmpty() || free.getFirst() >= activeQueueCount ? allowed : free;
   }
 }

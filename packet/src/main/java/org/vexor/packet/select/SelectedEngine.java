@@ -16,8 +16,9 @@ final class SelectedEngine extends ForwardingEngine {
 
   /// Wraps the engine that was selected.
   ///
-  /// @param earlierAttempts the attempts that failed during selection. One is left out of the
-  ///   report if the engine reports a newer failed attempt of the same backend
+  /// @param earlierAttempts the attempts that failed or were skipped during selection. One is left
+  ///   out of the report if its backend is not in use and the engine reports a newer attempt of
+  ///   that backend
   SelectedEngine(PacketEngine engine, List<Attempt> earlierAttempts) {
     super(engine);
     this.earlierAttempts = List.copyOf(earlierAttempts);

@@ -12,11 +12,11 @@ import org.vexor.packet.xdp.device.DeviceMode;
 /// @param networkInterface the name of the interface for AF_XDP, or empty to select it
 ///   automatically
 /// @param xdpMode the XDP mode
-/// @param queues the receive queues to use
-/// @param confirmSeconds the XDP program is detached after this timeout unless
-///   [PacketEngines#confirm] is called, so that it cannot lock an operator out of a remote host; 0
-///   disables the timeout
-/// @param engine the size and number of the engine's frames
+/// @param queues the receive queues that AF_XDP uses
+/// @param confirmSeconds the timeout after which the XDP program is detached unless
+///   [PacketEngines#confirm] has been called, so that the program cannot lock an operator out of a
+///   remote host; 0 disables the timeout
+/// @param engine the engine's buffer sizes
 public record Selection(
     Wanted wanted,
     Endpoint bind,
@@ -25,7 +25,7 @@ public record Selection(
     QueueChoice queues,
     int confirmSeconds,
     EngineOptions engine) {
-  /// Selects the fastest available backend for this address.
+  /// Returns the default criteria, which select the fastest available backend for this address.
   public static Selection automatic(Endpoint bind) {
     return new Selection(
         Wanted.AUTO,
@@ -37,6 +37,7 @@ public record Selection(
         EngineOptions.DEFAULT);
   }
 
+  /// Returns a copy that requests another backend.
   public Selection withWanted(Wanted other) {
     return new Selection(other, bind, networkInterface, xdpMode, queues, confirmSeconds, engine);
   }
@@ -53,6 +54,7 @@ public record Selection(
     return new Selection(wanted, bind, networkInterface, xdpMode, other, confirmSeconds, engine);
   }
 
+  /// Returns a copy with another [#confirmSeconds] timeout.
   public Selection withConfirmation(int seconds) {
     return new Selection(wanted, bind, networkInterface, xdpMode, queues, seconds, engine);
   }

@@ -17,14 +17,15 @@ import org.vexor.packet.uring.UringEngine;
 
 /// The candidates for backend selection that use kernel sockets and need no privileges.
 final class SocketCandidates {
+  /// The end of the error message for a backend that works only on Linux.
   static final String NEEDS_LINUX =
       "needs Linux, this is " + System.getProperty("os.name", "unknown");
 
   private SocketCandidates() {}
 
-  /// A candidate whose engine can also serve as the socket engine beneath AF_XDP. Each
-  /// implementation passes the engine that it opens through its `wrapping` function, which may
-  /// decorate it.
+  /// A candidate whose engine can also serve as the socket engine that AF_XDP is layered on. Each
+  /// implementation applies its `wrapping` function, which may add a decorator, to the engine that
+  /// it opens.
   interface SocketCandidate extends Candidate {
     /// Opens the socket engine.
     ///
@@ -69,7 +70,7 @@ final class SocketCandidates {
       try {
         return wrapping.apply(new UringEngine(options));
       } catch (PortException e) {
-        // The probe gives a more specific cause.
+        // Run the io_uring probe, which can determine a more specific cause of the failure.
         if (environment.uring().receive()
             instanceof Probe.Unsupported(Cause _, String why, String remedy)) {
           throw new PortException(why, remedy, e);

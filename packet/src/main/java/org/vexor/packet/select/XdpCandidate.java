@@ -24,21 +24,25 @@ import org.vexor.packet.xdp.device.NicLayout;
 /// The AF_XDP candidate for backend selection. It opens AF_XDP on one interface, layered on the
 /// best available socket engine.
 final class XdpCandidate implements Candidate {
-  /// The minimum ring size. It does not shrink with the number of queues, because one peer's burst
-  /// is one flow and lands on one queue.
+  /// The minimum size of a receive ring. It does not shrink as the number of queues grows, because
+  /// a burst from one peer is a single flow and arrives on a single queue.
   private static final int MIN_RING_ENTRIES = 2048;
 
   /// The largest ring size that NIC drivers report.
   private static final int MAX_RING_ENTRIES = 8192;
 
-  /// Limits the UMEM to 512 MiB, which reduces the frames per queue beyond 128 queues.
+  /// The maximum number of frames (packet buffers) that this class requests on its own. It limits
+  /// the UMEM, the packet memory of AF_XDP, to 512 MiB. With more than 128 queues, each queue
+  /// therefore gets fewer frames.
   private static final int MAX_FRAMES = 1 << 18;
 
   private static final int TRANSMIT_ENTRIES = 2048;
 
   private final List<SocketCandidate> socketCandidates;
 
-  /// @param socketCandidates the socket backends to layer on, in order of preference
+  /// Creates the candidate.
+  ///
+  /// @param socketCandidates the socket backends to layer AF_XDP on, in order of preference
   XdpCandidate(List<SocketCandidate> socketCandidates) {
     this.socketCandidates = List.copyOf(socketCandidates);
   }
@@ -96,7 +100,7 @@ final class XdpCandidate implements Candidate {
 
   /// Returns the AF_XDP options, including the queues and ring sizes, for a selection and a device.
   ///
-  /// @throws PortException if a requested queue does not exist
+  /// @throws PortException if a requested queue does not exist, or a validator needs the interface
   private static XdpOptions options(Selection selection, DeviceFacts device) {
     String name = device.link().name();
     List<Integer> queues = queueIds(selection.queues(), device, name);
@@ -110,7 +114,7 @@ final class XdpCandidate implements Candidate {
         .withConfirmation(selection.confirmSeconds());
   }
 
-  /// Returns how many of these queues are currently active.
+  /// Returns how many of these queues are currently active, but at least 1.
   private static int activeCount(List<Integer> queues, DeviceFacts device) {
     NicLayout nic = NicLayout.read(device.link().name());
     return new NicLayout(Math.max(nic.queues(), device.receiveQueues()), nic.ringEntries())
@@ -127,8 +131,8 @@ final class XdpCandidate implements Candidate {
         Math.max(requested.receiveFrames(), frames), requested.sendFrames());
   }
 
-  /// Divides the selected queues among at most `engines` selections, one for each engine. Returns
-  /// an empty list if no interface can be chosen.
+  /// Divides the selected queues among at most `engineCount` selections, one for each engine.
+  /// Returns an empty list if no interface can be chosen.
   static List<Selection> split(Selection selection, int engines) {
     if (!(chooseInterface(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
       return List.of();
@@ -162,6 +166,7 @@ final class XdpCandidate implements Candidate {
     if (!SocketCandidates.isLinux()) {
       throw new PortException("AF_XDP " + SocketCandidates.NEEDS_LINUX, "");
     }
+    // Fail early if a seccomp filter would kill the process for calling bpf().
     SocketCandidates.throwIfPresent(Surroundings.here().xdp().deadly());
     try {
       return switch (chooseInterface(selection)) {
@@ -195,6 +200,8 @@ final class XdpCandidate implements Candidate {
     }
   }
 
+  /// Opens the socket engine of the first candidate that works, and adds the failed attempts to
+  /// `nestedAttempts`. Throws the last failure if no candidate works.
   private SocketEngine socketCandidates(Selection selection, List<Attempt> nestedAttempts) {
     PortException last = new PortException("AF_XDP needs a socket backend to fall back on", "");
     for (SocketCandidate candidate : socketCandidates) {
@@ -208,8 +215,8 @@ final class XdpCandidate implements Candidate {
     throw last;
   }
 
-  /// Returns the receive ring size: half of a queue's frames, so that the other half can wait in
-  /// the fill ring, within the ring size limits.
+  /// Returns the size of a receive ring, between [#MIN_RING_ENTRIES] and [#MAX_RING_ENTRIES]. It is
+  /// about half of a queue's frames, so that the other half can wait in the fill ring.
   static int ringEntries(int framesPerQueue) {
     return Math.clamp(
         Integer.highestOneBit(framesPerQueue) / 2, MIN_RING_ENTRIES, MAX_RING_ENTRIES);
@@ -221,12 +228,12 @@ final class XdpCandidate implements Candidate {
     return choice instanceof QueueChoice.Auto ? QueueSharing.available(queueIds, device) : queueIds;
   }
 
-  /// Resolves a queue choice to queue IDs.
+  /// Resolves a queue choice to queue IDs. The choices `all` and `auto` also include the queues
+  /// that may become active later.
   ///
   /// @param activeQueues the device's current number of receive queues, or 0 if unknown
-  /// @param maxQueues the maximum number of receive queues of the device. The choices `all` and
-  ///   `auto` include queues that become active later
-  /// @param name the interface name, for error messages
+  /// @param maxQueues the maximum number of receive queues of the device
+  /// @param interfaceName the interface name, for error messages
   static List<Integer> queueIds(QueueChoice choice, int activeQueues, int maxQueues, String name) {
     List<Integer> selectedIds =
         switch (choice) {

@@ -101,6 +101,7 @@ final class ConnectedSocketsTest {
     return bytes;
   }
 
+  /// The source address of the datagram that [#receiveAtPeer] returned last.
   private InetSocketAddress lastSender = new InetSocketAddress(0);
 
   @Test

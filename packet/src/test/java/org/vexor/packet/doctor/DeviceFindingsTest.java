@@ -21,7 +21,10 @@ import org.vexor.packet.probe.DeviceFacts;
 final class DeviceFindingsTest {
   private static final int UP = 1;
   private static final int RUNNING = 0x40;
+
+  /// The features NETDEV_XDP_ACT_BASIC (1), REDIRECT (2) and NDO_XMIT (4).
   private static final NetdevFeatures NATIVE_XDP_FEATURES = new NetdevFeatures(1 | 2 | 4, 0, 0);
+
   private static final NetdevFeatures NO_XDP_FEATURES = new NetdevFeatures(0, 0, 0);
 
   /// Two NUMA nodes with two CPUs each.
@@ -35,6 +38,7 @@ final class DeviceFindingsTest {
     return new Link(3, "eth7", 0x020000000001L, mtu, flags, 6, 2, 0, 0);
   }
 
+  /// Returns an ixgbe NIC on NUMA node 1 that uses 8 of its 63 channels and has one VLAN interface.
   private static DeviceFacts device(
       Link link, Optional<NetdevFeatures> features, List<String> enabledOffloads, int... rss) {
     return new DeviceFacts(

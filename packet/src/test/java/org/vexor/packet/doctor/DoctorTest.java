@@ -20,6 +20,7 @@ final class DoctorTest {
   private static final Selection V0 =
       Selection.automatic(Endpoint.parse("0.0.0.0:9004")).withInterface("v0");
 
+  /// Runs the doctor on the interface `v0`, and returns the finding with this topic.
   private static Finding find(String topic) {
     List<Finding> findings = new Doctor(Surroundings.here()).examine(V0).findings();
     return findings.stream()

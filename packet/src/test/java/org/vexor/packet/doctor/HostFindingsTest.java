@@ -52,6 +52,7 @@ final class HostFindingsTest {
         AsRoot.SUDO);
   }
 
+  /// Returns the status of a process with the given capability mask and no seccomp filter.
   private static ProcessStatus status(long effective) {
     return new ProcessStatus(effective, effective, 0, ALL_CAPABILITIES, Seccomp.OFF, false);
   }
@@ -67,6 +68,8 @@ final class HostFindingsTest {
         .orElseThrow();
   }
 
+  /// Runs the kernel checks for a process that has only CAP_NET_RAW (bit 13), and returns the
+  /// finding with this topic.
   private Finding kernelFinding(String topic) {
     return find(
         new KernelFindings(surroundings(status(1L << 13), java(Optional.empty(), true))).all(),
@@ -136,11 +139,13 @@ final class HostFindingsTest {
     Finding found =
         find(new MemoryFindings(environment, 64 * MEBIBYTE, List.of()).all(), "huge_pages");
     assertEquals(State.WARN, found.state());
+    // 64 MiB need 32 huge pages, in addition to the 6 that are in use.
     assertEquals("sysctl -w vm.nr_hugepages=38", found.remedies().getFirst().text());
   }
 
   @Test
   void reportsMissingCapabilitiesWithFixes() {
+    // Bit 13 is CAP_NET_RAW.
     Finding found =
         privilegeFinding(status(1L << 13), java(Optional.empty(), false), "capabilities");
     assertEquals(State.PROBLEM, found.state());

@@ -20,9 +20,9 @@ final class MemoryNetworkTest {
 
   /// The result of a simulation.
   ///
-  /// @param order the sequence numbers of the datagrams, in order of arrival
+  /// @param arrivalOrder the sequence numbers of the datagrams, in order of arrival
   /// @param lost the number of datagrams that the network dropped deliberately
-  /// @param full the number dropped because the receive queue was full
+  /// @param queueFullDrops the number dropped because the receive queue was full
   /// @param duplicates the number of datagrams that were duplicated
   private record Run(List<Integer> order, long lost, long full, long duplicates) {}
 
@@ -69,6 +69,8 @@ final class MemoryNetworkTest {
     }
   }
 
+  /// Sends [#DATAGRAM_COUNT] numbered datagrams, one per simulated microsecond, and then delivers
+  /// those that are still in flight.
   private static Run run(long seed, Impairment impairment) {
     long[] now = {0};
     var order = new ArrayList<Integer>();

@@ -12,6 +12,7 @@ final class VerificationBudgetTest {
   @Test
   void limitsFloodFromManyAddressesAndStillAdmitsProvenSource() {
     var budget = new VerificationBudget(100, 0);
+    // Source -1 has sent a useful packet. The flood comes from sources 0 and up, one per 100 µs.
     budget.useful(-1);
     int checks = 0;
     for (long source = 0; source < 1_000_000; source++) {

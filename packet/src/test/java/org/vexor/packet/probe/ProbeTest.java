@@ -27,6 +27,8 @@ final class ProbeTest {
       new ContainerSigns(List.of(), Optional.of(false));
   private static final Path JDK = Path.of("/opt/jdk/bin/java");
 
+  /// Returns the privileges of a process of user 1000 with the given capability mask, an 8 MiB
+  /// locked memory limit and Linux 6.1.
   private static Privileges process(long effective, Seccomp seccomp, ContainerSigns container) {
     return new Privileges(
         new ProcessStatus(effective, effective, NO_CAPABILITIES, ALL_CAPABILITIES, seccomp, false),
@@ -118,6 +120,7 @@ final class ProbeTest {
   void capSysAdminSubstitutesForNarrowerCapabilities() {
     long sysAdminAndNetRaw = 1L << 21 | 1L << 13;
     assertEquals(List.of(), process(sysAdminAndNetRaw, Seccomp.OFF, NO_CONTAINER).missingForXdp());
+    // Bit 12 is CAP_NET_ADMIN.
     assertEquals(
         List.of(Capability.CAP_NET_RAW, Capability.CAP_BPF),
         process(1L << 12, Seccomp.OFF, NO_CONTAINER).missingForXdp());
@@ -127,6 +130,7 @@ final class ProbeTest {
   void appliesMemlockLimitUnlessCapIpcLock() {
     assertTrue(process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock(8 << 20));
     assertEquals(false, process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER).mayLock((8 << 20) + 1));
+    // Bit 14 is CAP_IPC_LOCK.
     assertTrue(process(1L << 14, Seccomp.OFF, NO_CONTAINER).mayLock(Long.MAX_VALUE));
     Privileges user = process(NO_CAPABILITIES, Seccomp.OFF, NO_CONTAINER);
     Probe.Unsupported lowLimit =
@@ -153,6 +157,7 @@ final class ProbeTest {
   @Test
   void suggestsCapAddWhenBoundingSetLacksCapabilities() {
     ContainerSigns docker = new ContainerSigns(List.of("/.dockerenv is there"), Optional.of(false));
+    // The bounding set holds only CAP_NET_RAW (bit 13).
     Privileges restricted =
         new Privileges(
             new ProcessStatus(
@@ -198,7 +203,7 @@ final class ProbeTest {
     JavaLauncher registeredLauncher = JavaLauncher.at(link, files).orElseThrow();
     assertTrue(registeredLauncher.findable());
     assertTrue(registeredLauncher.nosuid());
-    assertEquals(Optional.empty(), JavaLauncher.at(root.resolve("gone"), files));
+    assertEquals(Optional.empty(), JavaLauncher.at(root.resolve("missing"), files));
   }
 
   @Test

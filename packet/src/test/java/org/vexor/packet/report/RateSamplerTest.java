@@ -45,6 +45,7 @@ final class RateSamplerTest {
 
   @Test
   void minuteRateCoversExactlySixtySeconds() {
+    // The last minute has one datagram per second. The 600 in the second before it must not count.
     for (int second = 0; second < 200; second++) {
       advance(SECOND_NS, second < 139 ? 7 : second < 140 ? 600 : 1);
       assertTrue(sampler.sample());

@@ -109,8 +109,8 @@ final class FallbackChainTest {
     }
   }
 
-  /// The engine's own report, such as a later loss of AF_XDP, overrides the attempts made at
-  /// startup.
+  /// If the engine's own report changes at run time, as it does after a fallback from AF_XDP, the
+  /// selected engine reports the new state together with the attempts that failed at startup.
   @Test
   void reportReflectsRuntimeFallback() {
     var reportHolder =

@@ -12,14 +12,21 @@ import org.vexor.linux.netlink.OwnAddress;
 import org.vexor.packet.Endpoint;
 
 final class InterfaceChoiceTest {
+  /// The interface flags IFF_UP and IFF_RUNNING.
   private static final int UP_AND_RUNNING = 0x1 | 0x40;
+
+  /// The loopback interface; the flag 0x8 is IFF_LOOPBACK.
   private static final Link LO = new Link(1, "lo", 0, 65536, UP_AND_RUNNING | 0x8, 0, 1, 0, 0);
+
   private static final Link ETH0 =
       new Link(2, "eth0", 0x020000000001L, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
   private static final Link ETH1 =
       new Link(3, "eth1", 0x020000000002L, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
   private static final Link DOWN = new Link(4, "eth2", 0x020000000003L, 1500, 0, 2, 1, 0, 0);
+
+  /// An interface without a MAC address (-1), which is therefore not an Ethernet device.
   private static final Link TUN = new Link(5, "tun0", -1, 1500, UP_AND_RUNNING, 6, 1, 0, 0);
+
   private static final List<Link> ALL_LINKS = List.of(LO, ETH0, ETH1, DOWN, TUN);
   private static final List<OwnAddress> ADDRESSES =
       List.of(
@@ -108,7 +115,7 @@ final class InterfaceChoiceTest {
     for (String malformed : new String[] {"", "0", "a", "1,", "3-1", "-1", "99999"}) {
       try {
         QueueChoice choice = QueueChoice.parse(malformed);
-        throw new AssertionError(malformed + " was read as " + choice);
+        throw new AssertionError(malformed + " must be rejected, but was parsed as " + choice);
       } catch (IllegalArgumentException e) {
         assertTrue(!String.valueOf(e.getMessage()).isEmpty());
       }

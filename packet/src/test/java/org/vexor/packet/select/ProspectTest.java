@@ -22,7 +22,8 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Checks that the backend which [PacketEngines#prospects] predicts is the one that
-/// [PacketEngines#open] then opens. Each `agreeOn` test does so in one situation.
+/// [PacketEngines#open] then opens. Each test whose name starts with `agreeOn` checks this in one
+/// situation.
 @RequiresRoot
 final class ProspectTest {
   private static final Selection V0_SELECTION =

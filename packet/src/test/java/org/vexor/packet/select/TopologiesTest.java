@@ -18,20 +18,21 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 /// Tests automatic backend selection for `0.0.0.0` on realistic network topologies. Datagrams to
-/// each local address must arrive and be answered from that address, and the report must name the
-/// path that they took.
+/// each local address must arrive and be answered from that address, and the report must say
+/// whether they arrived through AF_XDP or through kernel sockets.
 ///
 /// Interface types that the kernel lacks are skipped. Debian's kernels have them all.
 @RequiresRoot
 final class TopologiesTest {
-  /// The number of requests per address. It is enough to make the engine's report include its note
-  /// about kernel sockets, if the requests arrive through them.
+  /// The number of requests per address. If the requests arrive through kernel sockets instead of
+  /// AF_XDP, this is enough for the engine's report to include a note about that.
   private static final int REQUESTS = 150;
 
   private static final int BATCH_SIZE = 50;
 
   /// Setup commands that add a second veth pair, remove the addresses of the first pair and take it
-  /// down. Each line is an `ip` command for the host that its first word names.
+  /// down. Each line is an `ip` command for the host that its first word names. `RIGHT` stands for
+  /// the name of the right host's namespace.
   private static final String TWO_LINKS_SETUP =
       """
       left link add v1 type veth peer name v1 netns RIGHT
@@ -41,6 +42,8 @@ final class TopologiesTest {
       right link set v0 down
       """;
 
+  /// Setup commands that bond `v0` and `v1`. `HOST` and `MODE` are placeholders for the host and
+  /// the bonding mode.
   private static final String BOND =
       """
       HOST link add bond0 type bond mode MODE miimon 100
@@ -56,6 +59,7 @@ final class TopologiesTest {
       left route add default via 10.77.0.2
       """;
 
+  /// Returns the setup commands that create a bond with this mode on both hosts.
   private static String bonds(String mode) {
     String bond = BOND.replace("MODE", mode);
     return TWO_LINKS_SETUP + bond.replace("HOST", "left") + bond.replace("HOST", "right");
@@ -138,6 +142,7 @@ final class TopologiesTest {
             """,
         "bond0.5",
         "10.78.0.1"),
+    /// An address on the loopback interface, which the right host reaches through `v0`.
     SERVICE_ADDRESS(
         """
         left route add default via 10.77.0.2
@@ -158,8 +163,8 @@ final class TopologiesTest {
         "v0",
         "10.99.0.1",
         "10.77.0.1"),
-    /// Two NICs, the second with a policy routing rule for its address. The client is behind a
-    /// router.
+    /// Two NICs, the second with a policy routing rule for its address. The client's address,
+    /// 10.90.0.1, is reachable only through a gateway.
     SECOND_NIC(
         """
         left link add v1 type veth peer name v1 netns RIGHT
@@ -175,6 +180,7 @@ final class TopologiesTest {
         "v0",
         "10.78.0.1",
         "10.77.0.1"),
+    /// One NIC with two addresses, the second with a policy routing rule.
     SECOND_ADDRESS(
         """
         left addr add 10.78.0.1/24 dev v0
@@ -272,7 +278,8 @@ final class TopologiesTest {
       throw e;
     }
 
-    /// Returns the client's address, which is behind the router if the topology has one.
+    /// Returns the address that the client binds: 10.90.0.1, which is reachable only through a
+    /// gateway, if the topology defines that address, and otherwise the wildcard.
     String client() {
       return setup.contains("10.90.0.1") ? "10.90.0.1" : "0.0.0.0";
     }
@@ -287,6 +294,7 @@ final class TopologiesTest {
             hosts, () -> PacketEngines.open(Selection.automatic(Endpoint.parse("0.0.0.0:9004"))))) {
       PacketPort port = lab.openEcho("0.0.0.0");
       topology.addresses().forEach(lab::warmUp);
+      // Test one server address at a time.
       for (String addresses : topology.addresses()) {
         long kernelDatagrams = kernelDatagrams(hosts.left());
         long before = port.counters().received();
@@ -302,7 +310,8 @@ final class TopologiesTest {
         long viaKernelSockets =
             kernelDatagrams(hosts.left()) - kernelDatagrams - (encapsulated ? REQUESTS : 0);
         if (viaKernelSockets > 0) {
-          // Send more, because the note appears only if most datagrams use kernel sockets.
+          // Send more requests, because the report's note about kernel sockets appears only if most
+          // datagrams arrive through them.
           lab.roundTrip(client, addresses, BATCH_SIZE);
         }
         assertReportMatchesKernel(lab, topology, viaKernelSockets);
@@ -319,11 +328,11 @@ final class TopologiesTest {
     assertEquals(topology.device, report.device().orElseThrow().networkInterface(), report::toText);
     assertTrue(
         kernelDatagrams == 0 || kernelDatagrams >= REQUESTS,
-        () -> kernelDatagrams + " by the kernel");
+        () -> kernelDatagrams + " datagrams arrived through kernel sockets; expected none or all");
     if (kernelDatagrams > 0) {
       lab.drive(
           () -> hasKernelTrafficNote(lab.near().report()),
-          "the report says that they come by the kernel");
+          "a report note about kernel socket traffic");
     } else {
       assertTrue(!hasKernelTrafficNote(report) || topology.addresses().size() > 1, report::toText);
     }
